@@ -29,6 +29,9 @@ compare.SetAction(async (parsed, _) => Exit(parsed,
 Command authBench = new("auth-bench", "What a signature and what TLS cost a GetItem.") { pairs, seconds };
 authBench.SetAction(async (parsed, _) => Exit(parsed,
     await SecurityComparison.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds))));
+Command traceBench = new("trace-bench", "What tracing costs a GetItem, off and on.") { pairs, seconds };
+traceBench.SetAction(async (parsed, _) => Exit(parsed,
+    await TracingCost.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds))));
 Option<int> imported = new("--items") { Description = "Of 1 KB.", DefaultValueFactory = _ => 1_000_000 };
 Command importBench = new("import-bench", "dyna import beside the filling of another region's replica.") { imported };
 importBench.SetAction(async (parsed, _) => Exit(parsed, await ImportComparison.RunAsync(parsed.GetValue(imported))));
@@ -166,7 +169,7 @@ logNode.SetAction((parsed, _) => new LogNode(
 
 RootCommand root = new("Measures; every figure is a comparison or a bar.")
 {
-    unjudged, authBench, importBench,
+    unjudged, authBench, traceBench, importBench,
     compare, idle, starts, amplify, soak, large, ladder, links, linkNode, logBench, logNode, clusterBench,
     clientNode, builds, ttlBench, changesBench, backfill, regionsBench,
 };

@@ -60,6 +60,9 @@ public static partial class Limits
     /// <summary>How long a node that stops tries to give its leaderships away.</summary>
     public static readonly TimeSpan HandOverDuration = TimeSpan.FromSeconds(2);
 
+    /// <summary>Between its two attempts.</summary>
+    public static readonly TimeSpan HandOverPause = TimeSpan.FromMilliseconds(200);
+
     /// <summary>Between two attempts to join or to say where a node is.</summary>
     public static readonly TimeSpan JoinPause = TimeSpan.FromMilliseconds(250);
 }

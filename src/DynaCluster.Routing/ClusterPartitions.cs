@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using DynaCluster.Protocol;
 using DynaCluster.Routing.Links;
+using DynaCluster.Telemetry.Traces;
 
 namespace DynaCluster.Routing;
 
@@ -27,6 +29,22 @@ public sealed class ClusterPartitions(Func<RoutingTable> table, NodeLinks links,
     public Func<uint, ulong> Heard { get; init; } = static _ => 0;
 
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
+        => Spans.Current is null ? RouteAsync(request, token) : TraceAsync(request, token);
+
+    private async ValueTask<IGroupAnswer> TraceAsync(IGroupRequest request, CancellationToken token)
+    {
+        using Activity? span = Spans.StartGroup(request.Name, request.Group);
+        IGroupAnswer answer = await RouteAsync(request, token);
+        if (answer.Error is { } error)
+        {
+            span?.NoteError(
+                error.Type.Length > 0 ? error.Type : error.Fate.ToString(), error.Fate != RequestFate.Refused);
+        }
+
+        return answer;
+    }
+
+    private ValueTask<IGroupAnswer> RouteAsync(IGroupRequest request, CancellationToken token)
         => request is IReplicaRead { Consistent: false } read
             ? SendToNearestAsync(read, token)
             : SendToLeaderAsync(request, token);

@@ -2,6 +2,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Topology;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry.Traces;
 
 namespace DynaCluster.Routing;
 
@@ -90,8 +91,11 @@ public sealed class PartitionClient
     /// change was made.</summary>
     public ValueTask<Outcome<TableDefinition>> ChangeTableAsync(
         string table, CatalogRequest request, CancellationToken token)
-        => ChangeAsync(
+    {
+        Spans.NoteTable(table);
+        return ChangeAsync(
             request, new TableChangeTrace(table, request, Interlocked.Increment(ref _lastRequestId), FindTable), token);
+    }
 
     private async ValueTask<Outcome<TableDefinition>> ChangeAsync(
         CatalogRequest request, TableChangeTrace? trace, CancellationToken token)

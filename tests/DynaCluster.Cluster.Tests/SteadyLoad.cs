@@ -17,6 +17,8 @@ internal sealed class SteadyLoad(AmazonDynamoDBClient client, string table, int 
 
     public ConcurrentQueue<string> Failures { get; } = new();
 
+    public int Requests => _milliseconds.Count;
+
     public Task RunAsync(CancellationToken token)
         => Task.WhenAll(Enumerable.Range(0, callers).Select(caller => CallAsync(caller, token)));
 

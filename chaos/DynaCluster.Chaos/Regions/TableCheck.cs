@@ -39,7 +39,7 @@ internal static class TableCheck
         GlobalTable table = (await receiver.Watch.TableAsync(ClientField.ItemTable, token)).Global;
         TableReplica member = table.Replicas.First(replica => replica.Region == sender.Name);
         using RegionClient door = new(
-            receiver.Cluster.Places.Select(static place => place.GrpcAddress), 0, TimeProvider.System);
+            receiver.Cluster.Places.Select(static place => place.GrpcAddress), TimeProvider.System);
         RegionVersionsResponse found = await door.ListVersionsAsync(
             new RegionVersionsRequest
             {

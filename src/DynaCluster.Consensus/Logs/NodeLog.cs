@@ -18,6 +18,7 @@ public sealed class NodeLog
     private readonly Lock _gate = new();
     private readonly List<GroupLog> _groups = [];
     private bool _committing;
+    private long _commitBegunAt;
     private Turn _filling = new();
     private Turn _spare = new();
     private bool _stopped;
@@ -37,6 +38,10 @@ public sealed class NodeLog
 
     /// <summary>Writes with their sync since the start.</summary>
     public long CommitCount { get; private set; }
+
+    /// <summary>For how long the commit that is under way has waited for the disk; zero: none is.</summary>
+    public TimeSpan CommitAge
+        => Volatile.Read(ref _commitBegunAt) is var at and not 0 ? Time.GetElapsedTime(at) : TimeSpan.Zero;
 
     public long OperationCount { get; private set; }
 
@@ -67,7 +72,9 @@ public sealed class NodeLog
             if (turn.Batch.Count > 0)
             {
                 ReachBeforeSync(turn.Batch);
+                Volatile.Write(ref _commitBegunAt, Time.GetTimestamp());
                 await Store.CommitAsync(turn.Batch);
+                Volatile.Write(ref _commitBegunAt, 0);
             }
         }
         catch (Exception e)

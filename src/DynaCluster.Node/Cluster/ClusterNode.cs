@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using DynaCluster.Consensus;
@@ -12,6 +13,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Links;
+using DynaCluster.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Cluster;
@@ -39,6 +41,7 @@ public sealed class ClusterNode : IAsyncDisposable
     private readonly PlacementDriver _placement;
     private readonly NodeAnnouncer _announcer;
     private readonly FitnessWatch _fitness;
+    private readonly CatchUpWatch _catchUp;
     private readonly LastHeard _heard;
     private HeldPort? _held;
     private NodePort? _port;
@@ -96,7 +99,8 @@ public sealed class ClusterNode : IAsyncDisposable
                 Heard = _heard.Note,
             },
             _catalog, settings.Time, _events);
-        Host.Metrics.ObserveClock(() => _fitness.Clock.Ahead.TotalSeconds);
+        _catchUp = new CatchUpWatch(Identity.Node, _catalog, () => Host.Replicas, settings.Time, Fail);
+        Observe(Host.Metrics.Meter);
     }
 
     public NodeIdentity Identity { get; }
@@ -178,15 +182,24 @@ public sealed class ClusterNode : IAsyncDisposable
         _announcer.Start();
         _placement.Start();
         await WaitForCatalogAsync(token);
+        _catchUp.Start();
+    }
+
+    /// <summary>Of a started node: the groups whose replicas here have not caught up since.</summary>
+    public IReadOnlyList<uint> FindGroupsBehind() => _catchUp.FindAwaited();
+
+    /// <summary>It goes on serving, but takes no leadership and lets nobody wait for a table.</summary>
+    public void BeginStop()
+    {
+        _fitness.NoteNodeStop();
+        Host.EndWaits();
     }
 
     public async ValueTask DisposeAsync()
     {
-        using (CancellationTokenSource late = new(Limits.HandOverDuration, _settings.Time))
-        {
-            await Host.HandOverAsync(late.Token);
-        }
-
+        BeginStop();
+        await HandOverAsync();
+        await _catchUp.DisposeAsync();
         await History.DisposeAsync();
         await _fitness.DisposeAsync();
         await _placement.DisposeAsync();
@@ -289,6 +302,36 @@ public sealed class ClusterNode : IAsyncDisposable
 
     private static string AddressOf(DiskNodeSettings settings, IPEndPoint listens)
         => NodeAddresses.Format(settings.AdvertisedHost ?? listens.Address.ToString(), listens.Port);
+
+    private void Observe(Meter meter)
+    {
+        meter.Observe(MetricList.ClockAhead, () => _fitness.Clock.Ahead.TotalSeconds);
+        meter.Observe(MetricList.ClockOffsetMax, () => _settings.Groups.ClockOffsetMax.TotalSeconds);
+        meter.Observe(MetricList.PeerSilent, () => _fitness.Peers
+            .Select(static peer => Instruments.Of(peer.IsSilent, peer.Address)));
+        meter.Observe(MetricList.Leading, () => _catalog.Current.Placements.Keys
+            .Select(group => Instruments.Of(Host.Leads(group), group)));
+        meter.Observe(MetricList.ReplicaBehind, () => _catchUp.Look()
+            .Select(static replica => Instruments.Of(replica.IsBehind, replica.Group)));
+    }
+
+    private async Task HandOverAsync()
+    {
+        using CancellationTokenSource late = new(Limits.HandOverDuration, _settings.Time);
+        bool[] first = await Host.HandOverAsync(late.Token);
+        if (first.Contains(false))
+        {
+            // A transfer that was under way, to this node or from it, stands in the way for a moment.
+            await Task.Delay(Limits.HandOverPause, _settings.Time, CancellationToken.None);
+        }
+
+        int left = (await Host.HandOverAsync(late.Token)).Count(static isTaken => !isTaken);
+        int taken = Math.Max(0, first.Length - left);
+        if (taken + left > 0)
+        {
+            _events.HandedOver(taken, left);
+        }
+    }
 
     private ClusterServiceParts ServiceParts() => new(Identity, _catalog, Partitions)
     {

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
@@ -10,6 +11,7 @@ using DynaCluster.Node.Telemetry;
 using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Folders;
+using DynaCluster.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Cluster;
@@ -92,7 +94,7 @@ public sealed class DiskNode : IAsyncDisposable
                     Flushing = shares.Flushing,
                     IsDiskNearlyFull = () => IsNearlyFull,
                 });
-            _host.Metrics.ObserveLog(() => log.CommitCount, () => _store.WrittenBytes, () => _store.MovedBytes);
+            Observe(_host.Metrics.Meter, log, settings.IsStorage);
             _host.Metrics.ObserveLinks(Links.Counters);
             DurableFile.SyncFolder(folder); // the name of groups/: the log may forget what only lies there
         }
@@ -144,6 +146,19 @@ public sealed class DiskNode : IAsyncDisposable
     {
         DiskSpace space = DiskSpace.Of(folder);
         return space with { Available = space.Available - (_host?.UnflushedBytes ?? 0), Held = _heldAtStart };
+    }
+
+    private void Observe(Meter meter, NodeLog log, bool isStorage)
+    {
+        meter.Observe(MetricList.Syncs, () => log.CommitCount);
+        meter.Observe(MetricList.SyncWait, () => log.CommitAge.TotalSeconds);
+        meter.Observe(MetricList.LogWritten, () => _store.WrittenBytes);
+        meter.Observe(MetricList.LogMoved, () => _store.MovedBytes);
+        if (isStorage)
+        {
+            meter.Observe(MetricList.DiskFree, () => _reserve.FreeBytes);
+            meter.Observe(MetricList.DiskReserve, () => _reserve.ReserveBytes);
+        }
     }
 
     private void WarnOfLittleRoom(DiskNodeSettings settings, ILoggerFactory logging)

@@ -18,6 +18,8 @@ internal sealed class FitnessWatch(FitnessWatchParts parts, CatalogView view, Ti
 {
     private readonly ByteString _cluster = ClusterClient.NameOf(parts.Identity.Cluster);
     private volatile ClockState _clock = ClockState.Right;
+    private volatile (string Address, bool IsSilent)[] _peers = [];
+    private volatile bool _isNodeStopping;
     private long? _handedOverAt;
 
     public ClockState Clock => _clock;
@@ -26,19 +28,29 @@ internal sealed class FitnessWatch(FitnessWatchParts parts, CatalogView view, Ti
 
     public bool IsDiskNearlyFull => parts.IsDiskNearlyFull();
 
-    public bool MayLead => !_clock.IsOff && !Disks.GivesWay;
+    public bool IsNodeStopping => _isNodeStopping;
+
+    public bool MayLead => IsFit && !_isNodeStopping;
+
+    /// <summary>The other nodes, as of the last look.</summary>
+    public IReadOnlyList<(string Address, bool IsSilent)> Peers => _peers;
+
+    private bool IsFit => !_clock.IsOff && !Disks.GivesWay;
+
+    /// <summary>The node takes no leadership any more: else it would get back what it has just given away.</summary>
+    public void NoteNodeStop() => _isNodeStopping = true;
 
     protected override async Task ActAsync()
     {
         await LookAsync();
 
         // What nobody took stays here for a while: each attempt stops the group's writes for a moment.
-        if (!MayLead && (_handedOverAt is not { } at || time.GetElapsedTime(at) >= Limits.LeaderRest))
+        if (!IsFit && (_handedOverAt is not { } at || time.GetElapsedTime(at) >= Limits.LeaderRest))
         {
             _handedOverAt = time.GetTimestamp();
             await parts.HandOverAsync(Stopping);
         }
-        else if (MayLead)
+        else if (IsFit)
         {
             _handedOverAt = null;
         }
@@ -52,6 +64,7 @@ internal sealed class FitnessWatch(FitnessWatchParts parts, CatalogView view, Ti
         NodeDefinition[] others = [.. view.Current.Nodes.Values
             .Where(node => node.State == NodeState.Active && node.Id != parts.Identity.Node)];
         (ClockReading? Clock, bool? IsDiskFull)[] said = await Task.WhenAll(others.Select(AskAsync));
+        _peers = [.. others.Zip(said, static (node, one) => (node.NodeAddress, one.IsDiskFull is null))];
         CompareClocks([.. said.Select(static one => one.Clock).OfType<ClockReading>()], others.Length);
         CompareDisks([.. others.Zip(said).Where(static one => one.First.Storage)
             .Select(static one => (one.First.Id, one.Second.IsDiskFull))]);

@@ -17,6 +17,7 @@ internal static class NodeStatuses
             ClockOff = fitness.Clock.IsOff,
             DiskNearlyFull = fitness.IsDiskNearlyFull,
             DiskGivesWay = fitness.Disks.GivesWay,
+            Stopping = fitness.IsNodeStopping,
         };
         status.Replicas.Add(host.Replicas.Select(Of));
         return status;

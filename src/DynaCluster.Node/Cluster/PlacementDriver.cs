@@ -114,7 +114,8 @@ internal sealed class PlacementDriver(
     private List<LedGroup> LedGroups(CatalogSnapshot catalog, NodeStatus[] statuses)
     {
         List<LedGroup> groups = [];
-        HashSet<ulong> mayLead = [.. statuses.Where(static status => !status.ClockOff && !status.DiskGivesWay)
+        HashSet<ulong> mayLead = [.. statuses
+            .Where(static status => status is { ClockOff: false, DiskGivesWay: false, Stopping: false })
             .Select(static status => status.Node)];
         foreach (uint group in catalog.Placements.Keys)
         {

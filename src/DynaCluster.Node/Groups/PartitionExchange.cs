@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Threading.Channels;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
@@ -5,6 +6,7 @@ using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Telemetry.Traces;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
@@ -75,6 +77,7 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
             return;
         }
 
+        using Activity? span = Spans.StartForwarded(call.TraceParent);
         long held = MessageMemory.Of(request);
         bool isTaken = Interlocked.Increment(ref _count) <= Limits.PartitionCallsMax
             && (held == 0 || parts.Memory.TryTake(held));

@@ -42,6 +42,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
                 Voters = voters,
                 IsOpen = open is not null,
                 IsServing = open is { IsServing: true },
+                IsFresh = open is { IsServing: true } or { Log.IsFresh: true },
                 AppliedIndex = applied,
                 CommitIndex = commit,
                 Lag = isVoter ? Math.Max(0, commit - applied) : Volatile.Read(ref _lag),

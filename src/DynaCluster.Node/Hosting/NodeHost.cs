@@ -72,7 +72,7 @@ public sealed class NodeHost : IAsyncDisposable
         Partitions = new PartitionService(_composer.Replicas, _catalog, Catalog, parts.LacksRoom, Metrics);
         IPartitionChannel cluster = parts.ReachCluster(Partitions);
         _composer.Cluster = cluster;
-        Metrics.ObserveIndexes(_composer.FindIndexLags);
+        _composer.ObserveReplicas();
         Duty[] voters = parts.Voters is { } plan ? [new VoterDriver(_composer.Replicas, plan, parts, events)] : [];
         _duties =
         [
@@ -108,13 +108,10 @@ public sealed class NodeHost : IAsyncDisposable
             ? Catalog.Current.NodesByReplica.GetValueOrDefault(replica.Log.LeaderReplica)
             : 0;
 
+    public bool Leads(uint group) => _composer.Replicas.Find(group) is { IsServing: true };
+
     /// <summary>Whether this node decides changes of the catalog now.</summary>
     public bool LeadsCatalog => _catalog.IsLed;
-
-    /// <summary>The cluster is defined and every group serves, as far as this node has to serve it.</summary>
-    public bool IsReady
-        => _defined && !_stopped && _hosted.Values.All(static hosted => hosted.Open is not { IsAlone: true } alone
-            || alone.IsServing);
 
     /// <summary>Applied by all groups and not on their disks yet.</summary>
     public long UnflushedBytes => _hosted.Values.Sum(static hosted => hosted.Open?.State.UnflushedBytes ?? 0);
@@ -220,8 +217,10 @@ public sealed class NodeHost : IAsyncDisposable
 
     /// <summary>Gives the leadership of every group that is led here to another voter, so that nobody has to wait for
     /// an election when this node stops. What cannot be given away in time stays.</summary>
-    public Task HandOverAsync(CancellationToken token)
-        => Task.WhenAll(_composer.Replicas.All.Where(static replica => replica.IsServing && !replica.IsAlone)
+    /// <returns>For each such group whether it was taken.</returns>
+    public Task<bool[]> HandOverAsync(CancellationToken token)
+        => Task.WhenAll(_composer.Replicas.All
+            .Where(static replica => replica.Log.LeaderReplica == replica.Identity.Replica && !replica.IsAlone)
             .Select(replica => replica.HandOverAsync(token)));
 
     /// <inheritdoc cref="CatalogAuthority.EndWaits"/>

@@ -14,6 +14,7 @@ using DynaCluster.Node.Transactions;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Routing;
 using DynaCluster.Storage.Partitions;
+using DynaCluster.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Hosting;
@@ -24,7 +25,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
 {
     private static readonly TimeSpan s_stopBound = TimeSpan.FromSeconds(2);
 
-    private readonly HashSet<uint> _observed = [];
+    private readonly Lock _chance = new();
 
     /// <summary>What all groups stamp writes by.</summary>
     private readonly SteadyTime _steady = new(parts.Time, parts.Groups.ClockOffsetMax);
@@ -128,7 +129,6 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             duty.Start();
         }
 
-        Observe(replica.Group);
         Replicas.Show(replica);
     }
 
@@ -213,7 +213,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     /// <summary>Seeded by the node's, so that each part has its own.</summary>
     public Random NextRandom()
     {
-        lock (_observed)
+        lock (_chance)
         {
             return new Random(parts.Random.Next());
         }
@@ -257,22 +257,15 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         return lags;
     }
 
-    private void Observe(uint group)
+    /// <summary>Gauges of the replicas that are open when the metrics are read.</summary>
+    public void ObserveReplicas()
     {
-        lock (_observed)
-        {
-            if (!_observed.Add(group))
-            {
-                return;
-            }
-        }
-
-        Metrics.Observe(
-            group,
-            () => Replicas.Find(group)?.Sequencer.QueueLength ?? 0,
-            () => Replicas.Find(group)?.State.AppliedIndex ?? 0,
-            () => Replicas.Find(group)?.Log.CommitIndex ?? 0);
-        Metrics.ObserveLocks(
-            group, () => Replicas.Find(group)?.Sequencer.Locks?.AgeOfOldest(parts.Time).TotalSeconds ?? 0);
+        void Observe(MetricDefinition metric, Func<GroupReplica, double> read) => Metrics.Meter.Observe(
+            metric, () => Replicas.All.Select(replica => Instruments.Of(read(replica), replica.Group)));
+        Observe(MetricList.Queue, static replica => replica.Sequencer.QueueLength);
+        Observe(MetricList.Applied, static replica => replica.State.AppliedIndex);
+        Observe(MetricList.Committed, static replica => replica.Log.CommitIndex);
+        Observe(MetricList.OldestLock, replica => replica.Sequencer.Locks?.AgeOfOldest(parts.Time).TotalSeconds ?? 0);
+        Metrics.ObserveIndexes(FindIndexLags);
     }
 }

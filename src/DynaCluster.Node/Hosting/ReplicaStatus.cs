@@ -18,6 +18,9 @@ public sealed record ReplicaStatus
     /// <summary>It leads and serves writes and strong reads.</summary>
     public bool IsServing { get; init; }
 
+    /// <summary>It leads, or has applied what the leader had committed a short while ago.</summary>
+    public bool IsFresh { get; init; }
+
     public long AppliedIndex { get; init; }
 
     public long CommitIndex { get; init; }

@@ -5,7 +5,8 @@ using DynaCluster.Storage.Partitions;
 namespace DynaCluster.Node.Sequencing;
 
 /// <summary>An entry that the group's state has met, and what became of it.</summary>
-internal readonly record struct AppliedEntry(long Index, long Term, ApplyVerdict Verdict);
+/// <param name="CommittedAt">When applying began, for traces.</param>
+internal readonly record struct AppliedEntry(long Index, long Term, ApplyVerdict Verdict, long CommittedAt = 0);
 
 /// <summary>
 /// The batches that have a place in the log and no fate yet, in log order. The log's applying flow settles them, so
@@ -128,6 +129,7 @@ internal sealed class EntriesInFlight
             }
             else if (position.Index == entry.Index && position.Term == entry.Term)
             {
+                first.CommittedAt = entry.CommittedAt;
                 Settle(
                     _appended.Dequeue(),
                     entry.Verdict == ApplyVerdict.Accepted ? WriteFate.Applied : WriteFate.NotApplied);

@@ -3,6 +3,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Storage.Entries;
+using DynaCluster.Telemetry.Traces;
 
 namespace DynaCluster.Node.Sequencing;
 
@@ -134,6 +135,7 @@ internal sealed partial class GroupSequencer
     {
         LogPosition? position = null;
         batch.Deadline = _parts.Time.GetTimestamp() + _deadlineTicks;
+        batch.AppendedAt = WriteStages.Now;
         _parts.InFlight.BeginAppend();
         try
         {

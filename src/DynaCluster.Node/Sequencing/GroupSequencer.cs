@@ -5,6 +5,7 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Records;
+using DynaCluster.Telemetry.Traces;
 
 namespace DynaCluster.Node.Sequencing;
 
@@ -83,6 +84,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
         where TResponse : class
     {
         write.Prefetch(_parts.State, _parts.Schemas);
+        write.Stages = Spans.Current is null ? null : new WriteStages();
         bool queued = false;
         bool accepting;
         lock (_intake)
@@ -117,7 +119,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
             write.End(WriteFate.NotApplied);
         }
 
-        return write.Completion;
+        return write.Stages is { } stages ? TraceAsync(write.Completion, stages) : write.Completion;
     }
 
     /// <summary>Takes no new write, gives what is in flight until the bound to end, and ends.</summary>
@@ -150,6 +152,13 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
         _writer.Dispose();
         _evaluation.Dispose();
         _stop.Dispose();
+    }
+
+    private static async Task<TResponse> TraceAsync<TResponse>(Task<TResponse> completion, WriteStages stages)
+    {
+        TResponse response = await completion;
+        stages.End();
+        return response;
     }
 
     private async Task RunAsync()

@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model.Log;
 using DynaCluster.Storage.Partitions;
+using DynaCluster.Telemetry.Traces;
 
 namespace DynaCluster.Node.Sequencing;
 
@@ -25,10 +26,11 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
             _entries = new AppliedEntry[entries.Length];
         }
 
+        long committedAt = WriteStages.Now;
         state.Apply(entries, _verdicts);
         for (int i = 0; i < entries.Length; i++)
         {
-            _entries[i] = new AppliedEntry(entries[i].Index, entries[i].Term, _verdicts[i]);
+            _entries[i] = new AppliedEntry(entries[i].Index, entries[i].Term, _verdicts[i], committedAt);
         }
 
         // The catalog's copy is replaced before anybody is answered: who created a table finds it.

@@ -4,6 +4,7 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
+using DynaCluster.Telemetry.Traces;
 
 namespace DynaCluster.Node.Sequencing;
 
@@ -27,6 +28,9 @@ internal abstract class GroupWrite
 
     /// <summary>Timestamp of its arrival in the queue.</summary>
     public long ArrivedAt { get; set; }
+
+    /// <summary>Null: it is in no trace.</summary>
+    public WriteStages? Stages { get; set; }
 
     /// <summary>A definition that it brings along, where the catalog's copy may not have it (any more).</summary>
     public virtual TableDefinition? Definition => null;

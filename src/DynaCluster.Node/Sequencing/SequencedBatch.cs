@@ -2,6 +2,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Model.Flows;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Records;
+using DynaCluster.Telemetry.Traces;
 
 namespace DynaCluster.Node.Sequencing;
 
@@ -35,6 +36,12 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
 
     /// <summary>Timestamp after which its writes are answered as unknown; set when it is appended.</summary>
     public long Deadline { get; set; } = long.MaxValue;
+
+    /// <inheritdoc cref="WriteStages.Now"/>
+    public long AppendedAt { get; set; }
+
+    /// <inheritdoc cref="WriteStages.Now"/>
+    public long CommittedAt { get; set; }
 
     /// <summary>The table whose queue waits for this entry, a schema change or a drop; 0: it holds effects.</summary>
     public uint BlockedTable { get; init; }
@@ -70,6 +77,7 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
     {
         foreach (GroupWrite write in Writes)
         {
+            write.Stages?.Note(AppendedAt, CommittedAt);
             write.End(fate);
         }
     }

@@ -1,19 +1,21 @@
 using System.Diagnostics.Metrics;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry.Graphs;
 
 namespace DynaCluster.Node.Telemetry;
 
-/// <summary>The last hour of <see cref="MetricList"/> in this process, in 40 KB of memory. Thread-safe.</summary>
+/// <summary>The last hour of <see cref="GraphList"/> in this process, in 60 KB of memory. Thread-safe.</summary>
 public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
 {
     private const int PointsMax = 360;
 
     private static readonly TimeSpan s_step = TimeSpan.FromSeconds(10);
+    private static readonly GraphDefinition[] s_graphs = [.. GraphList.All.Where(static one => one.AtNode is not null)];
 
     private readonly Lock _gate = new();
     private readonly Queue<(long AtMs, float[] Values)> _points = [];
     private readonly MeterListener _listener = new();
-    private volatile MetricInterval _current = new([]);
+    private volatile MetricInterval _current = new(null);
     private long _begun;
     private ITimer? _timer;
 
@@ -22,7 +24,7 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
     {
         _listener.InstrumentPublished = static (instrument, listener) =>
         {
-            if (MetricList.Instruments.Contains(instrument.Name))
+            if (s_graphs.Any(graph => graph.Metric.Name == instrument.Name))
             {
                 listener.EnableMeasurementEvents(instrument);
             }
@@ -40,11 +42,11 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
         lock (_gate)
         {
             history.TimesMs.Add(_points.Select(static point => point.AtMs));
-            history.Series.Add(MetricList.All.Select((series, i) => new MetricSeries
+            history.Series.Add(s_graphs.Select((series, i) => new MetricSeries
             {
                 Title = series.Title,
                 Unit = series.Unit,
-                Metric = series.Metric,
+                Metric = series.Metric.ToString(),
                 Values = { _points.Select(point => point.Values[i]) },
             }));
         }
@@ -62,11 +64,11 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
     {
         if (instrument.IsObservable) // only within EndInterval
         {
-            _current.Observed[instrument.Name] = _current.Observed.GetValueOrDefault(instrument.Name) + value;
+            _current.AddObserved(instrument.Name, value);
         }
         else
         {
-            _current.AddRequest(tags[0].Value as string, tags[1].Value as string, value);
+            _current.AddRequest((string)tags[0].Value!, (string)tags[1].Value!, value); // operation and outcome
         }
     }
 
@@ -84,7 +86,7 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
             }
 
             MetricInterval ended = _current;
-            _current = new MetricInterval(ended.Observed);
+            _current = new MetricInterval(ended);
             ended.Seconds = time.GetElapsedTime(_begun).TotalSeconds;
             _begun = time.GetTimestamp();
             if (_points.Count == PointsMax)
@@ -92,7 +94,7 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
                 _points.Dequeue();
             }
 
-            float[] values = [.. MetricList.All.Select(series => (float)series.Of(ended))];
+            float[] values = [.. s_graphs.Select(graph => (float)graph.AtNode!(ended))]; // chosen for having it
             _points.Enqueue((time.GetUtcNow().ToUnixTimeMilliseconds(), values));
         }
     }

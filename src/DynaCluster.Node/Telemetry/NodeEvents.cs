@@ -93,6 +93,10 @@ internal static partial class NodeEvents
         Message = "The leadership of group {Group} moves from node {From} to node {To}: {Outcome}")]
     public static partial void LeaderMoved(this ILogger log, uint group, ulong from, ulong to, string outcome);
 
+    [LoggerMessage(EventName = "HandedOver", Level = LogLevel.Information,
+        Message = "Before the stop other nodes took {Taken} leaderships; {Left} groups have to elect")]
+    public static partial void HandedOver(this ILogger log, int taken, int left);
+
     [LoggerMessage(EventName = "ClockOff", Level = LogLevel.Error,
         Message = "This node's clock is off by {Ahead:F3} s from the cluster's, more than {Max} s: it hands its "
             + "leaderships away and takes none until the clock is right")]

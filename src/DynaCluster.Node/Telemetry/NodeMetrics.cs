@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Model;
+using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Node.Telemetry;
 
@@ -12,8 +13,8 @@ public sealed class NodeMetrics : IDisposable
     private const string Others = "(other)";
 
     private readonly Meter _meter = new(MeterName);
-    private readonly Histogram<int> _batchOperations;
-    private readonly Histogram<int> _entryBytes;
+    private readonly Histogram<double> _batchOperations;
+    private readonly Histogram<double> _entryBytes;
     private readonly Counter<long> _throttled;
     private readonly Counter<long> _requests;
     private readonly Counter<long> _expired;
@@ -23,67 +24,38 @@ public sealed class NodeMetrics : IDisposable
 
     public NodeMetrics()
     {
-        _batchOperations = _meter.CreateHistogram<int>("dynacluster.sequencer.entry.operations", "{operation}");
-        _entryBytes = _meter.CreateHistogram<int>("dynacluster.sequencer.entry.size", "By");
-        _throttled = _meter.CreateCounter<long>("dynacluster.sequencer.throttled", "{operation}");
-        _requests = _meter.CreateCounter<long>("dynacluster.partition.requests", "{request}");
-        _expired = _meter.CreateCounter<long>("dynacluster.time_to_live.deleted_items", "{item}");
-        _stampsAhead = _meter.CreateCounter<long>("dynacluster.region.stamps_ahead", "{item}");
+        _batchOperations = _meter.Histogram(MetricList.EntryOperations);
+        _entryBytes = _meter.Histogram(MetricList.EntrySize);
+        _throttled = _meter.Counter<long>(MetricList.Throttled);
+        _requests = _meter.Counter<long>(MetricList.GroupRequests);
+        _expired = _meter.Counter<long>(MetricList.Expired);
+        _stampsAhead = _meter.Counter<long>(MetricList.StampsAhead);
     }
 
-    /// <summary>Gauges of one group, read when the metrics are.</summary>
-    public void Observe(uint group, Func<int> queueLength, Func<long> appliedIndex, Func<long> commitIndex)
-    {
-        KeyValuePair<string, object?> tag = Tag(group);
-        _meter.CreateObservableGauge(
-            "dynacluster.sequencer.queue", () => new Measurement<int>(queueLength(), tag), "{operation}");
-        _meter.CreateObservableGauge(
-            "dynacluster.group.applied", () => new Measurement<long>(appliedIndex(), tag), "{entry}");
-        _meter.CreateObservableGauge(
-            "dynacluster.group.committed", () => new Measurement<long>(commitIndex(), tag), "{entry}");
-    }
-
-    /// <param name="oldest">Seconds since which a transaction has held something in the group; 0: none does, or the
-    /// group is led elsewhere.</param>
-    public void ObserveLocks(uint group, Func<double> oldest) => _meter.CreateObservableGauge(
-        "dynacluster.transaction.oldest_lock", () => new Measurement<double>(oldest(), Tag(group)), "s");
-
-    /// <summary>Counters of the log of all groups, read when the metrics are.</summary>
-    /// <param name="bytes">Of all commits.</param>
-    /// <param name="moved">Bytes of entries that were written once more, to give the room around them back.</param>
-    public void ObserveLog(Func<long> syncs, Func<long> bytes, Func<long> moved)
-    {
-        _meter.CreateObservableCounter("dynacluster.log.syncs", syncs, "{sync}");
-        _meter.CreateObservableCounter("dynacluster.log.written", bytes, "By");
-        _meter.CreateObservableCounter("dynacluster.log.moved", moved, "By");
-    }
+    /// <summary>For what the node's parts let it observe.</summary>
+    public Meter Meter => _meter;
 
     /// <summary>Counters of the links to the other nodes, read when the metrics are.</summary>
     public void ObserveLinks(LinkCounters links)
     {
-        _meter.CreateObservableCounter("dynacluster.links.connects", () => links.Connects, "{connection}");
-        _meter.CreateObservableCounter("dynacluster.links.messages.sent", () => links.MessagesSent, "{message}");
-        _meter.CreateObservableCounter("dynacluster.links.frames.sent", () => links.FramesSent, "{frame}");
-        _meter.CreateObservableCounter("dynacluster.links.frames.received", () => links.FramesReceived, "{frame}");
-        _meter.CreateObservableCounter("dynacluster.links.frames.refused", () => links.FramesRefused, "{frame}");
-        _meter.CreateObservableCounter("dynacluster.links.replies.dropped", () => links.RepliesDropped, "{frame}");
-        _meter.CreateObservableCounter("dynacluster.links.sent", () => links.BytesSent, "By");
-        _meter.CreateObservableCounter("dynacluster.links.received", () => links.BytesReceived, "By");
+        _meter.Observe(MetricList.Connects, () => links.Connects);
+        _meter.Observe(MetricList.MessagesSent, () => links.MessagesSent);
+        _meter.Observe(MetricList.FramesSent, () => links.FramesSent);
+        _meter.Observe(MetricList.FramesReceived, () => links.FramesReceived);
+        _meter.Observe(MetricList.FramesRefused, () => links.FramesRefused);
+        _meter.Observe(MetricList.RepliesDropped, () => links.RepliesDropped);
+        _meter.Observe(MetricList.BytesSent, () => links.BytesSent);
+        _meter.Observe(MetricList.BytesReceived, () => links.BytesReceived);
     }
-
-    /// <param name="ahead">Seconds by which this node's clock is ahead of its cluster's.</param>
-    public void ObserveClock(Func<double> ahead)
-        => _meter.CreateObservableGauge("dynacluster.clock.ahead", ahead, "s");
 
     /// <param name="lags">Of the global indexes, for each group that is led here; read when the metrics are.</param>
     internal void ObserveIndexes(Func<IReadOnlyList<IndexLag>> lags)
     {
-        _meter.CreateObservableGauge(
-            "dynacluster.index.backlog", () => Measure(lags(), static all => all.Sum(one => one.Lag.Bytes)), "By");
-        _meter.CreateObservableGauge(
-            "dynacluster.index.lag",
-            () => Measure(lags(), static all => all.Max(one => one.Lag.Age.TotalSeconds)),
-            "s");
+        void Observe(MetricDefinition metric, Func<IEnumerable<IndexLag>, double> value) => _meter.Observe(
+            metric, () => lags().GroupBy(lag => _indexes.Of((lag.Table, lag.Index)))
+                .Select(index => Instruments.Of(value(index), index.Key.Table, index.Key.Index)));
+        Observe(MetricList.IndexBacklog, static all => all.Sum(one => one.Lag.Bytes));
+        Observe(MetricList.IndexLag, static all => all.Max(one => one.Lag.Age.TotalSeconds));
     }
 
     public void EntryAppended(uint group, int operations, int bytes)
@@ -116,13 +88,6 @@ public sealed class NodeMetrics : IDisposable
     }
 
     public void Dispose() => _meter.Dispose();
-
-    private IEnumerable<Measurement<double>> Measure(
-        IEnumerable<IndexLag> lags, Func<IEnumerable<IndexLag>, double> value)
-        => lags.GroupBy(lag => _indexes.Of((lag.Table, lag.Index))).Select(index => new Measurement<double>(
-            value(index),
-            new KeyValuePair<string, object?>("table", index.Key.Table),
-            new KeyValuePair<string, object?>("index", index.Key.Index)));
 
     private static KeyValuePair<string, object?> Tag(uint group) => new("group", group);
 }

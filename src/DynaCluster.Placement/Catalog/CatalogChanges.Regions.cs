@@ -8,12 +8,23 @@ namespace DynaCluster.Placement.Catalog;
 public static partial class CatalogChanges
 {
     /// <summary>Another region may be given replicas from now on. One that is known already gets its new
-    /// endpoints.</summary>
+    /// endpoints, behind those that an operator has given.</summary>
     public static Outcome<RegionDefinition> AddRegion(CatalogEdit edit, AddRegionChange change, DateTimeOffset now)
     {
         RegionDefinition region = change.Region.Clone();
         List<RegionDefinition> regions = edit.ReadRegions();
         RegionDefinition? known = regions.Find(one => one.Name == region.Name && one.ClusterId == region.ClusterId);
+        if (!change.ReplacesGiven && known is { GivenEndpoints.Count: > 0 })
+        {
+            region.GivenEndpoints.Clear();
+            region.GivenEndpoints.Add(known.GivenEndpoints);
+        }
+
+        if (region.GivenEndpoints.Count > 0)
+        {
+            SetEndpoints(region, region.Endpoints);
+        }
+
         if (Check(region) is { } malformed)
         {
             return malformed;
@@ -42,6 +53,14 @@ public static partial class CatalogChanges
         }
 
         return region;
+    }
+
+    /// <summary>The given endpoints, then as many others as there is room for.</summary>
+    public static void SetEndpoints(RegionDefinition region, IEnumerable<string> others)
+    {
+        string[] all = [.. region.GivenEndpoints.Union(others, StringComparer.Ordinal).Take(Limits.RegionEndpointsMax)];
+        region.Endpoints.Clear();
+        region.Endpoints.Add(all);
     }
 
     /// <summary>Forgets a region. Replicas that were being deleted there are taken for deleted, and those of a lost
@@ -105,6 +124,7 @@ public static partial class CatalogChanges
         => region.Name.Length is 0 or > Limits.RegionNameLengthMax || region.Id != RegionId.Of(region.Name)
             || region.ClusterId.Length == 0 ? ApiErrors.RegionMalformed("its name or its id")
             : region.Endpoints.Count is 0 or > Limits.RegionEndpointsMax || !region.Endpoints.All(IsAddress)
+                || region.GivenEndpoints.Count > Limits.RegionEndpointsMax
                 ? ApiErrors.RegionMalformed("its endpoints")
             : region.Authorities.Sum(static one => one.Length) > Limits.RegionAuthorityBytesMax
                 ? ApiErrors.RegionMalformed("its authorities")

@@ -16,20 +16,19 @@ public sealed class RegionClient : IRegionChannel, IDisposable
     /// <summary>Says how long requests are compressed; answers are as the other end wants it.</summary>
     private static readonly Metadata s_headers = new() { { "grpc-internal-encoding-request", "gzip" } };
 
-    private readonly GrpcChannel[] _channels;
+    private readonly Dictionary<string, GrpcChannel> _channels;
     private readonly Regions.RegionsClient[] _clients;
     private readonly string[] _endpoints;
     private readonly TimeProvider _time;
     private int _answered;
 
-    /// <param name="endpoints">host:port of the gRPC doors of its replicators, at least one.</param>
-    /// <param name="first">Which of them to ask first, so that many clients spread.</param>
-    public RegionClient(IEnumerable<string> endpoints, int first, TimeProvider time, ChannelTls? tls = null)
+    /// <param name="endpoints">host:port of the gRPC doors of its replicators, at least one, in the order in which they
+    /// are tried; one may come several times.</param>
+    public RegionClient(IEnumerable<string> endpoints, TimeProvider time, ChannelTls? tls = null)
     {
         _endpoints = [.. endpoints];
-        _channels = [.. _endpoints.Select(endpoint => Open(endpoint, tls))];
-        _clients = [.. _channels.Select(static channel => new Regions.RegionsClient(channel))];
-        _answered = first % _channels.Length;
+        _channels = _endpoints.Distinct().ToDictionary(static endpoint => endpoint, endpoint => Open(endpoint, tls));
+        _clients = [.. _endpoints.Select(endpoint => new Regions.RegionsClient(_channels[endpoint]))];
         _time = time;
     }
 
@@ -62,7 +61,7 @@ public sealed class RegionClient : IRegionChannel, IDisposable
 
     public void Dispose()
     {
-        foreach (GrpcChannel channel in _channels)
+        foreach (GrpcChannel channel in _channels.Values)
         {
             channel.Dispose();
         }
@@ -93,7 +92,7 @@ public sealed class RegionClient : IRegionChannel, IDisposable
         int first = Volatile.Read(ref _answered);
         for (int tried = 1; ; tried++)
         {
-            int at = (first + tried - 1) % _channels.Length;
+            int at = (first + tried - 1) % _clients.Length;
             try
             {
                 TResponse response = await call(
@@ -105,10 +104,10 @@ public sealed class RegionClient : IRegionChannel, IDisposable
             {
                 throw new OperationCanceledException(token);
             }
-            catch (RpcException e) when (tried == _channels.Length || late.IsCancellationRequested
+            catch (RpcException e) when (tried == _clients.Length || late.IsCancellationRequested
                 || e.StatusCode == StatusCode.PermissionDenied)
             {
-                Volatile.Write(ref _answered, (at + 1) % _channels.Length);
+                Volatile.Write(ref _answered, (at + 1) % _clients.Length);
                 throw new RegionUnreachableException($"{_endpoints[at]}: {ReasonOf(e, late, patience)}", e);
             }
             catch (RpcException)

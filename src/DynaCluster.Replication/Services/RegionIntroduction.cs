@@ -30,11 +30,6 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionLinks link
             return Refuse("That is no whole invitation: copy all that `dyna region invite` has printed.");
         }
 
-        if (asked.Endpoints.Count == 0)
-        {
-            asked.Endpoints.Add(invitation.Region.Endpoints);
-        }
-
         return WhyNoInvitations() is { } refusal ? Refuse(refusal) : await AddAsync(asked, invitation, token);
     }
 
@@ -46,8 +41,8 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionLinks link
     private async Task<AddRegionResponse> AddAsync(
         AddRegionRequest request, InvitationToken? invitation, CancellationToken token)
     {
-        if (request.Endpoints.Count == 0 || !request.Endpoints.All(static endpoint
-            => NodeAddresses.TryParse(endpoint, out _, out _)))
+        string[] endpoints = [.. request.Endpoints.Count > 0 ? request.Endpoints : invitation?.Region.Endpoints ?? []];
+        if (endpoints.Length == 0 || !endpoints.All(static endpoint => NodeAddresses.TryParse(endpoint, out _, out _)))
         {
             return Refuse("endpoints are HOST:GRPCPORT, with commas between them");
         }
@@ -57,7 +52,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionLinks link
         ChannelTls? tls = invitation is null
             ? trust.TlsTo(known ?? new RegionDefinition { Name = request.Name })
             : (trust with { AllowsClearText = false }).TlsTo(invitation.Region);
-        using RegionClient client = new(request.Endpoints, 0, parts.Time, tls);
+        using RegionClient client = new(endpoints, parts.Time, tls);
         try
         {
             RegionDefinition theirs = invitation?.Region ?? await AskWhoAsync(client, token);
@@ -67,12 +62,11 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionLinks link
             }
 
             // What the operator calls it by works from here, which is not certain of what it says itself.
-            string[] said = [.. theirs.Endpoints];
-            theirs.Endpoints.Clear();
-            theirs.Endpoints.Add(
-                request.Endpoints.Union(said, StringComparer.Ordinal).Take(Model.Limits.RegionEndpointsMax));
-            if (await ChangeAsync(new CatalogRequest { AddRegion = new AddRegionChange { Region = theirs } }, token)
-                is { } refusal)
+            theirs.GivenEndpoints.Clear();
+            theirs.GivenEndpoints.Add(request.Endpoints.Distinct().Take(Model.Limits.RegionEndpointsMax));
+            CatalogChanges.SetEndpoints(theirs, theirs.Endpoints);
+            AddRegionChange change = new() { Region = theirs, ReplacesGiven = request.Endpoints.Count > 0 };
+            if (await ChangeAsync(new CatalogRequest { AddRegion = change }, token) is { } refusal)
             {
                 return Refuse(refusal);
             }
@@ -164,7 +158,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionLinks link
     /// <summary>A new cluster may answer at the endpoints of a lost one.</summary>
     private async Task<bool> AnswersAsync(RegionDefinition region, CancellationToken token)
     {
-        using RegionClient client = new(region.Endpoints, 0, parts.Time, trust.TlsTo(region));
+        using RegionClient client = new(region.Endpoints, parts.Time, trust.TlsTo(region));
         try
         {
             return (await client.HelloAsync(new RegionHello(), token)).Region?.ClusterId == region.ClusterId;
@@ -178,7 +172,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionLinks link
     /// <returns>Why it did not take it; null: it did.</returns>
     private async Task<string?> TellAsync(RegionDefinition region, RegionHello hello, CancellationToken token)
     {
-        using RegionClient client = new(region.Endpoints, 0, parts.Time, trust.TlsTo(region));
+        using RegionClient client = new(region.Endpoints, parts.Time, trust.TlsTo(region));
         try
         {
             RegionHelloResponse answer = await client.HelloAsync(hello, token);

@@ -54,10 +54,11 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
         return from link in links.All
                from one in survey.To(link.Id)
                where IsReporter(catalog, one.Lane.Group)
-               group one.State.PendingRecords by (one.Lane.Table, link.Definition.Name) into pending
+               group one.State by (one.Lane.Table, link.Definition.Name) into pending
                where catalog.Find(pending.Key.Table) is not null
                select new PendingChanges(
-                   catalog.Find(pending.Key.Table)!.Schema.Name, pending.Key.Name, pending.Sum()); // it was found
+                   catalog.Find(pending.Key.Table)!.Schema.Name, pending.Key.Name, // it was found
+                   pending.Sum(static state => state.PendingRecords), pending.Max(survey.LagOf));
     }
 
     /// <summary>One node speaks of each group: its leader's, or the first replicator if that is none.</summary>

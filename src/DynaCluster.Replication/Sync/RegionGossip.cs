@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -88,18 +87,16 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
     /// <param name="said">The region as it presents itself.</param>
     public async Task LearnAsync(RegionLink link, RegionDefinition? said, CancellationToken token)
     {
-        if (said is null || (said.Endpoints.All(link.Definition.Endpoints.Contains)
-            && (said.Authorities.Count == 0 || said.Authorities.Equals(link.Definition.Authorities))))
+        RegionDefinition known = link.Definition, renewed = known.Clone();
+        CatalogChanges.SetEndpoints(renewed, [.. said?.Endpoints ?? [], .. known.Endpoints]);
+        if (said is null || (renewed.Endpoints.All(known.Endpoints.Contains)
+            && (said.Authorities.Count == 0 || said.Authorities.Equals(known.Authorities))))
         {
             return;
         }
 
-        RegionDefinition renewed = link.Definition.Clone();
         renewed.Authorities.Clear();
         renewed.Authorities.Add(said.Authorities);
-        renewed.Endpoints.Clear();
-        renewed.Endpoints.Add(
-            said.Endpoints.Union(link.Definition.Endpoints, StringComparer.Ordinal).Take(Limits.RegionEndpointsMax));
         Outcome<TableDefinition> outcome = await parts.Client.ChangeCatalogAsync(
             new CatalogRequest { AddRegion = new AddRegionChange { Region = renewed } }, token);
         if (outcome.Error is { Status: < 500 } error)

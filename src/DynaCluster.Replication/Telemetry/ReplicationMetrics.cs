@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Replication.Telemetry;
 
@@ -9,18 +10,16 @@ internal sealed class ReplicationMetrics : IDisposable
     public const string MeterName = "DynaCluster.Replication";
 
     private readonly Meter _meter = new(MeterName);
-    private readonly Histogram<long> _latency;
+    private readonly Histogram<double> _latency;
 
     /// <param name="pending">Read when the metrics are.</param>
     public ReplicationMetrics(Func<IEnumerable<PendingChanges>> pending)
     {
-        _latency = _meter.CreateHistogram<long>(
-            "dynacluster.replication.latency", "ms", "From a write to its arrival in another region");
-        _meter.CreateObservableGauge(
-            "dynacluster.replication.pending",
-            () => pending().Select(static one => new Measurement<long>(one.Records, Tags(one.Table, one.Region))),
-            "{record}",
-            "Changes that another region has not got yet");
+        _latency = _meter.Histogram(MetricList.RegionLatency);
+        _meter.Observe(MetricList.RegionPending, () => pending()
+            .Select(static one => Instruments.Of(one.Records, one.Table, one.Region)));
+        _meter.Observe(MetricList.RegionLag, () => pending()
+            .Select(static one => Instruments.Of(one.LagMs / 1000.0, one.Table, one.Region)));
     }
 
     /// <param name="milliseconds">Of the oldest change that was delivered.</param>
@@ -39,4 +38,5 @@ internal sealed class ReplicationMetrics : IDisposable
 }
 
 /// <param name="Region">Name of the region that lacks them.</param>
-internal readonly record struct PendingChanges(string Table, string Region, long Records);
+/// <param name="LagMs">Age of the oldest.</param>
+internal readonly record struct PendingChanges(string Table, string Region, long Records, long LagMs);

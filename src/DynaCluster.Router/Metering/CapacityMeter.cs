@@ -1,12 +1,12 @@
 using System.Diagnostics.Metrics;
 using DynaCluster.Model.Errors;
+using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Router.Metering;
 
 /// <summary>
 /// Counts the capacity units that tables consume at this router, as DynamoDB would bill them: also those of writes
-/// whose
-/// condition failed, which their answers do not show.
+/// whose condition failed, which their answers do not show.
 /// </summary>
 public sealed class CapacityMeter : IDisposable
 {
@@ -20,10 +20,8 @@ public sealed class CapacityMeter : IDisposable
 
     public CapacityMeter()
     {
-        _reads = _meter.CreateCounter<double>(
-            "dynacluster.consumed_read_capacity_units", "{unit}", "Read capacity units consumed");
-        _writes = _meter.CreateCounter<double>(
-            "dynacluster.consumed_write_capacity_units", "{unit}", "Write capacity units consumed");
+        _reads = _meter.Counter<double>(MetricList.ReadUnits);
+        _writes = _meter.Counter<double>(MetricList.WriteUnits);
     }
 
     public void Read(string table, double units)

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using DynaCluster.Model.Errors;
+using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Router.Metering;
 
@@ -8,14 +9,16 @@ internal static class RequestMeter
 {
     private static readonly Meter s_meter = new(CapacityMeter.MeterName);
 
-    private static readonly Histogram<double> s_duration = s_meter.CreateHistogram(
-        "dynacluster.request.duration", "s", "From a request that was read and admitted to its answer",
-        advice: new InstrumentAdvice<double>
-        {
-            HistogramBucketBoundaries = [0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.1, 0.25, 1, 2.5, 10],
-        });
+    private static readonly Histogram<double> s_duration = s_meter.Histogram(MetricList.Requests);
 
     public static void Record(string operation, ApiError? error, TimeSpan duration) => s_duration.Record(
-        duration.TotalSeconds, new("operation", operation),
-        new("outcome", error is null ? "ok" : error.Status < 500 ? "refused" : "failed"));
+        duration.TotalSeconds, new("operation", operation), new("outcome", OutcomeOf(error)));
+
+    private static string OutcomeOf(ApiError? error) => error switch
+    {
+        null => RequestLabels.Ok,
+        { Status: >= 500 } => RequestLabels.Failed,
+        { Type: "ProvisionedThroughputExceededException" or "ThrottlingException" } => RequestLabels.Throttled,
+        _ => RequestLabels.Refused,
+    };
 }

@@ -1,6 +1,8 @@
+using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using DynaCluster.Model.Errors;
 using DynaCluster.Router.Metering;
+using DynaCluster.Telemetry.Traces;
 
 namespace DynaCluster.Router.Requests;
 
@@ -30,6 +32,7 @@ internal sealed class OperationRunner(RouterContext context)
     public async ValueTask<ApiError?> RunAsync<TCall>(TCall call, CancellationToken token)
         where TCall : IOperationCall
     {
+        using Activity? span = Spans.StartRequest(call.Operation);
         long begun = context.Time.GetTimestamp();
         ApiError? error;
         try
@@ -50,6 +53,11 @@ internal sealed class OperationRunner(RouterContext context)
                 _failures.Add(call.Operation, failure);
                 error = ApiErrors.InternalFailure;
             }
+        }
+
+        if (error is not null)
+        {
+            span?.NoteError(error.Type, isFailure: error.Status >= 500);
         }
 
         RequestMeter.Record(call.Operation, error, context.Time.GetElapsedTime(begun));

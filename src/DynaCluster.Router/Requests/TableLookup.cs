@@ -4,6 +4,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry.Traces;
 
 namespace DynaCluster.Router.Requests;
 
@@ -33,6 +34,10 @@ internal readonly struct TableLookup
         _entry = entry;
         NameError = nameError;
         Missing = missing;
+        if (entry is not null)
+        {
+            Spans.NoteTable(entry.Schema.Name);
+        }
     }
 
     /// <summary>The table, when there is no error.</summary>

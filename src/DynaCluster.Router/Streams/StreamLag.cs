@@ -4,6 +4,7 @@ using DynaCluster.Model.Changes;
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
+using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Router.Streams;
 
@@ -11,14 +12,8 @@ namespace DynaCluster.Router.Streams;
 /// shows, and nothing when it shows none.</summary>
 internal sealed class StreamLag
 {
-    private static readonly InstrumentAdvice<double> s_advice = new()
-    {
-        HistogramBucketBoundaries = [0.1, 0.5, 1, 5, 15, 60, 300, 900, 3600, 14_400, 43_200, 86_400],
-    };
-
     private readonly MetricNames<string> _tables = new("(other)");
-    private readonly Histogram<double> _lag = new Meter(CapacityMeter.MeterName)
-        .CreateHistogram("dynacluster.stream.lag", "s", advice: s_advice);
+    private readonly Histogram<double> _lag = new Meter(CapacityMeter.MeterName).Histogram(MetricList.StreamLag);
 
     public void Read(string table, IReadOnlyList<Change> changes, DateTimeOffset now)
     {

@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry.Traces;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
@@ -51,6 +52,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     public async ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
     {
         PartitionCall call = PartitionCall.Of(request);
+        call.TraceParent = Spans.Current?.Id ?? "";
         PendingAnswer pending = new() { IsRepeatable = request.IsRepeatable };
         if (!TryQueue(call, pending))
         {

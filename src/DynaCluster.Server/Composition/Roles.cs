@@ -21,6 +21,7 @@ using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
 using DynaCluster.Storage.Folders;
 using DynaCluster.Storage.Partitions;
+using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Server.Composition;
 
@@ -94,9 +95,7 @@ public static class Roles
     public static KeyDesk CreateKeys(ServerOptions options, ClusterNode node, ServerSecrets secrets, Random random)
     {
         AccessState state = new(node.Host.Catalog, secrets.Keyring, options.Auth, TimeProvider.System);
-        secrets.Meter.CreateObservableCounter(
-            "dynacluster.auth.refusals", () => state.Refusals.Total, "{request}",
-            "Requests without a valid signature or the right; with --auth observe they are served");
+        secrets.Meter.Observe(MetricList.AuthRefusals, () => state.Refusals.Total);
         return new KeyDesk(node.Identity, state, CreateClient(node, random), ChannelTls.BetweenNodes(secrets.Node));
     }
 
@@ -136,7 +135,7 @@ public static class Roles
             Client = CreateClient(node, random),
             LeaderOf = node.LeaderOf,
             Connect = region => new RegionClient(
-                region.Endpoints, (int)node.Identity.Node, TimeProvider.System, trust.TlsTo(region)),
+                EndpointOrder.Of(region, node.Identity.Node), TimeProvider.System, trust.TlsTo(region)),
             Time = TimeProvider.System,
             Random = new Random(random.Next()),
             Log = logging.CreateLogger("DynaCluster.Replication"),

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Runtime.InteropServices;
 using System.Text;
@@ -22,6 +23,7 @@ using DynaCluster.Server.Folders;
 using DynaCluster.Server.Logging;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
+using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Server.Composition;
 
@@ -34,6 +36,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     private readonly ILogger _log = logging.CreateLogger("DynaCluster.Server");
     private readonly TaskCompletionSource<string> _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _starting = new();
+    private readonly Meter _meter = new("DynaCluster.Server");
     private Duty[] _duties = [];
     private ServerSecrets? _secrets;
     private DataFolder? _folder;
@@ -83,7 +86,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
     public async ValueTask DisposeAsync()
     {
-        _node?.Host.EndWaits();
+        _node?.BeginStop();
         await Task.WhenAll(
             StopDoorAsync(Interlocked.Exchange(ref _door, null)),
             StopDoorAsync(Interlocked.Exchange(ref _grpc, null)));
@@ -106,6 +109,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         await StopDoorAsync(Interlocked.Exchange(ref _admin, null));
         Interlocked.Exchange(ref _folder, null)?.Dispose();
         await (Interlocked.Exchange(ref _secrets, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _meter.Dispose();
         _starting.Dispose();
     }
 
@@ -114,6 +118,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         ServerSecrets secrets = _secrets = new ServerSecrets(options, _log);
         _folder = DataFolder.Open(options);
         PortCheck.Run(options);
+        _meter.Observe(MetricList.Ready, () => WhyNotReady() is null ? 1 : 0);
+        _meter.Observe(MetricList.HeapLimit, static () => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
         _admin = AdminDoor.Build(options, logging, secrets, WhyNotReady);
         string admin = await HttpDoor.StartAsync(
             _admin, new IPEndPoint(options.AdminBind, options.AdminPort), OptionTable.AdminPort.Name,
@@ -187,7 +193,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
         ItemsService items = new(router, operations);
         services.Add(GrpcDoorService.Of(items, gate));
-        _door = DynamoDoor.Build(options, logging, secrets, new DynamoEndpoint(router, operations) { Gate = gate });
+        _door = DynamoDoor.Build(
+            options, logging, secrets, new DynamoEndpoint(router, operations) { Gate = gate }, WhyNotReady);
         return await HttpDoor.StartAsync(_door, new IPEndPoint(options.Bind, options.Port), OptionTable.Port.Name);
     }
 
@@ -211,7 +218,9 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     }
 
     private string? WhyNotReady()
-        => !_ready ? "starting or stopping" : _node is { Host.IsReady: true } ? null : "a group has no leader";
+        => !_ready || _node is not { } node ? "starting or stopping"
+            : node.FindGroupsBehind() is [_, ..] groups ? $"catching up in the groups {string.Join(", ", groups)}"
+            : null;
 
     private void Announce(string endpoint, string grpc, string admin, bool asksForCredentials)
     {

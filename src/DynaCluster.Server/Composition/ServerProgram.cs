@@ -46,6 +46,7 @@ public static class ServerProgram
 
             using ILoggerFactory logging = ConsoleLogging.Create(
                 isTerminal: !Console.IsOutputRedirected, toStandardError: options.IsEphemeral);
+            using OtlpExport? export = OtlpExport.Start(options, logging.CreateLogger("DynaCluster.Server"));
             await using ServerHost host = new(options, logging);
             return await host.RunAsync();
         }

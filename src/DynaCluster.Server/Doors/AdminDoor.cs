@@ -6,18 +6,20 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
+using DynaCluster.Telemetry.Metrics;
+using DynaCluster.Telemetry.Traces;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 
 namespace DynaCluster.Server.Doors;
 
-/// <summary>The operator's door: /metrics (Prometheus), /healthz (the process lives) and /readyz (it serves
-/// requests).</summary>
+/// <summary>The operator's door: /metrics (Prometheus), /healthz (the process lives) and /readyz (it serves,
+/// and has caught up).</summary>
 public static class AdminDoor
 {
-    /// <param name="isReady">Asked at each /readyz; null when it is, else why it is not.</param>
+    /// <param name="whyNotReady">Asked at each /readyz; null when it is ready.</param>
     public static WebApplication Build(
-        ServerOptions options, ILoggerFactory logging, ServerSecrets secrets, Func<string?> isReady)
+        ServerOptions options, ILoggerFactory logging, ServerSecrets secrets, Func<string?> whyNotReady)
     {
         AdminHosts hosts = new(options.AdminBind, options.Host);
         WebApplicationBuilder builder = HttpDoor.CreateBuilder(
@@ -25,7 +27,8 @@ public static class AdminDoor
             IPAddress.IsLoopback(options.AdminBind) && secrets.MetricsToken is null ? null : secrets.ForClients);
         builder.Services.AddOpenTelemetry().ConfigureResource(process => process.AddService("dynacluster"))
             .WithMetrics(metrics => metrics
-                .AddMeter("DynaCluster*", "System.Runtime", "Microsoft.AspNetCore.Server.Kestrel")
+                .AddMeter([.. MetricList.Meters])
+                .SetExemplarFilter(Spans.IsOn ? ExemplarFilterType.TraceBased : ExemplarFilterType.AlwaysOff)
                 .AddPrometheusExporter());
         WebApplication door = builder.Build();
         door.Use((context, next) => TlsListener.IsEncrypted(context) ? next(context)
@@ -43,9 +46,18 @@ public static class AdminDoor
         }
 
         door.UseOpenTelemetryPrometheusScrapingEndpoint("/metrics");
-        door.Run(context => AnswerAsync(context, isReady));
+        door.Run(context => context.Request.Path.Value switch
+        {
+            "/healthz" => WriteAsync(context, StatusCodes.Status200OK, "ok"),
+            "/readyz" => AnswerReadinessAsync(context, whyNotReady()),
+            _ => WriteAsync(context, StatusCodes.Status404NotFound, "see /metrics, /healthz and /readyz"),
+        });
         return door;
     }
+
+    /// <param name="whyNot">Null: it is ready.</param>
+    internal static Task AnswerReadinessAsync(HttpContext context, string? whyNot) => WriteAsync(
+        context, whyNot is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, whyNot ?? "ok");
 
     /// <summary>--health asks at the address that the door listens on.</summary>
     private static bool IsOfThisMachine(ConnectionInfo connection)
@@ -58,19 +70,6 @@ public static class AdminDoor
         context.Response.Headers.WWWAuthenticate = "Bearer";
         return WriteAsync(
             context, StatusCodes.Status401Unauthorized, "send that of --metrics-token: Authorization: Bearer TOKEN");
-    }
-
-    private static Task AnswerAsync(HttpContext context, Func<string?> isReady)
-    {
-        (int status, string text) = context.Request.Path.Value switch
-        {
-            "/healthz" => (StatusCodes.Status200OK, "ok"),
-            "/readyz" => isReady() is { } reason
-                ? (StatusCodes.Status503ServiceUnavailable, reason)
-                : (StatusCodes.Status200OK, "ok"),
-            _ => (StatusCodes.Status404NotFound, "see /metrics, /healthz and /readyz"),
-        };
-        return WriteAsync(context, status, text);
     }
 
     private static Task WriteAsync(HttpContext context, int status, string text)

@@ -13,10 +13,16 @@ namespace DynaCluster.Server.Doors;
 public static class DynamoDoor
 {
     public static WebApplication Build(
-        ServerOptions options, ILoggerFactory logging, ServerSecrets secrets, DynamoEndpoint endpoint)
+        ServerOptions options, ILoggerFactory logging, ServerSecrets secrets, DynamoEndpoint endpoint,
+        Func<string?> whyNotReady)
     {
         IPEndPoint address = new(options.Bind, options.Port);
         WebApplication door = HttpDoor.CreateBuilder(address, logging, secrets.ForClients).Build();
+
+        // Before all guards: a probe has no key, and does not come by the proxies.
+        door.Use((context, next) => context.Request is { Method: "GET" or "HEAD", Path.Value: "/readyz" }
+            ? AdminDoor.AnswerReadinessAsync(context, whyNotReady())
+            : next(context));
         IReadOnlyList<IPNetwork> proxies = options.Security.Proxies;
         bool takesAll = options.TakesClearText && (proxies.Count == 0 || options.Insecure);
         if (!takesAll)
@@ -43,6 +49,7 @@ public static class DynamoDoor
                 => ConsoleFiles.Takes(context.Request) ? files.ServeAsync(context) : next(context));
         }
 
+        HttpDoor.FollowTraces(door);
         door.Run(endpoint.HandleAsync);
         return door;
     }

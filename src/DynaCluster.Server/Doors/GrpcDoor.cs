@@ -40,6 +40,7 @@ public static class GrpcDoor
         builder.Services.AddSingleton(_ => new ReflectionServiceImpl([.. services.SelectMany(s => s.Descriptors)]));
         WebApplication door = builder.Build();
         door.Use(gate.ServeAsync);
+        HttpDoor.FollowTraces(door);
         foreach (GrpcDoorService service in services)
         {
             service.Map(door);

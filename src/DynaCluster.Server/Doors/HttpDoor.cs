@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
+using DynaCluster.Telemetry.Traces;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
@@ -65,6 +66,22 @@ public static class HttpDoor
             });
         });
         return builder;
+    }
+
+    /// <summary>Makes requests a part of their callers' traces. Adds nothing to the door while tracing is off.
+    /// </summary>
+    public static void FollowTraces(WebApplication door)
+    {
+        if (Spans.IsOn)
+        {
+            // It is async, so that the next request of the connection does not inherit the caller.
+            door.Use(static async (context, next) =>
+            {
+                IHeaderDictionary headers = context.Request.Headers;
+                Spans.Follow(TraceHeaders.Parse(headers.TraceParent, headers.TraceState, headers["X-Amzn-Trace-Id"]));
+                await next(context);
+            });
+        }
     }
 
     /// <returns>Where it listens, e.g. http://127.0.0.1:8000 (with the port that was picked for 0).</returns>

@@ -40,4 +40,14 @@ internal static partial class ServerEvents
     [LoggerMessage(11, LogLevel.Warning,
         "Whoever reaches {Address} can act as a node, whatever --auth says: use --certs without --clear-node-port")]
     public static partial void NodePortOpen(this ILogger logger, string address);
+
+    [LoggerMessage(12, LogLevel.Information, "Sending {Signal} by OTLP to {Collector}")]
+    public static partial void Exporting(this ILogger logger, string signal, string collector);
+
+    [LoggerMessage(13, LogLevel.Warning, "No {Signal} are sent: set {Variable} to a URL like http://collector:4317")]
+    public static partial void ExportRefused(this ILogger logger, string signal, string variable);
+
+    [LoggerMessage(14, LogLevel.Warning, "Traces or metrics are lost ({Reason}): check the collector, and that "
+        + "OTEL_EXPORTER_OTLP_PROTOCOL fits its port (grpc for 4317, http/protobuf for 4318)")]
+    public static partial void ExportFailed(this ILogger logger, string? reason);
 }

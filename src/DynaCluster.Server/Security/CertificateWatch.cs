@@ -1,4 +1,3 @@
-using System.Diagnostics.Metrics;
 using System.Security.Cryptography;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
@@ -41,12 +40,11 @@ public sealed class CertificateWatch : Duty
 
     public NodeCertificates Certificates { get; }
 
-    public Measurement<double> SecondsLeft
-        => new(Math.Floor((Certificates.Current.Expires - _time.GetUtcNow()).TotalSeconds), Tag);
+    public double SecondsLeft => Math.Floor((Certificates.Current.Expires - _time.GetUtcNow()).TotalSeconds);
 
-    public Measurement<int> Refused => new(_refusal is null ? 0 : 1, Tag);
+    public bool IsRefused => _refusal is not null;
 
-    private KeyValuePair<string, object?> Tag => new("certificate", _used.AuthorityPem is null ? "public" : "node");
+    public string Name => _used.AuthorityPem is null ? "public" : "node";
 
     /// <summary>Files that were refused are tried each time: they may have been too early.</summary>
     public void Look()

@@ -6,6 +6,7 @@ using DynaCluster.Node.Keys;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Server.Options;
+using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Server.Security;
 
@@ -26,12 +27,10 @@ public sealed class ServerSecrets : IAsyncDisposable
         _watches = [.. new[] { security.Certs, security.PublicCerts }.OfType<string>().Select((folder, at)
             => new CertificateWatch(
                 new(folder, options.Region, IsPublic: at > 0, security.ClearNodePort), TimeProvider.System, log))];
-        Meter.CreateObservableGauge(
-            "dynacluster.certificate.expires", () => _watches.Select(static watch => watch.SecondsLeft), "s",
-            "Until the certificate in use ends");
-        Meter.CreateObservableGauge(
-            "dynacluster.certificate.refused", () => _watches.Select(static watch => watch.Refused), null,
-            "1 while the files of a certificate cannot be used");
+        Meter.Observe(MetricList.CertificateExpires, () => _watches
+            .Select(static watch => Instruments.Of(watch.SecondsLeft, watch.Name)));
+        Meter.Observe(MetricList.CertificateRefused, () => _watches
+            .Select(static watch => Instruments.Of(watch.IsRefused, watch.Name)));
         Array.ForEach(_watches, static watch => watch.Start());
     }
 

@@ -24,6 +24,7 @@ public sealed class DiskReserve : IDisposable
     private readonly Lock _sampling = new();
     private DiskSpace _space;
     private long _room;
+    private long _free;
     private long _sampledAt;
     private TimeSpan _interval;
     private volatile bool _growingWritesRefused;
@@ -61,7 +62,7 @@ public sealed class DiskReserve : IDisposable
         }
     }
 
-    /// <summary>As last sampled; for metrics.</summary>
+    /// <summary>As last sampled.</summary>
     public DiskSpace Space
     {
         get
@@ -72,6 +73,9 @@ public sealed class DiskReserve : IDisposable
             }
         }
     }
+
+    /// <summary>What is compared with the reserve, as last sampled. It never waits for the disk.</summary>
+    public long FreeBytes => Math.Max(0, Interlocked.Read(ref _free));
 
     public long ReserveBytes => _reserveBytes ?? new DiskShares(Interlocked.Read(ref _room)).ReserveBytes;
 
@@ -98,6 +102,7 @@ public sealed class DiskReserve : IDisposable
 
         // What the ballast holds counts as free: it is room that deletes and flushes can have.
         long free = _space.Available + (_ballast?.HeldBytes ?? 0);
+        Interlocked.Exchange(ref _free, free);
         _growingWritesRefused = _growingWritesRefused ? free < reserve + (reserve / ReturnShare) : free < reserve;
         if (_ballast is null)
         {

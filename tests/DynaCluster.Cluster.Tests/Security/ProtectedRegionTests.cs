@@ -56,7 +56,7 @@ public sealed class ProtectedRegionTests
     }
 
     private static RegionClient To(AdminClient region, ChannelTls tls)
-        => new([region.Endpoint], 0, TimeProvider.System, tls);
+        => new([region.Endpoint], TimeProvider.System, tls);
 
     private static async Task AssertKeptFromTableAsync(AdminClient admin, ChannelTls asThird, ChannelTls asReplica)
     {

@@ -20,6 +20,7 @@ public sealed class FolderTests
             "Topology", Root,
         ],
         ["DynaCluster.Protocol"] = ["Api", "Security", "Channels", Root, "Safety"],
+        ["DynaCluster.Telemetry"] = ["Metrics", "Graphs", "Alerts", "Traces", Root],
         ["DynaCluster.Expressions"] = ["Syntax", "Plans", "Evaluation", "Binding", Root, "Legacy"],
         ["DynaCluster.Consensus"] =
             ["Faults", "Links", "Frames", "Logs", "Replication", "Snapshots", "Engine", "Ports", Root],

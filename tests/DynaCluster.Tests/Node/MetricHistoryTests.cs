@@ -1,5 +1,6 @@
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry.Graphs;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Node;

@@ -22,7 +22,7 @@ public sealed class NodeReplicaTests
 
     [Fact]
     public void A_node_without_a_replica_starts() => Run(static async bed
-        => Assert.Equal((true, 0), (bed.Host.IsReady, bed.Host.Replicas.Count)));
+        => Assert.Equal((true, 0), (bed.Host.IsStarted, bed.Host.Replicas.Count)));
 
     [Fact]
     public void Without_a_replica_of_the_catalog_its_changes_are_unavailable() => Run(static async bed

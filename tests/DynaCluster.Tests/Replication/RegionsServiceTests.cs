@@ -77,6 +77,20 @@ public sealed class RegionsServiceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_given_endpoint_stays_first_when_the_region_names_32_others_which_are_noted_once()
+    {
+        RegionDefinition known = ReplicationBed.Region, large = ReplicationBed.Region;
+        known.GivenEndpoints.Add(known.Endpoints);
+        large.Endpoints.Clear();
+        large.Endpoints.Add(Enumerable.Range(0, 32).Select(static node => $"inner-{node}:8001"));
+        await _parts.Desk.LearnAsync(new RegionLink(0, known, _bed.Parts.Connect(known)), large, Token);
+        known = _changes[0].AddRegion.Region;
+        await _parts.Desk.LearnAsync(new RegionLink(0, known, _bed.Parts.Connect(known)), large, Token);
+        Assert.Equal(
+            ["10.0.0.1:8001", .. large.Endpoints.Take(31)], Assert.Single(_changes).AddRegion.Region.Endpoints);
+    }
+
+    [Fact]
     public void A_region_that_shares_a_table_and_was_not_introduced_is_shown_as_a_problem()
     {
         _bed.IsIntroduced = false;

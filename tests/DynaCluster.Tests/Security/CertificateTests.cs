@@ -51,12 +51,12 @@ public sealed class CertificateTests : IDisposable, ILogger
         watch.Look();
         watch.Look();
         Assert.Same(before, watch.Certificates.Current);
-        Assert.Equal(1, watch.Refused.Value);
+        Assert.True(watch.IsRefused);
         Assert.Contains(fault, Assert.Single(_lines));
 
         _own.Issue(Region, [], days: 5);
         watch.Look();
-        Assert.Equal((0, 5), (watch.Refused.Value, Math.Round(watch.SecondsLeft.Value / 86_400)));
+        Assert.Equal((false, 5), (watch.IsRefused, Math.Round(watch.SecondsLeft / 86_400)));
     }
 
     [Fact]

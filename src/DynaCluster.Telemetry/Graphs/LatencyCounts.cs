@@ -1,7 +1,7 @@
-namespace DynaCluster.Node.Telemetry;
+namespace DynaCluster.Telemetry.Graphs;
 
 /// <summary>Durations from 1 µs to a minute, counted in buckets that are 9 % apart. Thread-safe.</summary>
-internal sealed class LatencyCounts
+public sealed class LatencyCounts
 {
     private const int BucketsPerDoubling = 8;
     private const int Doublings = 26;

@@ -1,0 +1,12 @@
+using DynaCluster.Telemetry.Metrics;
+
+namespace DynaCluster.Telemetry.Graphs;
+
+/// <param name="Unit">For people: /s, ms, MB.</param>
+/// <param name="Query">PromQL with the dashboard's variables.</param>
+/// <param name="Lines">The labels that tell the query's lines apart, with commas between.</param>
+public sealed record GraphDefinition(string Title, string Unit, MetricDefinition Metric, string Query, string Lines)
+{
+    /// <summary>The same at one node, for the console. Null: it takes a Prometheus.</summary>
+    public Func<MetricInterval, double>? AtNode { get; init; }
+}

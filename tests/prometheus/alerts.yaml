@@ -1,0 +1,248 @@
+# For promtool test rules (./dev monitoring): each alert is raised by its trouble, and not by what only looks like it.
+rule_files: [../../deploy/prometheus/alerts.yaml]
+tests:
+  - name: a node that stays behind, not one that restarts
+    interval: 1m
+    input_series:
+      - series: up{job="dynacluster", instance="a"}
+        values: 1x20
+      - series: dynacluster_ready{job="dynacluster", instance="a"}
+        values: 0x20
+      - series: dynacluster_ready{job="dynacluster", instance="b"}
+        values: 1x13 0 0 1
+    alert_rule_test:
+      - alertname: DynaClusterNodeNotReady
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical, instance: a }
+            exp_annotations:
+              summary: a is down or not ready.
+              runbook: docs/operations/alerts.md#a-node-is-not-ready
+
+  - name: a killed node, once
+    interval: 1m
+    input_series:
+      - series: up{job="dynacluster", instance="a"}
+        values: 0x20
+      - series: dynacluster_peer_silent{job="dynacluster", instance="b", peer="a:8002"}
+        values: 1x20
+    alert_rule_test:
+      - alertname: DynaClusterNodeNotReady
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical, instance: a }
+            exp_annotations:
+              summary: a is down or not ready.
+              runbook: docs/operations/alerts.md#a-node-is-not-ready
+
+  - name: a pod that is no target any more
+    interval: 1m
+    input_series:
+      - series: up{job="dynacluster", instance="b"}
+        values: 1x20
+      - series: dynacluster_peer_silent{job="dynacluster", instance="b", peer="a:8002"}
+        values: 1x20
+    alert_rule_test:
+      - alertname: DynaClusterNodeNotReady
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical, peer: "a:8002" }
+            exp_annotations:
+              summary: a:8002 is down or not ready.
+              runbook: docs/operations/alerts.md#a-node-is-not-ready
+
+  - name: all pods are gone
+    interval: 1m
+    input_series:
+      - series: up{job="dynacluster", instance="a"}
+        values: 1 1 stale
+    alert_rule_test:
+      - alertname: DynaClusterNodeNotReady
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { severity: critical }
+            exp_annotations:
+              summary: Every node is down or not ready.
+              runbook: docs/operations/alerts.md#a-node-is-not-ready
+
+  - name: only the group that nobody leads
+    interval: 1m
+    input_series:
+      - series: dynacluster_group_leading{job="dynacluster", instance="a", group="1"}
+        values: 0x20
+      - series: dynacluster_group_leading{job="dynacluster", instance="a", group="2"}
+        values: 0x20
+      - series: dynacluster_group_leading{job="dynacluster", instance="b", group="2"}
+        values: 1x20
+    alert_rule_test:
+      - alertname: DynaClusterNoLeader
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical, group: "1" }
+            exp_annotations:
+              summary: Group 1 has no leader and takes no writes.
+              runbook: docs/operations/alerts.md#a-group-has-no-leader
+
+  - name: only where there is a leader to be behind
+    interval: 1m
+    input_series:
+      - series: dynacluster_replica_behind{job="dynacluster", instance="a", group="1"}
+        values: 1x20
+      - series: dynacluster_replica_behind{job="dynacluster", instance="a", group="2"}
+        values: 1x20
+      - series: dynacluster_group_leading{job="dynacluster", instance="b", group="1"}
+        values: 1x20
+    alert_rule_test:
+      - alertname: DynaClusterReplicaBehind
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, instance: a, group: "1" }
+            exp_annotations:
+              summary: a is behind in group 1.
+              runbook: docs/operations/alerts.md#a-replica-is-behind
+
+  - name: before the reserve is reached
+    interval: 1m
+    input_series:
+      - series: dynacluster_disk_free_bytes{job="dynacluster", instance="a"}
+        values: 2048x20
+      - series: dynacluster_disk_reserve_bytes{job="dynacluster", instance="a"}
+        values: 1024x20
+      - series: dynacluster_disk_free_bytes{job="dynacluster", instance="b"}
+        values: 2049x20
+      - series: dynacluster_disk_reserve_bytes{job="dynacluster", instance="b"}
+        values: 1024x20
+    alert_rule_test:
+      - alertname: DynaClusterDiskFull
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical, instance: a }
+            exp_annotations:
+              summary: a has 2kiB of its disk left.
+              runbook: docs/operations/disk-full.md
+
+  - name: a disk that stands, not a busy one
+    interval: 1m
+    input_series:
+      - series: dynacluster_log_sync_wait_seconds{job="dynacluster", instance="a"}
+        values: 0+60x20
+      - series: dynacluster_log_sync_wait_seconds{job="dynacluster", instance="b"}
+        values: 0.2x20
+    alert_rule_test:
+      - alertname: DynaClusterDiskHangs
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical, instance: a }
+            exp_annotations:
+              summary: a has waited 15m 0s for its disk.
+              runbook: docs/operations/alerts.md#a-disk-hangs
+
+  - name: neither failed conditions nor reads count
+    interval: 1m
+    input_series:
+      - series: dynacluster_request_duration_seconds_count{job="dynacluster", instance="a", operation="PutItem", outcome="refused"}
+        values: 0+80x20
+      - series: dynacluster_request_duration_seconds_count{job="dynacluster", instance="a", operation="PutItem", outcome="failed"}
+        values: 0+10x20
+      - series: dynacluster_request_duration_seconds_count{job="dynacluster", instance="a", operation="UpdateItem", outcome="throttled"}
+        values: 0+10x20
+      - series: dynacluster_request_duration_seconds_count{job="dynacluster", instance="a", operation="GetItem", outcome="failed"}
+        values: 0+99x20
+    alert_rule_test:
+      - alertname: DynaClusterWritesRefused
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical }
+            exp_annotations:
+              summary: 20% of the writes are throttled or fail.
+              runbook: docs/operations/alerts.md#writes-are-refused
+
+  - name: by the node that it is furthest behind
+    interval: 1m
+    input_series:
+      - series: dynacluster_index_lag_seconds{job="dynacluster", instance="a", table="t", index="i"}
+        values: 90x20
+      - series: dynacluster_index_lag_seconds{job="dynacluster", instance="b", table="t", index="i"}
+        values: 0x20
+      - series: dynacluster_index_lag_seconds{job="dynacluster", instance="a", table="t", index="j"}
+        values: 5x20
+    alert_rule_test:
+      - alertname: DynaClusterIndexLate
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, table: t, index: i }
+            exp_annotations:
+              summary: Index i of t is 1m 30s behind.
+              runbook: docs/operations/alerts.md#an-index-is-late
+
+  - name: once for all tables
+    interval: 1m
+    input_series:
+      - series: dynacluster_replication_lag_seconds{job="dynacluster", instance="a", table="t", receiving_region="eu"}
+        values: 90x20
+      - series: dynacluster_replication_lag_seconds{job="dynacluster", instance="a", table="u", receiving_region="eu"}
+        values: 70x20
+      - series: dynacluster_replication_lag_seconds{job="dynacluster", instance="a", table="u", receiving_region="ap"}
+        values: 1x20
+    alert_rule_test:
+      - alertname: DynaClusterRegionLate
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, receiving_region: eu }
+            exp_annotations:
+              summary: eu is 1m 30s behind.
+              runbook: docs/operations/regions.md#a-region-cannot-be-reached
+
+  - name: behind counts as ahead does
+    interval: 1m
+    input_series:
+      - series: dynacluster_clock_ahead_seconds{job="dynacluster", instance="a"}
+        values: -0.3x20
+      - series: dynacluster_clock_offset_max_seconds{job="dynacluster", instance="a"}
+        values: 0.5x20
+      - series: dynacluster_clock_ahead_seconds{job="dynacluster", instance="b"}
+        values: 0.1x20
+      - series: dynacluster_clock_offset_max_seconds{job="dynacluster", instance="b"}
+        values: 0.5x20
+    alert_rule_test:
+      - alertname: DynaClusterClockOff
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, instance: a }
+            exp_annotations:
+              summary: The clock of a is off by 300ms.
+              runbook: docs/operations/alerts.md#a-clock-is-off
+
+  - name: a day is left
+    interval: 1m
+    input_series:
+      - series: dynacluster_certificate_expires_seconds{job="dynacluster", instance="a"}
+        values: 86400x20
+      - series: dynacluster_certificate_expires_seconds{job="dynacluster", instance="b"}
+        values: 8640000x20
+      - series: dynacluster_certificate_refused{job="dynacluster", instance="b"}
+        values: 0x20
+    alert_rule_test:
+      - alertname: DynaClusterCertificateEnds
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, instance: a }
+            exp_annotations:
+              summary: a has no usable successor for a certificate that ends in 1d 0h 0m 0s.
+              runbook: docs/operations/security.md#certificates
+
+  - name: its new files are refused
+    interval: 1m
+    input_series:
+      - series: dynacluster_certificate_expires_seconds{job="dynacluster", instance="a"}
+        values: 8640000x20
+      - series: dynacluster_certificate_refused{job="dynacluster", instance="a"}
+        values: 1x20
+    alert_rule_test:
+      - alertname: DynaClusterCertificateEnds
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, instance: a }
+            exp_annotations:
+              summary: a has no usable successor for a certificate that ends in 100d 0h 0m 0s.
+              runbook: docs/operations/security.md#certificates
