@@ -10,7 +10,7 @@ COPY proto proto
 COPY src src
 RUN for project in Server Cli; do \
       dotnet publish "src/DynaCluster.$project" -c Release --use-current-runtime -p:PublishAot=true \
-        -p:CppCompilerAndLinker=gcc -o "/publish/$project" || exit 1; \
+        -p:CppCompilerAndLinker=gcc -p:RunAnalyzers=false -o "/publish/$project" || exit 1; \
     done \
     && mkdir -p /image/app /image/data \
     && cp /publish/Server/dynacluster /publish/Server/librocksdb.so /publish/Cli/dyna /image/app/
@@ -20,6 +20,8 @@ FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
 COPY --from=build /image/app /app
 COPY --from=build --chown=1654:1654 /image/data /data
 ENV PATH="/app:$PATH" DYNA_DATA=/data
+# Half of the memory (0x32 %) is the heap's: RocksDB takes its own beside it, and the two must stay below a limit.
+ENV DOTNET_GCHeapHardLimitPercent=32
 USER 1654
 WORKDIR /data
 VOLUME /data

@@ -1,0 +1,24 @@
+# What applications call.
+apiVersion: v1
+kind: Service
+metadata:
+  name: dynacluster
+spec:
+  selector: { app.kubernetes.io/name: dynacluster }
+  ports:
+    - { name: dynamodb, port: 8000, targetPort: dynamodb }
+    - { name: grpc, port: 8001, targetPort: grpc }
+---
+# A name for each node. A pod's address is given to others, and a new node at a known address removes the old one.
+apiVersion: v1
+kind: Service
+metadata:
+  name: dynacluster-nodes
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true # nodes need each other to become ready
+  selector: { app.kubernetes.io/name: dynacluster }
+  ports:
+    - { name: grpc, port: 8001, targetPort: grpc }
+    - { name: node, port: 8002, targetPort: node }
+    - { name: metrics, port: 8003, targetPort: metrics }

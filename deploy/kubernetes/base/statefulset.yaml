@@ -1,0 +1,91 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: dynacluster
+spec:
+  serviceName: dynacluster-nodes
+  replicas: 3 # before it is lowered: docs/operations/kubernetes.md#shrink
+  podManagementPolicy: Parallel # in order, the first pod would wait for a majority that may not start
+  minReadySeconds: 10
+  persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
+  selector:
+    matchLabels: { app.kubernetes.io/name: dynacluster }
+  template:
+    metadata:
+      labels: { app.kubernetes.io/name: dynacluster }
+    spec:
+      enableServiceLinks: false # a Service named dyna would bring DYNA_… variables, which refuse the start
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 30
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1654
+        runAsGroup: 1654
+        fsGroup: 1654
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: { type: RuntimeDefault }
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: dynacluster }
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: { app.kubernetes.io/name: dynacluster }
+      containers:
+        - name: dynacluster
+          image: dynacluster
+          args:
+            - --bind
+            - 0.0.0.0
+            - --admin-bind
+            - 0.0.0.0
+            - --advertise
+            - $(POD).dynacluster-nodes
+            - --zone # an empty one is refused here; an empty DYNA_ZONE would put all nodes into one zone
+            - $(ZONE)
+            - --bootstrap
+            - --join
+            - dynacluster-0.dynacluster-nodes:8002,dynacluster-1.dynacluster-nodes:8002,dynacluster-2.dynacluster-nodes:8002
+          env:
+            - name: POD
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: ZONE # each pod is one, so there are three copies also where machines have no zones
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - { name: DYNA_GROUPS, value: "4" } # fixed by the first start
+            - { name: DYNA_INSECURE, value: "true" }
+          ports:
+            - { name: dynamodb, containerPort: 8000 }
+            - { name: grpc, containerPort: 8001 }
+            - { name: node, containerPort: 8002 }
+            - { name: metrics, containerPort: 8003 }
+          # No liveness probe: a node that cannot go on ends by itself.
+          readinessProbe:
+            httpGet: { path: /readyz, port: dynamodb }
+            periodSeconds: 2
+            timeoutSeconds: 2
+          lifecycle:
+            preStop: { sleep: { seconds: 3 } } # Services forget a pod beside the signal, not before it
+          terminationMessagePolicy: FallbackToLogsOnError
+          resources: # The image gives the heap half of the memory. No limit of CPU: a throttled leader is voted out.
+            requests: { cpu: 500m, memory: 2Gi }
+            limits: { memory: 2Gi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            - { name: tmp, mountPath: /tmp }
+      volumes:
+        - { name: tmp, emptyDir: {} }
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: { storage: 10Gi }

@@ -1,0 +1,33 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: dynacluster
+spec:
+  template:
+    spec:
+      containers:
+        - name: dynacluster
+          env:
+            - { name: DYNA_INSECURE, $patch: delete }
+            - { name: DYNA_CERTS, value: /secrets/tls }
+            - { name: DYNA_METRICS_TOKEN, value: /secrets/metrics/token }
+          readinessProbe:
+            httpGet: { scheme: HTTPS }
+          volumeMounts: # whole folders: a subPath would never show a renewed certificate
+            - { name: tls, mountPath: /secrets/tls, readOnly: true }
+            - { name: metrics, mountPath: /secrets/metrics, readOnly: true }
+      volumes:
+        - name: tls
+          secret:
+            secretName: dynacluster-tls
+            defaultMode: 288 # 0440
+            items: # not ca.key, should it be in the secret
+              - { key: ca.crt, path: ca.crt }
+              - { key: tls.crt, path: tls.crt }
+              - { key: tls.key, path: tls.key }
+        - name: metrics
+          secret:
+            secretName: dynacluster-metrics
+            defaultMode: 288 # 0440
+            items:
+              - { key: token, path: token }

@@ -1,0 +1,13 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: dynacluster
+spec:
+  replicas: 6
+  template:
+    spec:
+      containers:
+        - name: dynacluster
+          env:
+            - name: ZONE
+              valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } }

@@ -1,0 +1,109 @@
+using DynaCluster.Model;
+using DynaCluster.Processes;
+using k8s.Models;
+
+namespace DynaCluster.Cluster.Tests.Kubernetes;
+
+/// <summary>Explicit, since they need kubectl: ./dev manifests.</summary>
+public sealed class ManifestTests
+{
+    public static TheoryData<string> Overlays => [.. new DirectoryInfo(Manifests.Folder).GetDirectories()
+        .Where(static folder => folder.GetFiles("kustomization.yaml").Length > 0).Select(static one => one.Name)];
+
+    private static string Guide => File.ReadAllText(Path.Combine(ServerBinary.Root, "docs/operations/kubernetes.md"));
+
+    [Theory(Explicit = true), MemberData(nameof(Overlays))]
+    public async Task Every_selector_finds_the_pods_and_every_Service_their_ports(string overlay)
+    {
+        Manifests all = await Manifests.RenderAsync(overlay);
+        IDictionary<string, string> labels = all.Set.Spec.Template.Metadata.Labels;
+        Assert.All(all.Objects, one => Assert.Equal(labels, one switch
+        {
+            V1Service service => service.Spec.Selector,
+            V1NetworkPolicy policy => policy.Spec.PodSelector.MatchLabels,
+            V1PodDisruptionBudget budget => budget.Spec.Selector.MatchLabels,
+            _ => Assert.IsType<V1StatefulSet>(one).Spec.Selector.MatchLabels,
+        }));
+        Assert.All(
+            all.Objects.OfType<V1Service>().SelectMany(static service => service.Spec.Ports),
+            port => Assert.Equal(port.Port, all.PortOf(port.TargetPort.Value)));
+        Assert.Equal($"dynacluster:{typeof(Limits).Assembly.GetName().Version?.ToString(3)}", all.Container.Image);
+    }
+
+    [Theory(Explicit = true), MemberData(nameof(Overlays))]
+    public async Task Only_nodes_reach_the_node_port_and_nothing_insecure_is_open_to_all(string overlay)
+    {
+        Manifests all = await Manifests.RenderAsync(overlay);
+        V1NetworkPolicyIngressRule[] rules =
+            [.. all.Objects.OfType<V1NetworkPolicy>().SelectMany(static policy => policy.Spec.Ingress)];
+        V1NetworkPolicyPeer peer = Assert.Single(
+            Assert.Single(rules, static rule => rule.Ports.Any(static port => port.Port.Value == "8002")).FromProperty);
+        Assert.Equal(all.Set.Spec.Template.Metadata.Labels, peer.PodSelector.MatchLabels);
+        Assert.False(all.Text.Contains("DYNA_INSECURE") && rules.Any(static rule => rule.FromProperty is null));
+    }
+
+    [Theory(Explicit = true), MemberData(nameof(Overlays))]
+    public async Task HazardU12_No_Service_brings_variables(string overlay)
+        => Assert.False((await Manifests.RenderAsync(overlay)).Pod.EnableServiceLinks);
+
+    [Theory(Explicit = true), MemberData(nameof(Overlays))]
+    public async Task HazardU13_Another_version_changes_nothing_but_the_image(string overlay)
+    {
+        Manifests before = await Manifests.RenderAsync(overlay);
+        string version = before.Container.Image.Split(':')[1];
+        using TemporaryFolder copy = CopyWith(text => text.Replace(version, "99.0.0"));
+        Manifests after = await Manifests.RenderAsync(Path.Combine(copy.Path, overlay));
+        Assert.Equal(before.Text.Replace(before.Container.Image, "dynacluster:99.0.0"), after.Text);
+        Assert.Null(Assert.Single(after.Set.Spec.VolumeClaimTemplates).Metadata.Labels);
+    }
+
+    [Theory(Explicit = true), MemberData(nameof(Overlays))]
+    public async Task HazardU14_One_pod_goes_at_a_time_and_has_the_time_for_it(string overlay)
+    {
+        Manifests all = await Manifests.RenderAsync(overlay);
+        Assert.Equal((10, "/readyz"), (all.Set.Spec.MinReadySeconds, all.Container.ReadinessProbe.HttpGet.Path));
+        Assert.Equal("1", all.Objects.OfType<V1PodDisruptionBudget>().Single().Spec.MaxUnavailable.Value);
+        Assert.True(all.Container.Lifecycle.PreStop.Sleep.Seconds + Limits.StopDuration.TotalSeconds
+            < all.Pod.TerminationGracePeriodSeconds);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task HazardU15_The_guide_warns_first_and_a_wrong_scale_deletes_no_volume()
+    {
+        Assert.Contains("`dyna node remove`", Guide.Split('\n')[2]);
+        V1StatefulSetSpec set = (await Manifests.RenderAsync("base")).Set.Spec;
+        Assert.Equal("Retain", set.PersistentVolumeClaimRetentionPolicy.WhenScaled);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task The_overlay_of_the_guide_has_what_it_says()
+    {
+        using TemporaryFolder copy = CopyWith(static text => text);
+        string own = Directory.CreateDirectory(Path.Combine(copy.Path, "own")).FullName;
+        File.WriteAllText(Path.Combine(own, "kustomization.yaml"), Guide.Split("```yaml")[1].Split("```")[0]);
+        Manifests all = await Manifests.RenderAsync(own);
+        Assert.Equal((9, "HTTPS"), (all.Set.Spec.Replicas, all.Container.ReadinessProbe.HttpGet.Scheme));
+        Assert.Equal("100Gi", all.Set.Spec.VolumeClaimTemplates[0].Spec.Resources.Requests["storage"].ToString());
+        Assert.Equal("eu-west-1", all.Container.Env.Single(static one => one.Name == "DYNA_REGION").Value);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_misspelt_field_is_found()
+    {
+        string text = (await Manifests.RenderAsync("base")).Text.Replace("minReadySeconds", "minReadySecond");
+        Assert.Contains("minReadySecond", Assert.ThrowsAny<Exception>(() => new Manifests(text)).ToString());
+    }
+
+    private static TemporaryFolder CopyWith(Func<string, string> change)
+    {
+        TemporaryFolder copy = new();
+        foreach (string file in Directory.GetFiles(Manifests.Folder, "*.yaml", SearchOption.AllDirectories))
+        {
+            FileInfo target = new(Path.Combine(copy.Path, Path.GetRelativePath(Manifests.Folder, file)));
+            target.Directory?.Create();
+            File.WriteAllText(target.FullName, change(File.ReadAllText(file)));
+        }
+
+        return copy;
+    }
+}
