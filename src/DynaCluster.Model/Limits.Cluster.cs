@@ -63,6 +63,10 @@ public static partial class Limits
     /// <summary>Between its two attempts.</summary>
     public static readonly TimeSpan HandOverPause = TimeSpan.FromMilliseconds(200);
 
+    /// <summary>A node that has caught up waits so long for all others to reach it: twice what DNS caches of Kubernetes
+    /// keep. Who does not by then has a trouble of its own.</summary>
+    public static readonly TimeSpan UnreachedPatience = TimeSpan.FromMinutes(1);
+
     /// <summary>Between two attempts to join or to say where a node is.</summary>
     public static readonly TimeSpan JoinPause = TimeSpan.FromMilliseconds(250);
 }

@@ -98,7 +98,7 @@ public sealed class LabTests(LabTests.SharedLab shared) : IClassFixture<LabTests
         Assert.DoesNotContain($"dl{lab.BasePort}", await Shell.MustAsync("ip netns list"), StringComparison.Ordinal);
     }
 
-    /// <summary>Leaders move after a node has come back, and a change that meets this has an unknown outcome.</summary>
+    /// <summary>Once more after a 500, as SDKs do: nodes that just started gave one twice, cause unknown.</summary>
     private static async Task CreateTableAsync(LabCli lab, int node)
     {
         using AmazonDynamoDBClient client = Clients.Create(lab.Endpoint(node));

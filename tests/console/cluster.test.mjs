@@ -26,7 +26,7 @@ test('the last hour counts requests where they came in, under names that /metric
   assert.equal((await counts('Reads')).filter(Boolean).length, 2)
   const metrics = await (await fetch('http://127.0.0.1:15711/metrics')).text()
   for (const { metric } of (await ask('MetricHistory')).nodes[0].series) {
-    // This node need not have those: ./dev monitoring looks for them.
+    // Only a leader's node has the first two, only one with TLS the third: ./dev monitoring looks for them.
     assert.ok(metrics.includes(metric) || /index|replication|certificate/.test(metric), metric)
   }
 })

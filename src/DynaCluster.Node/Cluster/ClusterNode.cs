@@ -41,7 +41,7 @@ public sealed class ClusterNode : IAsyncDisposable
     private readonly PlacementDriver _placement;
     private readonly NodeAnnouncer _announcer;
     private readonly FitnessWatch _fitness;
-    private readonly CatchUpWatch _catchUp;
+    private readonly ReadinessWatch _readiness;
     private readonly LastHeard _heard;
     private HeldPort? _held;
     private NodePort? _port;
@@ -99,7 +99,10 @@ public sealed class ClusterNode : IAsyncDisposable
                 Heard = _heard.Note,
             },
             _catalog, settings.Time, _events);
-        _catchUp = new CatchUpWatch(Identity.Node, _catalog, () => Host.Replicas, settings.Time, Fail);
+        _readiness = new ReadinessWatch(Identity.Node, _catalog, () => Host.Replicas, settings.Time, Fail)
+        {
+            IsUnreached = () => _fitness.IsUnreached,
+        };
         Observe(Host.Metrics.Meter);
     }
 
@@ -182,11 +185,11 @@ public sealed class ClusterNode : IAsyncDisposable
         _announcer.Start();
         _placement.Start();
         await WaitForCatalogAsync(token);
-        _catchUp.Start();
+        _readiness.Start();
     }
 
-    /// <summary>Of a started node: the groups whose replicas here have not caught up since.</summary>
-    public IReadOnlyList<uint> FindGroupsBehind() => _catchUp.FindAwaited();
+    /// <summary>Of a started node; null: it is ready.</summary>
+    public string? WhyNotReady() => _readiness.WhyNotReady();
 
     /// <summary>It goes on serving, but takes no leadership and lets nobody wait for a table.</summary>
     public void BeginStop()
@@ -199,7 +202,7 @@ public sealed class ClusterNode : IAsyncDisposable
     {
         BeginStop();
         await HandOverAsync();
-        await _catchUp.DisposeAsync();
+        await _readiness.DisposeAsync();
         await History.DisposeAsync();
         await _fitness.DisposeAsync();
         await _placement.DisposeAsync();
@@ -311,7 +314,7 @@ public sealed class ClusterNode : IAsyncDisposable
             .Select(static peer => Instruments.Of(peer.IsSilent, peer.Address)));
         meter.Observe(MetricList.Leading, () => _catalog.Current.Placements.Keys
             .Select(group => Instruments.Of(Host.Leads(group), group)));
-        meter.Observe(MetricList.ReplicaBehind, () => _catchUp.Look()
+        meter.Observe(MetricList.ReplicaBehind, () => _readiness.Look()
             .Select(static replica => Instruments.Of(replica.IsBehind, replica.Group)));
     }
 
@@ -338,9 +341,10 @@ public sealed class ClusterNode : IAsyncDisposable
         HasCatalog = () => Host.HasCatalog,
         IsCatalogFresh = () => Host.IsCatalogFresh,
         IsDiskNearlyFull = () => _disk.IsNearlyFull,
+        Unreached = () => _links.Lost,
         Time = _settings.Time,
         Clients = _clients,
-        Status = () => NodeStatuses.Of(Identity, Host, _fitness, _settings.Time.GetElapsedTime(_begun)),
+        Status = () => NodeStatuses.Of(Identity, Host, _fitness, _readiness, _settings.Time.GetElapsedTime(_begun)),
         History = History,
         TransferAsync = Host.TransferLeadershipAsync,
         DigestAsync = DigestAsync,

@@ -24,6 +24,7 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
             Incarnation = ClusterClient.NameOf(parts.Identity.Incarnation),
             ClockUs = (long)(parts.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds,
             DiskNearlyFull = parts.IsDiskNearlyFull(),
+            Unreached = { parts.Unreached() },
         });
 
     public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
@@ -173,6 +174,9 @@ internal sealed record ClusterServiceParts(NodeIdentity Identity, CatalogView Vi
     public required Func<bool> IsCatalogFresh { get; init; }
 
     public required Func<bool> IsDiskNearlyFull { get; init; }
+
+    /// <summary>The nodes that requests cannot be forwarded to.</summary>
+    public required Func<IEnumerable<ulong>> Unreached { get; init; }
 
     public required TimeProvider Time { get; init; }
 

@@ -19,6 +19,7 @@ internal sealed class FitnessWatch(FitnessWatchParts parts, CatalogView view, Ti
     private readonly ByteString _cluster = ClusterClient.NameOf(parts.Identity.Cluster);
     private volatile ClockState _clock = ClockState.Right;
     private volatile (string Address, bool IsSilent)[] _peers = [];
+    private volatile bool _isUnreached;
     private volatile bool _isNodeStopping;
     private long? _handedOverAt;
 
@@ -34,6 +35,9 @@ internal sealed class FitnessWatch(FitnessWatchParts parts, CatalogView view, Ti
 
     /// <summary>The other nodes, as of the last look.</summary>
     public IReadOnlyList<(string Address, bool IsSilent)> Peers => _peers;
+
+    /// <summary>One of them has said that it has no way to this node.</summary>
+    public bool IsUnreached => _isUnreached;
 
     private bool IsFit => !_clock.IsOff && !Disks.GivesWay;
 
@@ -63,11 +67,12 @@ internal sealed class FitnessWatch(FitnessWatchParts parts, CatalogView view, Ti
     {
         NodeDefinition[] others = [.. view.Current.Nodes.Values
             .Where(node => node.State == NodeState.Active && node.Id != parts.Identity.Node)];
-        (ClockReading? Clock, bool? IsDiskFull)[] said = await Task.WhenAll(others.Select(AskAsync));
-        _peers = [.. others.Zip(said, static (node, one) => (node.NodeAddress, one.IsDiskFull is null))];
+        (ClockReading? Clock, HelloResponse? Hello)[] said = await Task.WhenAll(others.Select(AskAsync));
+        _peers = [.. others.Zip(said, static (node, one) => (node.NodeAddress, one.Hello is null))];
+        _isUnreached = said.Any(one => one.Hello?.Unreached.Contains(parts.Identity.Node) == true);
         CompareClocks([.. said.Select(static one => one.Clock).OfType<ClockReading>()], others.Length);
         CompareDisks([.. others.Zip(said).Where(static one => one.First.Storage)
-            .Select(static one => (one.First.Id, one.Second.IsDiskFull))]);
+            .Select(static one => (one.First.Id, one.Second.Hello?.DiskNearlyFull))]);
     }
 
     private void CompareClocks(ClockReading[] readings, int others)
@@ -99,7 +104,7 @@ internal sealed class FitnessWatch(FitnessWatchParts parts, CatalogView view, Ti
     }
 
     /// <returns>Nulls: it is silent, is not who it was, or does not tell.</returns>
-    private async Task<(ClockReading? Clock, bool? IsDiskFull)> AskAsync(NodeDefinition node)
+    private async Task<(ClockReading? Clock, HelloResponse? Hello)> AskAsync(NodeDefinition node)
     {
         DateTimeOffset asked = time.GetUtcNow();
         long begin = time.GetTimestamp();
@@ -115,7 +120,7 @@ internal sealed class FitnessWatch(FitnessWatchParts parts, CatalogView view, Ti
             return (
                 hello.ClockUs == 0 ? null : ClockReading.Of(
                     asked, DateTimeOffset.UnixEpoch.AddMicroseconds(hello.ClockUs), time.GetElapsedTime(begin)),
-                hello.DiskNearlyFull);
+                hello);
         }
         catch (IOException)
         {

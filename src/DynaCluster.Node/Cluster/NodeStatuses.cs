@@ -6,7 +6,8 @@ namespace DynaCluster.Node.Cluster;
 /// <summary>What a node tells of its replicas.</summary>
 internal static class NodeStatuses
 {
-    public static NodeStatus Of(NodeIdentity identity, NodeHost host, FitnessWatch fitness, TimeSpan uptime)
+    public static NodeStatus Of(
+        NodeIdentity identity, NodeHost host, FitnessWatch fitness, ReadinessWatch readiness, TimeSpan uptime)
     {
         NodeStatus status = new()
         {
@@ -17,7 +18,7 @@ internal static class NodeStatuses
             ClockOff = fitness.Clock.IsOff,
             DiskNearlyFull = fitness.IsDiskNearlyFull,
             DiskGivesWay = fitness.Disks.GivesWay,
-            Stopping = fitness.IsNodeStopping,
+            NotReady = !readiness.IsReady || fitness.IsNodeStopping,
         };
         status.Replicas.Add(host.Replicas.Select(Of));
         return status;

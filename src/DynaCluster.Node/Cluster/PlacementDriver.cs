@@ -115,7 +115,7 @@ internal sealed class PlacementDriver(
     {
         List<LedGroup> groups = [];
         HashSet<ulong> mayLead = [.. statuses
-            .Where(static status => status is { ClockOff: false, DiskGivesWay: false, Stopping: false })
+            .Where(static status => status is { ClockOff: false, DiskGivesWay: false, NotReady: false })
             .Select(static status => status.Node)];
         foreach (uint group in catalog.Placements.Keys)
         {

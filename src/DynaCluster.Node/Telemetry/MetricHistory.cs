@@ -42,11 +42,11 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
         lock (_gate)
         {
             history.TimesMs.Add(_points.Select(static point => point.AtMs));
-            history.Series.Add(s_graphs.Select((series, i) => new MetricSeries
+            history.Series.Add(s_graphs.Select((graph, i) => new MetricSeries
             {
-                Title = series.Title,
-                Unit = series.Unit,
-                Metric = series.Metric.ToString(),
+                Title = graph.Title,
+                Unit = graph.Unit,
+                Metric = graph.Series,
                 Values = { _points.Select(point => point.Values[i]) },
             }));
         }

@@ -16,6 +16,9 @@ public sealed class NodeLinks(Guid cluster, ulong own, TimeProvider time, ILogge
         = FrozenDictionary<ulong, (string, PartitionLink)>.Empty;
     private bool _disposed;
 
+    /// <inheritdoc cref="PartitionLink.IsLost"/>
+    public IEnumerable<ulong> Lost => _links.Where(static one => one.Value.Link.IsLost).Select(static one => one.Key);
+
     /// <summary>Null: no such node is known.</summary>
     public IPartitionChannel? Find(ulong node)
         => _links.TryGetValue(node, out (string Address, PartitionLink Link) known) ? known.Link : null;

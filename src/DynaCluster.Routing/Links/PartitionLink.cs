@@ -26,7 +26,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     private readonly TimeProvider _time;
     private ulong _correlation;
     private Channel<PartitionCall>? _queue;
-    private bool _isLost;
+    private volatile bool _isLost;
     private long? _pingedAt;
     private Task _running = Task.CompletedTask;
 
@@ -38,6 +38,9 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
         _time = time;
         _log = log;
     }
+
+    /// <summary>The connection has ended or could not be had, and no other stands yet.</summary>
+    public bool IsLost => _isLost;
 
     /// <summary>Connects, and connects again until disposal.</summary>
     public void Start() => _running = RunAsync();

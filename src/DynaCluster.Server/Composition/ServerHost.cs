@@ -217,10 +217,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
     }
 
-    private string? WhyNotReady()
-        => !_ready || _node is not { } node ? "starting or stopping"
-            : node.FindGroupsBehind() is [_, ..] groups ? $"catching up in the groups {string.Join(", ", groups)}"
-            : null;
+    private string? WhyNotReady() => _ready && _node is { } node ? node.WhyNotReady() : "starting or stopping";
 
     private void Announce(string endpoint, string grpc, string admin, bool asksForCredentials)
     {

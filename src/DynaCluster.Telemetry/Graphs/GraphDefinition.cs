@@ -7,6 +7,11 @@ namespace DynaCluster.Telemetry.Graphs;
 /// <param name="Lines">The labels that tell the query's lines apart, with commas between.</param>
 public sealed record GraphDefinition(string Title, string Unit, MetricDefinition Metric, string Query, string Lines)
 {
+    /// <summary>The name to put into a query: a histogram has several.</summary>
+    public string Series => Metric.Kind != MetricKind.Histogram ? $"{Metric}"
+        : Query.Contains($"{Metric}_bucket", StringComparison.Ordinal) ? $"{Metric}_bucket"
+        : $"{Metric}_count";
+
     /// <summary>The same at one node, for the console. Null: it takes a Prometheus.</summary>
     public Func<MetricInterval, double>? AtNode { get; init; }
 }

@@ -35,6 +35,17 @@ public sealed class FitnessWatchTests : IAsyncLifetime
         _late.Dispose();
     }
 
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public async Task A_node_hears_whether_it_is_the_one_that_another_does_not_reach(ulong node, bool isUnreached)
+    {
+        await using FitnessWatch watch = Watch();
+        _others[1].Unreached.Add(node);
+        await watch.LookAsync();
+        Assert.Equal(isUnreached, watch.IsUnreached);
+    }
+
     [Fact]
     public async Task A_clock_that_is_behind_those_of_the_others_is_wrong_until_it_is_set()
     {

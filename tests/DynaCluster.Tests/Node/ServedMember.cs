@@ -26,6 +26,8 @@ internal sealed class ServedMember : IAsyncDisposable
 
     public bool IsDiskNearlyFull { get; set; }
 
+    public List<ulong> Unreached { get; } = [];
+
     public NodeStatus Status { get; set; } = new();
 
     private readonly ClusterClients _clients = new(TimeProvider.System);
@@ -56,6 +58,7 @@ internal sealed class ServedMember : IAsyncDisposable
         HasCatalog = static () => true,
         IsCatalogFresh = () => IsFresh,
         IsDiskNearlyFull = () => IsDiskNearlyFull,
+        Unreached = () => Unreached,
         Time = TimeProvider.System,
         Clients = _clients,
         Status = () => Status,

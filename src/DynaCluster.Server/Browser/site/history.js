@@ -28,7 +28,7 @@ function Graph({ series: { title, unit, metric }, nodes, from, to }) {
   const pathOf = (line) => line.map(({ at, value }, i) => i > 0 && at - line[i - 1].at < 1.9 * STEP_MS
     ? `L${x(at)} ${y(value)}`
     : `M${x(Math.max(at - STEP_MS, from))} ${y(value)}H${x(at)}`).join('')
-  const table = () => html`<${Grid} label=${title} head=${['Time', 'Node', unit]} empty="Nothing was measured."
+  const table = () => html`<${Grid} label=${title} head=${['Time', 'Node', unit || 'Count']} empty="Nothing was measured."
     rows=${points.toSorted((one, other) => other.at - one.at)
       .map(({ at, node, value }) => [clock(at), node, Number(value.toPrecision(4))])} />`
   return html`<section aria-label=${title}>

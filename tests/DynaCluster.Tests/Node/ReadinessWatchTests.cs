@@ -9,14 +9,18 @@ using Microsoft.Extensions.Time.Testing;
 namespace DynaCluster.Tests.Node;
 
 /// <summary>Node 3, in a cluster of the groups 0 and 1.</summary>
-public sealed class CatchUpWatchTests : IAsyncDisposable
+public sealed class ReadinessWatchTests : IAsyncDisposable
 {
+    private readonly FakeTimeProvider _time = new();
     private readonly CatalogView _view = new();
-    private readonly CatchUpWatch _watch;
+    private readonly ReadinessWatch _watch;
     private ReplicaStatus[] _replicas = [];
+    private bool _isUnreached;
 
-    public CatchUpWatchTests()
-        => _watch = new CatchUpWatch(3, _view, () => _replicas, new FakeTimeProvider(), static fault => throw fault);
+    public ReadinessWatchTests() => _watch = new(3, _view, () => _replicas, _time, static fault => throw fault)
+    {
+        IsUnreached = () => _isUnreached,
+    };
 
     public ValueTask DisposeAsync() => _watch.DisposeAsync();
 
@@ -24,13 +28,13 @@ public sealed class CatchUpWatchTests : IAsyncDisposable
     public void HazardU14_Each_replica_has_to_vote_and_to_have_caught_up_once()
     {
         PlaceOn(1, 2, 3);
-        Assert.Equal([0u, 1], _watch.FindAwaited());
+        Assert.EndsWith("groups 0, 1", _watch.WhyNotReady());
         _replicas = [Replica(0) with { IsFresh = false }, Replica(1) with { Voters = [11, 12] }];
-        Assert.Equal([0u, 1], _watch.FindAwaited());
+        Assert.EndsWith("groups 0, 1", _watch.WhyNotReady());
         _replicas = [Replica(0), Replica(1) with { IsFresh = false }];
-        Assert.Equal([1u], _watch.FindAwaited());
+        Assert.EndsWith("groups 1", _watch.WhyNotReady());
         _replicas = [Replica(0) with { IsFresh = false }, Replica(1)];
-        Assert.Empty(_watch.FindAwaited());
+        Assert.Null(_watch.WhyNotReady());
         Assert.Equal([(0u, true), (1u, false)], _watch.Look().Order());
     }
 
@@ -38,7 +42,21 @@ public sealed class CatchUpWatchTests : IAsyncDisposable
     public void HazardU14_An_empty_node_waits_for_the_replicas_that_it_is_about_to_get()
     {
         PlaceOn(1);
-        Assert.Equal([0u], _watch.FindAwaited());
+        Assert.EndsWith("groups 0", _watch.WhyNotReady());
+    }
+
+    [Theory]
+    [InlineData(false, 0, true)]
+    [InlineData(true, 59, false)]
+    [InlineData(true, 60, true)]
+    public void It_waits_a_minute_at_most_for_a_node_that_does_not_reach_it(bool staysSo, int seconds, bool isReady)
+    {
+        PlaceOn(1, 2, 3);
+        (_replicas, _isUnreached) = ([Replica(0), Replica(1)], true);
+        Assert.Contains("does not reach", _watch.WhyNotReady());
+        _isUnreached = staysSo;
+        _time.Advance(TimeSpan.FromSeconds(seconds));
+        Assert.Equal((isReady, isReady), (_watch.WhyNotReady() is null, _watch.IsReady));
     }
 
     private static ReplicaStatus Replica(uint group) => new()
