@@ -24,6 +24,10 @@ public sealed class BalancedRegionTests
         await usAdmin.AddRegionAsync(eu.Name, [other], Token);
         await HasEndpointsAsync(usAdmin, other, eu);
         await HasEndpointsAsync(euAdmin, us.Address, us);
+
+        await eu.KillAsync();
+        await Eventually.IsSoAsync("the trouble is told of the given endpoint", async ()
+            => (await usAdmin.RegionStatusAsync(Token)).Regions.Single().Problem.Contains($"{other}: no server"));
     }
 
     private static Task HasEndpointsAsync(AdminClient admin, string given, RegionServer region) => Eventually.IsSoAsync(

@@ -232,7 +232,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     public void Dispose() => Metrics.Dispose();
 
     /// <summary>How far the global indexes are behind the groups that are led here.</summary>
-    public IReadOnlyList<IndexLag> FindIndexLags()
+    private List<IndexLag> FindIndexLags()
     {
         List<IndexLag> lags = [];
         foreach (GroupReplica replica in Replicas.All.Where(static one => one.IsServing && one.Gate.TryEnter()))

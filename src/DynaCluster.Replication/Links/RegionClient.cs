@@ -90,6 +90,7 @@ public sealed class RegionClient : IRegionChannel, IDisposable
         using CancellationTokenSource late = new(patience, _time);
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
         int first = Volatile.Read(ref _answered);
+        string preferred = ""; // what became of the first endpoint says more than the last, which may lead anywhere
         for (int tried = 1; ; tried++)
         {
             int at = (first + tried - 1) % _clients.Length;
@@ -108,11 +109,14 @@ public sealed class RegionClient : IRegionChannel, IDisposable
                 || e.StatusCode == StatusCode.PermissionDenied)
             {
                 Volatile.Write(ref _answered, (at + 1) % _clients.Length);
-                throw new RegionUnreachableException($"{_endpoints[at]}: {ReasonOf(e, late, patience)}", e);
+                throw new RegionUnreachableException(
+                    $"{(_endpoints[at] == _endpoints[0] ? "" : preferred)}{_endpoints[at]}: "
+                        + ReasonOf(e, late, patience), e);
             }
-            catch (RpcException)
+            catch (RpcException e)
             {
                 // The next one may answer.
+                preferred = at == 0 ? $"{_endpoints[0]}: {ReasonOf(e, late, patience)}; " : preferred;
             }
             catch (ObjectDisposedException e)
             {
