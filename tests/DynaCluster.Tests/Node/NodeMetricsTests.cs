@@ -26,12 +26,12 @@ public sealed class NodeMetricsTests
         Repeat(7, links.ReplyDropped);
         using NodeMetrics metrics = new();
         metrics.ObserveLinks(links);
-        (string, long)[] expected =
+        (string, double)[] expected =
         [
             ("connects", 5), ("frames.received", Frames + 1), ("frames.refused", 6), ("frames.sent", Frames),
             ("messages.sent", 1), ("received", Bytes), ("replies.dropped", 7), ("sent", Frames),
         ];
-        HashSet<(string, long)> seen = Measure();
+        HashSet<(string, double)> seen = Measure();
         Assert.All(expected, one => Assert.Contains(("dynacluster.links." + one.Item1, one.Item2), seen));
         Assert.Equal(typeof(LinkCounters).GetProperties().Length, expected.Length);
     }
@@ -45,9 +45,9 @@ public sealed class NodeMetricsTests
     }
 
     /// <summary>All that any meter of the product shows now: tests beside this one have meters, too.</summary>
-    private static HashSet<(string, long)> Measure()
+    private static HashSet<(string, double)> Measure()
     {
-        HashSet<(string, long)> seen = [];
+        HashSet<(string, double)> seen = [];
         using MeterListener listener = new();
         listener.InstrumentPublished = static (instrument, listener) =>
         {
@@ -56,7 +56,7 @@ public sealed class NodeMetricsTests
                 listener.EnableMeasurementEvents(instrument);
             }
         };
-        listener.SetMeasurementEventCallback<long>((instrument, value, _, _) => seen.Add((instrument.Name, value)));
+        listener.SetMeasurementEventCallback<double>((instrument, value, _, _) => seen.Add((instrument.Name, value)));
         listener.Start();
         listener.RecordObservableInstruments();
         return seen;
