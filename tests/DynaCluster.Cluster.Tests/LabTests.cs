@@ -98,18 +98,10 @@ public sealed class LabTests(LabTests.SharedLab shared) : IClassFixture<LabTests
         Assert.DoesNotContain($"dl{lab.BasePort}", await Shell.MustAsync("ip netns list"), StringComparison.Ordinal);
     }
 
-    /// <summary>Once more after a 500, as SDKs do: nodes that just started gave one twice, cause unknown.</summary>
     private static async Task CreateTableAsync(LabCli lab, int node)
     {
         using AmazonDynamoDBClient client = Clients.Create(lab.Endpoint(node));
-        try
-        {
-            await Clients.CreateTableAsync(client, Table);
-        }
-        catch (InternalServerErrorException)
-        {
-            await Clients.CreateTableAsync(client, Table);
-        }
+        await Clients.CreateTableAsync(client, Table);
     }
 
     /// <returns>Why the command ended with 1.</returns>

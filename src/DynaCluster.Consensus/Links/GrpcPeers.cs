@@ -17,7 +17,7 @@ internal sealed class GrpcPeers(ulong node, ChannelTls? tls = null)
         WindowBytes = Limits.LinkWindowBytes,
         ReceiveBytesMax = PeerMethods.MessageBytesMax,
         SendBytesMax = PeerMethods.MessageBytesMax,
-        HasOneAttempt = true,
+        ConnectsOnce = true,
     };
 
     private readonly Method<FrameBatch, FrameBatch> _exchange = PeerMethods.Exchange(null);

@@ -33,9 +33,10 @@ public sealed record ChannelSettings
     /// <summary>Calls carry the trace of the application that makes them.</summary>
     public bool PassesTraces { get; init; }
 
-    /// <summary>The first call connects at once or fails. Else gRPC connects on its own account, with pauses of its own
-    /// after each failure.</summary>
-    public bool HasOneAttempt { get; init; }
+    /// <summary>For one stream of requests: it connects at once or fails, and never again. Else gRPC connects with
+    /// pauses of its own, and HTTP/2 repeats a stream that a closing server sent away on a new connection while gRPC
+    /// goes on writing to the old one: the stream looks sound until its first message is lost.</summary>
+    public bool ConnectsOnce { get; init; }
 
     /// <summary>Null: clear text.</summary>
     public ChannelTls? Tls { get; init; }

@@ -62,13 +62,18 @@ public static class GrpcChannels
             transport.ActivityHeadersPropagator = null;
         }
 
-        if (settings.Tls is { } tls)
+        if (settings.Tls is not null || settings.ConnectsOnce)
         {
-            transport.ConnectCallback = (context, token) => ConnectAsync(context, tls, token);
-        }
-        else if (settings.HasOneAttempt)
-        {
-            transport.ConnectCallback = ConnectAsync;
+            bool hasConnected = false;
+            transport.ConnectCallback = (context, token) =>
+            {
+                if (settings.ConnectsOnce && Interlocked.Exchange(ref hasConnected, true))
+                {
+                    throw new IOException("it closed the connection before it answered");
+                }
+
+                return settings.Tls is { } tls ? ConnectAsync(context, tls, token) : ConnectAsync(context, token);
+            };
         }
 
         return transport;

@@ -17,6 +17,7 @@ internal sealed class GrpcNodes(Guid cluster, ChannelTls? tls = null)
         WindowBytes = Limits.LinkWindowBytes,
         ReceiveBytesMax = Limits.PartitionMessageBytesMax,
         SendBytesMax = Limits.PartitionMessageBytesMax,
+        ConnectsOnce = true,
     };
 
     /// <inheritdoc cref="PartitionConnect"/>
