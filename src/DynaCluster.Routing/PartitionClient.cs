@@ -69,17 +69,11 @@ public sealed class PartitionClient
     /// <summary>Brings this node's copy of the catalog up to everything that was decided before the call.</summary>
     /// <returns>False: the catalog's leader did not answer.</returns>
     public async ValueTask<bool> RefreshCatalogAsync(CancellationToken token)
-    {
-        CatalogResponse response = await _channel.AskAsync(
-            new CatalogRequest { Refresh = new RefreshChange() }, token);
-        if (response.ErrorType.Length > 0)
-        {
-            return false;
-        }
+        => await FollowAsync(await _channel.SendAsync(Refresh(), token), token);
 
-        await Follow(response.Revision, token);
-        return true;
-    }
+    /// <summary>The same, asked again while the catalog has no leader.</summary>
+    public async ValueTask<bool> ConfirmCatalogAsync(CancellationToken token)
+        => await FollowAsync(await SendAgainAsync(new Route(Refresh(), null), token), token);
 
     /// <summary>Asked again only while nothing was decided: a change of the catalog is not known to be harmless twice.
     /// </summary>
@@ -109,7 +103,7 @@ public sealed class PartitionClient
         if (answer.Error is { } error)
         {
             return error.Fate == RequestFate.Unknown && trace is not null
-                && await TraceAsync(trace, token) is { } changed
+                && await ConfirmCatalogAsync(token) && trace.Find() is { } changed
                 ? changed
                 : ToApiError(error, answer);
         }
@@ -119,19 +113,18 @@ public sealed class PartitionClient
         return response.Table;
     }
 
-    /// <returns>Null: the change was not made, or the catalog says nothing of it.</returns>
-    private async ValueTask<TableDefinition?> TraceAsync(TableChangeTrace trace, CancellationToken token)
+    private async ValueTask<bool> FollowAsync(IGroupAnswer refreshed, CancellationToken token)
     {
-        CatalogRequest refresh = new() { Refresh = new RefreshChange() };
-        CatalogResponse newest = (CatalogResponse)await SendAgainAsync(new Route(refresh, null), token);
-        if (newest.ErrorType.Length > 0)
+        if (refreshed.Error is not null)
         {
-            return null;
+            return false;
         }
 
-        await Follow(newest.Revision, token);
-        return trace.Find();
+        await Follow(((CatalogResponse)refreshed).Revision, token);
+        return true;
     }
+
+    private static CatalogRequest Refresh() => new() { Refresh = new RefreshChange() };
 
     private static ApiError ToApiError(RequestError error, IGroupAnswer answer) => error.Fate switch
     {

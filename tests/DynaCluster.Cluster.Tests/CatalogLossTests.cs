@@ -50,9 +50,11 @@ public sealed class CatalogLossTests : IAsyncLifetime
         await Eventually.IsSoAsync("placement: three voters of each group, spread over four nodes", UnsettledAsync);
         using (AmazonDynamoDBClient client = ClientOf(0))
         {
+            await Eventually.IsSoAsync("the door is open", async () => await client.ListTablesAsync(Token) is not null);
             await Clients.CreateTableAsync(client, Table);
         }
 
+        await Clients.WaitForActiveAsync(_cluster, Table); // a node that has not heard of it could only answer 503
         (uint group, int[] lost) = Choose(await _watch.StatusesAsync(Token));
         string[] keys = [.. Enumerable.Range(0, 1000).Select(i => FormattableString.Invariant($"k{i}"))
             .Where(key => _watch.GroupOf(key) == group).Take(5)];
@@ -65,7 +67,8 @@ public sealed class CatalogLossTests : IAsyncLifetime
                 : string.Join(", ", leaders.Select(led => $"group {led.Key} is led by node {led.Value + 1}"));
         });
         AmazonDynamoDBClient[] survivors = [.. Enumerable.Range(0, Nodes).Except(lost).Select(ClientOf)];
-        Task refusals = Task.WhenAll(survivors.Select(AssertRefusesTablesAsync));
+        Task refusals = Task.WhenAll(
+            [.. survivors.Select(AssertRefusesTablesAsync), .. survivors.Select(AssertDeniesNothingAsync)]);
         foreach (AmazonDynamoDBClient survivor in survivors)
         {
             await AssertServesAsync(survivor, keys);
@@ -107,6 +110,13 @@ public sealed class CatalogLossTests : IAsyncLifetime
             () => Clients.CreateTableAsync(client, LateTable));
         Assert.True((int)refusal.StatusCode >= 500, $"{refusal.StatusCode} {refusal.ErrorCode}: {refusal.Message}");
         Assert.Equal([Table], (await client.ListTablesAsync(Token)).TableNames);
+    }
+
+    private static async Task AssertDeniesNothingAsync(AmazonDynamoDBClient client)
+    {
+        AmazonServiceException refusal = await Assert.ThrowsAnyAsync<AmazonServiceException>(
+            () => client.DescribeTableAsync(LateTable, Token));
+        Assert.Equal("ServiceUnavailable", refusal.ErrorCode);
     }
 
     /// <summary>A group that has a node which the catalog's has not, and two nodes that both have.</summary>

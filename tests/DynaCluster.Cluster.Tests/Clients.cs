@@ -1,6 +1,7 @@
 using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
 using Amazon.Runtime;
+using DynaCluster.Processes;
 
 namespace DynaCluster.Cluster.Tests;
 
@@ -31,6 +32,16 @@ internal static class Clients
             BillingMode = BillingMode.PAY_PER_REQUEST,
         });
         await WaitForActiveAsync(client, table);
+    }
+
+    /// <summary>Until each node's own copy of the catalog has it.</summary>
+    public static async Task WaitForActiveAsync(LocalCluster cluster, string table)
+    {
+        foreach (NodePlace place in cluster.Places)
+        {
+            using AmazonDynamoDBClient client = Create(place.Door.ToString());
+            await WaitForActiveAsync(client, table);
+        }
     }
 
     public static Task WaitForActiveAsync(AmazonDynamoDBClient client, string table) => Eventually.IsSoAsync(

@@ -19,6 +19,9 @@ public sealed record ApiError(string Type, int Status, string Message)
     /// way.</summary>
     public bool IsOfDepth { get; init; }
 
+    /// <summary>Because an index is missing or not filled yet, which its type does not say.</summary>
+    public bool IsOfAbsentIndex { get; init; }
+
     /// <summary>Encoded map: the item that failed a condition, when the caller asked for it.</summary>
     public ReadOnlyMemory<byte> Item { get; init; }
 

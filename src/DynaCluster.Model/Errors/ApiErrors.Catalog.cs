@@ -14,6 +14,10 @@ public static partial class ApiErrors
     /// <summary>As reads and writes of items say it.</summary>
     public static ApiError ResourceMissing() => ResourceNotFound("Requested resource not found");
 
+    public static ApiError CatalogUnconfirmed { get; } = Unavailable(
+        "This node cannot tell whether the resource exists: it reaches no leader of the catalog. Try again shortly; "
+        + "dyna status shows which nodes are missing.");
+
     /// <param name="doing">created, updated or deleted.</param>
     public static ApiError TableInUse(string table, string doing)
         => ResourceInUse($"Attempt to change a resource which is still in use: Table is being {doing}: {table}");

@@ -132,7 +132,7 @@ public static partial class ApiErrors
 
     /// <summary>The index is not ACTIVE yet.</summary>
     public static ApiError IndexBackfilling(string index)
-        => Validation($"Cannot read from backfilling global secondary index: {index}");
+        => AbsentIndex($"Cannot read from backfilling global secondary index: {index}");
 
     public static ApiError IndexSelectsAll(string index) => InvalidParameter(
         $"Select type ALL_ATTRIBUTES is not supported for global secondary index {index} because its projection type "

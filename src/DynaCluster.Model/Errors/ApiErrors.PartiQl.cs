@@ -16,7 +16,7 @@ public static partial class ApiErrors
     public static ApiError StatementKeyMissing { get; } = Validation(
         "Where clause does not contain a mandatory equality on all key attributes");
 
-    public static ApiError StatementIndexMissing { get; } = Validation("The table does not have the specified index");
+    public static ApiError StatementIndexMissing { get; } = AbsentIndex("The table does not have the specified index");
 
     public static ApiError StatementIndexOfManyKeys { get; } = Validation(
         "PartiQL statements cannot be executed on tables with multi-attribute HASH keys or multi-attribute RANGE "

@@ -36,4 +36,6 @@ public static partial class ApiErrors
         "ServiceUnavailable" => 503,
         _ => 400,
     };
+
+    private static ApiError AbsentIndex(string message) => Validation(message) with { IsOfAbsentIndex = true };
 }

@@ -24,9 +24,14 @@ internal sealed class ImportTableOperation(RouterContext context) : DynamoOperat
             return draft.Error ?? ApiErrors.NoBuckets;
         }
 
+        if (!await context.Partitions.ConfirmCatalogAsync(token))
+        {
+            return ApiErrors.CatalogUnconfirmed; // a repetition would be refused by its own first request
+        }
+
         BucketImport asked = wire.Import;
         long oldest = (context.Time.GetUtcNow() - s_tokenAge).ToUnixTimeMilliseconds();
-        ImportJob? before = (await _jobs.ReadAsync(token)).FirstOrDefault(job => asked.ClientToken.Length > 0
+        ImportJob? before = context.Catalog.Current.Imports.LastOrDefault(job => asked.ClientToken.Length > 0
             && job.Bucket?.ClientToken == asked.ClientToken && (job.EndedAtMs == 0 || job.EndedAtMs > oldest));
         asked.Node = before?.Bucket.Node ?? context.Node;
         await Task.Yield(); // files are not read on a thread that receives

@@ -14,6 +14,7 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
     private const int StatementsMax = 25;
 
     private readonly StatementRunner _runner = new(context);
+    private readonly CatalogRefresh _refresh = new(context.Router);
 
     public override async ValueTask<Outcome<BatchExecuteStatementResponse>> ActAsync(
         BatchExecuteStatementRequest request, CancellationToken token)
@@ -38,6 +39,13 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
         if (kinds.Length > 1)
         {
             return ApiErrors.StatementsMixed;
+        }
+
+        // Beforehand: a batch of which a part was done cannot be run again.
+        if (parsed.Any(one => one.Parsed is { } statement && _runner.LookUp(statement).Missing is not null)
+            && !await _refresh.RefreshAsync())
+        {
+            return ApiErrors.CatalogUnconfirmed;
         }
 
         (BatchStatementResponse Response, ConsumedCapacity? Capacity)[] done = await Task.WhenAll(

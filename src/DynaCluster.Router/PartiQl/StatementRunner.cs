@@ -21,10 +21,13 @@ internal sealed class StatementRunner(ItemContext context)
     private readonly UpdateItemOperation _update = new(context);
     private readonly DeleteItemOperation _delete = new(context);
 
+    public TableLookup LookUp(Statement statement)
+        => TableLookup.Find(context.Router, Encoding.UTF8.GetBytes(statement.Table));
+
     /// <exception cref="ApiException">There is no such table.</exception>
     public TableLookup FindTable(Statement statement)
     {
-        TableLookup table = TableLookup.Find(context.Router, Encoding.UTF8.GetBytes(statement.Table));
+        TableLookup table = LookUp(statement);
         return (table.NameError ?? table.Missing) is { } error ? throw new ApiException(error) : table;
     }
 

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using DynaCluster.Model.Errors;
 
 namespace DynaCluster.Router.Requests;
@@ -6,19 +7,17 @@ namespace DynaCluster.Router.Requests;
 /// while one question is under way share the next. Thread-safe.</summary>
 internal sealed class CatalogRefresh(RouterContext context)
 {
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
+    /// <summary>Outlasts an election. A request waits for two questions at most.</summary>
+    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private Task<bool> _running = Task.FromResult(false);
     private Task<bool>? _next;
 
-    /// <summary>Whether a request that missed its table is to be looked at again: another node may have made the table
-    /// since.</summary>
-    /// <param name="revision">Of the copy that the request was looked at with.</param>
-    public async ValueTask<bool> IsOutdatedAsync(ApiError? error, long revision)
-        => error is { Type: "ResourceNotFoundException" or "TableNotFoundException" }
-            && await RefreshAsync()
-            && context.Catalog.Current.Revision != revision;
+    /// <summary>Whether an error denies something that another node may have made since this node's copy.</summary>
+    public static bool IsDenial([NotNullWhen(true)] ApiError? error)
+        => error is { IsOfAbsentIndex: true } || error?.Type is "ResourceNotFoundException" or "TableNotFoundException"
+            or "GlobalTableNotFoundException" or "ImportNotFoundException";
 
     /// <returns>False: it could not be brought up to date in time. Never faults.</returns>
     public Task<bool> RefreshAsync()
@@ -53,7 +52,7 @@ internal sealed class CatalogRefresh(RouterContext context)
         using CancellationTokenSource late = new(s_patience, context.Time);
         try
         {
-            return await context.Partitions.RefreshCatalogAsync(late.Token);
+            return await context.Partitions.ConfirmCatalogAsync(late.Token);
         }
         catch (OperationCanceledException)
         {

@@ -34,25 +34,20 @@ internal sealed class OperationRunner(RouterContext context)
     {
         using Activity? span = Spans.StartRequest(call.Operation);
         long begun = context.Time.GetTimestamp();
+        long revision = context.Catalog.Current.Revision;
         ApiError? error;
         try
         {
-            long revision = context.Catalog.Current.Revision;
             error = await call.ExecuteAsync(token);
-            error = await _refresh.IsOutdatedAsync(error, revision) ? await call.ExecuteAsync(token) : error;
-        }
-        catch (OperationCanceledException)
-        {
-            error = ApiErrors.InternalFailure; // the deadline: what happened is not known
         }
         catch (Exception failure)
         {
-            error = call.RefusalOf(failure);
-            if (error is null)
-            {
-                _failures.Add(call.Operation, failure);
-                error = ApiErrors.InternalFailure;
-            }
+            error = ErrorOf(call, failure);
+        }
+
+        if (CatalogRefresh.IsDenial(error))
+        {
+            error = await ConfirmAsync(call, error, revision, token);
         }
 
         if (error is not null)
@@ -62,6 +57,42 @@ internal sealed class OperationRunner(RouterContext context)
 
         RequestMeter.Record(call.Operation, error, context.Time.GetElapsedTime(begun));
         return InStyle(error);
+    }
+
+    /// <summary>No SDK asks again after a denial, so none is passed on that the newest catalog does not bear out.
+    /// </summary>
+    /// <param name="revision">Of the copy that the request was looked at with.</param>
+    private async ValueTask<ApiError?> ConfirmAsync<TCall>(
+        TCall call, ApiError denial, long revision, CancellationToken token)
+        where TCall : IOperationCall
+    {
+        try
+        {
+            return !await _refresh.RefreshAsync() ? ApiErrors.CatalogUnconfirmed
+                : context.Catalog.Current.Revision == revision ? denial
+                : await call.ExecuteAsync(token);
+        }
+        catch (Exception failure)
+        {
+            return ErrorOf(call, failure);
+        }
+    }
+
+    private ApiError ErrorOf<TCall>(TCall call, Exception failure)
+        where TCall : IOperationCall
+    {
+        if (failure is OperationCanceledException)
+        {
+            return ApiErrors.InternalFailure; // the deadline: what happened is not known
+        }
+
+        if (call.RefusalOf(failure) is { } refusal)
+        {
+            return refusal;
+        }
+
+        _failures.Add(call.Operation, failure);
+        return ApiErrors.InternalFailure;
     }
 
     private ApiError? InStyle(ApiError? error)

@@ -15,7 +15,8 @@ internal static class JointWrites
     {
         await Clients.CreateTableAsync(client, Table);
         bool isDone = await WriteAsync(client);
-        Assert.Equal(isDone ? Items : 0, (await client.ScanAsync(new ScanRequest { TableName = Table })).Count);
+        ScanResponse found = await client.ScanAsync(new ScanRequest { TableName = Table, ConsistentRead = true });
+        Assert.Equal(isDone ? Items : 0, found.Count);
         await client.DeleteTableAsync(Table);
         return isDone;
     }

@@ -21,6 +21,8 @@ public sealed class ProtectionUpgradeTests
             Token, former, groups: 2, tls: site.AsNode with { FallsBack = true });
         using AmazonDynamoDBClient open = trio.CreateClient();
         MixedLoad before = new(open, "before", callers: 4);
+        await before.CreateTableAsync();
+        await Clients.WaitForActiveAsync(trio.Nodes, "before"); // an earlier build may deny it until then
         await RestartUnderLoadAsync(trio, before, [.. site.Options, "--clear-node-port", "--auth", "observe"]);
         int written = (await open.ScanAsync(new() { TableName = "before", ConsistentRead = true }, Token)).Items.Count;
 
@@ -31,7 +33,9 @@ public sealed class ProtectionUpgradeTests
         await Assert.ThrowsAsync<AmazonDynamoDBException>(() => open.ListTablesAsync(Token));
 
         using AmazonDynamoDBClient signed = site.CreateClient(trio.Nodes.Places.Select(static place => place.Door));
-        await RestartUnderLoadAsync(trio, new MixedLoad(signed, "after", callers: 4), site.Options);
+        MixedLoad after = new(signed, "after", callers: 4);
+        await after.CreateTableAsync();
+        await RestartUnderLoadAsync(trio, after, site.Options);
         Assert.Equal(written, (await signed.ScanAsync(new() { TableName = "before" }, Token)).Items.Count);
         (_, IReadOnlyList<string> differing) = await DigestCheck.RunAsync(trio.Watch, ServerTrio.Count, Token);
         Assert.Empty(differing);
@@ -44,7 +48,6 @@ public sealed class ProtectionUpgradeTests
 
     private static async Task RestartUnderLoadAsync(ServerTrio trio, MixedLoad load, string[] options)
     {
-        await load.CreateTableAsync();
         using CancellationTokenSource stop = new();
         Task running = load.RunAsync(stop.Token);
         foreach (int node in Enumerable.Range(0, ServerTrio.Count))

@@ -78,6 +78,7 @@ public sealed class RollingUpgradeTests
         AmazonDynamoDBClient[] makers = [.. Enumerable.Range(0, ServerTrio.Count).Select(n => trio.CreateClient(n))];
         MixedLoad load = new(any, "mixed", Callers);
         await load.CreateTableAsync();
+        await Clients.WaitForActiveAsync(trio.Nodes, "mixed"); // an earlier build may deny it before
         TableChurn[] tables = [.. makers.Select((maker, node) => new TableChurn(maker, any, $"n{node + 1}"))];
         using CancellationTokenSource stop = new();
         Task running = Task.WhenAll([load.RunAsync(stop.Token), .. tables.Select(churn => churn.RunAsync(stop.Token))]);

@@ -42,6 +42,9 @@ internal sealed class FakePartitions : IPartitionChannel
     /// <summary>Called before a question for the newest catalog is answered.</summary>
     public Action OnRefresh { get; set; } = static () => { };
 
+    /// <summary>How many of these questions still find no leader.</summary>
+    public int LeaderlessRefreshes { get; set; }
+
     /// <summary>What becomes of the answer when a table was changed.</summary>
     public Func<CatalogResponse, CatalogResponse> OnTableChanged { get; set; } = static answer => answer;
 
@@ -89,6 +92,12 @@ internal sealed class FakePartitions : IPartitionChannel
     {
         if (request.ChangeCase == CatalogRequest.ChangeOneofCase.Refresh)
         {
+            if (LeaderlessRefreshes > 0)
+            {
+                LeaderlessRefreshes--;
+                return CatalogResponse.Failed(new RequestError { Fate = RequestFate.NotApplied });
+            }
+
             OnRefresh();
             return new CatalogResponse { Revision = _revision };
         }

@@ -34,7 +34,7 @@ internal sealed class MemoryPartitions(IReadOnlyList<TableSchema> tables) : IPar
         if (request is CatalogRequest)
         {
             // There is no newer catalog to be had.
-            return new(request.Refused(new RequestError { Fate = RequestFate.NotApplied }));
+            return new(new CatalogResponse());
         }
 
         Requests.Add(request);
