@@ -19,7 +19,7 @@ internal sealed class FitnessWatch(FitnessWatchParts parts, CatalogView view, Ti
     private readonly ByteString _cluster = ClusterClient.NameOf(parts.Identity.Cluster);
     private volatile ClockState _clock = ClockState.Right;
     private volatile (string Address, bool IsSilent)[] _peers = [];
-    private volatile bool _isUnreached;
+    private volatile bool _isUnreached = true;
     private volatile bool _isNodeStopping;
     private long? _handedOverAt;
 
@@ -36,7 +36,7 @@ internal sealed class FitnessWatch(FitnessWatchParts parts, CatalogView view, Ti
     /// <summary>The other nodes, as of the last look.</summary>
     public IReadOnlyList<(string Address, bool IsSilent)> Peers => _peers;
 
-    /// <summary>One of them has said that it has no way to this node.</summary>
+    /// <summary>One of them has said that it has no way to this node, or the first look has not ended.</summary>
     public bool IsUnreached => _isUnreached;
 
     private bool IsFit => !_clock.IsOff && !Disks.GivesWay;

@@ -8,7 +8,7 @@ namespace DynaCluster.Tests.Node;
 /// <summary>A node whose clock is off or whose disk is nearly full, between two others on real ports.</summary>
 public sealed class FitnessWatchTests : IAsyncLifetime
 {
-    private readonly ClusterClients _clients = new(TimeProvider.System);
+    private readonly ClusterClients _clients = ServedMember.PatientClients();
     private readonly TaskCompletionSource _handedOver = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _late = new(TimeSpan.FromSeconds(30), TimeProvider.System);
     private readonly SetTime _time = new();
@@ -41,6 +41,7 @@ public sealed class FitnessWatchTests : IAsyncLifetime
     public async Task A_node_hears_whether_it_is_the_one_that_another_does_not_reach(ulong node, bool isUnreached)
     {
         await using FitnessWatch watch = Watch();
+        Assert.True(watch.IsUnreached, "before anybody was asked");
         _others[1].Unreached.Add(node);
         await watch.LookAsync();
         Assert.Equal(isUnreached, watch.IsUnreached);
