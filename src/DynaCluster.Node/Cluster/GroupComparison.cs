@@ -13,7 +13,7 @@ internal sealed class GroupComparison(NodeQuestions questions, GroupPlacement pl
     {
         VerifyGroupResponse response = new();
         long lead = Limits.DigestLead;
-        for (int attempt = 0; attempt < Limits.DigestAttemptsMax; attempt++, lead *= 4)
+        for (int attempt = 0; attempt < Limits.DigestAttemptsMax; attempt++)
         {
             IReadOnlyDictionary<ulong, long> before = await LookAsync(token);
             await Task.Delay(Limits.DigestLookPause, time, token);
@@ -29,6 +29,9 @@ internal sealed class GroupComparison(NodeQuestions questions, GroupPlacement pl
                 response.Index = CommonIndex(response.Replicas);
                 return response;
             }
+
+            // Few writes do not reach a far index in time; many pass a near one before all replicas are asked.
+            lead = response.Replicas.Any(static one => one.Late) ? Math.Max(1, lead / 4) : lead * 4;
         }
 
         return response;

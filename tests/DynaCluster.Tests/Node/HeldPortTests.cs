@@ -23,7 +23,7 @@ public sealed class HeldPortTests
                 port,
                 NullLoggerFactory.Instance,
                 [NodePortService.Of<EntryService>(new EntryServiceParts(door))]);
-            using ClusterClients clients = new(TimeProvider.System);
+            using ClusterClients clients = ServedMember.PatientClients();
             HelloResponse hello = await clients.To($"127.0.0.1:{opened.EndPoint.Port}")
                 .HelloAsync(TestContext.Current.CancellationToken);
             heard.Add(new Guid(hello.Incarnation.Span, bigEndian: true));

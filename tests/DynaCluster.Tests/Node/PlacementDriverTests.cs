@@ -9,7 +9,7 @@ namespace DynaCluster.Tests.Node;
 public sealed class PlacementDriverTests : IAsyncLifetime
 {
     private readonly TaskCompletionSource<CatalogRequest> _asked = new();
-    private readonly ClusterClients _clients = new(TimeProvider.System);
+    private readonly ClusterClients _clients = ServedMember.PatientClients();
     private readonly CancellationTokenSource _late = new(TimeSpan.FromSeconds(30), TimeProvider.System);
     private ServedMember? _member;
 
@@ -55,9 +55,44 @@ public sealed class PlacementDriverTests : IAsyncLifetime
     public Task Hazard12_A_removal_that_only_the_leaders_log_holds_is_none_yet()
         => AssertNotAskedAsync([1, 2, 3], [1, 2, 3, 4]);
 
+    [Fact]
+    public async Task HazardU14_A_node_gets_a_leadership_only_when_it_is_ready()
+    {
+        await using ServedMember other = await ServedMember.OpenAsync(node: 2);
+        NodeDefinition[] nodes = Nodes()[..2];
+        nodes[1].NodeAddress = other.Address;
+        Member.Show(
+            Catalogs.Of(1, nodes, Catalogs.Placement(0, (1, 1), (2, 2)), Catalogs.Placement(1, (3, 1), (4, 2))));
+        Member.Status = StatusOf(1, ReplicaRole.Leader);
+        other.Status = StatusOf(2, ReplicaRole.Follower);
+        other.Status.NotReady = true;
+        await StepAsync();
+        Assert.Empty(Member.Successors);
+
+        other.Status.NotReady = false;
+        await StepAsync();
+        Assert.NotEmpty(Member.Successors);
+
+        static NodeStatus StatusOf(ulong node, ReplicaRole role) => new()
+        {
+            Node = node,
+            Replicas =
+            {
+                new ReplicaState { Group = 0, Replica = node, Role = role, Voters = { 1, 2 } },
+                new ReplicaState { Group = 1, Replica = node + 2, Role = role, Voters = { 3, 4 } },
+            },
+        };
+    }
+
     private async Task AssertNotAskedAsync(ulong[] leaders, ulong[] followers)
     {
         ShowLeaving(leaders, followers);
+        await StepAsync();
+        Assert.False(_asked.Task.IsCompleted);
+    }
+
+    private async Task StepAsync()
+    {
         int looks = 0;
         TaskCompletionSource second = new();
         await DriveAsync(
@@ -71,7 +106,6 @@ public sealed class PlacementDriverTests : IAsyncLifetime
                 return true;
             },
             second.Task);
-        Assert.False(_asked.Task.IsCompleted);
     }
 
     private NodeDefinition[] Nodes()

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Ports;
@@ -6,6 +7,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Tests.Routing.Links;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Node;
 
@@ -30,6 +32,14 @@ internal sealed class ServedMember : IAsyncDisposable
 
     public NodeStatus Status { get; set; } = new();
 
+    /// <summary>Called before its status is told.</summary>
+    public Action OnStatus { get; set; } = static () => { };
+
+    public Func<DigestRequest, DigestResponse> OnDigest { get; set; } = static _ => new();
+
+    /// <summary>The replicas that it was asked to hand a leadership to.</summary>
+    public ConcurrentQueue<ulong> Successors { get; } = new();
+
     private readonly ClusterClients _clients = new(TimeProvider.System);
 
     public string Address => $"127.0.0.1:{_port!.EndPoint.Port}"; // opened before anybody has it
@@ -43,6 +53,9 @@ internal sealed class ServedMember : IAsyncDisposable
             [NodePortService.Of<ClusterService>(member.Parts(node))]);
         return member;
     }
+
+    /// <summary>Their clock stands: a busy machine makes no member count as silent.</summary>
+    public static ClusterClients PatientClients() => new(new FakeTimeProvider());
 
     /// <summary>Its copy of the catalog.</summary>
     public void Show(CatalogSnapshot catalog) => View.Advance(catalog);
@@ -61,9 +74,17 @@ internal sealed class ServedMember : IAsyncDisposable
         Unreached = () => Unreached,
         Time = TimeProvider.System,
         Clients = _clients,
-        Status = () => Status,
+        Status = () =>
+        {
+            OnStatus();
+            return Status;
+        },
         History = new(TimeProvider.System),
-        TransferAsync = static (_, _, _) => Task.FromResult<TransferOutcome?>(TransferOutcome.Transferred),
-        DigestAsync = static (_, _) => Task.FromResult(new DigestResponse()),
+        TransferAsync = (_, replica, _) =>
+        {
+            Successors.Enqueue(replica);
+            return Task.FromResult<TransferOutcome?>(TransferOutcome.Transferred);
+        },
+        DigestAsync = (request, _) => Task.FromResult(OnDigest(request)),
     };
 }
