@@ -10,7 +10,7 @@ namespace DynaCluster.Container.Tests;
 /// <summary>One container of the image of deploy/Dockerfile.</summary>
 public sealed class ImageTests
 {
-    private const string Lack = "needs an image: ./dev containers builds it where there is a container engine";
+    private const string Lack = "needs an image: ./dev test containers builds it where there is a container engine";
     private const ushort Port = 8000;
 
     private static readonly Dictionary<string, AttributeValue> s_key = new() { ["pk"] = new() { S = "a" } };

@@ -14,6 +14,9 @@ public sealed class RunFolder : IAsyncDisposable
     private const string Started = "started";
     private const string Networks = "networks";
 
+    /// <summary>Tests create their folders in parallel; only one of them may clear an abandoned one.</summary>
+    private static readonly SemaphoreSlim s_sweeping = new(1);
+
     private readonly bool _keeps;
 
     private RunFolder(string path, bool keeps)
@@ -49,14 +52,21 @@ public sealed class RunFolder : IAsyncDisposable
     /// <summary>Ends what runs left that were killed themselves.</summary>
     private static async Task SweepAsync()
     {
-        foreach (string path in Directory.EnumerateDirectories(System.IO.Path.GetTempPath(), $"{Prefix}*"))
+        await s_sweeping.WaitAsync();
+        try
         {
-            string owner = System.IO.Path.Combine(path, Owner);
-            if (File.Exists(owner) && !IsAlive(await File.ReadAllTextAsync(owner), out _))
+            foreach (string path in Directory.GetDirectories(System.IO.Path.GetTempPath(), $"{Prefix}*"))
             {
-                Console.WriteLine($"an earlier run was killed: {path} is cleared");
-                await ClearAsync(path, keeps: false);
+                if (Lines(path, Owner) is [var owner] && !IsAlive(owner, out _))
+                {
+                    Console.WriteLine($"an earlier run was killed: {path} is cleared");
+                    await ClearAsync(path, keeps: false);
+                }
             }
+        }
+        finally
+        {
+            s_sweeping.Release();
         }
     }
 
@@ -109,10 +119,19 @@ public sealed class RunFolder : IAsyncDisposable
         }
     }
 
+    /// <returns>No lines if the file does not exist: its owner may delete the folder at any moment.</returns>
     private static string[] Lines(string path, string file)
-        => File.Exists(System.IO.Path.Combine(path, file))
-            ? File.ReadAllLines(System.IO.Path.Combine(path, file))
-            : [];
+    {
+        try
+        {
+            return File.ReadAllLines(System.IO.Path.Combine(path, file));
+        }
+        catch (Exception e)
+            when (e is FileNotFoundException or DirectoryNotFoundException or UnauthorizedAccessException)
+        {
+            return [];
+        }
+    }
 
     private static string Mark(int process)
         => string.Create(CultureInfo.InvariantCulture, $"{process} {Signals.StartOf(process) ?? -1}");

@@ -1,4 +1,4 @@
-# For promtool test rules (./dev monitoring): each alert is raised by its trouble, and not by what only looks like it.
+# For promtool test rules (./dev test monitoring): each alert is raised by its trouble, and not by what only looks like it.
 rule_files: [../../deploy/prometheus/alerts.yaml]
 tests:
   - name: a node that stays behind, not one that restarts

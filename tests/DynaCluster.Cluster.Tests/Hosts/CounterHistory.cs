@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.CrashHost.Wire;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -60,6 +61,13 @@ internal sealed class CounterHistory
         _awaited = awaited;
         long acknowledged = await awaited.Acknowledged.Task.WaitAsync(Eventually.Patience, TimeProvider.System);
         return TimeProvider.System.GetElapsedTime(awaited.Since, acknowledged);
+    }
+
+    /// <summary>Waits until that many further writes have been acknowledged.</summary>
+    public Task WaitForWritesAsync(int count)
+    {
+        long target = Acknowledged + count;
+        return Eventually.IsSoAsync($"{count} writes are acknowledged", () => Task.FromResult(Acknowledged >= target));
     }
 
     /// <summary>The longest time without an acknowledgement, over the action and until a write that begins after it is

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Cluster.Tests.Hosts;
@@ -20,9 +21,6 @@ internal sealed class HostProcess : IAsyncDisposable
     /// <summary>Of this configuration, or the one that DYNA_CRASH_HOST names.</summary>
     public static string Binary { get; } = Environment.GetEnvironmentVariable("DYNA_CRASH_HOST") ?? Path.Combine(
         ServerBinary.OutputOf("tests/DynaCluster.CrashHost"), "crash-host");
-
-    /// <summary>It is not the one that was built with the tests.</summary>
-    public static bool IsOtherBuild => Environment.GetEnvironmentVariable("DYNA_CRASH_HOST") is not null;
 
     public bool HasExited => _process.HasExited;
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Consensus;
 using DynaCluster.CrashHost.Wire;
 using DynaCluster.Model.Topology;

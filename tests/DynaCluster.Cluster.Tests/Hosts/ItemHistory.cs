@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.CrashHost.Wire;
 using DynaCluster.Linearizability.Checks;
 using DynaCluster.Linearizability.Histories;

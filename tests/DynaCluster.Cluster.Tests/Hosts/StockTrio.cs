@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.CrashHost.Wire;
 using DynaCluster.Processes;
 

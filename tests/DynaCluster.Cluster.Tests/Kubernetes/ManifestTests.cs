@@ -4,7 +4,8 @@ using k8s.Models;
 
 namespace DynaCluster.Cluster.Tests.Kubernetes;
 
-/// <summary>Explicit, since they need kubectl: ./dev manifests.</summary>
+/// <summary>Explicit, since they need kubectl: ./dev test manifests.</summary>
+[Trait("Suite", "manifests")]
 public sealed class ManifestTests
 {
     public static TheoryData<string> Overlays => [.. new DirectoryInfo(Manifests.Folder).GetDirectories()

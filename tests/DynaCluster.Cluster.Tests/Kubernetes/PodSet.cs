@@ -1,7 +1,8 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Runtime.Versioning;
-using DynaCluster.Cluster.Tests.Security;
+using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Cluster.Tests.Server.Security;
 using DynaCluster.Model;
 using DynaCluster.Processes;
 using k8s.Models;

@@ -4,13 +4,16 @@ using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
 using Amazon.DynamoDBv2;
 using Amazon.Runtime;
+using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Cluster.Tests.Replication;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Cluster.Tests.Kubernetes;
 
-/// <summary>Explicit, since they need kubectl, a container engine and the image: ./dev containers.</summary>
+/// <summary>Explicit, since they need kubectl, a container engine and the image: ./dev test containers.</summary>
 [UnsupportedOSPlatform("windows")]
+[Trait("Suite", "pods")]
 public sealed class PodTests
 {
     private const string Table = "things";

@@ -2,6 +2,7 @@ using System.Globalization;
 using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
 using DynaCluster.Client;
+using DynaCluster.Cluster.Tests.Fixtures;
 using StreamRecord = DynaCluster.Protocol.Api.StreamRecord;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;

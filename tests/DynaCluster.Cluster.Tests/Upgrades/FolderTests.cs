@@ -1,6 +1,8 @@
 using System.IO.Compression;
 using Amazon.DynamoDBv2;
 using DynaCluster.Client;
+using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Cluster.Tests.Replication;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
@@ -34,7 +36,8 @@ public sealed class FolderTests
     }
 
     /// <summary>The folder stays as an archive beside the former build.</summary>
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "upgrade")]
     public async Task A_folder_of_the_former_build_is_whole_and_is_written_on()
     {
         string server = FormerBuild.Server;

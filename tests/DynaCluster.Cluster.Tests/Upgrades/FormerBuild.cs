@@ -1,16 +1,8 @@
 namespace DynaCluster.Cluster.Tests.Upgrades;
 
-/// <summary>The server that users upgrade from: ./dev upgrade builds it and says where it is.</summary>
+/// <summary>The server that users upgrade from. ./dev test upgrade builds it and passes its path.</summary>
 internal static class FormerBuild
 {
-    /// <summary>Its executable. Skips the test where there is none.</summary>
-    public static string Server
-    {
-        get
-        {
-            string? server = Environment.GetEnvironmentVariable("DYNA_FORMER_SERVER");
-            Assert.SkipWhen(server is null, "needs the server of an earlier commit: ./dev upgrade");
-            return server;
-        }
-    }
+    public static string Server => Environment.GetEnvironmentVariable("DYNA_FORMER_SERVER")
+        ?? throw new InvalidOperationException("DYNA_FORMER_SERVER is not set. Run this test by ./dev test upgrade.");
 }

@@ -1,5 +1,6 @@
 using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
+using DynaCluster.Cluster.Tests.Fixtures;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
+using DynaCluster.Cluster.Tests.Fixtures;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
 

@@ -1,18 +1,19 @@
 using Amazon.DynamoDBv2;
 using DynaCluster.Chaos.Runs;
 using DynaCluster.Client.Admin;
-using DynaCluster.Cluster.Tests.Hosts;
-using DynaCluster.Cluster.Tests.Security;
+using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Cluster.Tests.Server.Security;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
 
 /// <summary>The steps of docs/operations/security.md for a cluster that runs.</summary>
+[Trait("Suite", "upgrade")]
 public sealed class ProtectionUpgradeTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task HazardS02_A_cluster_goes_over_under_load_and_then_no_older_program_opens_its_folders()
     {
         string former = FormerBuild.Server;

@@ -1,13 +1,14 @@
 using System.Globalization;
 using Amazon.DynamoDBv2;
 using DynaCluster.Chaos.Runs;
-using DynaCluster.Cluster.Tests.Hosts;
+using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
 
 /// <summary>Three nodes replaced by another build's one after the other, under load, with tables made and deleted at
 /// every node meanwhile.</summary>
+[Trait("Suite", "upgrade")]
 public sealed class RollingUpgradeTests
 {
     private const int Callers = 6;
@@ -18,7 +19,7 @@ public sealed class RollingUpgradeTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task An_upgrade_fails_no_request_of_the_SDK_and_answers_nothing_that_did_not_happen()
     {
         await using ServerTrio trio = await ServerTrio.StartAsync(Token, FormerBuild.Server);
@@ -26,7 +27,7 @@ public sealed class RollingUpgradeTests
     }
 
     /// <summary>On folders that this build has served from.</summary>
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task The_way_back_fails_no_request_of_the_SDK_and_answers_nothing_that_did_not_happen()
     {
         string former = FormerBuild.Server;
@@ -42,7 +43,7 @@ public sealed class RollingUpgradeTests
     }
 
     /// <summary>The way back ends there: it would write over what transactions hold.</summary>
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task An_older_program_stops_in_front_of_a_transaction_over_several_groups()
     {
         string former = FormerBuild.Server;

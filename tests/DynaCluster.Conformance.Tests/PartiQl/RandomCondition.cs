@@ -61,7 +61,7 @@ internal sealed class RandomCondition(Random random)
     {
         string text = number.ToString(CultureInfo.InvariantCulture);
         string placeholder = string.Create(CultureInfo.InvariantCulture, $":v{Values.Count}");
-        Values[placeholder] = name is "pk" or "s" ? Items.S(text) : Items.N(text);
+        Values[placeholder] = name is "pk" or "s" ? TestItems.S(text) : TestItems.N(text);
         return (name is "pk" or "s" ? $"'{text}'" : text, placeholder);
     }
 }

@@ -15,11 +15,11 @@ public sealed class RandomStatementTests(Target target) : ConformanceTest(target
         Random random = new(20);
         for (int i = 0; i < 60; i++)
         {
-            Dictionary<string, AttributeValue> item = Items.Key(Text(random.Next(6)), random.Next(6));
+            Dictionary<string, AttributeValue> item = TestItems.Key(Text(random.Next(6)), random.Next(6));
             if (random.Next(3) > 0)
             {
-                item["n"] = Items.N(random.Next(6));
-                item["s"] = Items.S(Text(random.Next(6)));
+                item["n"] = TestItems.N(random.Next(6));
+                item["s"] = TestItems.S(Text(random.Next(6)));
             }
 
             await PutAsync(table, item);
@@ -46,7 +46,7 @@ public sealed class RandomStatementTests(Target target) : ConformanceTest(target
     private static string Text(int number) => number.ToString(CultureInfo.InvariantCulture);
 
     private static string Sorted(IEnumerable<Dictionary<string, AttributeValue>> items)
-        => string.Join('\n', items.Select(Items.Text).Order(StringComparer.Ordinal));
+        => string.Join('\n', items.Select(TestItems.Text).Order(StringComparer.Ordinal));
 
     /// <param name="limit">Not positive: none.</param>
     private async Task<string> SelectAsync(string statement, int limit)

@@ -55,12 +55,12 @@ internal sealed record RecordedStatement(
         (string type, JsonNode? said) = value!.AsObject().Single(); // {"S": "a"}
         return type switch
         {
-            "S" => Items.S((string)said!),
-            "N" => Items.N((string)said!),
-            "BOOL" => Items.Bool((bool)said!),
-            "NULL" => Items.Null(),
-            "SS" => Items.SS([.. said!.AsArray().Select(static one => (string)one!)]),
-            "L" => Items.L([.. said!.AsArray().Select(ValueOf)]),
+            "S" => TestItems.S((string)said!),
+            "N" => TestItems.N((string)said!),
+            "BOOL" => TestItems.Bool((bool)said!),
+            "NULL" => TestItems.Null(),
+            "SS" => TestItems.SS([.. said!.AsArray().Select(static one => (string)one!)]),
+            "L" => TestItems.L([.. said!.AsArray().Select(ValueOf)]),
             _ => throw new FormatException(type),
         };
     }

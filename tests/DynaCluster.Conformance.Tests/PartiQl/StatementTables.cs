@@ -1,5 +1,6 @@
 using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
+using static DynaCluster.Conformance.Tests.TestItems;
 
 namespace DynaCluster.Conformance.Tests.PartiQl;
 
@@ -21,21 +22,21 @@ internal sealed class StatementTables
         _names["I"] = await test.MakeTableAsync(Indexed());
         foreach (string number in (string[])["7310000", "7.3", "-7.3"])
         {
-            await test.FillAsync(_names["N"], Items.Item(("pk", Items.N(number))));
+            await test.FillAsync(_names["N"], Item(("pk", N(number))));
         }
 
-        await test.FillAsync(_names["S"], Items.Item(
-            ("pk", Items.S("item")), ("ss", Items.SS("a", "b", "c")), ("ns", Items.NS("1", "2")), ("s", Items.S("str")),
-            ("m", Items.M(("sub", Items.S("x")))), ("nul", Items.Null()), ("flag", Items.Bool(true))));
+        await test.FillAsync(_names["S"], Item(
+            ("pk", S("item")), ("ss", SS("a", "b", "c")), ("ns", NS("1", "2")), ("s", S("str")),
+            ("m", M(("sub", S("x")))), ("nul", Null()), ("flag", Bool(true))));
         for (int i = 1; i <= 4; i++)
         {
-            await test.FillAsync(_names["C"], Items.Item(
-                ("pk", Items.S("p")), ("sk", Items.S(FormattableString.Invariant($"row-{i}"))), ("x", Items.N(i))));
+            await test.FillAsync(_names["C"], Item(
+                ("pk", S("p")), ("sk", S(FormattableString.Invariant($"row-{i}"))), ("x", N(i))));
         }
 
         foreach (string number in (string[])["-1", "1.5", "2", "10"])
         {
-            await test.FillAsync(_names["D"], Items.Item(("pk", Items.S("n")), ("sk", Items.N(number))));
+            await test.FillAsync(_names["D"], Item(("pk", S("n")), ("sk", N(number))));
         }
 
         foreach (string row in (string[])
@@ -49,7 +50,7 @@ internal sealed class StatementTables
         ])
         {
             await test.FillAsync(_names["I"], row.Split(' ').Select(static one => one.Split('='))
-                .ToDictionary(static one => one[0], static one => Items.S(one[1])));
+                .ToDictionary(static one => one[0], static one => S(one[1])));
         }
 
         await test.WaitForIndexAsync(_names["I"], "gsi-all", 3);

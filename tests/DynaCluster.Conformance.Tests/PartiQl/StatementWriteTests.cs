@@ -1,5 +1,6 @@
 using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
+using static DynaCluster.Conformance.Tests.TestItems;
 
 namespace DynaCluster.Conformance.Tests.PartiQl;
 
@@ -10,9 +11,9 @@ public sealed class StatementWriteTests(Target target) : ConformanceTest(target)
     public async Task An_insert_is_no_put()
     {
         string table = await CreateTableAsync();
-        await RunAsync($"INSERT INTO \"{table}\" VALUE {{'pk': ?, 'n': 1, 'l': [true, null, 'it''s']}}", Items.S("a"));
+        await RunAsync($"INSERT INTO \"{table}\" VALUE {{'pk': ?, 'n': 1, 'l': [true, null, 'it''s']}}", S("a"));
         await FailsAsync("DuplicateItemException", () => RunAsync($"INSERT INTO \"{table}\" VALUE {{'pk': 'a'}}"));
-        Assert.Equal("{l: [true, null, 'it's'], n: 1, pk: 'a'}", Items.Text((await GetAsync(table, Items.Key("a")))!));
+        Assert.Equal("{l: [true, null, 'it's'], n: 1, pk: 'a'}", Text((await GetAsync(table, Key("a")))!));
     }
 
     [Theory]
@@ -23,10 +24,10 @@ public sealed class StatementWriteTests(Target target) : ConformanceTest(target)
         string table = await CreateTableAsync();
         string own = string.Format(System.Globalization.CultureInfo.InvariantCulture, statement, $"\"{table}\"");
         await FailsAsync("ConditionalCheckFailedException", () => RunAsync(own));
-        await PutAsync(table, Items.Item(
-            ("pk", Items.S("a")), ("n", Items.N(1)), ("l", Items.L(Items.N(2))), ("x", Items.S("old"))));
+        await PutAsync(table, Item(
+            ("pk", S("a")), ("n", N(1)), ("l", L(N(2))), ("x", S("old"))));
         Assert.Equal(
-            "{l: [2, 3], n: 2, pk: 'a'}", Items.Text(Assert.Single(await RunAsync(own + " RETURNING ALL NEW *"))));
+            "{l: [2, 3], n: 2, pk: 'a'}", Text(Assert.Single(await RunAsync(own + " RETURNING ALL NEW *"))));
         await FailsAsync("ConditionalCheckFailedException", () => RunAsync(own));
     }
 
@@ -34,11 +35,11 @@ public sealed class StatementWriteTests(Target target) : ConformanceTest(target)
     public async Task Members_are_added_to_sets_and_taken_away()
     {
         string table = await CreateTableAsync();
-        await PutAsync(table, Items.Item(("pk", Items.S("a")), ("s", Items.SS("x", "y"))));
+        await PutAsync(table, Item(("pk", S("a")), ("s", SS("x", "y"))));
         await RunAsync(
             $"UPDATE \"{table}\" SET s = set_delete(s, <<'x'>>) SET n = SET_ADD(n, ?) WHERE pk = 'a'",
-            Items.NS("1", "2"));
-        Assert.Equal("{n: NS(1, 2), pk: 'a', s: SS(y)}", Items.Text((await GetAsync(table, Items.Key("a")))!));
+            NS("1", "2"));
+        Assert.Equal("{n: NS(1, 2), pk: 'a', s: SS(y)}", Text((await GetAsync(table, Key("a")))!));
     }
 
     [Fact]
@@ -46,7 +47,7 @@ public sealed class StatementWriteTests(Target target) : ConformanceTest(target)
     {
         string table = await CreateTableAsync();
         Assert.Empty(await RunAsync($"DELETE FROM \"{table}\" WHERE pk = 'a' AND n = 1 RETURNING ALL OLD *"));
-        await PutAsync(table, Items.Item(("pk", Items.S("a")), ("n", Items.N(2))));
+        await PutAsync(table, Item(("pk", S("a")), ("n", N(2))));
         await FailsAsync(
             "ConditionalCheckFailedException", () => RunAsync($"DELETE FROM \"{table}\" WHERE pk = 'a' AND n = 1"));
         Assert.Single(await RunAsync($"DELETE FROM \"{table}\" WHERE pk = 'a' AND n = 2 RETURNING ALL OLD *"));
@@ -56,7 +57,7 @@ public sealed class StatementWriteTests(Target target) : ConformanceTest(target)
     public async Task Each_statement_of_a_batch_has_its_own_outcome()
     {
         string table = await CreateTableAsync();
-        await PutAsync(table, Items.Item(("pk", Items.S("a")), ("n", Items.N(1))));
+        await PutAsync(table, Item(("pk", S("a")), ("n", N(1))));
         BatchExecuteStatementResponse answer = await Client.BatchExecuteStatementAsync(
             new BatchExecuteStatementRequest
             {
@@ -65,7 +66,7 @@ public sealed class StatementWriteTests(Target target) : ConformanceTest(target)
                     new() { Statement = $"INSERT INTO \"{table}\" VALUE {{'pk': 'a'}}" },
                     new() { Statement = $"INSERT INTO \"{table}\" VALUE {{'pk': 'b'}}" },
                     new() { Statement = $"UPDAT \"{table}\"" },
-                    new() { Statement = $"UPDATE \"{table}\" SET n = ? WHERE pk = 'a'", Parameters = [Items.N("x")] },
+                    new() { Statement = $"UPDATE \"{table}\" SET n = ? WHERE pk = 'a'", Parameters = [N("x")] },
                     new() { Statement = $"DELETE FROM \"{table}\" WHERE pk = 'a' RETURNING ALL OLD *" },
                 ],
             },
@@ -74,7 +75,7 @@ public sealed class StatementWriteTests(Target target) : ConformanceTest(target)
             ["DuplicateItem", null, "ValidationError", "ValidationError", null],
             answer.Responses.Select(static one => one.Error?.Code.Value));
         Assert.Equal("1", answer.Responses[4].Item["n"].N);
-        Assert.NotNull(await GetAsync(table, Items.Key("b")));
+        Assert.NotNull(await GetAsync(table, Key("b")));
     }
 
     [Fact]
@@ -116,7 +117,7 @@ public sealed class StatementWriteTests(Target target) : ConformanceTest(target)
     public async Task A_transaction_does_all_or_nothing()
     {
         string table = await CreateTableAsync();
-        await PutAsync(table, Items.Item(("pk", Items.S("a")), ("n", Items.N(1))));
+        await PutAsync(table, Item(("pk", S("a")), ("n", N(1))));
         ExecuteTransactionRequest request = new()
         {
             TransactStatements =
@@ -139,7 +140,7 @@ public sealed class StatementWriteTests(Target target) : ConformanceTest(target)
                 ],
             },
             Token);
-        Assert.Equal(["{n: 1}", "{pk: 'b'}"], read.Responses.Select(static one => Items.Text(one.Item)));
+        Assert.Equal(["{n: 1}", "{pk: 'b'}"], read.Responses.Select(static one => Text(one.Item)));
     }
 
     private async Task<List<Dictionary<string, AttributeValue>>> RunAsync(

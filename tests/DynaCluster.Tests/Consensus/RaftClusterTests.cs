@@ -4,6 +4,7 @@ using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Model.Log;
+using DynaCluster.Tests.Consensus.Logs;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Consensus;

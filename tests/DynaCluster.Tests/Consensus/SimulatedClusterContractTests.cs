@@ -6,6 +6,7 @@ using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Networks;
 using DynaCluster.Simulation.Worlds;
+using DynaCluster.Tests.Consensus.Logs;
 
 namespace DynaCluster.Tests.Consensus;
 

@@ -3,6 +3,7 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Worlds;
+using DynaCluster.Tests.Consensus.Logs;
 
 namespace DynaCluster.Tests.Consensus;
 

@@ -4,7 +4,7 @@ using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
-using DynaCluster.Tests.Placement;
+using DynaCluster.Tests.Placement.Catalog;
 
 namespace DynaCluster.Tests.Router;
 

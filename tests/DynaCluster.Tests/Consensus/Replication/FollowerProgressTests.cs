@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Replication;
+using DynaCluster.Tests.Consensus.Logs;
 
 namespace DynaCluster.Tests.Consensus.Replication;
 

@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Replication;
 using DynaCluster.Model;
+using DynaCluster.Tests.Consensus.Logs;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Consensus.Replication;

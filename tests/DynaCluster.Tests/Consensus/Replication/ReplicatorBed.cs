@@ -2,6 +2,7 @@ using System.Threading.Channels;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Replication;
+using DynaCluster.Tests.Consensus.Logs;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Consensus.Replication;

@@ -1,5 +1,6 @@
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
+using DynaCluster.Tests.Consensus.Logs;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Consensus.Snapshots;
@@ -158,7 +159,7 @@ public sealed class SnapshotTransferTests
     }
 
     private static string? Prepare(SnapshotBed bed, ulong asker)
-        => bed.Snapshots.Prepare(new Protocol.SnapshotRequest
+        => bed.Snapshots.Prepare(new DynaCluster.Protocol.SnapshotRequest
         {
             Cluster = Google.Protobuf.ByteString.CopyFrom(GroupLogBed.Identity.Cluster.ToByteArray(bigEndian: true)),
             Group = 3,

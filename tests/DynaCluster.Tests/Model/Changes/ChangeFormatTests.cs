@@ -2,7 +2,7 @@ using DynaCluster.Model.Changes;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Model.Time;
-using DynaCluster.Tests.Node;
+using DynaCluster.Tests.Node.Items;
 
 namespace DynaCluster.Tests.Model.Changes;
 

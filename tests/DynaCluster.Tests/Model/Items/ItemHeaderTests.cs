@@ -1,6 +1,6 @@
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Time;
-using DynaCluster.Tests.Router.Wire;
+using DynaCluster.Tests.Router.Json;
 using Xunit;
 
 namespace DynaCluster.Tests.Model.Items;

@@ -1,5 +1,5 @@
 using DynaCluster.Model.Items;
-using DynaCluster.Tests.Router.Wire;
+using DynaCluster.Tests.Router.Json;
 using Xunit;
 
 namespace DynaCluster.Tests.Model.Items;

@@ -2,7 +2,7 @@ using System.Text;
 using CsCheck;
 using DynaCluster.Model;
 using DynaCluster.Model.Items;
-using DynaCluster.Tests.Router.Wire;
+using DynaCluster.Tests.Router.Json;
 using Xunit;
 
 namespace DynaCluster.Tests.Model.Items;

@@ -1,7 +1,7 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
-using DynaCluster.Tests.Router.Wire;
+using DynaCluster.Tests.Router.Json;
 
 namespace DynaCluster.Tests.Model.Tables;
 

@@ -1,7 +1,7 @@
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
-using DynaCluster.Tests.Router.Wire;
+using DynaCluster.Tests.Router.Json;
 using Xunit;
 
 namespace DynaCluster.Tests.Model.Tables;

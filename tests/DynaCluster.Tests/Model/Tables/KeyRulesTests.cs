@@ -2,7 +2,7 @@ using System.Text;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
-using DynaCluster.Tests.Router.Wire;
+using DynaCluster.Tests.Router.Json;
 using Xunit;
 
 namespace DynaCluster.Tests.Model.Tables;

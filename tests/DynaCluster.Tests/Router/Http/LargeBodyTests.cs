@@ -4,7 +4,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
-using DynaCluster.Tests.Node;
+using DynaCluster.Tests.Node.Items;
 
 namespace DynaCluster.Tests.Router.Http;
 

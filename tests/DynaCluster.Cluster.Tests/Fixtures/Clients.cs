@@ -1,0 +1,50 @@
+using Amazon.DynamoDBv2;
+using Amazon.DynamoDBv2.Model;
+using Amazon.Runtime;
+using DynaCluster.Processes;
+
+namespace DynaCluster.Cluster.Tests.Fixtures;
+
+/// <summary>SDK clients that hide nothing: no retries, short time-outs.</summary>
+internal static class Clients
+{
+    public static AmazonDynamoDBClient Create(string endpoint, TimeSpan? timeout = null) => new(
+        new BasicAWSCredentials("local", "local"),
+        new AmazonDynamoDBConfig
+        {
+            ServiceURL = endpoint,
+            AuthenticationRegion = "us-east-1",
+            MaxErrorRetry = 0,
+            Timeout = timeout ?? TimeSpan.FromSeconds(15),
+        });
+
+    /// <summary>What the SDK throws when a request has failed in the end: refused, or no answer.</summary>
+    public static bool IsFailure(Exception e) => e is AmazonDynamoDBException or AmazonClientException
+        or HttpRequestException or OperationCanceledException or IOException or TimeoutException;
+
+    public static async Task CreateTableAsync(AmazonDynamoDBClient client, string table)
+    {
+        await client.CreateTableAsync(new CreateTableRequest
+        {
+            TableName = table,
+            AttributeDefinitions = [new("pk", ScalarAttributeType.S)],
+            KeySchema = [new("pk", KeyType.HASH)],
+            BillingMode = BillingMode.PAY_PER_REQUEST,
+        });
+        await WaitForActiveAsync(client, table);
+    }
+
+    /// <summary>Until each node's own copy of the catalog has it.</summary>
+    public static async Task WaitForActiveAsync(LocalCluster cluster, string table)
+    {
+        foreach (NodePlace place in cluster.Places)
+        {
+            using AmazonDynamoDBClient client = Create(place.Door.ToString());
+            await WaitForActiveAsync(client, table);
+        }
+    }
+
+    public static Task WaitForActiveAsync(AmazonDynamoDBClient client, string table) => Eventually.IsSoAsync(
+        $"{table} is ACTIVE",
+        async () => (await client.DescribeTableAsync(table)).Table.TableStatus == TableStatus.ACTIVE);
+}

@@ -1,0 +1,50 @@
+using System.Text.Json;
+using Amazon.DynamoDBv2;
+using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Processes;
+
+namespace DynaCluster.Cluster.Tests.Server;
+
+/// <summary>What a running server offers to its operator.</summary>
+[Collection<SharedServer>]
+public sealed class RunningServerTests(SharedServer shared)
+{
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_folder_in_use_is_refused()
+    {
+        (int exitCode, string output) = await ServerProcess.RunAsync("--data", shared.DataDirectory);
+        Assert.Equal(1, exitCode);
+        Assert.Contains(
+            $"{shared.DataDirectory} is in use by another dynacluster process", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_admin_door_tells_health_and_metrics()
+    {
+        using HttpClient http = new() { BaseAddress = new Uri(shared.Server.Admin) };
+        Assert.Equal("ok\n", await http.GetStringAsync(new Uri("/healthz", UriKind.Relative), Token));
+        Assert.Equal("ok\n", await http.GetStringAsync(new Uri("/readyz", UriKind.Relative), Token));
+        Assert.Contains("dynacluster_links_frames_sent_total ",
+            await http.GetStringAsync(new Uri("/metrics", UriKind.Relative), Token), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_line_to_copy_makes_a_first_table()
+    {
+        Assert.SkipUnless(Shell.Has("aws"), "the AWS CLI is not installed");
+        string line = FirstTableLine(shared.Server.Output);
+        (int exitCode, string output) = await Shell.RunAsync(line);
+        Assert.True(exitCode == 0, output);
+        using AmazonDynamoDBClient client = Clients.Create(shared.Server.Endpoint);
+        await Clients.WaitForActiveAsync(client, "first");
+    }
+
+    /// <summary>What the server's output offers to copy.</summary>
+    private static string FirstTableLine(string output)
+    {
+        string line = output.Split('\n').First(static l => l.Contains("\"EventId\":2,", StringComparison.Ordinal));
+        return JsonSerializer.Deserialize<JsonElement>(line).GetProperty("State").GetProperty("Command").GetString()!;
+    }
+}

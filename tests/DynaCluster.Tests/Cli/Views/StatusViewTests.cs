@@ -1,0 +1,107 @@
+using System.Text.Json;
+using DynaCluster.Cli.Views;
+using DynaCluster.Protocol;
+using Microsoft.Extensions.Time.Testing;
+using Spectre.Console;
+
+namespace DynaCluster.Tests.Cli.Views;
+
+/// <summary>What `dyna status` shows.</summary>
+public sealed class StatusViewTests
+{
+    private static readonly FakeTimeProvider s_time = new(StatusBed.Now);
+
+    [Fact]
+    public void The_first_line_says_how_safe_the_data_is()
+        => Assert.StartsWith(
+            "1 of 3 nodes silent since 11:40: all groups serve, another loss stops them.",
+            Render(StatusBed.Cluster(silent: [3])), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void It_fits_80_columns(bool isLab)
+        => Assert.All(
+            Render(StatusBed.Cluster(silent: [3]), isLab, width: 200).Split('\n'),
+            line => Assert.True(line.TrimEnd().Length <= 80, line));
+
+    [Theory]
+    [InlineData("1: leader, at 90")]
+    [InlineData("2: follower, at 80, lag 10")]
+    [InlineData("3: unknown")]
+    [InlineData("Node 3 is silent: no answer")]
+    [InlineData("2/3")]
+    public void It_names_leader_lag_and_silent_nodes(string text)
+        => Assert.Contains(text, Render(StatusBed.Cluster(silent: [3])), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(12_345_678, "clock 12.3 s ahead: may not lead")]
+    [InlineData(-600_000, "clock 0.6 s behind: may not lead")]
+    public void It_names_a_node_whose_clock_is_off(long ahead, string text)
+    {
+        ClusterStatusResponse status = StatusBed.Cluster();
+        (status.Nodes[0].ClockAheadUs, status.Nodes[0].ClockOff) = (ahead, true);
+        Assert.Contains(text, Render(status), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void It_warns_of_stopping_a_removed_node_that_still_has_copies()
+        => Assert.Contains(
+            "Node 3 is removed, and others have not taken its copies of 1 group: let it run.",
+            Render(StatusBed.Cluster(removed: [3])), StringComparison.Ordinal);
+
+    [Fact]
+    public void It_names_the_node_that_keeps_the_way_back_open()
+    {
+        ClusterStatusResponse status = StatusBed.Cluster();
+        Assert.DoesNotContain("--hold-level", Render(status), StringComparison.Ordinal);
+        status.Nodes[1].Definition.Level = 1;
+        Assert.Contains("Node 2: an older version, or --hold-level", Render(status), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void It_has_the_names_of_a_lab_beside_the_ids()
+        => Assert.Matches(@"\n\s*2\s+n1\s+zone-2", Render(StatusBed.Cluster(), isLab: true));
+
+    [Fact]
+    public void The_json_has_the_members_that_scripts_rely_on()
+    {
+        StatusReport report = StatusReport.Of(StatusBed.Cluster(silent: [3]), s_time, new Dictionary<ulong, string>());
+        JsonElement json = JsonSerializer.Deserialize<JsonElement>(report.ToJson());
+        Assert.Equal("c", json.GetProperty("cluster").GetProperty("id").GetString());
+        Assert.False(json.GetProperty("safety").GetProperty("isComplete").GetBoolean());
+        JsonElement node = json.GetProperty("nodes")[2];
+        Assert.Equal("zone-3", node.GetProperty("zone").GetString());
+        Assert.False(node.GetProperty("alive").GetBoolean());
+        JsonElement group = json.GetProperty("groups")[0];
+        Assert.Equal(1, group.GetProperty("leader").GetInt32());
+        Assert.Equal("4000000000000000", group.GetProperty("lowHash").GetString());
+        JsonElement replica = group.GetProperty("replicas")[1];
+        Assert.Equal("follower", replica.GetProperty("role").GetString());
+        Assert.Equal(10, replica.GetProperty("lag").GetInt32());
+    }
+
+    [Theory]
+    [InlineData(7, "7 s")]
+    [InlineData(65, "1 min 5 s")]
+    [InlineData(3_720, "1 h 2 min")]
+    [InlineData(97_200, "1 d 3 h")]
+    public void Uptimes_are_told_in_two_units(int seconds, string text)
+        => Assert.Equal(text, StatusView.Duration(TimeSpan.FromSeconds(seconds)));
+
+    private static string Render(ClusterStatusResponse status, bool isLab = false, int width = 80)
+    {
+        using StringWriter output = new();
+        IAnsiConsole console = AnsiConsole.Create(new AnsiConsoleSettings
+        {
+            Ansi = AnsiSupport.No,
+            ColorSystem = ColorSystemSupport.NoColors,
+            Interactive = InteractionSupport.No,
+            Out = new AnsiConsoleOutput(output),
+        });
+        console.Profile.Width = width;
+        Dictionary<ulong, string> names = isLab ? new() { [1] = "n2", [2] = "n1", [3] = "n3" } : [];
+        console.Write(StatusView.Of(StatusReport.Of(status, s_time, names), s_time));
+        return output.ToString();
+    }
+}

@@ -1,0 +1,251 @@
+using DynaCluster.Model.Errors;
+using DynaCluster.Model.Time;
+using System.Text;
+using DynaCluster.Model;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Tests.Placement.Catalog;
+
+/// <summary>The catalog of one of several regions, in memory and changed by the real rules. Its groups do what the
+/// catalog says when <see cref="Settle"/> lets them.</summary>
+internal sealed class RegionCatalog
+{
+    private readonly SortedDictionary<string, byte[]> _state = new(StringComparer.Ordinal);
+    private readonly Random _random;
+
+    public RegionCatalog(string name)
+    {
+        Name = name;
+        _random = new Random(unchecked((int)RegionId.Of(name)));
+        Apply(edit => CatalogChanges.DefineCluster(edit, ClusterOf(name), first: null));
+    }
+
+    public string Name { get; }
+
+    public DateTimeOffset Now { get; set; } = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    public TimeSpan SeedHold { get; init; } = Limits.SeedHold;
+
+    /// <summary>The table "tab", or null.</summary>
+    public TableDefinition? Table => Edit().FindTable("tab");
+
+    /// <summary>What the others are told.</summary>
+    public IReadOnlyList<TableDefinition> News
+        => Table is { Global: not null } table ? [.. Edit().ReadAbsentTables(), table] : Edit().ReadAbsentTables();
+
+    public IReadOnlyList<RegionDefinition> Known => Edit().ReadRegions();
+
+    /// <summary>Regions that know each other; the first has the table "tab".</summary>
+    public static RegionCatalog[] Make(params string[] names) => Make(Limits.SeedHold, names);
+
+    /// <inheritdoc cref="Make(string[])"/>
+    public static RegionCatalog[] Make(TimeSpan seedHold, params string[] names)
+    {
+        RegionCatalog[] regions = [.. names.Select(name => new RegionCatalog(name) { SeedHold = seedHold })];
+        foreach (RegionCatalog region in regions)
+        {
+            foreach (string other in names.Where(name => name != region.Name))
+            {
+                region.Add(Definition(other));
+            }
+        }
+
+        regions[0].Create();
+        regions[0].Settle();
+        return regions;
+    }
+
+    /// <summary>The same, and all of them have the table.</summary>
+    public static RegionCatalog[] MakeGlobal(TimeSpan seedHold, params string[] names)
+    {
+        RegionCatalog[] regions = Make(seedHold, names);
+        foreach (string name in names.Skip(1))
+        {
+            Assert.Null(regions[0].AddReplica(name).Error);
+            regions[0].Settle();
+        }
+
+        MeetAndCopy(regions);
+        return regions;
+    }
+
+    public static RegionDefinition Definition(string name)
+    {
+        ClusterDefinition cluster = ClusterOf(name);
+        RegionDefinition region = new()
+        {
+            Name = name,
+            Id = RegionId.Of(name),
+            ClusterId = cluster.ClusterId,
+            Account = cluster.Account,
+        };
+        region.Endpoints.Add("10.0.0.1:8001");
+        return region;
+    }
+
+    /// <summary>All tell all others everything, until nobody has anything new, and all groups follow.</summary>
+    public static void Meet(params RegionCatalog[] regions)
+    {
+        for (int round = 0; round < 5; round++)
+        {
+            foreach (RegionCatalog from in regions)
+            {
+                foreach (RegionCatalog to in regions.Where(to => to != from))
+                {
+                    to.Hear(from.News);
+                }
+            }
+
+            Array.ForEach(regions, region => region.Settle());
+        }
+    }
+
+    /// <summary>The same, and everything is copied to new replicas.</summary>
+    public static void MeetAndCopy(params RegionCatalog[] regions)
+    {
+        Meet(regions);
+        string[] names = [.. regions.Select(region => region.Name)];
+        Array.ForEach(regions, region => region.Hear(region.News, copied: names));
+        Meet(regions);
+    }
+
+    public Outcome<RegionDefinition> Add(RegionDefinition region)
+        => Apply(edit => CatalogChanges.AddRegion(edit, new AddRegionChange { Region = region }, Now));
+
+    public Outcome<RegionDefinition> Forget(string region, bool isLost = false) => Apply(edit =>
+        CatalogChanges.RemoveRegion(edit, new RemoveRegionChange { Name = region, Lost = isLost }, ["tab"]));
+
+    /// <summary>A table of this region alone.</summary>
+    public Outcome<TableDefinition> Create(
+        BillingMode mode = BillingMode.PayPerRequest, StreamView stream = StreamView.Unspecified)
+    {
+        TableDefinition draft = new()
+        {
+            Name = "tab",
+            PartitionKey = new KeyAttribute { Name = "pk", Type = KeyType.String },
+            BillingMode = mode,
+            Stream = stream == StreamView.Unspecified ? null : new TableStream { View = stream },
+        };
+        return Apply(edit => CatalogChanges.CreateTable(edit, new CreateTableChange { Draft = draft }, Now, _random));
+    }
+
+    public Outcome<TableDefinition> Update(UpdateTableChange change)
+    {
+        change.Name = "tab";
+        return Apply(edit => CatalogChanges.UpdateTable(edit, change, Now, _random, SeedHold));
+    }
+
+    public Outcome<TableDefinition> AddReplica(string region)
+        => Replica(ReplicaAction.Create, new TableReplica { Region = region });
+
+    public Outcome<TableDefinition> DeleteReplica(string region)
+        => Replica(ReplicaAction.Delete, new TableReplica { Region = region });
+
+    public Outcome<TableDefinition> Replica(ReplicaAction action, TableReplica replica)
+    {
+        UpdateTableChange change = new();
+        change.Replicas.Add(new ReplicaChange { Action = action, Replica = replica });
+        return Update(change);
+    }
+
+    public Outcome<TableDefinition> AddIndex(string attribute)
+    {
+        UpdateTableChange change = new()
+        {
+            CreateIndex = IndexCatalog.Index(attribute, BillingMode.PayPerRequest),
+        };
+        change.AttributeDefinitions.Add(new KeyAttribute { Name = attribute, Type = KeyType.String });
+        return Update(change);
+    }
+
+    public Outcome<TableDefinition> Expire(string attribute, bool enabled) => Apply(edit =>
+        CatalogChanges.UpdateTimeToLive(
+            edit,
+            new UpdateTimeToLiveChange { Table = "tab", Attribute = attribute, Enabled = enabled },
+            Now,
+            TimeSpan.Zero));
+
+    public Outcome<TableDefinition> Delete() => Apply(
+        edit => CatalogChanges.DeleteTable(edit, new DeleteTableChange { Name = "tab" }, Now, SeedHold));
+
+    public TableReplicaStatus? StatusOf(string region) => Table?.Global?.Find(RegionId.Of(region))?.Status;
+
+    public void Hear(IEnumerable<TableDefinition> news, params string[] copied)
+    {
+        foreach (TableDefinition theirs in news)
+        {
+            MergeTableChange change = new() { Theirs = theirs };
+            change.Copied.Add(copied.Select(RegionId.Of).Select(region => new CopiedReplica
+            {
+                Region = region,
+                Membership = theirs.Global.Find(region)?.Version ?? 0,
+            }));
+            Assert.Null(Apply(edit => CatalogChanges.MergeTable(edit, change, Now, _random)).Error);
+        }
+    }
+
+    /// <summary>Every group has done what the catalog wants.</summary>
+    /// <returns>How many steps it took.</returns>
+    public int Settle()
+    {
+        int steps = 0;
+        while (Table is { } table && CatalogChanges.IsUnfinished(table))
+        {
+            Assert.True(++steps < 20, $"The table does not come to rest: {table}");
+            Apply(edit => Step(edit, table));
+        }
+
+        return steps;
+    }
+
+    private static void Step(CatalogEdit edit, TableDefinition table)
+    {
+        if (table.Status == TableStatus.Deleting)
+        {
+            CatalogChanges.Remove(edit, table);
+        }
+        else if (CatalogChanges.IsSchemaUnfinished(table))
+        {
+            CatalogChanges.Activate(edit, table);
+        }
+        else if (table.GlobalIndexes.First(index => index.Status != IndexStatus.Active) is { } index)
+        {
+            CatalogChanges.SettleIndex(edit, table, index.Id);
+            CatalogChanges.RemoveIndex(edit, table, index.Id);
+        }
+    }
+
+    private static ClusterDefinition ClusterOf(string region)
+    {
+        Guid id = new(Encoding.UTF8.GetBytes(region.PadLeft(16)));
+        return ClusterDefinitions.Create(id, region, "000000000000", 4, DateTimeOffset.UnixEpoch);
+    }
+
+    private CatalogEdit Edit() => new(key => _state.TryGetValue(Convert.ToHexString(key), out byte[]? value)
+        ? value.AsMemory()
+        : default(ReadOnlyMemory<byte>?));
+
+    private void Apply(Action<CatalogEdit> rule) => Apply(edit =>
+    {
+        rule(edit);
+        return new Outcome<int>();
+    });
+
+    private Outcome<T> Apply<T>(Func<CatalogEdit, Outcome<T>> rule)
+    {
+        CatalogEdit edit = Edit();
+        Outcome<T> outcome = rule(edit);
+        foreach (CatalogMutation mutation in outcome.Error is null ? edit.Mutations : [])
+        {
+            string key = Convert.ToHexString(mutation.Key);
+            _state.Remove(key);
+            if (mutation.Value is { } value)
+            {
+                _state.Add(key, value);
+            }
+        }
+
+        return outcome;
+    }
+}

@@ -1,0 +1,89 @@
+using DynaCluster.Cli.Commands;
+using DynaCluster.Cli.Lab;
+using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
+using DynaCluster.Tests.Cli.Views;
+using Microsoft.Extensions.Time.Testing;
+
+namespace DynaCluster.Tests.Protocol.Safety;
+
+/// <summary>What dyna says of how safe the data is, and how `dyna status --check` ends.</summary>
+public sealed class DataSafetyTests
+{
+    public static TheoryData<int, ulong[], ulong[], int, string> Clusters => new()
+    {
+        { 3, [], [], CliExitCodes.Done, "All 3 nodes answer: each group has 3 copies, any node may be lost." },
+        {
+            3, [3], [], CliExitCodes.Failed,
+            "1 of 3 nodes silent since 11:40: all groups serve, another loss stops them."
+        },
+        {
+            3, [2, 3], [], CliExitCodes.Unwritable,
+            "2 of 3 nodes silent, the first since 11:40: nothing can be written."
+        },
+        { 1, [], [], CliExitCodes.Done, "1 node: all groups serve from one copy, a lost disk is lost data." },
+        { 3, [], [3], CliExitCodes.Failed, "Both nodes answer: all groups serve, but copies are missing." },
+    };
+
+    [Theory]
+    [MemberData(nameof(Clusters))]
+    public void The_state_of_a_cluster_is_told_in_a_sentence_and_an_exit_code(
+        int nodes, ulong[] silent, ulong[] removed, int exitCode, string sentence)
+    {
+        DataSafety safety = DataSafety.Of(StatusBed.Cluster(nodes, silent, removed));
+        Assert.Equal(sentence, safety.Tell(new FakeTimeProvider(StatusBed.Now)));
+        Assert.Equal(exitCode, StatusCommand.ExitCodeOf(safety));
+    }
+
+    [Fact]
+    public void A_silence_that_began_on_another_day_is_told_with_the_day()
+        => Assert.Contains(
+            "silent since 2030-01-02 11:40",
+            DataSafety.Of(StatusBed.Cluster(silent: [3])).Tell(new FakeTimeProvider(StatusBed.Now.AddDays(1))),
+            StringComparison.Ordinal);
+
+    [Fact]
+    public void A_leader_that_only_a_minority_can_follow_takes_no_writes()
+    {
+        ClusterStatusResponse status = StatusBed.Cluster(silent: [2, 3]);
+        Assert.Equal(1UL, status.Groups[0].LeaderNode); // it does not know it yet
+        Assert.False(DataSafety.Of(status).IsWritable);
+    }
+
+    [Theory]
+    [InlineData(1, "any node may be lost", CliExitCodes.Done)]
+    [InlineData(2, "disks are nearly full, only deletes are taken", CliExitCodes.Unwritable)]
+    public void Most_disks_have_to_have_room(int full, string sentence, int exitCode)
+    {
+        ClusterStatusResponse status = StatusBed.Cluster();
+        foreach (NodeReport node in status.Nodes.Take(full))
+        {
+            node.DiskNearlyFull = true;
+        }
+
+        DataSafety safety = DataSafety.Of(status);
+        Assert.Contains(sentence, safety.Tell(TimeProvider.System), StringComparison.Ordinal);
+        Assert.Equal(exitCode, StatusCommand.ExitCodeOf(safety));
+    }
+
+    [Fact]
+    public void A_copy_that_needs_a_snapshot_is_not_there_yet()
+    {
+        ClusterStatusResponse status = StatusBed.Cluster();
+        status.Groups[0].Replicas[1].State.NeedsSnapshot = true;
+        Assert.Equal(2, GroupCopies.Of(status, status.Groups[0]).There);
+    }
+
+    /// <summary>A node was removed and another one is dead: one copy is left, of three that the group had.</summary>
+    [Fact]
+    public void One_copy_of_three_is_not_healthy()
+    {
+        ClusterStatusResponse status = StatusBed.Cluster(silent: [3], removed: [2]);
+        GroupCopies copies = GroupCopies.Of(status, status.Groups[0]);
+        Assert.Equal((1, 3), (copies.There, copies.Wanted));
+        Assert.False(LabLook.IsHealthy(status, 0));
+    }
+
+    [Fact]
+    public void A_cluster_whose_nodes_all_answer_is_healthy() => Assert.True(LabLook.IsHealthy(StatusBed.Cluster(), 3));
+}

@@ -1,0 +1,55 @@
+using DynaCluster.Model;
+using DynaCluster.Replication;
+using DynaCluster.Replication.Sync;
+
+namespace DynaCluster.Tests.Replication.Sync;
+
+public sealed class LagHistoryTests
+{
+    private static readonly LaneKey s_lane = new(1, 2, 3);
+
+    private readonly LagHistory _history = new();
+
+    [Fact]
+    public void There_is_one_value_for_each_second()
+    {
+        Note(10, 5);
+        Note(11, 6);
+        Assert.Equal([5, 6], _history.Of(s_lane));
+    }
+
+    [Fact]
+    public void Of_several_looks_in_a_second_the_highest_counts()
+    {
+        Note(10, 5);
+        Note(10, 9);
+        Note(10, 2);
+        Assert.Equal([9], _history.Of(s_lane));
+    }
+
+    [Fact]
+    public void A_second_without_a_look_is_like_the_one_before()
+    {
+        Note(10, 5);
+        Note(13, 0);
+        Assert.Equal([5, 5, 5, 0], _history.Of(s_lane));
+    }
+
+    [Fact]
+    public void Only_the_last_minutes_are_kept()
+    {
+        Note(10, 5);
+        Note(10 + (2 * Limits.LagHistorySeconds), 7);
+        Assert.Equal((Limits.LagHistorySeconds, 7), (_history.Of(s_lane).Count, _history.Of(s_lane)[^1]));
+    }
+
+    [Fact]
+    public void A_lane_that_is_gone_is_forgotten()
+    {
+        Note(10, 5);
+        _history.Note(11, new Dictionary<LaneKey, long>());
+        Assert.Empty(_history.Of(s_lane));
+    }
+
+    private void Note(long second, long lag) => _history.Note(second, new Dictionary<LaneKey, long> { [s_lane] = lag });
+}

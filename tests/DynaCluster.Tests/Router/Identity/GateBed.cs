@@ -1,0 +1,144 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Identity;
+using DynaCluster.Processes;
+using DynaCluster.Protocol;
+using DynaCluster.Protocol.Security;
+using DynaCluster.Router.Http;
+using DynaCluster.Router.Identity;
+using DynaCluster.Tests.Placement.Catalog;
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+using Microsoft.Extensions.Time.Testing;
+
+namespace DynaCluster.Tests.Router.Identity;
+
+/// <summary>A door without sockets whose keys are made by the catalog's real rules and sealed by a real keyring.
+/// </summary>
+internal sealed class GateBed : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly Dictionary<string, byte[]> _records = [];
+    private readonly DynamoEndpoint _door;
+    private readonly Random _random = new(1);
+
+    public GateBed(AuthMode mode = AuthMode.On)
+    {
+        State = new AccessState(new CatalogView(), new Keyring(KeyringFile), mode, Time);
+        Gate = new Gatekeeper(State, Router.Context.Options);
+        _door = new DynamoEndpoint(Router.Context) { Gate = Gate };
+        Apply(edit =>
+        {
+            CatalogChanges.DefineCluster(
+                edit, ClusterDefinitions.Create(Guid.Empty, "us-east-1", "000000000000", 1, Time.GetUtcNow()), null);
+            return null;
+        });
+        Writer = Add("writer", ManagedPolicies.FullAccess);
+        Reader = Add("reader", ManagedPolicies.ReadOnly);
+    }
+
+    /// <summary>The same tables behind a door that asks for nothing.</summary>
+    public RouterHost Router { get; } = new();
+
+    public FakeTimeProvider Time => Router.Time;
+
+    public AccessState State { get; }
+
+    public Gatekeeper Gate { get; }
+
+    public AccessCredentials Writer { get; }
+
+    public AccessCredentials Reader { get; }
+
+    public string KeyringFile => Path.Combine(_folder.Path, Keyring.FileName);
+
+    public Identities Identities => State.Catalog.Current.Identities;
+
+    public AccessCredentials Add(string user, string policy, AccessCredentials? key = null)
+    {
+        Assert.Null(TryAdd(user, policy, key ??= AccessCredentials.Create()));
+        return key;
+    }
+
+    public ApiError? TryAdd(string user, string policy, AccessCredentials key) => Change(new IdentityChange
+    {
+        AddKey = new() { User = user, Policy = policy, Key = State.Keyring.Seal(key, State.Keyring.AnyKey()) },
+    });
+
+    public ApiError? Change(IdentityChange change)
+        => Apply(edit => CatalogChanges.ChangeIdentities(edit, change, Time.GetUtcNow(), _random));
+
+    public ApiError? Register(byte node, uint level) => Apply(edit => CatalogChanges.RegisterNode(
+        edit, new() { Node = new NodeDefinition(CatalogBed.Node(node, "a")) { Level = level } }, default).Error);
+
+    public ApiError? Apply(Func<CatalogEdit, ApiError?> rule)
+    {
+        CatalogEdit edit = new(key => _records.GetValueOrDefault(Convert.ToHexString(key))?.AsMemory());
+        if (rule(edit) is { } error)
+        {
+            return error;
+        }
+
+        foreach (CatalogMutation mutation in edit.Mutations)
+        {
+            _records[Convert.ToHexString(mutation.Key)] = mutation.Value!; // these rules delete nothing
+        }
+
+        State.Catalog.Advance(new CatalogSnapshot
+        {
+            Revision = State.Catalog.Current.Revision + 1,
+            Cluster = edit.FindCluster()!, // defined first
+            Identities = edit.ReadIdentities(),
+        });
+        return null;
+    }
+
+    /// <param name="key">Null: it is not signed.</param>
+    public HttpRequest Request(
+        AccessCredentials? key, string operation = "ListTables", string body = "{}",
+        string scope = "us-east-1/dynamodb")
+    {
+        byte[] bytes = Encoding.UTF8.GetBytes(body);
+        string target = operation.Contains('.') ? operation : "DynamoDB_20120810." + operation;
+        HttpRequest request = Post(
+            key, scope, "/", Convert.ToHexStringLower(SHA256.HashData(bytes)),
+            operation.Length > 0 ? [("x-amz-target", target)] : []);
+        request.ContentType = "application/x-amz-json-1.0";
+        (request.Body, request.ContentLength) = (new MemoryStream(bytes), bytes.Length);
+        return request;
+    }
+
+    /// <param name="method">Service/Method of gRPC.</param>
+    public HttpRequest Call(AccessCredentials? key, string method)
+        => Post(key, "us-east-1/dynacluster", "/dynacluster.v1." + method, SigV4.UnsignedPayload, []);
+
+    /// <returns>The name of the error; null: it may go on.</returns>
+    public string? Admit(HttpRequest call, bool isConfidential = true)
+        => Gate.AdmitCall(call.HttpContext, Rights.Find(call.Path)!, isConfidential)?.Type;
+
+    public async Task<DoorAnswer> SendAsync(HttpRequest request)
+    {
+        HttpResponse response = request.HttpContext.Response;
+        using MemoryStream sent = new();
+        response.Body = sent;
+        await _door.HandleAsync(request.HttpContext);
+        await response.BodyWriter.FlushAsync();
+        return new DoorAnswer(response.StatusCode, sent.ToArray(), response.Headers);
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private HttpRequest Post(AccessCredentials? key, string scope, string path, string payload, (string, string)[] more)
+    {
+        DefaultHttpContext context = new() { Connection = { RemoteIpAddress = IPAddress.Parse("192.0.2.7") } };
+        context.Request.Method = "POST";
+        context.Request.Path = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = path;
+        (string, string)[] headers = [("host", "db.example"), ("x-amz-date", SigV4.TimeOf(Time.GetUtcNow())), .. more];
+        Array.ForEach(headers, header => context.Request.Headers[header.Item1] = header.Item2);
+        context.Request.Headers.Authorization = key is null ? "" : SigV4.Authorize(key, scope, path, headers, payload);
+        return context.Request;
+    }
+}

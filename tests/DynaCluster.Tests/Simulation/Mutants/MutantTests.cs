@@ -1,0 +1,91 @@
+using DynaCluster.Simulation.Mutants;
+using DynaCluster.Simulation.Nodes;
+using DynaCluster.Simulation.Runs;
+using Xunit;
+
+namespace DynaCluster.Tests.Simulation.Mutants;
+
+/// <summary>Broken builds, kept as doubles: within a few seeds the simulator finds each, and in the same seed without
+/// the double it finds nothing.</summary>
+public sealed class MutantTests
+{
+    private const int SeedsMax = 50;
+    private const int Operations = 60;
+
+    [Fact(Explicit = true)]
+    public void Mutant_of_one_node_that_acknowledges_before_the_sync_is_found()
+        => AssertFound(NodeForms.Real, Mutant.AcknowledgesBeforeSync);
+
+    [Fact(Explicit = true)]
+    public void Mutant_that_acknowledges_before_the_sync_is_found()
+        => AssertFound(NodeForms.Three, Mutant.AcknowledgesBeforeSync);
+
+    [Fact(Explicit = true)]
+    public void Mutant_that_reads_without_a_barrier_is_found()
+        => AssertFound(NodeForms.ThreeWithSlowWriters, Mutant.ReadsWithoutBarrier);
+
+    [Fact(Explicit = true)]
+    public void Mutant_that_reads_beyond_its_lease_is_found()
+        => AssertFound(NodeForms.ThreeWithSlowWriters, Mutant.ReadsBeyondLease);
+
+    [Fact(Explicit = true)]
+    public void Hazard01_mutant_that_answers_refusals_at_once_is_found()
+        => AssertFound(NodeForms.ThreeWithSlowWriters, Mutant.AnswersRefusalsAtOnce);
+
+    [Fact(Explicit = true)]
+    public void Hazard02_mutant_of_one_node_that_evaluates_before_its_barrier_is_found()
+        => AssertFound(NodeForms.Real, Mutant.EvaluatesBeforeBarrier);
+
+    [Fact(Explicit = true)]
+    public void Hazard02_mutant_that_evaluates_before_its_barrier_is_found()
+        => AssertFound(NodeForms.Three, Mutant.EvaluatesBeforeBarrier);
+
+    [Fact(Explicit = true)]
+    public void Hazard03_mutant_without_the_guard_of_the_chain_is_found()
+        => AssertFound(
+            NodeForms.Three,
+            static forms => Mutant.EvaluatesUponHoles(forms),
+            static forms => Mutant.EvaluatesUponHoles(forms, isGuarded: true));
+
+    [Fact(Explicit = true)]
+    public void Hazard04_mutant_that_votes_under_an_old_identity_is_found()
+        => AssertFound(NodeForms.Three, Mutant.VotesUnderOldIdentity);
+
+    [Fact(Explicit = true)]
+    public void Hazard20_mutant_that_trims_what_is_needed_is_found()
+        => AssertFound(NodeForms.Real, Mutant.TrimsWhatIsNeeded);
+
+    [Fact(Explicit = true)]
+    public void Mutant_that_repeats_transactions_under_new_tokens_is_found()
+        => AssertFound(NodeForms.Three, Mutant.RenewsTokens);
+
+    [Fact(Explicit = true)]
+    public void Mutant_that_reads_the_items_of_a_transaction_apart_is_found()
+        => AssertFound(NodeForms.Three, Mutant.ReadsApart);
+
+    [Fact(Explicit = true)]
+    public void HazardT01_mutant_that_answers_before_all_groups_have_done_their_part_is_found()
+        => AssertFound(NodeForms.Three, Mutant.AnswersBeforeTheEnd);
+
+    [Fact(Explicit = true)]
+    public void HazardT03_mutant_that_decides_what_was_given_up_is_found()
+        => AssertFound(NodeForms.Three, Mutant.DecidesTooLate);
+
+    [Fact(Explicit = true)]
+    public void HazardT08_mutant_that_reads_once_is_found() => AssertFound(NodeForms.Three, Mutant.ReadsOnce);
+
+    [Fact(Explicit = true)]
+    public void HazardT09_mutant_that_reads_through_locks_is_found()
+        => AssertFound(NodeForms.Three, Mutant.ReadsThroughLocks);
+
+    /// <param name="control">The same without the fault; null: the forms as they are.</param>
+    private static void AssertFound(
+        NodeForms forms, Func<NodeForms, NodeForms> mutant, Func<NodeForms, NodeForms>? control = null)
+    {
+        int seed = Enumerable.Range(1, SeedsMax)
+            .FirstOrDefault(seed => SimulationRun.Run(seed, mutant(forms), Operations).Findings.Count > 0);
+        Assert.InRange(seed, 1, SeedsMax);
+        NodeForms right = control is null ? forms : control(forms);
+        Assert.Empty(SimulationRun.Run(seed, right, Operations).Findings);
+    }
+}
