@@ -1,4 +1,4 @@
-# Written by ./dev metrics from src/DynaCluster.Telemetry.
+# Written by ./dev generate metrics from src/DynaCluster.Telemetry.
 # Each cluster is a job of its own, with dynacluster in its name.
 groups:
   - name: dynacluster

@@ -1,0 +1,44 @@
+# shellcheck shell=bash
+# ./dev bench NAME. bench/DynaCluster.Bench implements the benchmarks. Every benchmark needs a short run in .ci/steps.
+
+bench_usage() {
+  cat <<'END'
+usage: ./dev bench NAME [options]
+
+  compare   One node compared with dynalite and with a bare web server (the default). Needs wrk and node.
+  cluster   Three nodes compared with a three-member etcd and dynalite. --parts groups redraws the chart in docs.
+  log       The replicated log compared with a three-member etcd; strong reads; the cost when idle.
+  links     Raft frames between two nodes, over gRPC and over a plain socket.
+  builds    CPU per operation compared with another build: --other "$(./dev build former)".
+  changes   The cost of a stream and of a GSI for PutItem, the lag of the index, and GetRecords. Needs wrk.
+  backfill  Adding a GSI to 200,000 items while clients write and a leader is killed.
+  regions   The cost and lag of a second region, a new replica, and a region that returns. Needs wrk.
+  ttl       100,000 items that expire together, and the effect on requests.
+  import    dyna import of 1,000,000 items compared with filling a replica in another region.
+  auth      The cost of signatures and TLS for GetItem. Needs wrk.
+  trace     The cost of tracing for GetItem, off and on. Needs wrk.
+  rest      Time to the first response, and memory when idle. The targets are for the native server.
+  starts    Start-up time of an empty test database compared with dynalite and moto. Needs node.
+  amplify   Bytes written to the device for each byte of 1 KiB puts (10 minutes).
+  soak      10 GB of overwrites of 100 MB of data in a heap of 512 MB.
+  large     100 clients with batches of 10 MB in a heap of 512 MB, and small requests at the same time.
+
+./dev bench NAME --help lists the options. A missed target fails the command unless --unjudged is given.
+END
+}
+
+bench() {
+  local command=compare
+  case ${1:-} in
+    -h | --help) bench_usage; return ;;
+    "" | -*) ;;
+    *)
+      [[ $(bench_usage) == *$'\n'"  $1  "* ]] || reject "There is no benchmark named $1." bench_usage
+      command=$1
+      shift
+      ;;
+  esac
+  case $command in log | cluster | changes | regions | ttl | import | auth | trace) command+=-bench ;; esac
+  build_changed src/DynaCluster.Server
+  start bench/DynaCluster.Bench DynaCluster.Bench "$command" "$@"
+}

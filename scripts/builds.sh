@@ -1,0 +1,113 @@
+# shellcheck shell=bash
+# How ./dev builds programs and starts them.
+
+oldest_upgradable=a4ba5ae # the first commit whose data directories and clusters can be upgraded
+
+say() { printf '\n== %s\n' "$*"; }
+
+version() { sed -n 's,.*<VersionPrefix>\(.*\)</VersionPrefix>.*,\1,p' Directory.Build.props; }
+
+# Exits with 75, which the CI driver reports as skipped, unless all these programs are installed.
+needs() {
+  local program
+  for program; do
+    command -v "$program" >/dev/null || { echo "needs $program; as root, .ci/install all installs it" >&2; exit 75; }
+  done
+}
+
+# Lists the files that the project $1 is built from: its own, those of the projects that it references (recorded by the
+# last restore), and the shared settings. Further arguments are tests for find.
+sources() {
+  local folders
+  mapfile -t folders < <(
+    sed -n 's,.*"projectPath": "\(.*\)/[^/]*".*,\1,p' "$1/obj/${1##*/}.csproj.nuget.dgspec.json" | sort -u
+  )
+  find "${folders[@]}" proto ./*.props ./*/*.props global.json .editorconfig BannedSymbols.txt \
+    \( -name bin -o -name obj \) -prune -o -type f "${@:2}" -print | sort
+}
+
+# Builds each project in which a source file was added, removed or changed since this function last built it. It prints
+# only errors, so that the output of the program that is started next stays readable.
+build_changed() {
+  local project built reason begin
+  for project; do
+    built=$project/bin/Release/sources reason="sources changed"
+    if [ ! -f "$built" ]; then
+      reason="first use"
+    elif sources "$project" | cmp -s - "$built" && [ -z "$(sources "$project" -newer "$built")" ]; then
+      continue
+    fi
+    echo "building ${project##*/}: $reason" >&2
+    rm -f "$built"  # a failed build must not count as current
+    begin=$(mktemp) # a file that is edited during the build is newer than this one
+    dotnet msbuild "$project" -restore -p:Configuration=Release -v:q -nologo >&2 || { rm "$begin"; return 1; }
+    mark_built "$project" "$begin"
+    rm "$begin"
+  done
+}
+
+# Records that the project $1 was built from the files that were not newer than the file $2.
+mark_built() {
+  sources "$1" >"$1/bin/Release/sources"
+  touch -r "$2" "$1/bin/Release/sources"
+}
+
+# Builds every project with the analyzers. Without options the result is recorded, so build_changed skips these projects.
+build_solution() {
+  local begin project status=0
+  begin=$(mktemp)
+  dotnet build DynaCluster.sln -p:RunAnalyzers=true "$@" || status=$?
+  if [ "$status" -eq 0 ] && [ $# -eq 0 ]; then
+    while read -r project; do
+      mark_built "$project" "$begin"
+    done < <(sed -n 's,^Project.*"\([^"]*\)\\[^\\]*\.csproj".*,\1,p' DynaCluster.sln | tr '\134' /)
+  fi
+  rm "$begin"
+  return "$status"
+}
+
+# Replaces this shell with a program of this build. Arguments: its project, its name, its options.
+start() {
+  build_changed "$1"
+  exec "$1/bin/Release/net10.0/$2" "${@:3}"
+}
+
+# Compiles the server, dyna or both to native code in artifacts/native, with the settings of a release. The version is
+# that of the normal build, so the libraries are not compiled again.
+build_native() {
+  local program project linker=gcc
+  if command -v clang >/dev/null; then linker=clang; fi
+  needs "$linker"
+  [ $# -gt 0 ] || set -- server dyna
+  for program; do
+    case $program in
+      server) project=src/DynaCluster.Server ;;
+      dyna) project=src/DynaCluster.Cli ;;
+      *) echo "usage: ./dev build native [server|dyna]" >&2; return 2 ;;
+    esac
+    echo "compiling ${project##*/} to native code in artifacts/native" >&2
+    dotnet publish "$project" -v q -clp:ErrorsOnly --nologo --use-current-runtime -p:PublishAot=true \
+      "-p:CppCompilerAndLinker=$linker" -o artifacts/native >&2
+  done
+}
+
+# Prints the path of an earlier commit's server, which is built once and kept.
+former_server() {
+  local name=${1:-$oldest_upgradable} commit folder source status=0
+  if ! commit=$(git rev-parse --verify --quiet "$name^{commit}"); then
+    echo "needs commit $name, which this clone does not have; in a shallow clone, run git fetch --unshallow" >&2
+    return 75
+  fi
+  folder=artifacts/builds/$commit
+  if [ ! -x "$folder/dynacluster" ]; then
+    say "Building the server of $name" >&2
+    mkdir -p artifacts/builds
+    source=$(mktemp -d artifacts/builds/source-XXXXXX)
+    git archive "$commit" | tar -x -C "$source" &&
+      dotnet build -c Release -v q -clp:ErrorsOnly --nologo -p:RunAnalyzers=false "$source/src/DynaCluster.Server" >&2 &&
+      mv "$source/src/DynaCluster.Server/bin/Release/net10.0" "$folder" || status=1
+    rm -rf "$source"
+    [ "$status" -eq 0 ] || return "$status"
+  fi
+  echo "$PWD/$folder/dynacluster"
+}

@@ -1,0 +1,258 @@
+# shellcheck shell=bash
+# ./dev test SUITE. The function suite_NAME runs the suite NAME. Every suite needs a step in .ci/steps.
+
+test_usage() {
+  cat <<'END'
+usage: ./dev test [options of dotnet test]
+       ./dev test SUITE [arguments]
+
+One test project; the arguments are xunit options, such as -class '*KillTests'
+  unit                Unit, property and architecture tests. ./dev test unit '*Name*' selects classes.
+  unit-slow           The tests of that project that dotnet test leaves out, such as simulations and mutants.
+  conformance         Black-box tests through the AWS SDK. DYNACLUSTER_ENDPOINT=URL selects another target.
+  conformance-auth    The same with access keys, against one process and against three nodes with TLS.
+  conformance-moving  The same against three nodes whose leaders move all the time.
+  cluster             Tests with real processes, including those that dotnet test leaves out.
+
+Source code
+  format              The whitespace of the C# files. ./dev generate format corrects it.
+  lint                ShellCheck, Biome and Ruff, and the TypeScript check of the console.
+
+Use from outside
+  samples             The sample applications against a new server.
+  clients             The AWS CLI, SDKs and object mappers of other languages. Needs node, boto3 and the AWS CLI.
+  console             The console in headless Chromium, with screenshots in artifacts/console.
+  upgrade             A rolling upgrade and a rollback under load. --from COMMIT selects the earlier version.
+  release             Make a release with the suffix -dev.0 and try each part.
+  benchmarks          The comparisons with other products for one second each, to show that they run.
+
+Deployment
+  manifests           Render and validate the Kubernetes overlays. Needs kubectl and node.
+  monitoring          The alert rules and the dashboard with a real Prometheus. Needs root.
+  image               Build the image from the Dockerfile and test one container. Needs a container engine.
+  containers          The same, then the compose lab and the pods. With a DIRECTORY, the image takes the programs in it.
+  pods                The Kubernetes pods as containers, replaced under load. Needs kubectl and the image.
+
+Faults under load; the optional argument is the number of rounds
+  failpoints          Nodes of a special build that kill or stop themselves at chosen points.
+  kill-loop           kill -9 of one node (100 rounds).
+  power-loss          Power cuts of loop-mounted disks (3). Needs root.
+  failover            kill -9 of the leader of three nodes, and the time without a leader (50).
+  transfers           Leadership transfers, and how long writes stop (50).
+  rolling-restarts    Restarts of three nodes in turn; no request may fail (10).
+  leader-kills        kill -9 of leaders, with a linearizability check (about 30).
+  histories           Leaders that are killed, stopped and changed, with a linearizability check (25).
+END
+}
+
+run_suite() {
+  case ${1:-} in
+    -h | --help) test_usage ;;
+    "" | -*) dotnet test "$@" ;;
+    *)
+      declare -F "suite_${1//-/_}" >/dev/null || reject "There is no suite named $1." test_usage
+      "suite_${1//-/_}" "${@:2}"
+      ;;
+  esac
+}
+
+# Runs the test project $1 with the xunit options that follow. Under the CI driver it leaves a report of its tests.
+run_tests() {
+  local project=$1 report=()
+  shift
+  build_changed "tests/$project" || return
+  if [ -n "${DYNACLUSTER_REPORTS:-}" ]; then report=(-result-xml "$(mktemp -u "$DYNACLUSTER_REPORTS/XXXXXX.xml")"); fi
+  say "tests/$project $*"
+  "tests/$project/bin/Release/net10.0/$project" "${report[@]}" "$@"
+}
+
+# Runs the cluster tests that the options select, explicit ones included, one at a time: these suites measure time or
+# need the whole machine.
+cluster_tests() { run_tests DynaCluster.Cluster.Tests -explicit on -parallelMode none -showLiveOutput "$@"; }
+
+dyna_program=src/DynaCluster.Cli/bin/Release/net10.0/dyna
+
+suite_unit() {
+  if [ $# -gt 0 ] && [[ $1 != -* ]]; then set -- -explicit on -class "$@"; fi
+  run_tests DynaCluster.Tests "$@"
+}
+
+suite_unit_slow() { run_tests DynaCluster.Tests -explicit only -trait- 'Suite=*' "$@"; }
+
+# Most of these tests wait for timeouts of the servers, so twice as many run in parallel as there are cores.
+suite_cluster() { run_tests DynaCluster.Cluster.Tests -explicit on -trait- 'Suite=*' -maxThreads 2.0x "$@"; }
+
+suite_conformance() { run_tests DynaCluster.Conformance.Tests "$@"; }
+
+suite_conformance_auth() {
+  local folder status=0
+  folder=$(mktemp -d)
+  build_changed src/DynaCluster.Server src/DynaCluster.Cli
+  export DYNACLUSTER_CREDENTIALS=$folder/key
+  "$dyna_program" lab up --auth --dir "$folder/lab" --port 15300 >/dev/null &&
+    "$dyna_program" keys create --user tests --out "$folder/key" --dir "$folder/lab" &&
+    DYNACLUSTER_ENDPOINT=https://127.0.0.1:15301 SSL_CERT_FILE=$folder/lab/secrets/ca.crt DYNA_BROKEN_CALLS=300 \
+      suite_conformance "$@" || status=$?
+  "$dyna_program" lab down --delete --dir "$folder/lab"
+  [ "$status" -ne 0 ] || suite_conformance "$@" || status=$?
+  rm -rf "$folder"
+  return "$status"
+}
+
+suite_conformance_moving() {
+  local folder transfers status=0
+  folder=$(mktemp -d)
+  build_changed src/DynaCluster.Server src/DynaCluster.Cli tests/DynaCluster.Conformance.Tests
+  "$dyna_program" lab up --zones 3 --dir "$folder/lab" --port 15300
+  for _ in $(seq 10000); do
+    "$dyna_program" transfer $((RANDOM % 5)) $((1 + RANDOM % 3)) --dir "$folder/lab" || true
+  done >"$folder/moves" 2>&1 &
+  transfers=$!
+  DYNACLUSTER_ENDPOINT=http://127.0.0.1:15301 suite_conformance "$@" || status=$?
+  kill "$transfers"
+  wait "$transfers" || true
+  echo "transfers requested: $(wc -l <"$folder/moves")"
+  "$dyna_program" lab down --delete --dir "$folder/lab"
+  rm -rf "$folder"
+  return "$status"
+}
+
+suite_format() { generate format --verify-no-changes; }
+
+suite_lint() {
+  needs shellcheck biome ruff node npm
+  scripts/lint
+  (cd tests/console && npm ci --no-audit --no-fund --loglevel=error >/dev/null && node_modules/.bin/tsc)
+  run_tests DynaCluster.Tests -explicit on -trait Suite=lint
+}
+
+suite_samples() {
+  local folder server endpoint="" grpc status=0
+  build_changed src/DynaCluster.Server samples/PackageIndex samples/Shop
+  folder=$(mktemp -d)
+  "${DYNACLUSTER_SERVER:-src/DynaCluster.Server/bin/Release/net10.0/dynacluster}" --data "$folder/data" --port 0 \
+    --grpc-port 0 --node-port 0 --admin-port 0 --groups 2 --disk-reserve 0 >"$folder/log" 2>&1 </dev/null &
+  server=$!
+  for _ in $(seq 300); do
+    endpoint=$(sed -n 's/.*DynamoDB door on \(http:[^,"]*\),.*/\1/p' "$folder/log" | head -n 1)
+    [ -z "$endpoint" ] || break
+    sleep 0.1
+  done
+  grpc=$(sed -n 's/.*gRPC on http:\/\/\([^,"]*\),.*/\1/p' "$folder/log" | head -n 1)
+  if [ -n "$endpoint" ]; then
+    samples/PackageIndex/bin/Release/net10.0/PackageIndex --excerpt --endpoint "$endpoint" || status=$?
+    samples/Shop/bin/Release/net10.0/Shop --orders 50 --endpoint "$grpc" || status=$?
+  else
+    status=1
+  fi
+  kill "$server" && wait "$server" || status=$?
+  [ "$status" -eq 0 ] || cat "$folder/log"
+  rm -rf "$folder"
+  return "$status"
+}
+
+suite_clients() {
+  build_changed src/DynaCluster.Server src/DynaCluster.Cli
+  tests/clients/run
+}
+
+suite_console() {
+  build_changed src/DynaCluster.Server src/DynaCluster.Cli
+  tests/console/run "$@"
+}
+
+suite_upgrade() {
+  local server
+  case $#:${1:-} in
+    0: | 2:--from) ;;
+    *) echo "usage: ./dev test upgrade [--from COMMIT]" >&2; return 2 ;;
+  esac
+  server=$(former_server "${2:-}") || return
+  DYNA_FORMER_SERVER=$server cluster_tests -trait Suite=upgrade
+}
+
+suite_release() { release "$(version)-dev.0"; }
+
+suite_benchmarks() {
+  needs wrk npm etcd
+  set -- --pairs 1 --seconds 1 --unjudged
+  ./dev bench compare "$@"
+  ./dev bench changes "$@"
+  ./dev bench regions "$@" --items 2000 --changes 4000
+  ./dev bench log "$@" --rest 1
+  ./dev bench cluster "$@" --parts put
+}
+
+suite_manifests() {
+  needs kubectl node npm
+  (cd tests/kubernetes && npm ci --no-audit --no-fund --loglevel=error >/dev/null && node --test --test-reporter=spec)
+  cluster_tests -trait Suite=manifests
+}
+
+suite_monitoring() {
+  needs promtool prometheus
+  promtool test rules tests/prometheus/alerts.yaml
+  cluster_tests -trait Suite=monitoring
+}
+
+# With a directory, its programs replace the Dockerfile's stage that compiles them.
+suite_image() {
+  local stage=artifacts/image-stage context=()
+  if ! docker info >/dev/null 2>&1 || ! docker compose version >/dev/null 2>&1; then
+    echo "needs a running container engine with docker compose" >&2
+    return 75
+  fi
+  if [ $# -gt 0 ]; then
+    mkdir -p "$stage"/image/{app,data}
+    cp "$1"/{dynacluster,librocksdb.so,dyna} "$stage/image/app"
+    context=(--build-context "build=$stage")
+  fi
+  docker build --file deploy/Dockerfile "${context[@]}" --tag dynacluster .
+  rm -rf "$stage"
+  DYNACLUSTER_IMAGE=dynacluster:latest run_tests DynaCluster.Container.Tests
+}
+
+suite_containers() {
+  local exercise lab=(docker compose --file deploy/compose/compose.yaml)
+  suite_image "$@"
+  trap 'docker compose -f deploy/compose/compose.yaml -f deploy/compose/compose.auth.yaml down --volumes --timeout 1' EXIT
+  if [ $# -gt 0 ]; then "${lab[@]}" build wan; else "${lab[@]}" build; fi
+  "${lab[@]}" up --detach --wait
+  for exercise in deploy/compose/exercises/*-*.sh; do
+    say "$exercise"
+    "$exercise"
+  done
+  "${lab[@]}" down --volumes --timeout 1
+  deploy/compose/exercises/protect.sh
+  ./dev test pods
+}
+
+suite_pods() {
+  needs kubectl docker
+  cluster_tests -trait Suite=pods
+}
+
+suite_failpoints() {
+  dotnet build -v q -clp:ErrorsOnly --nologo -p:Mutations=true tests/DynaCluster.CrashHost
+  DYNA_CRASH_HOST=$PWD/artifacts/mutations/bin/DynaCluster.CrashHost/Release/net10.0/crash-host \
+    run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=failpoints
+}
+
+suite_kill_loop() { DYNA_KILL_ROUNDS=${1:-100} cluster_tests -class '*KillTests'; }
+
+suite_power_loss() { DYNA_POWER_ROUNDS=${1:-3} cluster_tests -class '*PowerLossTests'; }
+
+suite_failover() { DYNA_FAILOVER_ROUNDS=${1:-50} cluster_tests -method '*_when_the_leader_is_killed_under_load'; }
+
+suite_transfers() { DYNA_TRANSFER_ROUNDS=${1:-50} cluster_tests -class '*TransferTests'; }
+
+suite_rolling_restarts() { DYNA_RESTART_ROUNDS=${1:-10} cluster_tests -method '*_rolling_restart_*'; }
+
+suite_leader_kills() { # one kill takes about 0.21 minutes
+  chaos --nemeses kill-leader --seed 30 --minutes "$(awk -v kills="${1:-30}" 'BEGIN { print kills * 0.21 + 0.1 }')"
+}
+
+suite_histories() {
+  DYNA_HISTORY_ROUNDS=${1:-25} cluster_tests -class '*HistoryTests'
+  cluster_tests -trait Suite=histories
+}

@@ -1,0 +1,133 @@
+using System.Text.RegularExpressions;
+using DynaCluster.Processes;
+using DynaCluster.Tests.Architecture;
+
+namespace DynaCluster.Tests.Tooling;
+
+/// <summary>Every check of the repository is run by a step in .ci/steps, and so belongs to a tier.</summary>
+public sealed class TierTests
+{
+    /// <summary>The body of each function suite_NAME in scripts/suites.sh, by the suite's name.</summary>
+    internal static Dictionary<string, string> Suites { get; } = Regex
+        .Matches(Read("scripts/suites.sh"), @"(?m)^suite_(\w+)\(\) \{(.*\}$|(?s:.*?)^\})")
+        .ToDictionary(static match => match.Groups[1].Value.Replace('_', '-'), static match => match.Groups[2].Value);
+
+    /// <summary>The steps, followed by the bodies of all suites that they reach.</summary>
+    private static string Commands { get; } = FindCommands();
+
+    [Fact]
+    public void Every_suite_is_in_a_tier()
+        => Repository.AssertNone(
+            Suites.Keys.Except(["unit"]) // which is a part of dotnet test
+                .Where(static suite => !Calls(Commands, $"test {suite}")),
+            "Suites that no step of .ci/steps runs");
+
+    [Fact]
+    public void Ci_calls_the_test_command_of_the_readme_which_runs_every_test_project()
+    {
+        Assert.Matches(@"(?m)^step ci \S+ \d+ 'dotnet test[ ']", Commands);
+        Repository.AssertNone(
+            Repository.Instance.Projects("tests").Select(Path.GetFileName).OfType<string>()
+                .Where(static project => !Read("DynaCluster.sln").Contains($"\\{project}\"", StringComparison.Ordinal)),
+            "Test projects that are not in DynaCluster.sln");
+    }
+
+    /// <summary>dotnet test would choose Debug, and every later step would compile the code again.</summary>
+    [Fact]
+    public void The_solution_has_no_debug_configuration() => Assert.DoesNotContain("Debug|", Read("DynaCluster.sln"));
+
+    [Fact]
+    public void Every_benchmark_is_in_a_tier()
+    {
+        string[] benchmarks =
+        [
+            .. from Match match in Regex.Matches(
+                   Read("bench/DynaCluster.Bench/Program.cs"), @"Command \w+ = new\(""([a-z-]+)"", (.*)")
+               where !Regex.IsMatch(match.Groups[2].Value, @"\(\S+ starts \w+\)") // a child process of a benchmark
+               select match.Groups[1].Value.Replace("-bench", "", StringComparison.Ordinal),
+        ];
+        Assert.Contains("compare", benchmarks);
+        Repository.AssertNone(
+            benchmarks.Where(static name => !Calls(Commands, $"bench {name}")),
+            "Benchmarks that no step of .ci/steps runs");
+    }
+
+    /// <summary>A test with the trait Suite runs only in the suite that selects this value.</summary>
+    [Fact]
+    public void Every_suite_trait_is_selected_in_a_tier()
+        => Repository.AssertNone(
+            from file in Repository.Instance.Files
+            from Match match in Regex.Matches(file.Tree.ToString(), @"Trait\(""Suite"", ""([^""]*)""\)")
+            let project = file.Path.Split('/')[1]
+            let runner = project == "DynaCluster.Cluster.Tests" ? "|cluster_tests" : ""
+            where !Regex.IsMatch(Commands, $@"(?m)({project} -explicit on{runner}) -trait Suite={match.Groups[1]}$")
+            select $"{file.Path}: {match.Groups[1]}",
+            "Suite traits that no suite selects");
+
+    /// <summary>dotnet test leaves explicit tests out, so their project needs a suite for those without a trait.
+    /// </summary>
+    [Fact]
+    public void Every_project_with_explicit_tests_runs_them_in_a_tier()
+        => Repository.AssertNone(
+            from file in Repository.Instance.Files
+            where Regex.IsMatch(file.Tree.ToString(), @"(Fact|Theory)\(.*Explicit = true")
+            let project = file.Path.Split('/')[1]
+            where !Regex.IsMatch(Commands, $@"run_tests {project} -explicit (on|only) -trait- 'Suite=\*'")
+            select file.Path,
+            "Explicit tests that no suite runs");
+
+    [Fact]
+    public void Every_test_folder_of_another_language_is_in_a_tier()
+        => Repository.AssertNone(
+            from folder in Directory.EnumerateDirectories(Path.Combine(Repository.Instance.Root, "tests"))
+            where !Directory.EnumerateFiles(folder, "*.csproj").Any()
+            let name = $"tests/{Path.GetFileName(folder)}"
+            where !Regex.IsMatch(Commands, $@"{name}[/ ]")
+            select name,
+            "Test folders that no suite uses");
+
+    /// <summary>node --test finds its files itself, but Python modules are named one by one.</summary>
+    [Fact]
+    public void Every_python_test_is_run()
+        => Repository.AssertNone(
+            from file in Directory.EnumerateFiles(Path.Combine(Repository.Instance.Root, "tests/clients"), "test_*.py")
+            let module = Path.GetFileNameWithoutExtension(file)
+            where !Regex.IsMatch(Read("tests/clients/run"), $@"unittest .*\b{module}\b")
+            select module,
+            "Python tests that tests/clients/run does not name");
+
+    /// <summary>Otherwise ./dev check would silently stop running a step after a folder is renamed.</summary>
+    [Fact]
+    public async Task Every_step_of_the_tier_check_has_paths_and_each_of_them_exists()
+    {
+        ScratchRepository.RequireScripts();
+        Assert.SkipUnless(Path.Exists(Path.Combine(Repository.Instance.Root, ".git")), "needs a git clone");
+        string unmatched = await Shell.MustAsync($$"""
+            cd '{{Repository.Instance.Root}}' && bash -ec '
+              step() {
+                [ "$1" != check ] || [ $# -gt 4 ] || echo "$2 has no paths"
+                for path in "${@:5}"; do [ -n "$(git ls-files -co --exclude-standard -- "$path")" ] || echo "$2: $path"
+                done
+              }
+              source .ci/steps'
+            """);
+        Assert.Equal("", unmatched);
+    }
+
+    private static string FindCommands()
+    {
+        string commands = Regex.Replace(Read(".ci/steps"), "(?m)^#.*", "");
+        HashSet<string> reached = [];
+        while (Suites.Keys.Except(reached).FirstOrDefault(name => Calls(commands, $"test {name}")) is { } next)
+        {
+            reached.Add(next);
+            commands += $"\n{Suites[next]}";
+        }
+
+        return commands;
+    }
+
+    private static bool Calls(string commands, string command) => Regex.IsMatch(commands, $@"\./dev {command}[ '\n]");
+
+    private static string Read(string file) => File.ReadAllText(Path.Combine(Repository.Instance.Root, file));
+}
