@@ -26,7 +26,6 @@ public sealed class RegionReplicator : IAsyncDisposable
     private readonly GroupSurvey _survey;
     private readonly RegionPump _pump;
     private readonly RegionsServiceParts _service;
-    private readonly ReplicationMetrics _metrics;
     private readonly FlowSet<RegionLink> _exchanges;
     private readonly FlowSet<(LaneKey Lane, RegionLink Link)> _lanes;
     private readonly CancellationTokenSource _stop = new();
@@ -39,14 +38,14 @@ public sealed class RegionReplicator : IAsyncDisposable
         _links = new RegionLinks(parts.Connect);
         _survey = new GroupSurvey(parts);
         _pump = new RegionPump(parts, _links, _survey);
-        _metrics = new ReplicationMetrics(() => _pump.Pending());
+        Metrics = new ReplicationMetrics(() => _pump.Pending());
         _service = new RegionsServiceParts(parts, _links)
         {
             Desk = new RegionGossip(parts, _survey, _links) { Trust = trust ?? RegionTrust.None },
             Receiver = new RegionReceiver(parts),
             Ranges = new RegionRanges(parts),
         };
-        LaneParts shared = new(parts, _service.Desk, _service.Ranges, _metrics);
+        LaneParts shared = new(parts, _service.Desk, _service.Ranges, Metrics);
         _exchanges = new FlowSet<RegionLink>(
             (link, token) => new RegionExchange(parts, link, _service.Desk).RunAsync(token),
             (link, fault) => parts.Log.ReplicationFaulted($"exchange with {link.Definition.Name}", fault),
@@ -56,6 +55,8 @@ public sealed class RegionReplicator : IAsyncDisposable
             (key, fault) => parts.Log.ReplicationFaulted($"{key.Lane}", fault),
             parts.Time);
     }
+
+    internal ReplicationMetrics Metrics { get; }
 
     /// <summary>What operators ask, for a door that does not speak gRPC.</summary>
     public RegionAdmin.RegionAdminBase Admin => new RegionAdminService(AdminParts);
@@ -89,7 +90,7 @@ public sealed class RegionReplicator : IAsyncDisposable
         await _lanes.DisposeAsync();
         await _exchanges.DisposeAsync();
         _links.Dispose();
-        _metrics.Dispose();
+        Metrics.Dispose();
         _stop.Dispose();
     }
 

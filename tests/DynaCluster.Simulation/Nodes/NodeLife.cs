@@ -27,6 +27,14 @@ public sealed class NodeLife(SimulatedProcess process, int node)
 
     internal SortedDictionary<uint, MemoryEngine> Engines { get; } = [];
 
+    /// <summary>.NET keeps every meter in a static list until it is disposed, and the gauges of a meter keep their
+    /// whole simulated cluster in memory. A real process loses that list when it ends.</summary>
+    internal void ReleaseMeters()
+    {
+        Host?.Metrics.Dispose();
+        Replicator?.Metrics.Dispose();
+    }
+
     /// <summary>Calls the partitions as a router does over a connection.</summary>
     /// <exception cref="ProcessLostException">The process died first: the outcome is unknown.</exception>
     public Task<T> CallAsync<T>(Func<IPartitionChannel, ValueTask<T>> call)

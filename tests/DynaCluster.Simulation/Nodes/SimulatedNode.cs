@@ -75,6 +75,7 @@ public sealed partial class SimulatedNode
         {
             CrashCount++;
             _life?.Process.Kill();
+            ReleaseMeters();
             Disk.Crash();
         }
     }
@@ -129,6 +130,8 @@ public sealed partial class SimulatedNode
             && log.IsStarted ? log : null;
 
     public ReplicaIdentity ReplicaOf(uint group) => _replicas[group];
+
+    internal void ReleaseMeters() => _life?.ReleaseMeters();
 
     internal void Place(uint group, ReplicaIdentity replica) => _replicas[group] = replica;
 

@@ -58,7 +58,7 @@ public sealed class RunReport
         FirstFinding.TrySetResult();
     }
 
-    /// <summary>Takes what a run has counted.</summary>
+    /// <summary>Takes what a run has counted, and lets its clusters be collected.</summary>
     internal void Conclude(SimulatedWorld world, IReadOnlyCollection<SimulatedCluster> clusters)
     {
         LifeCount = clusters.Sum(static cluster => cluster.LifeCount);
@@ -71,6 +71,10 @@ public sealed class RunReport
         VirtualTime = TimeSpan.FromTicks(world.Now);
         world.Trace.Add($"{OperationCount} {AcknowledgedCount} {UnknownCount}");
         Hash = world.Trace.Hash;
+        foreach (SimulatedNode node in clusters.SelectMany(static cluster => cluster.Nodes))
+        {
+            node.ReleaseMeters();
+        }
     }
 
     public override string ToString()

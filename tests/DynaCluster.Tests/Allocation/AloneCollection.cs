@@ -1,6 +1,6 @@
 namespace DynaCluster.Tests.Allocation;
 
-/// <summary>Tests that count what the whole process allocates: nothing runs beside them.</summary>
+/// <summary>Tests that measure the whole process. No other test runs at the same time.</summary>
 [CollectionDefinition(Name, DisableParallelization = true)]
 public sealed class AloneCollection
 {

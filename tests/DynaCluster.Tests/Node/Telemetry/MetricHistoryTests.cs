@@ -1,10 +1,13 @@
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Graphs;
+using DynaCluster.Tests.Allocation;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Node.Telemetry;
 
+/// <summary>A history reads every gauge of the process, including those of the nodes of other tests.</summary>
+[Collection(AloneCollection.Name)]
 public sealed class MetricHistoryTests
 {
     [Theory]

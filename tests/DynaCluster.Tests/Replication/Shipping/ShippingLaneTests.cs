@@ -29,8 +29,9 @@ public sealed class ShippingLaneTests : IAsyncLifetime
         _bed.Groups.OnReplicate = AskAsync;
         _bed.Other.OnDeliver = delivery =>
         {
+            DeliveryResponse response = new() { Verdict = _verdict }; // a test may change it once it sees the delivery
             _delivered.Writer.TryWrite(delivery);
-            return new DeliveryResponse { Verdict = _verdict };
+            return response;
         };
     }
 
