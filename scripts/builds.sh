@@ -32,25 +32,25 @@ build_changed() {
   local project built reason begin
   for project; do
     built=$project/bin/Release/sources reason="sources changed"
-    if [ ! -f "$built" ]; then
-      reason="first use"
-    elif sources "$project" | cmp -s - "$built" && [ -z "$(sources "$project" -newer "$built")" ]; then
-      continue
-    fi
+    if is_current "$project" "$built"; then continue; fi
+    [ -f "$built" ] || reason="first use"
     echo "building ${project##*/}: $reason" >&2
     rm -f "$built"  # a failed build must not count as current
     begin=$(mktemp) # a file that is edited during the build is newer than this one
     dotnet msbuild "$project" -restore -p:Configuration=Release -v:q -nologo >&2 || { rm "$begin"; return 1; }
-    mark_built "$project" "$begin"
+    mark_built "$project" "$built" "$begin"
     rm "$begin"
   done
 }
 
-# Records that the project $1 was built from the files that were not newer than the file $2.
+# Records in the file $2 that the project $1 was built from the sources that were not newer than the file $3.
 mark_built() {
-  sources "$1" >"$1/bin/Release/sources"
-  touch -r "$2" "$1/bin/Release/sources"
+  sources "$1" >"$2"
+  touch -r "$3" "$2"
 }
+
+# Succeeds if the record $2 of mark_built still describes the sources of the project $1.
+is_current() { [ -f "$2" ] && sources "$1" | cmp -s - "$2" && [ -z "$(sources "$1" -newer "$2")" ]; }
 
 # Builds every project with the analyzers. Without options the result is recorded, so build_changed skips these projects.
 build_solution() {
@@ -59,7 +59,7 @@ build_solution() {
   dotnet build DynaCluster.sln -p:RunAnalyzers=true "$@" || status=$?
   if [ "$status" -eq 0 ] && [ $# -eq 0 ]; then
     while read -r project; do
-      mark_built "$project" "$begin"
+      mark_built "$project" "$project/bin/Release/sources" "$begin"
     done < <(sed -n 's,^Project.*"\([^"]*\)\\[^\\]*\.csproj".*,\1,p' DynaCluster.sln | tr '\134' /)
   fi
   rm "$begin"
@@ -75,9 +75,10 @@ start() {
 # Compiles the server, dyna or both to native code in artifacts/native, with the settings of a release. The version is
 # that of the normal build, so the libraries are not compiled again.
 build_native() {
-  local program project linker=gcc
+  local program project built linker=gcc
   if command -v clang >/dev/null; then linker=clang; fi
-  needs "$linker"
+  command -v "$linker" >/dev/null || { echo "Native code needs clang or gcc: apt-get install gcc zlib1g-dev" >&2; return 1; }
+  mkdir -p artifacts/native
   [ $# -gt 0 ] || set -- server dyna
   for program; do
     case $program in
@@ -85,9 +86,15 @@ build_native() {
       dyna) project=src/DynaCluster.Cli ;;
       *) echo "usage: ./dev build native [server|dyna]" >&2; return 2 ;;
     esac
+    built=artifacts/native/$program.sources
+    if is_current "$project" "$built"; then continue; fi
     echo "compiling ${project##*/} to native code in artifacts/native" >&2
+    rm -f "$built"
+    touch "$built.begin"
     dotnet publish "$project" -v q -clp:ErrorsOnly --nologo --use-current-runtime -p:PublishAot=true \
       "-p:CppCompilerAndLinker=$linker" -o artifacts/native >&2
+    mark_built "$project" "$built" "$built.begin"
+    rm "$built.begin"
   done
 }
 

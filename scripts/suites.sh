@@ -8,7 +8,7 @@ usage: ./dev test [options of dotnet test]
 
 One test project; the arguments are xunit options, such as -class '*KillTests'
   unit                Unit, property and architecture tests. ./dev test unit '*Name*' selects classes.
-  unit-slow           The tests of that project that dotnet test leaves out, such as simulations and mutants.
+  unit-slow           The simulations and mutants of DynaCluster.Tests, which dotnet test leaves out.
   conformance         Black-box tests through the AWS SDK. DYNACLUSTER_ENDPOINT=URL selects another target.
   conformance-auth    The same with access keys, against one process and against three nodes with TLS.
   conformance-moving  The same against three nodes whose leaders move all the time.
@@ -23,7 +23,7 @@ Use from outside
   clients             The AWS CLI, SDKs and object mappers of other languages. Needs node, boto3 and the AWS CLI.
   console             The console in headless Chromium, with screenshots in artifacts/console.
   upgrade             A rolling upgrade and a rollback under load. --from COMMIT selects the earlier version.
-  release             Make a release with the suffix -dev.0 and try each part.
+  release             Make a release with the suffix -dev.0, try each part, and run conformance against its server.
   benchmarks          The comparisons with other products for one second each, to show that they run.
 
 Deployment
@@ -48,7 +48,7 @@ END
 run_suite() {
   case ${1:-} in
     -h | --help) test_usage ;;
-    "" | -*) dotnet test "$@" ;;
+    "" | -* | */* | *.*) dotnet test "$@" ;;
     *)
       declare -F "suite_${1//-/_}" >/dev/null || reject "There is no suite named $1." test_usage
       "suite_${1//-/_}" "${@:2}"
@@ -171,7 +171,16 @@ suite_upgrade() {
   DYNA_FORMER_SERVER=$server cluster_tests -trait Suite=upgrade
 }
 
-suite_release() { release "$(version)-dev.0"; }
+suite_release() {
+  local name
+  name=$(version)-dev.0
+  build_changed tests/DynaCluster.Conformance.Tests
+  release "$name"
+  rm -rf artifacts/released
+  mkdir artifacts/released
+  tar --strip-components=1 -C artifacts/released -xzf "artifacts/release/$name"/dynacluster-*[64].tar.gz
+  DYNACLUSTER_SERVER=$PWD/artifacts/released/dynacluster suite_conformance
+}
 
 suite_benchmarks() {
   needs wrk npm etcd

@@ -20,7 +20,7 @@ public sealed class ThreeNodeHistoryTests(SharedHosts shared)
 
     private static readonly TimeSpan s_late = TimeSpan.FromMilliseconds(300);
 
-    /// <summary>DYNA_HISTORY_ROUNDS=30 in ./dev test histories.</summary>
+    /// <summary>DYNA_HISTORY_ROUNDS=25 in ./dev test histories.</summary>
     private static int Rounds => int.Parse(
         Environment.GetEnvironmentVariable("DYNA_HISTORY_ROUNDS") ?? "1", CultureInfo.InvariantCulture);
 

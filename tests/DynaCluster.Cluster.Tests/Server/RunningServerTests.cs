@@ -14,7 +14,8 @@ public sealed class RunningServerTests(SharedServer shared)
     [Fact]
     public async Task A_folder_in_use_is_refused()
     {
-        (int exitCode, string output) = await ServerProcess.RunAsync("--data", shared.DataDirectory);
+        (int exitCode, string output) = await ServerProcess.RunAsync(
+            "--data", shared.DataDirectory, "--port", "0", "--grpc-port", "0", "--node-port", "0", "--admin-port", "0");
         Assert.Equal(1, exitCode);
         Assert.Contains(
             $"{shared.DataDirectory} is in use by another dynacluster process", output, StringComparison.Ordinal);

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace DynaCluster.Tests.Tooling;
 
-/// <summary>.ci/driver, run with steps of the test's own.</summary>
+/// <summary>.ci/driver, run with steps that each test defines.</summary>
 public sealed class DriverTests : IDisposable
 {
     private readonly ScratchRepository _repository = new(".ci/driver", ".ci/summary.sh");
@@ -53,6 +53,15 @@ public sealed class DriverTests : IDisposable
         await DefineAsync("""step ci tests 1 'cp report.xml "$DYNACLUSTER_REPORTS"; exit 3'""");
         (int exitCode, string output) = await _repository.RunAsync(".ci/driver ci");
         Assert.Equal((1, "1 passed, 1 failed"), (exitCode, output.Split('\n')[^1]));
+    }
+
+    [Fact]
+    public async Task A_step_whose_filter_selects_no_test_fails()
+    {
+        _repository.Write("report.xml", """<assemblies><test id="1" name="T" result="NotRun" /></assemblies>""");
+        await DefineAsync("""step ci tests 1 'cp report.xml "$DYNACLUSTER_REPORTS"'""");
+        (int exitCode, string output) = await _repository.RunAsync(".ci/driver ci");
+        Assert.Equal((1, "0 passed, 1 failed"), (exitCode, output.Split('\n')[^1]));
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class TierTests
         .Matches(Read("scripts/suites.sh"), @"(?m)^suite_(\w+)\(\) \{(.*\}$|(?s:.*?)^\})")
         .ToDictionary(static match => match.Groups[1].Value.Replace('_', '-'), static match => match.Groups[2].Value);
 
-    /// <summary>The steps, followed by the bodies of all suites that they reach.</summary>
+    /// <summary>The steps without their paths, followed by the bodies of all suites that they reach.</summary>
     private static string Commands { get; } = FindCommands();
 
     [Fact]
@@ -31,6 +31,13 @@ public sealed class TierTests
                 .Where(static project => !Read("DynaCluster.sln").Contains($"\\{project}\"", StringComparison.Ordinal)),
             "Test projects that are not in DynaCluster.sln");
     }
+
+    [Theory]
+    [InlineData("build")]
+    [InlineData("sim")]
+    [InlineData("chaos")]
+    public void Every_other_command_that_checks_something_is_in_a_tier(string command)
+        => Assert.Matches($@"(?m)^step .*\./dev {command}('| --)", Commands);
 
     /// <summary>dotnet test would choose Debug, and every later step would compile the code again.</summary>
     [Fact]
@@ -82,7 +89,8 @@ public sealed class TierTests
             from folder in Directory.EnumerateDirectories(Path.Combine(Repository.Instance.Root, "tests"))
             where !Directory.EnumerateFiles(folder, "*.csproj").Any()
             let name = $"tests/{Path.GetFileName(folder)}"
-            where !Regex.IsMatch(Commands, $@"{name}[/ ]")
+            let use = File.Exists(Path.Combine(folder, "run")) ? $"{name}/run" : $"{name}[/ ]"
+            where !Regex.IsMatch(Commands, use)
             select name,
             "Test folders that no suite uses");
 
@@ -116,7 +124,7 @@ public sealed class TierTests
 
     private static string FindCommands()
     {
-        string commands = Regex.Replace(Read(".ci/steps"), "(?m)^#.*", "");
+        string commands = string.Join('\n', Regex.Matches(Read(".ci/steps"), @"(?m)^step \S+ \S+ \d+ '[^']*'"));
         HashSet<string> reached = [];
         while (Suites.Keys.Except(reached).FirstOrDefault(name => Calls(commands, $"test {name}")) is { } next)
         {
