@@ -61,7 +61,7 @@ run_tests() {
   local project=$1 report=()
   shift
   build_changed "tests/$project" || return
-  if [ -n "${DYNACLUSTER_REPORTS:-}" ]; then report=(-result-xml "$(mktemp -u "$DYNACLUSTER_REPORTS/XXXXXX.xml")"); fi
+  if [ -n "${DYNACLUSTER_REPORTS:-}" ]; then report=(-noColor -result-xml "$(mktemp -u "$DYNACLUSTER_REPORTS/XXXXXX.xml")"); fi
   say "tests/$project $*"
   "tests/$project/bin/Release/net10.0/$project" "${report[@]}" "$@"
 }

@@ -8,6 +8,7 @@ public sealed partial class LoopDisk
 {
     private const uint ShutdownRequest = 0x8004587D; // EXT4_IOC_SHUTDOWN
     private const uint WithoutFlushingTheLog = 2;
+    private const int CloseOnExec = 0x80000; // O_CLOEXEC
     private const string Filling = "filling";
 
     private readonly string _image;
@@ -41,7 +42,7 @@ public sealed partial class LoopDisk
     /// <summary>From now on everything fails, and what was not synced is lost.</summary>
     public void CutPower()
     {
-        int descriptor = Open(Path, 0);
+        int descriptor = Open(Path, CloseOnExec); // a server that another test starts must not keep the disk busy
         uint flag = WithoutFlushingTheLog;
         int result = descriptor < 0 ? -1 : Control(descriptor, ShutdownRequest, ref flag);
         int error = Marshal.GetLastPInvokeError();

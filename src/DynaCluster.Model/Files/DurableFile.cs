@@ -118,7 +118,9 @@ public static partial class DurableFile
         }
     }
 
-    private static int OpenFolder(string folder) => Open(folder, OpenReadOnly);
+    /// <summary>With O_CLOEXEC: a child process that starts at this moment must not keep the folder open.</summary>
+    private static int OpenFolder(string folder) => Open(
+        folder, OpenReadOnly | (OperatingSystem.IsMacOS() ? 0x1000000 : OperatingSystem.IsLinux() ? 0x80000 : 0));
 
     /// <summary>On macOS fsync(2) leaves the bytes in the drive's cache, which a power loss empties. A file system that
     /// cannot say more, such as a share on the network, is taken at its fsync.</summary>
