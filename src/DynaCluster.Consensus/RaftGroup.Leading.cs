@@ -39,6 +39,7 @@ public sealed partial class RaftGroup
             Log = Log,
             Links = _node.Links,
             Time = _node.Time,
+            Events = _node.Events,
             MayLead = _node.MayLead,
             Folder = EngineFolder,
         };

@@ -79,6 +79,11 @@ public sealed partial class RaftGroup : IReplicatedLog
         }
 
         _log = await GroupLog.OpenAsync(_node.Log, _identity, _founding, _state);
+        if (_log.DiscardedFrom > 0)
+        {
+            _node.Events.OversizedEntryDiscarded(Group, _log.DiscardedFrom);
+        }
+
         _follower = new FollowerLog(_log, TakeOverTermAsync);
         _barrier = new ReadBarrier(_log, AskConfirmationAsync);
         _barrier.Start();

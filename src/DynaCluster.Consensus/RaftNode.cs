@@ -1,6 +1,8 @@
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Consensus;
 
@@ -12,4 +14,6 @@ public sealed record RaftNode(NodeLog Log, PeerLinks Links, TimeProvider Time, S
 {
     /// <summary>False: this node leaves leading to the others as long as one of them does.</summary>
     public Func<bool> MayLead { get; init; } = static () => true;
+
+    public ILogger Events { get; init; } = NullLogger.Instance;
 }

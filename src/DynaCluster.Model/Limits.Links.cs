@@ -6,6 +6,13 @@ public static partial class Limits
     /// <summary>A frame with its header; the largest entry of the log fits in.</summary>
     public const int FrameBytesMax = 16 * 1024 * 1024;
 
+    /// <summary>The largest entry that may be appended to a log. A frame holds it behind a batch of smaller entries and
+    /// their headers.</summary>
+    public const int LogEntryBytesMax = 15 * 1024 * 1024;
+
+    /// <summary>The most that one write may stage. The rest of its entry is table totals and the header.</summary>
+    public const int WriteEffectBytesMax = LogEntryBytesMax - (256 * 1024);
+
     /// <summary>Frames that wait for the sender are sent together up to so many bytes; larger messages leave the
     /// processor's cache on their way through HTTP/2, and cost more a frame.</summary>
     public const int LinkBatchBytesMax = 128 * 1024;

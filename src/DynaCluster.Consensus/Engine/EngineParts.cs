@@ -1,5 +1,6 @@
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
+using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Consensus.Engine;
 
@@ -11,6 +12,8 @@ internal sealed class EngineParts
     public required PeerLinks Links { get; init; }
 
     public required TimeProvider Time { get; init; }
+
+    public required ILogger Events { get; init; }
 
     /// <inheritdoc cref="RaftNode.MayLead"/>
     public required Func<bool> MayLead { get; init; }

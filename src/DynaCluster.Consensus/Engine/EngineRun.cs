@@ -132,7 +132,10 @@ internal sealed class EngineRun : IAsyncDisposable
 
     private void Replicate(long term)
     {
-        var replicator = new Replicator(_parts.Log, term, SendAsync, _parts.Time);
+        var replicator = new Replicator(_parts.Log, term, SendAsync, _parts.Time)
+        {
+            Failed = fault => _parts.Events.LogReplicationFailed(fault, _parts.Log.Identity.Group, term),
+        };
         lock (_gate)
         {
             if (_stopped)
@@ -164,7 +167,7 @@ internal sealed class EngineRun : IAsyncDisposable
             }
             catch (Exception)
             {
-                // it ended by this, which is why the engine is being replaced
+                // The replicator has reported this fault, which is why the engine is being replaced.
             }
         }
     }

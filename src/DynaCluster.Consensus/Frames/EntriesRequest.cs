@@ -1,4 +1,5 @@
 using DynaCluster.Consensus.Links;
+using DynaCluster.Model;
 using DynaCluster.Model.Log;
 
 namespace DynaCluster.Consensus.Frames;
@@ -32,6 +33,10 @@ public sealed record EntriesRequest(
             return bytes;
         }
     }
+
+    /// <summary>Whether a request with this entry alone can be sent.</summary>
+    internal static bool FitsFrame(in LogEntry entry)
+        => FrameHeader.EncodedBytes + HeadBytes + EntryHeadBytes + entry.Payload.Length <= Limits.FrameBytesMax;
 
     /// <returns>Its payloads are parts of <paramref name="body"/>. Null: not a request of this format.</returns>
     internal static EntriesRequest? Decode(ReadOnlyMemory<byte> body)

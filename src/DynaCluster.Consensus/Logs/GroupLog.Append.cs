@@ -47,6 +47,7 @@ public sealed partial class GroupLog
     /// <summary><see cref="IReplicatedLog.TryAppend"/>; also refused while too much is queued or not applied.</summary>
     public LogPosition? TryAppend(long term, long after, ReadOnlySpan<byte> payload)
     {
+        Invariant.That(payload.Length <= Limits.LogEntryBytesMax);
         byte[] buffer = RecentEntries.Rent(payload); // outside the lock: the one copy
         LogPosition? position = null;
         lock (_gate)

@@ -52,6 +52,10 @@ public sealed partial class GroupLog : IAsyncDisposable
 
     public long AppliedIndex => Volatile.Read(ref _applied);
 
+    /// <summary>The first entry that opening the log discarded because it was too large to replicate; 0: none.
+    /// </summary>
+    public long DiscardedFrom { get; private set; }
+
     public Ballot Ballot => Read(() => _ballot);
 
     /// <summary>
@@ -72,6 +76,14 @@ public sealed partial class GroupLog : IAsyncDisposable
             ? OpenExisting(node, identity, stored, state)
             : CreateNew(node, identity, founding, state, contents);
         log.Recover(contents);
+        if (log.FindUnreplicableTail(contents) is { } first)
+        {
+            await node.TruncateSuffixAsync(identity.Group, first);
+            log = OpenExisting(node, identity, stored, state);
+            log.Recover(node.Store.Recover(identity.Group));
+            log.DiscardedFrom = first;
+        }
+
         node.Register(log);
         if (stored is null)
         {
@@ -183,6 +195,20 @@ public sealed partial class GroupLog : IAsyncDisposable
 
         _applied = applied.Index;
         _commit = applied.Index;
+    }
+
+    /// <summary>
+    /// Finds the first entry that fits into no frame and cannot be committed. No other voter has it or any entry behind
+    /// it, so only a voter that was alone, then or later, can have committed them. Otherwise discarding them is the
+    /// same as never having appended them, while keeping them would stop every term that this replica wins.
+    /// </summary>
+    private long? FindUnreplicableTail(LogContents contents)
+    {
+        List<(long Index, Membership Members)> memberships = [(0, _start.Members), .. _memberships];
+        int lastAlone = memberships.FindLastIndex(static one => one.Members.Voters.Count <= 1);
+        long sharedSince = lastAlone + 1 < memberships.Count ? memberships[lastAlone + 1].Index : long.MaxValue;
+        return contents.Oversized.Where(index => index > Math.Max(sharedSince, _applied))
+            .Cast<long?>().FirstOrDefault();
     }
 
     private T Read<T>(Func<T> read)

@@ -9,5 +9,9 @@ namespace DynaCluster.Consensus.Logs;
 public sealed record LogContents(
     long First, long Last, long Bytes, IReadOnlyList<LogPosition> Terms, IReadOnlyList<long> Configurations)
 {
+    /// <summary>Indexes of the entries that fit into no frame, ascending. Only earlier versions wrote such entries.
+    /// </summary>
+    public IReadOnlyList<long> Oversized { get; init; } = [];
+
     public static LogContents Empty { get; } = new(0, 0, 0, [], []);
 }

@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Frames;
 using DynaCluster.Model.Log;
 
 namespace DynaCluster.Consensus.Logs;
@@ -7,6 +8,7 @@ namespace DynaCluster.Consensus.Logs;
 public sealed class LogScan(uint group)
 {
     private readonly List<long> _configurations = [];
+    private readonly List<long> _oversized = [];
     private readonly List<LogPosition> _terms = [];
     private long _bytes;
     private long _first;
@@ -35,11 +37,18 @@ public sealed class LogScan(uint group)
             _configurations.Add(index);
         }
 
+        if (!EntriesRequest.FitsFrame(entry))
+        {
+            _oversized.Add(index);
+        }
+
         _first = _first == 0 ? index : _first;
         _last = index;
         _bytes += record.Length;
     }
 
     public LogContents End()
-        => _last == 0 ? LogContents.Empty : new LogContents(_first, _last, _bytes, _terms, _configurations);
+        => _last == 0
+            ? LogContents.Empty
+            : new LogContents(_first, _last, _bytes, _terms, _configurations) { Oversized = _oversized };
 }

@@ -216,6 +216,20 @@ public sealed class NodeLog
         return waiter.Task;
     }
 
+    /// <summary>Removes the entries from <paramref name="first"/> on; completes when that is durable, and never when
+    /// the node stops first. The group must not be open.</summary>
+    internal Task TruncateSuffixAsync(uint group, long first)
+    {
+        Invariant.That(!IsOpen(group));
+        var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Queue(turn =>
+        {
+            turn.Batch.TruncateSuffix(group, first);
+            turn.Waiters.Add(waiter);
+        });
+        return waiter.Task;
+    }
+
     /// <summary>Queues the removal of the entries up to the start's place, together with the new start.</summary>
     internal void TruncatePrefix(GroupLog group, LogStart start)
         => Queue(turn =>

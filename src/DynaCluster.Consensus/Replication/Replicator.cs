@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Model;
@@ -24,6 +25,7 @@ public sealed class Replicator : IAsyncDisposable
     private readonly AsyncSignal _work = new();
     private TaskCompletionSource? _acknowledged;
     private volatile FollowerProgress[] _followers = [];
+    private volatile ExceptionDispatchInfo? _sendFault;
     private Task _running = Task.CompletedTask;
     private Task _telling = Task.CompletedTask;
 
@@ -42,6 +44,9 @@ public sealed class Replicator : IAsyncDisposable
 
     /// <summary>Ends when the term does; with an exception only for a bug.</summary>
     public Task Running => _running;
+
+    /// <summary>Called once with the exception that ends replication.</summary>
+    public Action<Exception>? Failed { get; init; }
 
     public void Start()
     {
@@ -100,9 +105,15 @@ public sealed class Replicator : IAsyncDisposable
             {
                 FollowMembers();
                 Array.ForEach(_followers, SendDue);
-                await ForgetEndedAsync();
+                _sending.RemoveAll(static sending => sending.IsCompleted);
+                _sendFault?.Throw();
                 await _work.WaitAsync();
             }
+        }
+        catch (Exception fault)
+        {
+            Failed?.Invoke(fault);
+            throw;
         }
         finally
         {
@@ -133,19 +144,6 @@ public sealed class Replicator : IAsyncDisposable
         }
     }
 
-    /// <summary>Lets a bug in sending end the flow instead of being kept.</summary>
-    private async Task ForgetEndedAsync()
-    {
-        for (int i = _sending.Count - 1; i >= 0; i--)
-        {
-            if (_sending[i].IsCompleted)
-            {
-                await _sending[i];
-                _sending.RemoveAt(i);
-            }
-        }
-    }
-
     private async Task SendAsync(FollowerProgress follower, FollowerProgress.Sending sending)
     {
         try
@@ -170,6 +168,11 @@ public sealed class Replicator : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
         {
+        }
+        catch (Exception fault)
+        {
+            Interlocked.CompareExchange(ref _sendFault, ExceptionDispatchInfo.Capture(fault), null);
+            _work.Set();
         }
     }
 

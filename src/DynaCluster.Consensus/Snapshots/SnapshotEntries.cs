@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Model;
 using DynaCluster.Model.Log;
@@ -16,6 +17,12 @@ internal static class SnapshotEntries
         if (first > response.CommitIndex
             || !log.TryRead(first, response.CommitIndex, Limits.FetchLogBytesMax, entries))
         {
+            return;
+        }
+
+        if (!entries.TrueForAll(static entry => EntriesRequest.FitsFrame(entry)))
+        {
+            response.Answer = LogAnswer.CutOff; // a lone voter of an earlier version committed it; a snapshot covers it
             return;
         }
 

@@ -59,7 +59,11 @@ public sealed class DiskNode : IAsyncDisposable
         Snapshots = new SnapshotStore(
             cluster, Path.Combine(folder, "shelf"), settings.Time,
             new TransferThrottle(Limits.SnapshotBytesPerSecond, settings.Time));
-        var raft = new RaftNode(log, Links, settings.Time, Snapshots) { MayLead = parts.MayLead };
+        var raft = new RaftNode(log, Links, settings.Time, Snapshots)
+        {
+            MayLead = parts.MayLead,
+            Events = logging.CreateLogger("DynaCluster.Consensus"),
+        };
         _supply = new ReplicaSupply(cluster, Links.Directory, log, replicas, settings.Time) { Tls = settings.Tls };
         try
         {

@@ -126,6 +126,18 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
         IndexChanges.Clear();
     }
 
+    /// <summary>The sequencer calls this after each evaluation. Every kind of write bounds its own effects, so the
+    /// exception means a bug; it fails that write alone.</summary>
+    /// <exception cref="InvalidOperationException">An entry with these effects could not be replicated.</exception>
+    public void CheckSize()
+    {
+        if (StagedBytes > Limits.WriteEffectBytesMax)
+        {
+            throw new InvalidOperationException(
+                $"The write has {StagedBytes} bytes of effects, but a log entry holds {Limits.WriteEffectBytesMax}.");
+        }
+    }
+
     /// <summary>What transactions hold.</summary>
     public LockTable Locks => Epoch().Locks;
 

@@ -118,6 +118,11 @@ internal sealed class LockTable
     private void Add(PreparedTry prepared)
     {
         Invariant.That(_places.Add(prepared.Place) && _tries.TryAdd(prepared.Record.TryId, prepared));
+        Lock(prepared);
+    }
+
+    private void Lock(PreparedTry prepared)
+    {
         _bytes += prepared.Record.CalculateSize();
         Count(_tokens, prepared.Record.Token, 1);
         foreach (PreparedItem item in prepared.Record.Items)
@@ -137,6 +142,21 @@ internal sealed class LockTable
     public void Remove(PreparedTry prepared)
     {
         Invariant.That(_places.Remove(prepared.Place) && _tries.TryRemove(prepared.Record.TryId, out _));
+        Unlock(prepared);
+    }
+
+    /// <summary>Keeps only the items of <paramref name="remainder"/> locked. Other threads find the transaction at
+    /// every moment.</summary>
+    public void Replace(PreparedTry prepared, PreparedTransaction remainder)
+    {
+        PreparedTry replacement = prepared with { Record = remainder };
+        _tries[remainder.TryId] = replacement;
+        Unlock(prepared);
+        Lock(replacement);
+    }
+
+    private void Unlock(PreparedTry prepared)
+    {
         _bytes -= prepared.Record.CalculateSize();
         Count(_tokens, prepared.Record.Token, -1);
         foreach (PreparedItem item in prepared.Record.Items)

@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Tables;
 using DynaCluster.Node.Items;
@@ -6,16 +7,22 @@ using DynaCluster.Protocol;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
+using Google.Protobuf;
 
 namespace DynaCluster.Node.Transactions;
 
-/// <summary>Does what was prepared, or forgets it, and frees the items. Nothing is refused any more: limits counted
-/// when it was prepared. What follows from the items is computed now, under the schema of now.</summary>
+/// <summary>
+/// Applies or discards a prepared transaction, and releases its locks. Nothing is rejected any more, because the limits
+/// were checked when it was prepared. Index entries and change records are computed now, under the current schema, so
+/// they can be far larger than they were then. In that case one write applies only the first items and stores the rest
+/// as the prepared record, from which this or any later leader continues.
+/// </summary>
 /// <param name="tables">Those that it writes to, as the group knows them.</param>
 internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) : GroupWrite<SettleResponse>
 {
     private GroupSchemas? _schemas;
     private PreparedTry? _settled;
+    private PreparedTransaction? _remainder;
 
     public override TableVersion Table => tables.FirstOrDefault();
 
@@ -23,15 +30,18 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
 
     public override int Bytes => sizeof(ulong);
 
-    public static Task<SettleResponse> SubmitAsync(GroupCore core, SettleRequest request)
+    /// <returns>A response without an error only when no item of the transaction is left in this group.</returns>
+    public static async Task<SettleResponse> SubmitAsync(GroupCore core, SettleRequest request)
     {
-        IEnumerable<PreparedItem> items = request.Committed
-            ? core.Sequencer.Locks?.Find(request.TryId)?.Record.Items ?? []
-            : [];
-        TableVersion[] tables = [.. items.Where(static item => item.Changes).Select(static item => item.Table)
-            .Distinct().Select(core.State.FindTable).OfType<GroupTable>()
-            .Select(static table => new TableVersion(table.Id, table.Version))];
-        return core.Sequencer.SubmitAsync(new SettleWrite(request, tables));
+        while (true) // each write applies at least one item
+        {
+            SettleWrite write = new(request, TablesOf(core, request));
+            SettleResponse response = await core.Sequencer.SubmitAsync(write);
+            if (response.Error is not null || write._remainder is null)
+            {
+                return response;
+            }
+        }
     }
 
     public override void Prefetch(PartitionState state, GroupSchemas schemas) => _schemas = schemas;
@@ -49,15 +59,16 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
             }
 
             evaluation.FollowTime(request.Time);
-            foreach (PreparedItem item in _settled.Record.Items)
+            _remainder = request.Committed ? Apply(evaluation, _settled.Record) : null;
+            byte[] key = LockTable.KeyOf(_settled.Place);
+            if (_remainder is null)
             {
-                if (request.Committed && item.Changes)
-                {
-                    Finish(evaluation, item);
-                }
+                evaluation.Delete(RecordKind.PreparedTransaction, key);
             }
-
-            evaluation.Delete(RecordKind.PreparedTransaction, LockTable.KeyOf(_settled.Place));
+            else
+            {
+                evaluation.Put(RecordKind.PreparedTransaction, key, _remainder.ToByteArray());
+            }
         }
 
         Decide(new SettleResponse());
@@ -65,13 +76,50 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
 
     public override void Taken(LeaderEpoch epoch)
     {
-        if (_settled is not null)
+        if (_settled is not null && _remainder is not null)
+        {
+            epoch.Locks.Replace(_settled, _remainder);
+        }
+        else if (_settled is not null)
         {
             epoch.Locks.Remove(_settled);
         }
     }
 
     protected override SettleResponse Failure(RequestError error) => new() { Error = error };
+
+    private static TableVersion[] TablesOf(GroupCore core, SettleRequest request)
+    {
+        IEnumerable<PreparedItem> items = request.Committed
+            ? core.Sequencer.Locks?.Find(request.TryId)?.Record.Items ?? []
+            : [];
+        return [.. items.Where(static item => item.Changes).Select(static item => item.Table)
+            .Distinct().Select(core.State.FindTable).OfType<GroupTable>()
+            .Select(static table => new TableVersion(table.Id, table.Version))];
+    }
+
+    /// <summary>Stages items until their effects and the items that are left exceed the size that a transaction may
+    /// have. The entry therefore exceeds that size by the effects of one item at most.</summary>
+    /// <returns>The record of the items that are left, or null if all are staged.</returns>
+    private PreparedTransaction? Apply(Evaluation evaluation, PreparedTransaction record)
+    {
+        PreparedItem[] items = [.. record.Items.Where(static item => item.Changes)];
+        int bytesLeft = items.Sum(static item => item.CalculateSize());
+        for (int done = 1; done <= items.Length; done++)
+        {
+            Finish(evaluation, items[done - 1]);
+            bytesLeft -= items[done - 1].CalculateSize();
+            if (done < items.Length && evaluation.StagedBytes + bytesLeft > Limits.TransactionEffectBytesMax)
+            {
+                PreparedTransaction remainder = record.Clone();
+                remainder.Items.Clear();
+                remainder.Items.Add(items[done..]);
+                return remainder;
+            }
+        }
+
+        return null;
+    }
 
     private bool IsUnexpected(PreparedItem item)
         => item.Changes && _schemas?.Find(item.Table) is not null && !tables.Any(one => one.Table == item.Table);

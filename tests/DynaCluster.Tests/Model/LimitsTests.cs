@@ -19,6 +19,14 @@ public sealed class LimitsTests
         },
         { "a group's entries wait for a sync", Limits.GroupLogUnappliedBytesMax, Limits.NodeLogQueueBytesMax },
         { "a frame takes entries and one more", Limits.EntriesRequestBytesMax + LargestEntry, Limits.FrameBytesMax },
+        {
+            "a settlement stages a transaction and one item more",
+            Limits.TransactionEffectBytesMax + Limits.EvaluatedBytesMax, Limits.WriteEffectBytesMax
+        },
+        {
+            "a frame takes entries with their headers and the largest one",
+            (3 * Limits.EntriesRequestBytesMax) + Limits.LogEntryBytesMax, Limits.FrameBytesMax
+        },
         { "a group takes a frame", Limits.FrameBytesMax, Limits.GroupInboxBytesMax },
         {
             "a message takes frames and one more", Limits.LinkBatchBytesMax + Limits.FrameBytesMax,

@@ -1,7 +1,9 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Frames;
+using DynaCluster.Consensus.Replication;
 using DynaCluster.Model;
 using DynaCluster.Model.Log;
+using DynaCluster.Tests.Consensus.Logs;
 
 namespace DynaCluster.Tests.Consensus.Replication;
 
@@ -15,6 +17,24 @@ public sealed class ReplicatorTests
         await using ReplicatorBed bed = await ReplicatorBed.LeadAsync(8, 9);
         EntriesRequest request = (await bed.SentToAsync(8)).Request;
         Assert.Equal((default, LogEntryKind.Empty), (request.Previous, request.Entries.Single().Kind));
+    }
+
+    [Fact]
+    public async Task A_fault_while_sending_is_reported_and_ends_replication()
+    {
+        await using GroupLogBed bed = await GroupLogBed.OpenAsync(founding: new Membership(GroupLogBed.Replica, 8));
+        long term = await bed.LeadAsync();
+        await bed.AppendAsync(term, 1, 10);
+        TaskCompletionSource<EntriesAnswer?> answer = new();
+        List<Exception> reported = [];
+        Replicator replicator = new(bed.Log, term, (_, _, _) => new(answer.Task), TimeProvider.System)
+        {
+            Failed = reported.Add,
+        };
+        replicator.Start();
+        answer.SetException(new InvalidOperationException());
+        Exception fault = await Assert.ThrowsAsync<InvalidOperationException>(() => replicator.Running);
+        Assert.Equal([fault], reported);
     }
 
     [Fact]

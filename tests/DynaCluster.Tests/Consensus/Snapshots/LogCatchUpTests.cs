@@ -20,6 +20,15 @@ public sealed class LogCatchUpTests
     }
 
     [Fact]
+    public async Task A_learner_needs_a_snapshot_in_place_of_an_entry_that_fits_into_no_frame()
+    {
+        await using SnapshotBed bed = await SnapshotBed.OpenAsync(store: await OversizedEntryTests.WriteAsync("1X"));
+        await bed.Leader.LeadAsync();
+        (CatchUpOutcome outcome, _, _) = await StepAsync(bed);
+        Assert.Equal(CatchUpOutcome.SnapshotNeeded, outcome);
+    }
+
+    [Fact]
     public async Task A_learner_gets_nothing_that_is_not_committed()
     {
         await using SnapshotBed bed = await SnapshotBed.OpenAsync(founding: new Membership(GroupLogBed.Replica, 8, 9));

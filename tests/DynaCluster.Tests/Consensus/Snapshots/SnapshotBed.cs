@@ -45,10 +45,11 @@ public sealed class SnapshotBed : IAsyncDisposable
     public NodeAddress Address { get; private set; } = new("127.0.0.1", 0);
 
     public static async Task<SnapshotBed> OpenAsync(
-        TimeProvider? time = null, long bytesPerSecond = long.MaxValue, Membership? founding = null)
+        TimeProvider? time = null, long bytesPerSecond = long.MaxValue, Membership? founding = null,
+        MemoryLogStore? store = null)
     {
         SnapshotBed bed = new(
-            await GroupLogBed.OpenAsync(founding: founding), time ?? TimeProvider.System, bytesPerSecond);
+            await GroupLogBed.OpenAsync(store, founding: founding), time ?? TimeProvider.System, bytesPerSecond);
         await bed.OpenPortAsync();
         return bed;
     }

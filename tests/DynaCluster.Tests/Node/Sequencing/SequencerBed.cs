@@ -243,6 +243,16 @@ internal sealed class SequencerBed : IDisposable
             Actions = { items.Select(item => Request(kind, item, item, condition, false)) },
         });
 
+    /// <summary>Prepares the deletion of items as one part of a transaction over several groups.</summary>
+    public Task<TransactResponse> PrepareDeletesAsync(ByteString tryId, byte[][] keys)
+        => TransactWrite.SubmitAsync(Core, new TransactRequest
+        {
+            Token = tryId,
+            TryId = tryId,
+            Step = TransactStep.Prepare,
+            Actions = { keys.Select(key => Request(WriteKind.Delete, key, key, null, false)) },
+        });
+
     /// <summary>The applied item, or null.</summary>
     public byte[]? Stored(byte[] key)
         => State.Get(ColumnFamily.Items, NodeItems.StorageKey(Definition, key)) is { } stored

@@ -1,0 +1,116 @@
+using DynaCluster.Model.Errors;
+using DynaCluster.Protocol;
+using DynaCluster.Storage.Entries;
+
+namespace DynaCluster.Node.Sequencing;
+
+/// <summary>Admission: whether a queued write is evaluated now, waits for a schema, or ends without evaluation.
+/// </summary>
+internal sealed partial class GroupSequencer
+{
+    private enum Admission
+    {
+        Evaluate,
+        Decided,
+        Ended,
+        Waits,
+    }
+
+    /// <summary>Compares the request's range and schema with the group's own, which alone decide.</summary>
+    private Admission Admit(GroupWrite write)
+    {
+        ulong epoch = _parts.State.Meta.RangeEpoch;
+        if (write.RangeEpoch != 0 && write.RangeEpoch != epoch)
+        {
+            write.EndMisrouted(epoch);
+            return Admission.Ended;
+        }
+
+        uint table = write.Table.Table;
+        if (table == 0)
+        {
+            return Admission.Evaluate;
+        }
+
+        if (_parts.State.IsDropped(table))
+        {
+            return write.DropsTable ? Admission.Evaluate : Refuse(write);
+        }
+
+        if (write.DropsTable)
+        {
+            _controls.Enqueue(new ControlEntry(table, null));
+            return Admission.Waits;
+        }
+
+        uint known = _parts.State.FindTable(table)?.Version ?? 0;
+        if (known == write.Table.Version && known != 0)
+        {
+            return write.AddsChanges && _parts.Backlog.IsFull(table) ? Throttle(write, table) : AdmitOthers(write);
+        }
+
+        TableDefinition? definition =
+            known > write.Table.Version ? null : write.Definition ?? _parts.Definitions(table);
+        if (definition is null || definition.Version < write.Table.Version || definition.Version <= known)
+        {
+            write.EndStale();
+            return Admission.Ended;
+        }
+
+        _controls.Enqueue(new ControlEntry(table, definition));
+        return Admission.Waits;
+    }
+
+    /// <summary>The further tables of a write, which waits in the first one's queue: it is not evaluated while the
+    /// schema of another one changes.</summary>
+    private Admission AdmitOthers(GroupWrite write)
+    {
+        foreach (TableVersion other in write.OtherTables)
+        {
+            if (_parts.State.IsDropped(other.Table))
+            {
+                return Refuse(write);
+            }
+
+            if (_parts.State.FindTable(other.Table)?.Version != other.Version)
+            {
+                write.EndStale();
+                return Admission.Ended;
+            }
+
+            bool isChanging;
+            lock (_intake)
+            {
+                isChanging = _queues.IsBlocked(other.Table);
+            }
+
+            if (isChanging)
+            {
+                write.End(WriteFate.NotApplied);
+                return Admission.Ended;
+            }
+
+            if (write.AddsChanges && _parts.Backlog.IsFull(other.Table))
+            {
+                return Throttle(write, other.Table);
+            }
+        }
+
+        return Admission.Evaluate;
+    }
+
+    /// <summary>Its indexes are too far behind.</summary>
+    private Admission Throttle(GroupWrite write, uint table)
+    {
+        _parts.Metrics.Throttled(_parts.Log.Group);
+        IEnumerable<string> indexes = _parts.Schemas.Find(table)?.GlobalIndexes.Select(index => index.Name) ?? [];
+        write.Refuse(ApiErrors.IndexesBehind(string.Join(", ", indexes)));
+        return Admission.Decided;
+    }
+
+    private static Admission Refuse(GroupWrite write)
+    {
+        write.Refuse(ApiErrors.ResourceMissing());
+        return Admission.Decided;
+    }
+}
