@@ -19,6 +19,12 @@ public static partial class Limits
     /// <summary>Largest message between nodes: a batch, and the largest request or answer behind it.</summary>
     public const int PartitionMessageBytesMax = 32 * 1024 * 1024;
 
+    /// <summary>The largest request or answer that fits behind a batch, with room for the batch's framing. A larger
+    /// request is rejected before it is sent, and a larger answer is sent in fragments.</summary>
+    public const int PartitionCallBytesMax = PartitionMessageBytesMax - (4 * PartitionBatchBytes);
+
+    public const int PartitionFragmentBytes = 1024 * 1024;
+
     /// <summary>How often a node that requests wait for is asked whether it lives, and how long it may be silent before
     /// other nodes are asked in its place: two election time-outs.</summary>
     public static readonly TimeSpan PartitionPulse = TimeSpan.FromMilliseconds(200);

@@ -26,6 +26,9 @@ public static partial class ApiErrors
     public static ApiError TransactionTooLarge { get; } = Validation(
         "The items of a transaction have exceeded the maximum allowed size");
 
+    public static ApiError RequestTooLargeToForward { get; } = Validation(
+        "The request is too large to forward to the node that stores its items. Split it into smaller requests.");
+
     public static ApiError TransactionReadsTooMuch { get; } = Validation(
         "The items that a transaction reads have exceeded the maximum allowed size");
 

@@ -155,9 +155,16 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     }
 
     private async ValueTask<IGroupAnswer> GetStatisticsAsync(TableStatisticsRequest request, CancellationToken token)
-        => await AdmitAsync(request.Target, consistent: false, request.LeastIndex, token) is { } error
+    {
+        if (request.AcceptsStale && core.Schemas.Find(request.Target.Table) is { } known)
+        {
+            return StatisticsRead.Read(State, known);
+        }
+
+        return await AdmitAsync(request.Target, consistent: false, request.LeastIndex, token) is { } error
             ? new TableStatisticsResponse { Error = error }
             : StatisticsRead.Read(State, core.Schemas.Find(request.Target.Table));
+    }
 
     /// <summary>Changes of a table, which may have been dropped. A replica that does not know the shard (yet) leaves
     /// the answer to another one.</summary>

@@ -7,6 +7,7 @@ using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Telemetry.Traces;
+using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
 
@@ -153,15 +154,28 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         {
             await Turns.YieldToOthersAsync();
             PartitionAnswers batch = new();
+            PartitionAnswer? large = null;
             for (int bytes = 0; bytes < Limits.PartitionBatchBytes && answers.TryRead(out PartitionAnswer? answer);)
             {
-                batch.Answers.Add(answer);
-                bytes += answer.CalculateSize();
+                int size = answer.CalculateSize();
+                bytes += size;
+                if (size > Limits.PartitionCallBytesMax)
+                {
+                    large = answer; // its size ends the batch
+                }
+                else
+                {
+                    batch.Answers.Add(answer);
+                }
             }
 
             try
             {
                 await stream.WriteAsync(batch, token);
+                if (large is not null)
+                {
+                    await SendFragmentsAsync(stream, large, token);
+                }
             }
             finally
             {
@@ -169,7 +183,30 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
                 {
                     Release(answer);
                 }
+
+                if (large is not null)
+                {
+                    Release(large);
+                }
             }
+        }
+    }
+
+    /// <summary>A message above the limit would end the stream, and with it the calls of all other clients.</summary>
+    private static async Task SendFragmentsAsync(
+        IServerStreamWriter<PartitionAnswers> stream, PartitionAnswer answer, CancellationToken token)
+    {
+        for (ReadOnlyMemory<byte> rest = answer.ToByteArray(); !rest.IsEmpty;)
+        {
+            int length = Math.Min(rest.Length, Limits.PartitionFragmentBytes);
+            AnswerFragment fragment = new()
+            {
+                Correlation = answer.Correlation,
+                Data = UnsafeByteOperations.UnsafeWrap(rest[..length]),
+                Last = length == rest.Length,
+            };
+            await stream.WriteAsync(new PartitionAnswers { Fragment = fragment }, token);
+            rest = rest[length..];
         }
     }
 }

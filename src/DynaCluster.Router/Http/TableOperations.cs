@@ -12,12 +12,13 @@ public static class TableOperations
     public static IEnumerable<DynamoOperation> All(RouterContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
+        TableStatistics statistics = new(context);
         return
         [
             new CreateTableOperation(context),
-            new DescribeTableOperation(context),
+            new DescribeTableOperation(context, statistics),
             new ListTablesOperation(context),
-            new UpdateTableOperation(context),
+            new UpdateTableOperation(context, statistics),
             new DeleteTableOperation(context),
             new DescribeLimitsOperation(),
             new DescribeEndpointsOperation(context),

@@ -6,7 +6,8 @@ using DynaCluster.Router.Requests;
 namespace DynaCluster.Router.Tables;
 
 /// <summary>DescribeTable. Counts are of now, summed over the groups; the real service's are hours old.</summary>
-internal sealed class DescribeTableOperation(RouterContext context) : DynamoOperation("DescribeTable")
+internal sealed class DescribeTableOperation(RouterContext context, TableStatistics statistics)
+    : DynamoOperation("DescribeTable")
 {
     public override async ValueTask<ApiError?> ExecuteAsync(
         RequestBody body, ResponseWriter response, CancellationToken token)
@@ -35,7 +36,6 @@ internal sealed class DescribeTableOperation(RouterContext context) : DynamoOper
             return ApiErrors.TableNotFound(name.Value);
         }
 
-        return new TableAnswer(
-            table.Definition, await TableStatistics.CountAsync(context, table.Definition, token));
+        return new TableAnswer(table.Definition, await statistics.CountAsync(table.Definition, token));
     }
 }

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Topology;
@@ -6,13 +8,14 @@ using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Tables;
 
-/// <summary>Asks all groups how much of a table they hold.</summary>
-internal static class TableStatistics
+/// <summary>Asks all groups how much of a table they hold. Thread-safe.</summary>
+internal sealed class TableStatistics(RouterContext context)
 {
-    /// <summary>All groups at once. A group that does not answer counts as empty: DescribeTable's counts are said to be
-    /// approximate, and it must work while a group has no leader.</summary>
-    public static async ValueTask<TableCounts> CountAsync(
-        RouterContext context, TableDefinition table, CancellationToken token)
+    private readonly ConcurrentDictionary<(uint Table, uint Group), TableStatisticsResponse> _lastAnswers = new();
+
+    /// <summary>A group without a leader contributes its last known counts: DescribeTable must keep working, and a
+    /// count of zero would look like data loss.</summary>
+    public async ValueTask<TableCounts> CountAsync(TableDefinition table, CancellationToken token)
     {
         var counts = new TableCounts();
         if (table.Status is TableStatus.Creating or TableStatus.Deleting || context.Partitions.Map is not { } map)
@@ -20,25 +23,46 @@ internal static class TableStatistics
             return counts;
         }
 
-        Task<Outcome<TableStatisticsResponse>>[] answers = [.. Ask(context, table, map, token)];
-        foreach (Outcome<TableStatisticsResponse> answer in await Task.WhenAll(answers).OnContext())
+        TableStatisticsResponse?[] answers = await Task.WhenAll(
+            Enumerable.Range(0, map.Count).Select(at => AskAsync(table, map.At(at).Group, token))).OnContext();
+        foreach (TableStatisticsResponse answer in answers.OfType<TableStatisticsResponse>())
         {
-            if (answer.Error is null)
-            {
-                counts.Add(answer.Value);
-            }
+            counts.Add(answer);
+        }
+
+        if (_lastAnswers.Count > 2 * Limits.TablesMax * map.Count)
+        {
+            ForgetDeletedTables();
         }
 
         return counts;
     }
 
-    private static IEnumerable<Task<Outcome<TableStatisticsResponse>>> Ask(
-        RouterContext context, TableDefinition table, PartitionMap map, CancellationToken token)
+    /// <returns>Null if no replica can be reached and none has answered before.</returns>
+    private async Task<TableStatisticsResponse?> AskAsync(TableDefinition table, uint group, CancellationToken token)
     {
-        for (int i = 0; i < map.Count; i++)
+        Target target = new() { Group = group, Table = table.Id, SchemaVersion = table.Version };
+        Outcome<TableStatisticsResponse> answer =
+            await context.Partitions.AskAsync(new TableStatisticsRequest { Target = target }, token);
+        if (answer.Error is { Status: >= 500 })
         {
-            var target = new Target { Group = map.At(i).Group, Table = table.Id, SchemaVersion = table.Version };
-            yield return context.Partitions.AskAsync(new TableStatisticsRequest { Target = target }, token).AsTask();
+            answer = await context.Partitions.AskAsync(
+                new TableStatisticsRequest { Target = target, AcceptsStale = true }, token);
+        }
+
+        return answer.Error is null
+            ? _lastAnswers[(table.Id, group)] = answer.Value
+            : _lastAnswers.GetValueOrDefault((table.Id, group));
+    }
+
+    private void ForgetDeletedTables()
+    {
+        foreach ((uint Table, uint Group) key in _lastAnswers.Keys)
+        {
+            if (context.Catalog.Current.Find(key.Table) is null)
+            {
+                _lastAnswers.TryRemove(key, out _);
+            }
         }
     }
 }

@@ -7,7 +7,8 @@ namespace DynaCluster.Router.Tables;
 
 /// <summary>UpdateTable: billing mode, throughput, deletion protection, table class, global indexes, stream,
 /// replicas. Throughput is stored and reported; it does not throttle yet.</summary>
-internal sealed class UpdateTableOperation(RouterContext context) : DynamoOperation("UpdateTable")
+internal sealed class UpdateTableOperation(RouterContext context, TableStatistics statistics)
+    : DynamoOperation("UpdateTable")
 {
     public override async ValueTask<ApiError?> ExecuteAsync(
         RequestBody body, ResponseWriter response, CancellationToken token)
@@ -44,7 +45,7 @@ internal sealed class UpdateTableOperation(RouterContext context) : DynamoOperat
             return updated.Error;
         }
 
-        return new TableAnswer(updated.Value, await TableStatistics.CountAsync(context, updated.Value, token));
+        return new TableAnswer(updated.Value, await statistics.CountAsync(updated.Value, token));
     }
 
     private static Outcome<UpdateTableChange> ToChange(UpdateTableWire wire)

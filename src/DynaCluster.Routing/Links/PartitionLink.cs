@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Traces;
@@ -239,10 +240,15 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
             PartitionCalls batch = new();
             for (int bytes = 0; bytes < Limits.PartitionBatchBytes && queue.TryRead(out PartitionCall? call);)
             {
-                if (MarkSent(call.Correlation))
+                int size = call.CalculateSize();
+                if (size > Limits.PartitionCallBytesMax)
+                {
+                    FindPending(call.Correlation)?.TrySetResult(TooLarge(call));
+                }
+                else if (MarkSent(call.Correlation))
                 {
                     batch.Calls.Add(call);
-                    bytes += call.CalculateSize();
+                    bytes += size;
                 }
             }
 
@@ -251,6 +257,17 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
                 await stream.WriteAsync(batch, token);
             }
         }
+    }
+
+    /// <summary>Sending the call would end the stream, and with it the calls of all other clients.</summary>
+    private static PartitionAnswer TooLarge(PartitionCall call)
+    {
+        IGroupRequest request = call.Request!; // only a ping has none
+        ApiError error = ApiErrors.RequestTooLargeToForward;
+        PartitionAnswer answer = new();
+        answer.Set(
+            request, request.Refused(new() { Fate = RequestFate.Refused, Type = error.Type, Message = error.Message }));
+        return answer;
     }
 
     /// <returns>False: nobody waits for it any more, and it need not be sent.</returns>
@@ -284,14 +301,22 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
 
             foreach (PartitionAnswer answer in stream.Current.Answers)
             {
-                PendingAnswer? pending;
-                lock (_gate)
-                {
-                    pending = _pending.GetValueOrDefault(answer.Correlation);
-                }
-
-                pending?.TrySetResult(answer);
+                FindPending(answer.Correlation)?.TrySetResult(answer);
             }
+
+            if (stream.Current.Fragment is { } fragment)
+            {
+                FindPending(fragment.Correlation)?.Add(fragment);
+            }
+        }
+    }
+
+    /// <returns>Null if the caller no longer waits.</returns>
+    private PendingAnswer? FindPending(ulong correlation)
+    {
+        lock (_gate)
+        {
+            return _pending.GetValueOrDefault(correlation);
         }
     }
 

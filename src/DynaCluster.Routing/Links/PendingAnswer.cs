@@ -1,3 +1,4 @@
+using System.Buffers;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Routing.Links;
@@ -6,6 +7,8 @@ namespace DynaCluster.Routing.Links;
 internal sealed class PendingAnswer
     : TaskCompletionSource<PartitionAnswer?>
 {
+    private ArrayBufferWriter<byte>? _fragments;
+
     public PendingAnswer()
         : base(TaskCreationOptions.RunContinuationsAsynchronously)
     {
@@ -16,6 +19,17 @@ internal sealed class PendingAnswer
 
     /// <summary>From here on the other node may act upon it.</summary>
     public bool IsSent { get; set; }
+
+    /// <summary>Adds the next part of a large answer. The last part completes the call.</summary>
+    public void Add(AnswerFragment fragment)
+    {
+        _fragments ??= new ArrayBufferWriter<byte>();
+        _fragments.Write(fragment.Data.Span);
+        if (fragment.Last)
+        {
+            TrySetResult(PartitionAnswer.Parser.ParseFrom(_fragments.WrittenSpan));
+        }
+    }
 
     /// <summary>No answer will come.</summary>
     public void Fail() => TrySetResult(null);

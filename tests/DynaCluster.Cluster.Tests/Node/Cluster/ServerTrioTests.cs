@@ -84,6 +84,26 @@ public sealed class ServerTrioTests(SharedTrio shared)
         Assert.Equal(("", 0), (string.Join('\n', differing), status.Replicas.Sum(replica => replica.Replacements)));
     }
 
+    [Fact(Explicit = true)]
+    public async Task Without_a_quorum_a_table_is_described_with_its_last_known_item_count()
+    {
+        const int items = 40;
+        ServerTrio trio = await BeginAsync();
+        using AmazonDynamoDBClient client = trio.CreateClient(preferred: 0);
+        for (int i = 0; i < items; i++)
+        {
+            await client.PutItemAsync(Table, Item(i, "counted"), Token);
+        }
+
+        // Unlike DescribeTable, the comparison leaves no counts in the node's memory. It waits for every replica.
+        Assert.Empty((await DigestCheck.RunAsync(trio.Watch, ServerTrio.Count, Token)).Item2);
+        await Task.WhenAll(trio.Nodes.KillAsync(1), trio.Nodes.KillAsync(2));
+        using AmazonDynamoDBClient once = Clients.Create(trio.Endpoint(0), Eventually.Patience);
+        await Eventually.IsSoAsync("the node serves no reads", async ()
+            => await Record.ExceptionAsync(() => once.GetItemAsync(Table, RegionPair.Key("k0"), Token)) is not null);
+        Assert.Equal(items, (await once.DescribeTableAsync(Table, Token)).Table.ItemCount);
+    }
+
     /// <summary>Whole, with a table of the test's.</summary>
     private async Task<ServerTrio> BeginAsync()
     {

@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -30,6 +31,38 @@ public sealed class PartitionLinkTests : IAsyncDisposable
         }
 
         _late.Dispose();
+    }
+
+    [Fact]
+    public async Task An_answer_above_the_message_limit_arrives_whole_and_fails_no_other_call()
+    {
+        byte[] item = new byte[Limits.PartitionMessageBytesMax + 12_345];
+        new Random(1).NextBytes(item);
+        TaskCompletionSource<WriteResponse> held = new();
+        _groups.OnWrite = (request, _) => request.Key.IsEmpty
+            ? held.Task
+            : Task.FromResult(new WriteResponse { Error = new() { Item = UnsafeByteOperations.UnsafeWrap(item) } });
+        IPartitionChannel link = await ConnectAsync();
+        Task<WriteResponse> other = link.AskAsync(new WriteRequest(), _late.Token).AsTask();
+        WriteResponse large = await link.AskAsync(new WriteRequest { Key = ByteString.CopyFrom(1) }, _late.Token);
+        held.SetResult(new WriteResponse());
+        Assert.True(large.Error.Item.Span.SequenceEqual(item));
+        Assert.Null((await other).Error);
+    }
+
+    [Fact]
+    public async Task A_request_above_the_message_limit_is_rejected_and_fails_no_other_call()
+    {
+        TaskCompletionSource<WriteResponse> held = new();
+        _groups.OnWrite = (_, _) => held.Task;
+        IPartitionChannel link = await ConnectAsync();
+        Task<WriteResponse> other = link.AskAsync(new WriteRequest(), _late.Token).AsTask();
+        WriteResponse large = await link.AskAsync(
+            new WriteRequest { Item = UnsafeByteOperations.UnsafeWrap(new byte[Limits.PartitionMessageBytesMax]) },
+            _late.Token);
+        held.SetResult(new WriteResponse());
+        Assert.Equal((RequestFate.Refused, "ValidationException"), (large.Error.Fate, large.Error.Type));
+        Assert.Null((await other).Error);
     }
 
     [Fact]
