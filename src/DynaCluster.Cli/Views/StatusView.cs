@@ -117,10 +117,10 @@ internal static class StatusView
             yield return $"[red]Node {node.Id} is silent[/]: {silence.EscapeMarkup()}";
         }
 
-        if (node is { State: "active", Level: < NodeDefinition.TransactionsLevel })
+        if (node is { State: "active" } && node.Level < FeatureLevels.Supported)
         {
-            yield return $"[yellow]Node {node.Id}: an older version, or --hold-level[/]: transactions over several "
-                + "groups are refused";
+            yield return $"[yellow]Node {node.Id}: an older version, or --hold-level[/]. Unavailable: "
+                + string.Join(", ", FeatureLevels.Above(node.Level));
         }
 
         if (node is { Alive: true, ClockIsOff: true })

@@ -21,6 +21,9 @@ public sealed record ClusterEntrySettings(IReadOnlyList<string> Seeds, bool Boot
 public sealed class ClusterEntry(
     string folder, NodeDefinition said, ClusterEntrySettings settings, ClusterEntryParts parts)
 {
+    /// <summary>Whether the node joins with the level that the cluster has, instead of its own.</summary>
+    public bool HoldsLevel { get; init; }
+
     /// <summary>Completes when the node's identity is durable; asks and asks again as long as it has to wait for
     /// others.</summary>
     /// <param name="incarnation">Of a node whose folder is new.</param>
@@ -90,7 +93,7 @@ public sealed class ClusterEntry(
                 }
 
                 allKnowNone = false;
-                if (await JoinAsync(seed, incarnation, token) is { } identity)
+                if (await JoinAsync(seed, hello, incarnation, token) is { } identity)
                 {
                     return (identity, false, "");
                 }
@@ -112,10 +115,24 @@ public sealed class ClusterEntry(
     private static bool IsBefore(ByteString other, Guid own)
         => other.Span.SequenceCompareTo(ClusterClient.NameOf(own).Span) < 0;
 
-    private async Task<NodeIdentity?> JoinAsync(string seed, Guid incarnation, CancellationToken token)
+    private async Task<NodeIdentity?> JoinAsync(
+        string seed, HelloResponse hello, Guid incarnation, CancellationToken token)
     {
         NodeDefinition node = said.Clone();
         node.Incarnation = ClusterClient.NameOf(incarnation);
+        if (HoldsLevel)
+        {
+            CatalogCopy? catalog = await parts.Clients.To(seed)
+                .WatchCatalogAsync(new CatalogWatchRequest { ClusterId = hello.ClusterId }, token)
+                .FirstOrDefaultAsync(static copy => copy.Nodes.Count > 0, token);
+            if (catalog is null)
+            {
+                return null;
+            }
+
+            node.Level = FeatureLevels.Held(catalog.Nodes);
+        }
+
         JoinResponse response = await parts.Clients.To(seed).JoinAsync(
             new JoinRequest { Node = node, Region = parts.Region, Account = parts.Account }, token);
         return response.Refusal.Length > 0

@@ -91,7 +91,10 @@ public sealed class ClusterNode : IAsyncDisposable
         _placement = new PlacementDriver(
             new PlacementParts(Identity, _clients, () => Host.LeadsCatalog, Fail),
             _catalog, Partitions, settings.Time, _events);
-        _announcer = new NodeAnnouncer(_definition, Partitions, Refuse, settings.Time, _events);
+        _announcer = new NodeAnnouncer(_definition, Partitions, Refuse, settings.Time, _events)
+        {
+            HeldBy = settings.HoldsLevel ? _catalog : null,
+        };
         _fitness = new FitnessWatch(
             new FitnessWatchParts(Identity, _clients, settings.Groups.ClockOffsetMax, Host.HandOverAsync, Fail)
             {
@@ -227,7 +230,8 @@ public sealed class ClusterNode : IAsyncDisposable
         NodeDefinition said = new()
         {
             Zone = settings.Zone,
-            Level = settings.HoldsLevel ? 1 : NodeDefinition.LoadsLevel,
+            // Joining and announcing replace a held level with that of the cluster, if there is one.
+            Level = settings.HoldsLevel ? FeatureLevels.Lowest : FeatureLevels.Supported,
             Tls = settings.Certificates is not null,
             GrpcAddress = settings.GrpcAddress,
             HttpAddress = settings.HttpAddress,
@@ -252,7 +256,10 @@ public sealed class ClusterNode : IAsyncDisposable
         ClusterEntry entry = new(
             settings.Folder, said, settings.Entry,
             new ClusterEntryParts(
-                settings.Region, settings.Account, clients, settings.Random, settings.Time, events));
+                settings.Region, settings.Account, clients, settings.Random, settings.Time, events))
+        {
+            HoldsLevel = settings.HoldsLevel,
+        };
         if (settings.Entry.Seeds.Count == 0 || NodeIdentity.Find(settings.Folder) is not null)
         {
             return (await entry.FindAsync(incarnation, token), null);

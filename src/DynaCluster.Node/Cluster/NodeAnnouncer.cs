@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Telemetry;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using Microsoft.Extensions.Logging;
@@ -23,6 +24,9 @@ internal sealed class NodeAnnouncer(
     /// </summary>
     public Task<long> Heard => _heard.Task.OnContext();
 
+    /// <summary>Set for --hold-level: the node announces the level that the cluster has in this catalog.</summary>
+    public CatalogView? HeldBy { get; init; }
+
     public void Start() => _running = RunAsync();
 
     public async ValueTask DisposeAsync()
@@ -37,6 +41,11 @@ internal sealed class NodeAnnouncer(
         CatalogRequest request = new() { RegisterNode = new RegisterNodeChange { Node = said } };
         try
         {
+            if (HeldBy is { } catalog)
+            {
+                request.RegisterNode.Node = new NodeDefinition(said) { Level = await FindLevelAsync(catalog) };
+            }
+
             while (true)
             {
                 CatalogResponse response = await cluster.AskAsync(request, _stop.Token);
@@ -59,6 +68,24 @@ internal sealed class NodeAnnouncer(
         catch (OperationCanceledException)
         {
             // it stops
+        }
+    }
+
+    /// <summary>The catalog on this node's disk may be older than the last change of a level, so the leader is asked
+    /// for the current revision first.</summary>
+    private async Task<uint> FindLevelAsync(CatalogView catalog)
+    {
+        while (true)
+        {
+            CatalogResponse response = await cluster.AskAsync(
+                new CatalogRequest { Refresh = new RefreshChange() }, _stop.Token);
+            if (response.ErrorType.Length == 0)
+            {
+                await catalog.WaitForAsync(response.Revision, _stop.Token);
+                return FeatureLevels.Held(catalog.Current.Nodes.Values);
+            }
+
+            await Task.Delay(Limits.JoinPause, time, _stop.Token);
         }
     }
 }

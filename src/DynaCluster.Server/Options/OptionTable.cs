@@ -132,8 +132,8 @@ public static class OptionTable
         new("buckets", "DIR", "Folder whose folders are the buckets that ImportTable reads. Default: none.");
 
     public static readonly OptionDefinition HoldLevel =
-        new("hold-level", "", "After an upgrade: keep the way back to the version before. What that one could not read "
-            + "is refused, above all transactions over several partition groups, until no node has this option.");
+        new("hold-level", "", "Keep the cluster at its current feature level, so that an upgrade can be rolled back. "
+            + "Features of higher levels are rejected until no node has this option.");
 
     /// <summary>In the order that they are shown.</summary>
     public static IReadOnlyList<OptionDefinition> All { get; } =

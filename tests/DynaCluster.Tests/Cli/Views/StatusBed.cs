@@ -44,7 +44,7 @@ internal static class StatusBed
             GrpcAddress = $"127.0.0.1:2130{id}",
             HttpAddress = $"127.0.0.1:2110{id}",
             Storage = true,
-            Level = NodeDefinition.TransactionsLevel,
+            Level = FeatureLevels.Supported,
             State = isRemoved ? NodeState.Removed : NodeState.Active,
         },
         Alive = alive,

@@ -1,0 +1,34 @@
+namespace DynaCluster.Protocol;
+
+/// <summary>
+/// The features that an earlier version would break. Each node announces the highest level that it supports, and a
+/// feature is available once every node that is not removed has announced its level.
+/// </summary>
+public static class FeatureLevels
+{
+    /// <summary>The level of the oldest version that can be upgraded, which has none of these features.</summary>
+    public const uint Lowest = 1;
+
+    /// <summary>Every level above the lowest, ascending, with the feature that it adds.</summary>
+    public static IReadOnlyList<(uint Level, string Feature)> All { get; } =
+    [
+        (NodeDefinition.TransactionsLevel, "transactions over several groups"),
+        (NodeDefinition.CredentialsLevel, "access keys"),
+        (NodeDefinition.LoadsLevel, "imports into new tables"),
+    ];
+
+    /// <summary>The level that this version supports.</summary>
+    public static uint Supported => All[^1].Level;
+
+    /// <summary>The level that a node announces so that the cluster neither gains nor loses a feature.</summary>
+    /// <param name="nodes">The nodes in the catalog; none before the cluster exists.</param>
+    public static uint Held(IEnumerable<NodeDefinition> nodes) => Math.Clamp(
+        nodes.Where(static node => node.State != NodeState.Removed).Select(static node => node.Level).DefaultIfEmpty()
+            .Min(),
+        Lowest,
+        Supported);
+
+    /// <summary>The features that are unavailable while a node announces this level.</summary>
+    public static IEnumerable<string> Above(uint level)
+        => All.Where(one => one.Level > level).Select(static one => one.Feature);
+}
