@@ -214,7 +214,7 @@ public static partial class CatalogChanges
             return AbsentTable(theirs.Name, global); // it can be made when the name is free
         }
 
-        TableDefinition draft = theirs.Clone();
+        TableDefinition draft = SharedSettings.WithoutLocalFields(theirs); // an earlier version sends them
         draft.GlobalIndexes.Clear();
         foreach (GlobalIndexDefinition index in theirs.GlobalIndexes.Where(one => one.Status != IndexStatus.Deleting))
         {
@@ -225,7 +225,6 @@ public static partial class CatalogChanges
 
         draft.Global = global;
         draft.Ttl = null;
-        draft.Tags.Clear();
         draft.DeletionProtection = false;
         draft.AppliedVersion = 0;
         draft.LastStreamLabel = "";

@@ -34,6 +34,19 @@ public static class SharedSettings
         }
     }
 
+    /// <summary>A copy without the settings and jobs that belong to one region. Only such a copy is sent to another
+    /// region or becomes a replica there.</summary>
+    public static TableDefinition WithoutLocalFields(TableDefinition table)
+    {
+        TableDefinition shared = table.Clone();
+        shared.Tags.Clear();
+        shared.RecoveryPeriodDays = 0;
+        shared.ImportJob = 0;
+        shared.Loading = false;
+        shared.ChangedBy = 0;
+        return shared;
+    }
+
     /// <summary>Notes the versions of another region that are later, and says which settings they are of.</summary>
     public static List<string> TakeLater(GlobalTable mine, GlobalTable theirs)
     {

@@ -107,7 +107,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
 
     private GlobalTableNews Compose(TableEntry table)
     {
-        GlobalTableNews news = new() { Definition = table.Definition };
+        GlobalTableNews news = new() { Definition = SharedSettings.WithoutLocalFields(table.Definition) };
         news.Destinations.Add(survey.DestinationsOf(table));
         return news;
     }

@@ -2,11 +2,12 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Requests;
+using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Router.Tables;
 
 /// <summary>Point-in-time recovery as templates ask for it: stored and reported, without effect yet.</summary>
-internal sealed class UpdateContinuousBackupsOperation(RouterContext context)
+internal sealed partial class UpdateContinuousBackupsOperation(RouterContext context)
     : MessageOperation<UpdateContinuousBackupsRequest, UpdateContinuousBackupsResponse>("UpdateContinuousBackups")
 {
     private const int PeriodDaysMax = 35; // and the default
@@ -29,11 +30,21 @@ internal sealed class UpdateContinuousBackupsOperation(RouterContext context)
         };
         Outcome<TableDefinition> changed = await context.Partitions.ChangeTableAsync(
             name.Value, new CatalogRequest { ProtectTable = change }, token);
+        if (changed.Error is null && wanted.PointInTimeRecoveryEnabled)
+        {
+            RecoveryHasNoEffect(context.Log, name.Value);
+        }
+
         return changed.Error is { } error ? error : new UpdateContinuousBackupsResponse
         {
             ContinuousBackupsDescription = DescribeContinuousBackupsOperation.Describe(changed.Value),
         };
     }
+
+    [LoggerMessage(EventName = "RecoveryHasNoEffect", Level = LogLevel.Warning,
+        Message = "Point-in-time recovery of table {Table} is reported as ENABLED, but this version keeps no backups "
+            + "and cannot restore it. To back it up, use dyna export or copy the data directory of a stopped node")]
+    private static partial void RecoveryHasNoEffect(ILogger log, string table);
 
     private static ApiError? Check(PointInTimeRecoverySpecification? wanted)
     {

@@ -41,6 +41,20 @@ public sealed class GlobalTableChangesTests
     }
 
     [Fact]
+    public void HazardR29_A_new_replica_has_no_setting_or_job_that_belongs_to_the_other_region()
+    {
+        _eu.AddReplica("us");
+        _us.Hear(_eu.News.Select(static table => new TableDefinition(table)
+        {
+            RecoveryPeriodDays = 7,
+            ImportJob = 3,
+            Tags = { new TableTag { Key = "owner" } },
+        }));
+        TableDefinition replica = Assert.IsType<TableDefinition>(_us.Table);
+        Assert.Equal((0, 0u, 0), (replica.RecoveryPeriodDays, replica.ImportJob, replica.Tags.Count));
+    }
+
+    [Fact]
     public void The_other_region_makes_the_table_under_the_same_global_id()
     {
         AddReplica(_us);
