@@ -16,6 +16,9 @@ internal sealed class SigV4Verifier(string region, string service, TimeProvider 
 
     private const string TokenName = "X-Amz-Security-Token";
 
+    private static readonly string[] s_connectionSpellings =
+        ["Keep-Alive", "Keep-alive", "KEEP-ALIVE", "Close", "CLOSE", "upgrade", "UPGRADE"];
+
     private readonly string _behindDay = $"/{region}/{service}/{SigV4.Terminator}";
 
     /// <summary>Most requests of one second say the same time.</summary>
@@ -47,10 +50,9 @@ internal sealed class SigV4Verifier(string region, string service, TimeProvider 
 
         var raw = (IHttpRequestFeature)request.HttpContext.Features[typeof(IHttpRequestFeature)]!; // each has it
         Span<byte> said = stackalloc byte[SHA256.HashSizeInBytes];
-        Span<byte> right = stackalloc byte[SHA256.HashSizeInBytes];
-        signer.SigningKey.Hmac(CanonicalRequest.OfThread.StringToSign(raw, claim, signer, payload), right);
         if (Convert.FromHexString(claim.Signature.Span, said, out _, out int length) != OperationStatus.Done
-            || !CryptographicOperations.FixedTimeEquals(said[..length], right))
+            || !(Matches(raw, claim, payload, said[..length])
+                || MatchesWithOtherConnectionCase(raw, claim, payload, said[..length])))
         {
             return ApiErrors.WrongSignature;
         }
@@ -60,6 +62,38 @@ internal sealed class SigV4Verifier(string region, string service, TimeProvider 
             || (raw.QueryString.Length > 0 && request.Query.ContainsKey(TokenName))
             ? ApiErrors.UnknownKey
             : null;
+    }
+
+    private static bool Matches(
+        IHttpRequestFeature raw, in SignatureClaim claim, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> said)
+    {
+        Signer signer = claim.Signer!; // Verify has checked it
+        Span<byte> right = stackalloc byte[SHA256.HashSizeInBytes];
+        signer.SigningKey.Hmac(CanonicalRequest.OfThread.StringToSign(raw, claim, signer, payload), right);
+        return CryptographicOperations.FixedTimeEquals(said, right);
+    }
+
+    /// <summary>Kestrel replaces the well-known values of the Connection header with its own letter case, but a client
+    /// signs the value that it sent. The usual spellings of the same value are tried in its place.</summary>
+    private static bool MatchesWithOtherConnectionCase(
+        IHttpRequestFeature raw, in SignatureClaim claim, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> said)
+    {
+        string received = raw.Headers.Connection.ToString();
+        foreach (string spelling in s_connectionSpellings)
+        {
+            if (spelling.Equals(received, StringComparison.OrdinalIgnoreCase))
+            {
+                raw.Headers.Connection = spelling;
+                bool matches = Matches(raw, claim, payload, said);
+                raw.Headers.Connection = received;
+                if (matches)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
     }
 
     private static ApiError? CheckHeaders(in SignatureFields said, HttpRequest request)

@@ -1,3 +1,4 @@
+using System.Globalization;
 using DynaCluster.Server.Logging;
 using DynaCluster.Server.Options;
 using DynaCluster.Telemetry.Metrics;
@@ -21,9 +22,9 @@ internal sealed class OtlpExport : IDisposable
     private readonly ExportFailures _failures;
     private readonly OpenTelemetrySdk _sdk;
 
-    private OtlpExport(ServerOptions options, ILogger log, bool hasTraces, bool hasMetrics)
+    private OtlpExport(ServerOptions options, ExportFailures failures, bool hasTraces, bool hasMetrics)
     {
-        _failures = new ExportFailures(log, TimeProvider.System);
+        _failures = failures;
         _sdk = OpenTelemetrySdk.Create(sdk =>
         {
             sdk.UseOtlpExporter().ConfigureResource(process => process
@@ -51,7 +52,30 @@ internal sealed class OtlpExport : IDisposable
     public static OtlpExport? Start(ServerOptions options, ILogger log)
     {
         (bool hasTraces, bool hasMetrics) = (IsAskedFor("traces", log), IsAskedFor("metrics", log));
-        return hasTraces || hasMetrics ? new OtlpExport(options, log, hasTraces, hasMetrics) : null;
+        if (!hasTraces && !hasMetrics)
+        {
+            return null;
+        }
+
+        // By the specification a timeout of 0 means no limit, but the library rejects it.
+        foreach (string timeout in ExporterVariables().Where(
+            static name => name.EndsWith("_TIMEOUT", StringComparison.Ordinal) && Find(name) == "0"))
+        {
+            Environment.SetEnvironmentVariable(timeout, int.MaxValue.ToString(CultureInfo.InvariantCulture));
+        }
+
+        ExportFailures failures = new(log, TimeProvider.System);
+        try
+        {
+            return new OtlpExport(options, failures, hasTraces, hasMetrics);
+        }
+        catch (Exception fault) when (fault is not OutOfMemoryException)
+        {
+            // The library has no exception type for bad settings. Its message may quote a header with a secret.
+            failures.Dispose();
+            log.ExportMisconfigured(fault.GetType().Name, string.Join(", ", ExporterVariables()));
+            return null;
+        }
     }
 
     public void Dispose()
@@ -103,6 +127,9 @@ internal sealed class OtlpExport : IDisposable
         log.Exporting(signal, collector.Authority);
         return true;
     }
+
+    private static IEnumerable<string> ExporterVariables() => Environment.GetEnvironmentVariables().Keys.Cast<string>()
+        .Where(static name => name.StartsWith("OTEL_", StringComparison.Ordinal)).Order(StringComparer.Ordinal);
 
     private static string? Find(string variable)
         => Environment.GetEnvironmentVariable(variable) is { Length: > 0 } value ? value : null;

@@ -31,7 +31,11 @@ public sealed class DataFolder : IDisposable
         FileStream? folderLock = null;
         try
         {
-            Directory.CreateDirectory(path);
+            // Read access to the directory gives administrator access. An existing one keeps its mode.
+            _ = OperatingSystem.IsWindows()
+                ? Directory.CreateDirectory(path)
+                : Directory.CreateDirectory(
+                    path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
             bool empty = IsEmpty(path);
             folderLock = Lock(path);
             if (!empty)

@@ -47,6 +47,11 @@ internal static partial class ServerEvents
     [LoggerMessage(13, LogLevel.Warning, "No {Signal} are sent: set {Variable} to a URL like http://collector:4317")]
     public static partial void ExportRefused(this ILogger logger, string signal, string variable);
 
+    [LoggerMessage(EventName = "ExportMisconfigured", Level = LogLevel.Warning,
+        Message = "No traces or metrics are sent, because the exporter rejects its settings ({Reason}). Check "
+            + "{Variables}: headers have the form name=value and no comma within a value, and named files must exist")]
+    public static partial void ExportMisconfigured(this ILogger logger, string reason, string variables);
+
     [LoggerMessage(14, LogLevel.Warning, "Traces or metrics are lost ({Reason}): check the collector, and that "
         + "OTEL_EXPORTER_OTLP_PROTOCOL fits its port (grpc for 4317, http/protobuf for 4318)")]
     public static partial void ExportFailed(this ILogger logger, string? reason);

@@ -122,6 +122,16 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
     }
 
     [Fact]
+    public async Task Only_the_owner_can_enter_a_new_data_directory()
+    {
+        string data = Path.Combine(_folder.Path, "data");
+        await using ServerProcess server = await ServerProcess.StartAsync(data);
+        Assert.Equal(
+            UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute,
+            new DirectoryInfo(data).UnixFileMode);
+    }
+
+    [Fact]
     public async Task A_folder_of_a_newer_format_is_refused()
     {
         File.WriteAllText(Manifest, """{"format":99,"minimumReader":99,"groups":4}""");

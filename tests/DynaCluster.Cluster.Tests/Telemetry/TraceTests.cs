@@ -98,6 +98,21 @@ public sealed class TraceTests
         await StopAsync(server);
     }
 
+    [Theory(Explicit = true)]
+    [InlineData("TIMEOUT=0", false)]
+    [InlineData("HEADERS=Authorization: Bearer secret", true)]
+    [InlineData("CERTIFICATE=/no/such/file.crt", true)]
+    public async Task No_exporter_variable_stops_the_start(string variable, bool isRejected)
+    {
+        using TemporaryFolder folder = new();
+        await using ServerProcess server = await StartAsync(
+            folder, $"OTEL_EXPORTER_OTLP_ENDPOINT=http://127.0.0.1:{FreePorts.Take()}",
+            "OTEL_EXPORTER_OTLP_PROTOCOL=http/protobuf", "OTEL_EXPORTER_OTLP_" + variable);
+        await StopAsync(server);
+        Assert.Equal(isRejected, server.Output.Contains("ExportMisconfigured"));
+        Assert.DoesNotContain("secret", server.Output);
+    }
+
     private static Task<ServerProcess> StartAsync(TemporaryFolder folder, params string[] variables)
         => ServerProcess.StartAsync(folder.Path, ["--disk-reserve", "0"], ["env", .. variables]);
 

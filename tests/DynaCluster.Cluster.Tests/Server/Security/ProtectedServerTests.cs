@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 using System.Text;
 using DynaCluster.Client;
 using DynaCluster.Client.Admin;
@@ -73,6 +74,38 @@ public sealed class ProtectedServerTests : IDisposable
         client.DefaultRequestHeaders.Add("Authorization", "Bearer a-long-word");
         Assert.Contains(
             "dynacluster_certificate_expires_seconds", await client.GetStringAsync(server.Admin + "/metrics", Token));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_signed_connection_header_is_verified_in_the_case_in_which_it_was_sent()
+    {
+        await using ServerProcess server = await _site.StartAsync();
+        using HttpClient client = new(new SocketsHttpHandler { SslOptions = _site.Ssl });
+        foreach ((string signed, string sent, HttpStatusCode status) in new[]
+        {
+            ("keep-alive", "keep-alive", HttpStatusCode.OK), ("Keep-Alive", "Keep-Alive", HttpStatusCode.OK),
+            ("Close", "Close", HttpStatusCode.OK), ("Close", "Keep-Alive", HttpStatusCode.BadRequest),
+        })
+        {
+            (string Name, string Value)[] headers =
+            [
+                ("connection", signed), ("host", new Uri(server.Endpoint).Authority),
+                ("x-amz-date", SigV4.TimeOf(TimeProvider.System.GetUtcNow())),
+                ("x-amz-target", "DynamoDB_20120810.ListTables"),
+            ];
+            string authorization = SigV4.Authorize(
+                _site.Key, "us-east-1/dynamodb", "/", headers, Convert.ToHexStringLower(SHA256.HashData("{}"u8)));
+            using HttpRequestMessage request = new(HttpMethod.Post, server.Endpoint);
+            request.Content = new StringContent("{}", Encoding.UTF8, "application/x-amz-json-1.0");
+            foreach ((string name, string value) in headers[1..].Append(("connection", sent)))
+            {
+                request.Headers.TryAddWithoutValidation(name, value);
+            }
+
+            request.Headers.TryAddWithoutValidation("Authorization", authorization);
+            using HttpResponseMessage response = await client.SendAsync(request, Token);
+            Assert.Equal((signed, sent, status), (signed, sent, response.StatusCode));
+        }
     }
 
     private static async Task<string> ListAsync(HttpClient client, Uri door)
