@@ -110,7 +110,10 @@ public sealed class FailPointTests
         await trio.StartAsync(3);
         CounterHistory history = new(await trio.CreateTableAsync("counters"), door, Keys);
         await WriteAWhileAsync(history);
-        await Assert.ThrowsAsync<HostLostException>(() => trio.ControlAsync(1, $"add {HostTrio.Group} 2"));
+        // If the new voter does not answer at once, the leader steps down before it reaches the fail point.
+        await trio.WaitUntilLevelAsync(2);
+        await Assert.ThrowsAsync<HostLostException>(async () => Assert.Fail(
+            $"The leader answered {await trio.ControlAsync(1, $"add {HostTrio.Group} 2")}"));
         await trio.Process(1).WaitForExitAsync();
         await trio.KillAsync(2, 3);
         List<LogEntry> first = Entries(trio, 1);
