@@ -79,8 +79,8 @@ suite_unit() {
 
 suite_unit_slow() { run_tests DynaCluster.Tests -explicit only -trait- 'Suite=*' "$@"; }
 
-# Most of these tests wait for timeouts of the servers, so twice as many run in parallel as there are cores.
-suite_cluster() { run_tests DynaCluster.Cluster.Tests -explicit on -trait- 'Suite=*' -maxThreads 2.0x "$@"; }
+# Most of these tests wait for timeouts of the servers, so more of them run in parallel than there are cores.
+suite_cluster() { run_tests DynaCluster.Cluster.Tests -explicit on -trait- 'Suite=*' -maxThreads 1.5x "$@"; }
 
 suite_conformance() { run_tests DynaCluster.Conformance.Tests "$@"; }
 

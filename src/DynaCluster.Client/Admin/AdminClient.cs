@@ -8,7 +8,9 @@ namespace DynaCluster.Client.Admin;
 /// <summary>Looks at a cluster and changes it, through the gRPC port of any of its nodes. Thread-safe.</summary>
 public sealed partial class AdminClient : IDisposable
 {
-    private static readonly TimeSpan s_connectDuration = TimeSpan.FromSeconds(2);
+    /// <summary>Includes the TLS handshake, which takes seconds in a process that starts on a busy machine.</summary>
+    private static readonly TimeSpan s_connectDuration = TimeSpan.FromSeconds(15);
+
     private static readonly TimeSpan s_answerDuration = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_regionsDuration = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_verifyDuration = TimeSpan.FromMinutes(15);
@@ -160,6 +162,7 @@ public sealed partial class AdminClient : IDisposable
             string reason = late.IsCancellationRequested ? $"no answer within {patience.TotalSeconds} s"
                 : GrpcChannels.FindTlsFault(e.Status.DebugException) is { } fault ? fault
                 : e.StatusCode == StatusCode.Unavailable ? "no server answers there"
+                : e.Status.Detail.Length == 0 ? $"the call ended with status {e.StatusCode}"
                 : e.StatusCode == StatusCode.Unimplemented ? "operators are not served there: is it the node port?"
                 : e.Status.Detail;
             throw new AdminException($"{Endpoint}: {reason}", e);

@@ -7,9 +7,10 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Cluster.Tests.Server;
 
-/// <summary>What lets nodes be replaced one by one: when one says that it is ready, and how it leaves.</summary>
-[Collection<SharedTrio>]
-public sealed class RolloutTests(SharedTrio shared)
+/// <summary>What lets nodes be replaced one by one: when one says that it is ready, and how it leaves. A stopping
+/// node has two seconds to hand its groups over, so no other test may take the processors meanwhile.</summary>
+[Collection<ExclusiveCollection>]
+public sealed class RolloutTests(SharedTrio shared) : IClassFixture<SharedTrio>
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
