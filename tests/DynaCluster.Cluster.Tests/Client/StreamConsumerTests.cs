@@ -41,7 +41,8 @@ public sealed class StreamConsumerTests(SharedServer fixture)
         await gone.DisposeAsync();
         _last = round + RoundsAfter;
         await WriteAsync(round + 1, _last, end.Token);
-        await Task.WhenAll(_seen.Values.Select(sight => sight.All)).WaitAsync(end.Token);
+        await Task.WhenAll(Enumerable.Range(0, Items)
+            .Select(item => _seen.GetOrAdd($"item {item}", _ => new Sight(this)).All)).WaitAsync(end.Token);
         Assert.Equal(Items, _seen.Count);
         Assert.All(_seen.Values, static sight => Assert.True(sight.IsInOrder));
         await end.CancelAsync();

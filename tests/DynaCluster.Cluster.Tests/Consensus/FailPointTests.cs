@@ -12,6 +12,7 @@ namespace DynaCluster.Cluster.Tests.Consensus;
 /// <summary>Nodes that kill or stop themselves at chosen points; they need a build with -p:Mutations=true: ./dev
 /// test failpoints.</summary>
 [Trait("Suite", "failpoints")]
+[Collection<ExclusiveCollection>] // a leader that waits too long for a new voter never reaches its fail point
 public sealed class FailPointTests
 {
     private const int Keys = 16;
