@@ -107,11 +107,29 @@ for (const hand of HANDS) {
     await user.sees('No indexes')
   })
 
+  test(`${hand}: time to live shows what would expire, and stays off if the user cancels`, async (t) => {
+    const TableName = `expiry-${hand}`
+    const now = Math.floor(Date.now() / 1000)
+    const times = [{ N: `${now - 60}` }, { N: `${now - 9}` }, { N: `${now + 900}` }, { N: '1959' }, { S: `${now - 9}` }]
+    await server.table(TableName, KEYS, ALBUMS.map((album, at) => ({ ...album, created: times[at] })))
+    const user = await visit(t, `${server.endpoint}/console/#/tables/${TableName}`, hand)
+    await user.follow('Settings')
+    await user.type('Attribute with the time', 'created')
+    await user.press('Turn on')
+    await user.sees('2 of 5 items would expire now.')
+    await user.looks('expiry')
+    await user.confirm('Cancel')
+    const { TimeToLiveDescription } = await server.call('DescribeTimeToLive', { TableName })
+    assert.equal(TimeToLiveDescription.TimeToLiveStatus, 'DISABLED')
+  })
+
   test(`${hand}: time to live, tags, stream, files and PartiQL`, async (t) => {
     const TableName = `more-${hand}`
     const user = await atTable(t, hand, TableName, 'Settings')
     await user.type('Attribute with the time', 'expires')
     await user.press('Turn on')
+    await user.sees('0 of 5 items would expire now.')
+    await user.confirm('Turn on')
     await user.sees('On: an item is deleted after the time in expires.')
     await user.type('Key', 'team')
     await user.type('Value', 'music')

@@ -1,24 +1,49 @@
 // A table's time to live and tags, and its deletion.
-import { html } from './library.js'
+import { html, useState } from './library.js'
 import { dynamo } from './api.js'
 import { useAction, useAnswer } from './hooks.js'
-import { Button, DialogButton, Field, Folded, Form, Grid, Pending, Problem } from './parts.js'
+import { Button, Dialog, DialogButton, Field, Folded, Form, Grid, Pending, Problem, count, countOf } from './parts.js'
+import { own } from './values.js'
+
+const SAMPLE_ITEMS = 1000
+const EXPIRY_AGE_MAX_SECONDS = 5 * 365 * 24 * 3600 // like DynamoDB, the server leaves older timestamps alone
+
+/** Counts the items of one Scan page that would be deleted at once. */
+async function sampleExpiry(TableName, attribute) {
+  const { Items, LastEvaluatedKey } = await dynamo('Scan', {
+    TableName, Limit: SAMPLE_ITEMS, ProjectionExpression: '#time', ExpressionAttributeNames: { '#time': attribute },
+  })
+  const ages = Items.map((item) => Date.now() / 1000 - Number(own(item, attribute)?.N))
+  const expired = ages.filter((age) => age >= 0 && age <= EXPIRY_AGE_MAX_SECONDS).length
+  return { attribute, expired, size: Items.length, isWhole: !LastEvaluatedKey }
+}
 
 function TimeToLive({ TableName }) {
   const answer = useAnswer(() => dynamo('DescribeTimeToLive', { TableName }), [], 5000)
+  const [sample, setSample] = useState()
   const { TimeToLiveStatus: status, AttributeName } = answer.value?.TimeToLiveDescription ?? {}
   const isOn = status?.startsWith('ENABL')
-  const toggle = (fields) => dynamo('UpdateTimeToLive', {
-    TableName, TimeToLiveSpecification: { Enabled: !isOn, AttributeName: fields.attribute ?? AttributeName },
+  const update = (Enabled, attribute) => dynamo('UpdateTimeToLive', {
+    TableName, TimeToLiveSpecification: { Enabled, AttributeName: attribute },
   }).then(answer.reload)
+  const submit = (fields) =>
+    isOn ? update(false, AttributeName) : sampleExpiry(TableName, fields.attribute).then(setSample)
   return html`<section><h2>Time to live</h2><${Pending} answer=${answer} />
-    ${status && html`<${Form} act=${toggle}>
+    ${status && html`<${Form} act=${submit}>
       <p>${isOn ? `On: an item is deleted after the time in ${AttributeName}.`
         : 'Off. When it is on, items are deleted after the time that they bear, in seconds since 1970.'}</p>
       <div class="row">
         ${!isOn && html`<${Field} label="Attribute with the time" name="attribute" required />`}
         <button>${isOn ? 'Turn off' : 'Turn on'}</button>
       </div>
+    <//>`}
+    ${sample && html`<${Dialog} title="Turn on time to live?" verb="Turn on"
+      act=${() => update(true, sample.attribute)} close=${() => setSample(undefined)}>
+      <p class=${sample.expired > 0 ? 'notice bad' : ''}>
+        ${`${count(sample.expired)} of ${countOf(sample.size, 'item')} would expire now.`}
+      </p>
+      <p>${sample.isWhole ? 'The sample is the whole table.' : 'This is a sample; the table has more items.'}</p>
+      <p>An item is deleted within seconds after the time in ${sample.attribute}. This cannot be undone.</p>
     <//>`}
   </section>`
 }
