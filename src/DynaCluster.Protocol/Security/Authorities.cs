@@ -46,4 +46,14 @@ public sealed class Authorities(IEnumerable<X509Certificate2> certificates)
         chain.ChainPolicy.ExtraStore.AddRange(intermediates);
         return chain.Build(certificate);
     }
+
+    /// <summary>Whether the chain reaches one of them, but no self-signed root.</summary>
+    public bool LacksRootOf(X509Certificate2 certificate, X509Certificate2[] intermediates)
+    {
+        using X509Chain chain = new() { ChainPolicy = CreatePolicy() };
+        chain.ChainPolicy.ExtraStore.AddRange(intermediates);
+        return !chain.Build(certificate)
+            && chain.ChainStatus.Any(static status => status.Status.HasFlag(X509ChainStatusFlags.PartialChain))
+            && chain.ChainElements.Any(element => Has(element.Certificate.RawDataMemory));
+    }
 }

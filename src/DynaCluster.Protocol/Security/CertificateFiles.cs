@@ -16,6 +16,8 @@ public sealed record CertificateFiles(string CertificatePem, string KeyPem, stri
     /// <summary>Extended key usages (RFC 5280, 4.2.1.12): a node is both.</summary>
     public const string ServerUsage = "1.3.6.1.5.5.7.3.1", ClientUsage = "1.3.6.1.5.5.7.3.2";
 
+    private const string RsaKey = "1.2.840.113549.1.1.1", EllipticCurveKey = "1.2.840.10045.2.1";
+
     /// <exception cref="IOException">A file cannot be read.</exception>
     public static CertificateFiles Read(string folder, bool hasAuthority = true) => new(
         File.ReadAllText(Path.Combine(folder, CertificateName)),
@@ -26,8 +28,14 @@ public sealed record CertificateFiles(string CertificatePem, string KeyPem, stri
     /// <exception cref="CryptographicException">They do not; the message says what.</exception>
     public CertificatePair Check(string region, DateTimeOffset now)
     {
-        X509Certificate2[] intermediates =
-            [.. Authorities.FromPem(CertificatePem, CertificateName).Certificates.Skip(1)];
+        IReadOnlyList<X509Certificate2> chain = Authorities.FromPem(CertificatePem, CertificateName).Certificates;
+        X509Certificate2[] intermediates = [.. chain.Skip(1)];
+        if (chain[0].GetKeyAlgorithm() is not (RsaKey or EllipticCurveKey))
+        {
+            throw new CryptographicException(
+                $"{CertificateName} has a key of an unsupported type. Issue it with an RSA or ECDSA key");
+        }
+
         X509Certificate2 own = WithKey();
         Authorities authorities = AuthorityPem is null ? new([]) : Authorities.FromPem(AuthorityPem, AuthorityName);
         string? fault = now > own.NotAfter ? $"expired at {own.NotAfter.ToUniversalTime():u}"
@@ -35,7 +43,7 @@ public sealed record CertificateFiles(string CertificatePem, string KeyPem, stri
             : !IsFor(own, ServerUsage) ? "lacks the extended key usage serverAuth"
             : AuthorityPem is null ? null
             : !IsFor(own, ClientUsage) ? "lacks the extended key usage clientAuth"
-            : !authorities.Issued(own, now, intermediates) ? $"is not issued by a valid authority of {AuthorityName}"
+            : !authorities.Issued(own, now, intermediates) ? ExplainChain(own, intermediates, authorities)
             : NodeUri.RegionOf(own) != region ? $"is no node's of {region}: it lacks the URI {NodeUri.Of(region)}"
             : null;
         return fault is null
@@ -45,6 +53,11 @@ public sealed record CertificateFiles(string CertificatePem, string KeyPem, stri
 
     /// <summary>Without the key, so that no log gets it.</summary>
     public override string ToString() => CertificatePem;
+
+    private static string ExplainChain(X509Certificate2 own, X509Certificate2[] intermediates, Authorities authorities)
+        => authorities.LacksRootOf(own, intermediates)
+            ? $"has a chain that ends at an intermediate authority. Add the self-signed root to {AuthorityName}"
+            : $"is not issued by a valid authority of {AuthorityName}";
 
     private static bool IsFor(X509Certificate2 certificate, string usage)
         => certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>()

@@ -88,7 +88,7 @@ internal sealed class RegionCallers(ReplicatorParts parts, RegionTrust trust)
     }
 
     private bool IsIssued(X509Certificate2 shown, RegionDefinition? region)
-        => trust.AuthoritiesOf(region).Issued(shown, parts.Time.GetUtcNow());
+        => trust.AuthoritiesOf(region).Issued(shown, parts.Time.GetUtcNow(), PresentedChains.Of(shown));
 
     private RegionDefinition? Find(string name)
         => parts.Catalog.Current.Regions.FirstOrDefault(one => one.Name == name);

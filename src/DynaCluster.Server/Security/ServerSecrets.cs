@@ -57,7 +57,11 @@ public sealed class ServerSecrets : IAsyncDisposable
         options.ClientCertificateRequired = true;
         options.CertificateChainPolicy = own.Current.Authorities.CreatePolicy(); // it fetches nothing
 #pragma warning disable CA5359 // of clients, which need none
-        options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+        options.RemoteCertificateValidationCallback = static (_, shown, chain, _) =>
+        {
+            PresentedChains.Remember(shown, chain);
+            return true;
+        };
 #pragma warning restore CA5359
         return options;
     };

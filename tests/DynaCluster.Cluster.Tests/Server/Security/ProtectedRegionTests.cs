@@ -6,6 +6,7 @@ using DynaCluster.Model.Time;
 using DynaCluster.Processes;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
+using DynaCluster.Protocol.Security;
 using DynaCluster.Replication;
 using DynaCluster.Replication.Links;
 
@@ -54,6 +55,27 @@ public sealed class ProtectedRegionTests
         await Eventually.IsSoAsync("it arrives", async () => await RegionPair.ReadAsync(there, "after") == "2");
         using RegionClient stolen = To(usAdmin, us.AsNode with { Own = eu.Node });
         await Assert.ThrowsAsync<RegionUnreachableException>(async () => await stolen.HelloAsync(new(), Token));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Regions_accept_certificates_of_an_intermediate_authority_that_is_not_in_their_CA_file()
+    {
+        CertificateChains chains = new();
+        using SecureSite us = new(), eu = new("eu-west-1");
+        foreach (SecureSite site in new[] { us, eu })
+        {
+            CertificateFiles files = chains.Issue(site.Region);
+            await File.WriteAllTextAsync(site.At("certs/tls.crt"), files.CertificatePem, Token);
+            await File.WriteAllTextAsync(site.At("certs/tls.key"), files.KeyPem, Token);
+            await File.WriteAllTextAsync(site.At("certs/ca.crt"), files.AuthorityPem, Token);
+        }
+
+        await using ServerProcess first = await us.StartAsync(), second = await eu.StartAsync();
+        using AdminClient usAdmin = us.Operate(first), euAdmin = eu.Operate(second);
+
+        await usAdmin.AddRegionAsync(eu.Region, [euAdmin.Endpoint], Token);
+
+        Assert.Equal(us.Region, Assert.Single((await euAdmin.RegionStatusAsync(Token)).Regions).Definition.Name);
     }
 
     private static RegionClient To(AdminClient region, ChannelTls tls)

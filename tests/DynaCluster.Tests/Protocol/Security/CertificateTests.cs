@@ -60,6 +60,20 @@ public sealed class CertificateTests : IDisposable, ILogger
     }
 
     [Fact]
+    public void Errors_name_a_missing_root_and_an_unsupported_key_type()
+    {
+        CertificateChains chains = new();
+        CertificateFiles files = chains.Issue(Region);
+        string? FaultOf(CertificateFiles one) => Record.Exception(() => one.Check(Region, _time.GetUtcNow()))?.Message;
+
+        Assert.Null(FaultOf(files));
+        Assert.EndsWith(
+            "Add the self-signed root to ca.crt",
+            FaultOf(files with { AuthorityPem = chains.Intermediate.ExportCertificatePem() }));
+        Assert.EndsWith("an RSA or ECDSA key", FaultOf(files with { CertificatePem = chains.IssueEd25519() }));
+    }
+
+    [Fact]
     public async Task HazardS13_The_node_port_takes_only_nodes_of_its_region()
     {
         Make("foreign", Region, null);
