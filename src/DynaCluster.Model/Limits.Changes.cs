@@ -34,4 +34,7 @@ public static partial class Limits
 
     /// <summary>How long one batch of index entries may be on its way before it is asked for again.</summary>
     public static readonly TimeSpan IndexBatchDuration = TimeSpan.FromSeconds(5);
+
+    /// <summary>The longest time that a read of a global index on a single node waits for earlier writes.</summary>
+    public static readonly TimeSpan IndexReadWait = TimeSpan.FromSeconds(2);
 }

@@ -77,4 +77,7 @@ public static partial class Limits
 
     /// <summary>Blocks of that size that are kept for the next reads.</summary>
     public const int LinkBlocksKept = 64;
+
+    /// <summary>Another node may be away this long, as for a restart, before the log has a warning about it.</summary>
+    public static readonly TimeSpan OutageWarningDelay = TimeSpan.FromSeconds(20);
 }

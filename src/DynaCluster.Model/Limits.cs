@@ -148,6 +148,9 @@ public static partial class Limits
     /// <summary>How often items are read until nothing has changed between two times.</summary>
     public const int TransactionReadRoundsMax = 8;
 
+    /// <summary>The longest time that a write waits for a transaction that reads its item.</summary>
+    public static readonly TimeSpan ReadHoldDuration = TimeSpan.FromMilliseconds(200);
+
     /// <summary>Transactions that a leader remembers to have given up.</summary>
     public const int VoidTriesMax = 4096;
 

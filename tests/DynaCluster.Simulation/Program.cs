@@ -7,7 +7,7 @@ using DynaCluster.Simulation.Runs;
 const int SeedsDefault = 100;
 const int ProgressLines = 20;
 const string Usage = "usage: ./dev sim [--seed N [--quiet] | --seeds COUNT [--from N] | --failed] [--nodes 1|3|5] "
-    + "[--regions 2|3] [--operations N] [--slow-writers] [--expires] [--mutant NAME]";
+    + "[--regions 2|3] [--operations N] [--slow-writers] [--expires] [--large-transactions] [--mutant NAME]";
 
 int operations = SimulationRun.OperationsDefault;
 int first = 1;
@@ -46,6 +46,9 @@ for (int at = 0; at < args.Length; at++)
             break;
         case "--expires":
             forms = forms with { Expires = true };
+            break;
+        case "--large-transactions":
+            forms = forms with { HasLargeTransactions = true };
             break;
         case "--slow-writers":
             forms = NodeForms.ThreeWithSlowWriters;
@@ -93,6 +96,8 @@ foreach ((int seed, NodeForms right) in runs)
     {
         Console.WriteLine($"  replay: ./dev sim --seed {seed} --nodes {form.Nodes} --operations {operations}"
             + (regions > 1 ? $" --regions {regions}" : "")
+            + (form.Expires ? " --expires" : "")
+            + (form.HasLargeTransactions ? " --large-transactions" : "")
             + (mutant.Length > 0 ? $" --mutant {mutant}" : ""));
     }
 

@@ -9,13 +9,14 @@ internal static partial class LinkEvents
         Message = "Connected to node {Node} at {Address}")]
     public static partial void PeerConnected(this ILogger log, ulong node, NodeAddress address);
 
-    [LoggerMessage(EventName = "PeerLost", Level = LogLevel.Warning,
+    [LoggerMessage(EventName = "PeerLost", Level = LogLevel.Information,
         Message = "The connection to {Address} ended: {Reason}")]
     public static partial void PeerLost(this ILogger log, NodeAddress address, string reason);
 
-    [LoggerMessage(EventName = "PeerUnreachable", Level = LogLevel.Warning,
+    [LoggerMessage(EventName = "PeerUnreachable",
         Message = "{Address} cannot be reached and is tried again until it can: {Reason}")]
-    public static partial void PeerUnreachable(this ILogger log, NodeAddress address, string reason);
+    public static partial void PeerUnreachable(
+        this ILogger log, LogLevel level, NodeAddress address, string reason);
 
     [LoggerMessage(EventName = "PeerStreamRefused", Level = LogLevel.Error,
         Message = "The stream of node {Node} was closed: {Reason}")]

@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using Grpc.Core;
+using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Consensus.Links;
 
@@ -126,17 +127,17 @@ internal sealed class PeerLink : IAsyncDisposable
     private async Task RunAsync()
     {
         await Task.Yield(); // connecting is none of the first caller's work
-        bool told = false;
+        Outage outage = new(_scope.Time);
         while (!_stopping.IsCancellationRequested)
         {
             try
             {
                 await ConnectAndExchangeAsync();
-                Tell(ref told, "the peer closed it");
+                Tell(outage, "the peer closed it");
             }
             catch (Exception e) // whatever it was: the link tries again, and says so once
             {
-                Tell(ref told, (e as RpcException)?.Status.Detail is { Length: > 0 } detail ? detail : e.Message);
+                Tell(outage, (e as RpcException)?.Status.Detail is { Length: > 0 } detail ? detail : e.Message);
             }
 
             if (_answered)
@@ -267,7 +268,7 @@ internal sealed class PeerLink : IAsyncDisposable
         }
     }
 
-    private void Tell(ref bool told, string reason)
+    private void Tell(Outage outage, string reason)
     {
         if (_stopping.IsCancellationRequested)
         {
@@ -276,13 +277,14 @@ internal sealed class PeerLink : IAsyncDisposable
 
         if (_connected)
         {
+            outage.End();
+            outage.NoteFailure();
             _scope.Log.PeerLost(_address, reason);
         }
-        else if (!told)
+        else if (outage.NoteFailure())
         {
-            _scope.Log.PeerUnreachable(_address, reason);
+            LogLevel level = outage.IsPersistent ? LogLevel.Warning : LogLevel.Information;
+            _scope.Log.PeerUnreachable(level, _address, reason);
         }
-
-        told = true;
     }
 }

@@ -69,7 +69,7 @@ public sealed class NodePort : IAsyncDisposable
         builder.Services.AddGrpc(grpc =>
         {
             grpc.MaxReceiveMessageSize = Limits.NodePortMessageBytesMax;
-            grpc.MaxSendMessageSize = Limits.NodePortMessageBytesMax;
+            grpc.MaxSendMessageSize = null; // a copy of the catalog has no limit; the links bound their own messages
         });
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Configure(kestrel, address, certificates));
         builder.Services.AddSingleton<IConnectionListenerFactory>(static services

@@ -131,6 +131,11 @@ internal sealed class ConditionBinder(Substitutions substitutions, PlanWriter pl
             case ExpressionFunction.AttributeNotExists:
                 WritePath(ConditionOp.NotExists, RequirePath(call, arguments[0]));
                 break;
+            case ExpressionFunction.AttributeType when arguments[0].Path is null:
+                // The type of a value is known now. An empty All is true, and an empty Any is false.
+                plan.Byte((byte)(arguments[0].Type == WantedType(arguments[1]) ? ConditionOp.All : ConditionOp.Any));
+                plan.EndLength(plan.BeginLength());
+                break;
             case ExpressionFunction.AttributeType:
                 PathStep[] path = RequirePath(call, arguments[0]);
                 OperandBinder.CheckDistinct(call.Name, arguments[0], arguments[1]);

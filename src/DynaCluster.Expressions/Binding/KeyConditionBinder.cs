@@ -30,6 +30,13 @@ internal sealed class KeyConditionBinder(
             throw new ApiException(ApiErrors.KeyConditionTooMany(_terms.Count, attributes));
         }
 
+        if ((partitionKey.Count > 1 || sortKey.Count > 1)
+            && partitionKey.Any(key => TermOf(key)?.Comparison != SortComparison.Equal))
+        {
+            throw new ApiException(
+                ApiErrors.KeyConditionWithoutEquality(string.Join(", ", partitionKey.Select(static key => key.Name))));
+        }
+
         if (sortKey.Count == 0 && _terms.Count > partitionKey.Count)
         {
             throw new ApiException(ApiErrors.KeyConditionNotSupported());

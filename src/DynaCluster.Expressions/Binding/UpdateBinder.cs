@@ -38,7 +38,7 @@ internal sealed class UpdateBinder(Substitutions substitutions, TableSchema sche
 
         Array.ForEach(paths, CheckNoKey);
         Array.ForEach(actions, action => _values.CheckKeysScalar(action.Value));
-        CheckSize(update, paths);
+        CheckWrites(update, paths);
         return Write(update, paths, tree);
     }
 
@@ -70,7 +70,7 @@ internal sealed class UpdateBinder(Substitutions substitutions, TableSchema sche
     }
 
     // What SET is given counts as if all of it were written, whatever becomes of it: before any condition.
-    private void CheckSize(UpdateNode update, PathStep[][] paths)
+    private void CheckWrites(UpdateNode update, PathStep[][] paths)
     {
         long bytes = 0;
         int i = 0;
@@ -78,6 +78,11 @@ internal sealed class UpdateBinder(Substitutions substitutions, TableSchema sche
         {
             foreach (ActionNode action in section.Actions)
             {
+                if (section.Keyword is TokenKind.Set or TokenKind.Add)
+                {
+                    CheckStoredName(paths[i][^1]);
+                }
+
                 if (section.Keyword == TokenKind.Set)
                 {
                     bytes += paths[i][0].Name.Length + _values.SizeOf(action.Value);
@@ -90,6 +95,15 @@ internal sealed class UpdateBinder(Substitutions substitutions, TableSchema sche
         if (bytes > Limits.ItemBytesMax)
         {
             throw new ApiException(ApiErrors.ItemToUpdateTooLarge());
+        }
+    }
+
+    /// <summary>An update may not store a name that PutItem rejects. It may remove one that is stored.</summary>
+    private static void CheckStoredName(PathStep step)
+    {
+        if (step is { Kind: PathStepKind.Name, Name.Length: 0 or > Limits.AttributeNameBytesMax })
+        {
+            throw new ApiException(step.Name.IsEmpty ? ApiErrors.AttributeNameEmpty : ApiErrors.AttributeNameTooLong);
         }
     }
 

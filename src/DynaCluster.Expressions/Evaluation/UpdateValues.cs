@@ -94,7 +94,9 @@ internal static class UpdateValues
             : NumberCodec.Add(left.Bytes, right.Bytes, digits, out written);
         if (fault != NumberFault.None)
         {
-            throw new ApiException(ApiErrors.Number(fault, text: ""));
+            // DynamoDB reports a result with too many digits as an overflow.
+            throw new ApiException(
+                ApiErrors.Number(fault == NumberFault.TooManyDigits ? NumberFault.Overflow : fault, text: ""));
         }
 
         scratch[0] = (byte)AttributeType.Number;

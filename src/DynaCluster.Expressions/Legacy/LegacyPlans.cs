@@ -185,7 +185,9 @@ public static class LegacyPlans
             AttributeComparison.Null => new CallNode("attribute_not_exists", [path]),
             AttributeComparison.NotNull => new CallNode("attribute_exists", [path]),
             AttributeComparison.Contains => new CallNode("contains", [path, values[0]]),
-            AttributeComparison.NotContains => new NotNode(new CallNode("contains", [path, values[0]])),
+            AttributeComparison.NotContains => new JunctionNode( // unlike NOT contains(), false for a missing attribute
+                all: true,
+                [new CallNode("attribute_exists", [path]), new NotNode(new CallNode("contains", [path, values[0]]))]),
             AttributeComparison.BeginsWith => new CallNode("begins_with", [path, values[0]]),
             AttributeComparison.Between => new BetweenNode(path, values[0], values[1]),
             AttributeComparison.In => new InNode(path, values),

@@ -34,22 +34,22 @@ public static partial class ApiErrors
     public static ApiError TooManyTables() => LimitExceeded(
         $"Subscriber limit exceeded: There is a limit of {Limits.TablesMax} tables per subscriber");
 
-    public static ApiError TooManyTags() => LimitExceeded(
-        $"Too many tags: There is a limit of {Limits.TableTagsMax} tags per resource");
+    public static ApiError TooManyTags()
+        => Validation("Number of Tags exceed the current limit for the provided ResourceArn");
 
     public static ApiError TagsMissing { get; } = Validation("Atleast one Tag needs to be provided as Input.");
 
     public static ApiError TagKeysMissing { get; } = Validation("Atleast one Tag Key needs to be provided as Input.");
 
     /// <param name="key">It begins with "aws:".</param>
-    public static ApiError TagReserved(string key) => InvalidParameter(
-        $"Tag keys that begin with aws: are reserved for the service's own use: {key}");
+    public static ApiError TagReserved(string key) => Validation($"Tag Key cannot be prefixed with aws:, Key: {key}");
 
-    public static ApiError TagTwice(string key) => InvalidParameter($"Duplicate tag key: {key}");
+    public static ApiError TagTwice(string key)
+        => Validation($"Duplicate Tag Keys provided as input: Duplicate Tag Key found {key}");
 
-    public static ApiError AttributeDefinitionDiffers(string attribute) => Validation(
-        "One or more parameter values were invalid: Attribute definition for the key attribute "
-        + $"{attribute} differs from its definition in the table");
+    public static ApiError AttributeDefinitionDiffers(string attribute) => InvalidParameter(
+        "Attributes cannot be redefined. Please check that your attribute has the same type as previously defined. "
+        + $"Attribute: {attribute}");
 
     public static ApiError TimeToLiveUnchanged(bool enabled)
         => Validation($"TimeToLive is already {(enabled ? "enabled" : "disabled")}");

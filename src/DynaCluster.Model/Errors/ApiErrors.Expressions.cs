@@ -65,8 +65,16 @@ public static partial class ApiErrors
     public static ApiError KeyConditionWithoutKey()
         => Validation("Invalid condition in KeyConditionExpression: No key attribute specified");
 
-    public static ApiError KeyConditionTwoKeys() => Validation(
-        "Invalid condition in KeyConditionExpression: Multiple attribute names used in one condition");
+    public static ApiError KeyConditionTwoKeys()
+    {
+        const string message =
+            "Invalid condition in KeyConditionExpression: Multiple attribute names used in one condition";
+        return Validation(message) with { Current = "Invalid KeyConditionExpression: " + message };
+    }
+
+    /// <param name="keys">All HASH attributes of an index whose key has several attributes.</param>
+    public static ApiError KeyConditionWithoutEquality(string keys)
+        => Validation($"HASH key attributes {keys} must have equality conditions specified in the query");
 
     public static ApiError KeyConditionOperandOrder(string name) => Validation(
         $"Invalid condition in KeyConditionExpression: {name} operator must have the key attribute as its first "

@@ -26,8 +26,8 @@ public static partial class ApiErrors
     public static ApiError TotalSegmentsMissing { get; } = Validation(
         "The TotalSegments parameter is required but was not present in the request when Segment parameter is present");
 
-    public static ApiError ProjectedAttributesWithoutIndex { get; } = Validation(
-        "ALL_PROJECTED_ATTRIBUTES can be used only when Querying using an IndexName");
+    public static ApiError StartKeyOfOtherPartition { get; } = Validation(
+        "The query can return at most one row and cannot be restarted");
 
     public static ApiError DuplicateKeys { get; } = Validation("Provided list of item keys contains duplicates");
 
@@ -61,15 +61,9 @@ public static partial class ApiErrors
     public static ApiError StartKeyRefused(string why)
         => Validation($"{StartKeyInvalid.Message}: {why}") with { Current = StartKeyInvalid.Message };
 
-    public static ApiError SegmentTooLarge(int segment, int totalSegments)
-    {
-        const string current =
-            "The Segment parameter is zero-based and must be less than parameter TotalSegments";
-        return Validation($"{current}: Segment: {segment} is not less than TotalSegments: {totalSegments}") with
-        {
-            Current = current,
-        };
-    }
+    public static ApiError SegmentTooLarge(int segment, int totalSegments) => Validation(
+        "The Segment parameter is zero-based and must be less than parameter TotalSegments: "
+        + $"Segment: {segment} is not less than TotalSegments: {totalSegments}");
 
     public static ApiError StartKeyOutsideSegment(int segment, int totalSegments) => Validation(
         $"{StartKeyInvalid.Message}: "
@@ -77,13 +71,19 @@ public static partial class ApiErrors
         + $"TotalSegments: {totalSegments} Segment: {segment}");
 
     /// <param name="selected">"ALL_ATTRIBUTES", "ALL_PROJECTED_ATTRIBUTES" or "only the Count".</param>
-    public static ApiError ProjectionNotSelected(string selected, bool counted)
-        => Counted($"Cannot specify the ProjectionExpression when choosing to get {selected}", counted);
+    /// <param name="parameter">ProjectionExpression or AttributesToGet.</param>
+    public static ApiError ProjectionNotSelected(string parameter, string selected, bool counted)
+        => Counted($"Cannot specify the {parameter} when choosing to get {selected}", counted);
+
+    public static ApiError ProjectedAttributesWithoutIndex(bool counted)
+    {
+        const string message = "ALL_PROJECTED_ATTRIBUTES can be used only when Querying using an IndexName";
+        return Validation(message) with { Current = Counted(message, counted).Message };
+    }
 
     public static ApiError ProjectionMissing(bool counted) => Counted(
         "Must specify the AttributesToGet or ProjectionExpression when choosing to get SPECIFIC_ATTRIBUTES", counted);
 
-    // Query reports these like broken constraints, Scan does only today: observed of the service.
-    private static ApiError Counted(string message, bool counted)
-        => Validation(counted ? Count([message]) : message) with { Current = Count([message]) };
+    // Query reports these as violated constraints; Scan does not.
+    private static ApiError Counted(string message, bool counted) => Validation(counted ? Count([message]) : message);
 }

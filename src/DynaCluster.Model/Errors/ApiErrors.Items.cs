@@ -29,12 +29,15 @@ public static partial class ApiErrors
 
     public static ApiError SetMemberNull { get; } = Validation(Invalid + "A set may not have a null as a member");
 
+    public static ApiError StringSetMemberNull { get; } = Validation(
+        Invalid + "An string set may not have a null string as a member");
+
     public static ApiError NumberSetDuplicates { get; } = Validation("Input collection contains duplicates") with
     {
         Current = Invalid + "Input collection contains duplicates.",
     };
 
-    public static ApiError AttributeNameEmpty { get; } = Validation(Invalid + "Attribute name must not be empty");
+    public static ApiError AttributeNameEmpty { get; } = Validation(Invalid + "Empty attribute name");
 
     public static ApiError AttributeNameTooLong { get; } = Validation(
         Invalid + "Attribute name is too large, must be less than 65536 bytes");
@@ -46,6 +49,8 @@ public static partial class ApiErrors
     public static ApiError ExpressionValuesEmpty { get; } = Validation("ExpressionAttributeValues must not be empty");
 
     public static ApiError NotBase64 { get; } = Serialization("only base-64-encoded strings are convertible to bytes");
+
+    public static ApiError Base64Character { get; } = Serialization("");
 
     public static ApiError Base64Ending { get; } = Serialization("Invalid last non-pad Base64 character dectected");
 
@@ -78,11 +83,12 @@ public static partial class ApiErrors
         _ => throw new ArgumentOutOfRangeException(nameof(fault)),
     };
 
-    public static ApiError Base64Length(int length)
-        => Serialization($"Base64 encoded length is expected a multiple of 4 bytes but found: {length}");
+    public static ApiError Base64Length(int length) => Serialization(length < 4
+        ? "Buffer is too short for base64 encoding"
+        : $"Base64 encoded length is expected a multiple of 4 bytes but found: {length}");
 
-    public static ApiError Base64Character(char character)
-        => Serialization($"Invalid Base64 character: '{character}'");
+    /// <summary>Whether a key of the table or of an index is an empty string or binary.</summary>
+    public static bool IsEmptyKey(string message) => message.StartsWith(NotValid, StringComparison.Ordinal);
 
     public static ApiError ExpressionValueInvalid(ApiError fault, string key)
     {

@@ -16,6 +16,8 @@ public static partial class ApiErrors
     public static ApiError UpdateWithoutValue { get; } =
         InvalidParameter("Only DELETE action is allowed when no attribute value is specified");
 
+    public static ApiError UpdateTypeMismatch { get; } = InvalidParameter("Type mismatch for attribute to update");
+
     public static ApiError ConditionalOperatorAlone { get; } =
         InvalidParameter("ConditionalOperator cannot be used without Filter or Expected");
 

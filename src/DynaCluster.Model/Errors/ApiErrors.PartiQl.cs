@@ -64,6 +64,12 @@ public static partial class ApiErrors
     public static ApiError StatementDataType(string function, string key, string place)
         => Validation($"Unsupported data type: {function} under key {key} at {place}");
 
+    public static ApiError StatementDuplicateName(string name)
+        => Validation($"Duplicate identifiers in select clause: {name}");
+
+    public static ApiError StatementArithmetic(string text) => Validation(
+        $"Unsupported arithmetic: {text}. Only SET can add or subtract, and only with two operands.");
+
     public static ApiError StatementProjection(string place) => Validation($"Unexpected path component at {place}");
 
     public static ApiError StatementOrderBy(string name)

@@ -26,6 +26,9 @@ public static partial class ApiErrors
     public static ApiError ReplicasNotAlone { get; } =
         InvalidParameter("Replica modification must be the only operation in the request");
 
+    public static ApiError TableWithoutReplicas { get; } =
+        Validation("Replica specified in the Replica Update or Replica Delete action of the request was not found.");
+
     public static ApiError ReplicaActionMissing { get; } =
         Validation("There are no actions specified in the Replica Update Action of the request.");
 

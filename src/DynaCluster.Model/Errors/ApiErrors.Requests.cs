@@ -80,4 +80,7 @@ public static partial class ApiErrors
 
     public static ApiError OperationNotSupported(string operation)
         => Validation($"{operation} is not supported by this version of DynaCluster yet");
+
+    public static ApiError ServiceNotSupported(string service) => UnknownOperation(
+        $"The service {service} is not supported by DynaCluster. Send its requests to another endpoint.");
 }

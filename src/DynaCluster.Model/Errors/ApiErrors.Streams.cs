@@ -19,13 +19,22 @@ public static partial class ApiErrors
     public static ApiError StreamNotFound(string arn)
         => ResourceNotFound($"Requested resource not found: Stream: {arn} not found");
 
-    public static ApiError InvalidStreamArn(string arn) => Validation($"Invalid StreamArn: {arn}");
+    /// <summary>As GetShardIterator says it.</summary>
+    public static ApiError StreamMissing { get; } =
+        ResourceNotFound("Requested resource not found: Stream does not exist");
+
+    public static ApiError InvalidStreamArn { get; } = Validation("Invalid StreamArn");
+
+    public static ApiError TooManyRecords { get; } =
+        InvalidParameter($"Limit should be less than or equal to {Limits.StreamRecordsMax}");
+
+    public static ApiError StartStreamOfOtherTable(string arn)
+        => InvalidParameter($"ExclusiveStartStreamArn provided is invalid: {arn}");
 
     public static ApiError ShardNotFound { get; } =
         ResourceNotFound("Requested resource not found: Shard does not exist");
 
-    public static ApiError SequenceNumberMissing(string type) => InvalidParameter(
-        $"SequenceNumber is required when ShardIteratorType is {type}");
+    public static ApiError SequenceNumberMissing { get; } = InvalidParameter("SequenceNumber cannot be null");
 
     public static ApiError SequenceNumberOutside(string number, string shard) => InvalidParameter(
         $"SequenceNumber {number} is not within the range of shard {shard}");

@@ -49,6 +49,12 @@ public static partial class ApiErrors
     public static ApiError UpdateWithoutThroughput { get; } = InvalidParameter(
         "ProvisionedThroughput must be specified when BillingMode is PROVISIONED");
 
+    public static ApiError InvalidTableClass { get; } = Validation(
+        "Invalid table-class parameter provided. Please try again with a valid table-class value: "
+        + "[STANDARD, STANDARD_INFREQUENT_ACCESS].");
+
+    public static ApiError AttributeDefinedTwice(string name) => Validation($"Attribute Name is duplicated: {name}");
+
     public static ApiError KeysNotDefined(string keys, string defined) => InvalidParameter(
         "Some index key attributes are not defined in AttributeDefinitions. "
         + $"Keys: [{keys}], AttributeDefinitions: [{defined}]");
@@ -68,11 +74,12 @@ public static partial class ApiErrors
         => new("TableNotFoundException", 400, $"Table not found: {table}");
 
     public static ApiError TaggedResourceNotFound(string arn)
-        => ResourceNotFound($"Requested resource not found: ResourcArn: {arn} not found");
+        => ResourceNotFound($"Requested resource not found: ResourceArn: {arn} not found");
 
-    /// <summary>It is of another account.</summary>
-    public static ApiError TaggedResourceDenied(string arn) => new(
-        "AccessDeniedException", 400, $"The caller has no access to the tags of another account's resource: {arn}");
+    public static ApiError NotAnArn(string text) => InvalidParameter($"ARNs must start with 'arn:': {text}");
+
+    public static ApiError ResourceWithoutTags(string arn) => InvalidParameter(
+        $"Invalid resource arn provided, only table or stream is accepted. Provided resource arn: {arn}");
 
     public static ApiError InvalidResourceArn(string arn)
         => Validation($"Invalid TableArn: Invalid ResourceArn provided as input {arn}");

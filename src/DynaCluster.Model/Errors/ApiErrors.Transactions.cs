@@ -22,15 +22,17 @@ public static partial class ApiErrors
     public static ApiError TransactionDuplicates { get; } = Validation(
         "Transaction request cannot include multiple operations on one item");
 
-    /// <summary>By what the request writes; the words are our own.</summary>
-    public static ApiError TransactionTooLarge { get; } = Validation(
-        "The items of a transaction have exceeded the maximum allowed size");
+    public static ApiError TransactionTooLarge { get; } = Validation("Transaction payload size cannot exceed 4MB");
+
+    public static ApiError TransactionEffectsTooLarge { get; } = Validation(
+        "Transaction size cannot exceed 8MB in one partition group, including index entries and stream records. "
+        + "Split it into smaller transactions.");
 
     public static ApiError RequestTooLargeToForward { get; } = Validation(
         "The request is too large to forward to the node that stores its items. Split it into smaller requests.");
 
     public static ApiError TransactionReadsTooMuch { get; } = Validation(
-        "The items that a transaction reads have exceeded the maximum allowed size");
+        "Transaction response size cannot exceed 4MB. Read fewer items in one transaction.");
 
     /// <summary>During an upgrade.</summary>
     public static ApiError TransactionOfSeveralGroups { get; } = Validation(

@@ -44,6 +44,45 @@ public static class KeyRules
     public static ApiError? CheckUpdated(TableSchema table, MapView before, MapView after)
         => CheckIndexKeys(table, before, after, updated: true);
 
+    /// <summary>DynamoDB limits the total size of the attributes of a key, where a global index has several. Only
+    /// --strict-validation checks this.</summary>
+    /// <param name="before">The item before an update, or default. Keys that did not change are not checked.</param>
+    public static ApiError? CheckIndexKeySizes(TableSchema table, MapView before, MapView after)
+    {
+        ItemChange change = new(before, after, updated: !before.Encoded.IsEmpty);
+        foreach (GlobalIndexSchema index in table.GlobalIndexes)
+        {
+            int partitionBytes = ChangedSize(index.PartitionKey, change, after);
+            if (CheckKeySizes(partitionBytes, ChangedSize(index.SortKey, change, after)) is { } error)
+            {
+                return error;
+            }
+        }
+
+        return null;
+    }
+
+    public static ApiError? CheckKeySizes(int partitionBytes, int sortBytes)
+        => partitionBytes > Limits.PartitionKeyBytesMax ? ApiErrors.PartitionKeyTooLong()
+            : sortBytes > Limits.SortKeyBytesMax ? ApiErrors.SortKeyTooLong()
+            : null;
+
+    /// <returns>0 if none of the attributes changed.</returns>
+    private static int ChangedSize(IReadOnlyList<KeyAttributeSchema> keys, in ItemChange change, MapView item)
+    {
+        int bytes = 0;
+        bool isChanged = false;
+        foreach (KeyAttributeSchema key in keys)
+        {
+            isChanged |= change.TryGetNew(key, out _);
+            bytes += item.TryGet(key.NameUtf8.Span, out AttributeView value) && value.Type == key.Type
+                ? value.Bytes.Length
+                : 0;
+        }
+
+        return isChanged ? bytes : 0;
+    }
+
     private static ApiError? CheckItemKey(KeyAttributeSchema key, MapView item, bool isPartitionKey)
     {
         if (!item.TryGet(key.NameUtf8.Span, out AttributeView value))

@@ -25,8 +25,8 @@ internal sealed class CatalogFollower(
 {
     private const string FileName = "catalog.copy";
 
+    private readonly Outage _outage = new(time);
     private int _next;
-    private bool _told;
 
     private string FilePath => Path.Combine(source.Folder, FileName);
 
@@ -57,15 +57,17 @@ internal sealed class CatalogFollower(
             {
                 await WatchAsync(address);
             }
+            else
+            {
+                _outage.End();
+            }
         }
         catch (IOException e)
         {
-            if (!_told)
+            if (_outage.NoteFailure())
             {
-                events.CatalogUnreachable(e.Message);
+                events.CatalogUnreachable(_outage.IsPersistent ? LogLevel.Warning : LogLevel.Information, e.Message);
             }
-
-            _told = true;
         }
 
         await Task.Delay(Limits.CatalogWatchPause, time, Stopping);
@@ -82,7 +84,7 @@ internal sealed class CatalogFollower(
         };
         await foreach (CatalogCopy copy in source.Clients.To(address).WatchCatalogAsync(request, Stopping))
         {
-            _told = false;
+            _outage.End();
             isSaved &= SamePlaces(copy, before);
             before = CatalogCopies.Apply(copy, before);
 

@@ -26,7 +26,7 @@ public sealed class ClusterClient : IDisposable
                 ConnectDuration = Limits.LinkConnectDuration,
                 PingDelay = Limits.LinkPingDelay,
                 PingDuration = Limits.LinkPingDuration,
-                ReceiveBytesMax = Limits.PartitionMessageBytesMax,
+                ReceiveBytesMax = int.MaxValue, // a copy of the catalog is one message, on a stream of its own
                 Tls = tls,
             });
         _node = new Protocol.Cluster.ClusterClient(_channel);

@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Flows;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -49,6 +50,7 @@ public sealed class ClusterEntry(
     private async Task<NodeIdentity> JoinOrFoundAsync(Guid incarnation, CancellationToken token)
     {
         string told = "";
+        Outage outage = new(parts.Time);
         while (true)
         {
             (NodeIdentity? joined, bool allKnowNone, string reason) = await AskAllAsync(incarnation, token);
@@ -62,9 +64,9 @@ public sealed class ClusterEntry(
                 return Found(incarnation);
             }
 
-            if (reason != told)
+            if (outage.NoteFailure() || reason != told)
             {
-                parts.Events.JoinWaits(reason);
+                parts.Events.JoinWaits(outage.IsPersistent ? LogLevel.Warning : LogLevel.Information, reason);
                 told = reason;
             }
 

@@ -33,7 +33,8 @@ internal sealed class CatalogAuthority(
 
     /// <summary>
     /// The table as of the change. CreateTable is answered when the table can be used, DeleteTable when it is gone,
-    /// both at the latest after a bound; the answer still says CREATING or DELETING.
+    /// and UpdateTimeToLive when it has taken effect, or else after a timeout. The answer still says CREATING or
+    /// DELETING.
     /// </summary>
     public async Task<CatalogResponse> ChangeAsync(CatalogRequest request, CancellationToken token)
     {
@@ -71,6 +72,12 @@ internal sealed class CatalogAuthority(
             case CatalogRequest.ChangeOneofCase.CreateTable:
                 await WaitAsync(
                     snapshot => snapshot.Find(response.Table.Id) is not { Definition.Status: TableStatus.Creating },
+                    token);
+                break;
+            case CatalogRequest.ChangeOneofCase.UpdateTtl:
+                await WaitAsync(
+                    snapshot => snapshot.Find(response.Table.Id)?.Definition.Ttl?.Status
+                        is not (TtlStatus.Enabling or TtlStatus.Disabling),
                     token);
                 break;
             case CatalogRequest.ChangeOneofCase.DeleteTable:
@@ -132,6 +139,8 @@ internal sealed class CatalogAuthority(
             => OfTable(CatalogChanges.UpdateTable(edit, request.UpdateTable, now, random, seedHold)),
         CatalogRequest.ChangeOneofCase.UpdateTtl => (edit, now, _)
             => OfTable(CatalogChanges.UpdateTimeToLive(edit, request.UpdateTtl, now, ttlChangeInterval)),
+        CatalogRequest.ChangeOneofCase.TagTable when request.TagTable.StreamLabel.Length > 0 => (edit, _, _)
+            => CatalogChanges.TagStream(edit, request.TagTable) is { } error ? error : new CatalogResponse(),
         CatalogRequest.ChangeOneofCase.TagTable => (edit, _, _)
             => OfTable(CatalogChanges.TagTable(edit, request.TagTable)),
         CatalogRequest.ChangeOneofCase.ProtectTable => (edit, _, _)

@@ -17,6 +17,8 @@ namespace DynaCluster.Node.Groups;
 /// <summary>One group on this node: its log, its state, its sequencer, its reads.</summary>
 internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 {
+    private readonly ReadHolds _holds = new(core.Time);
+
     public ReplicaIdentity Identity => identity;
 
     public uint Group => identity.Group;
@@ -86,7 +88,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     {
         WriteRequest write => WriteAsync(write, token),
         TransactRequest transaction => TransactAsync(transaction, token),
-        TransactReadRequest read => AnswerAsync(Sequencer.SubmitAsync(new TransactRead(read)).WaitAsync(token)),
+        TransactReadRequest read => ReadAtOnceAsync(read, token),
         SettleRequest settle => SettleAsync(settle, token),
         OutcomeRequest outcome => AnswerAsync(Sequencer.SubmitAsync(new OutcomeWrite(outcome)).WaitAsync(token)),
         LocksRequest locks => AnswerAsync(Sequencer.SubmitAsync(new LocksLook(locks)).WaitAsync(token)),
@@ -108,6 +110,11 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
     private async ValueTask<IGroupAnswer> WriteAsync(WriteRequest request, CancellationToken token)
     {
+        if (_holds.IsAny)
+        {
+            await _holds.WaitAsync([request], token);
+        }
+
         WriteResponse response = await Sequencer.SubmitAsync(ItemWrite.Of(request)).WaitAsync(token);
         response.AppliedIndex = State.AppliedIndex; // answered after it was applied here
         return response;
@@ -115,9 +122,31 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
     private async ValueTask<IGroupAnswer> TransactAsync(TransactRequest request, CancellationToken token)
     {
+        // A decision does not wait: other groups have locked items for it, which the reader may need.
+        if (_holds.IsAny && (request.Step == TransactStep.Prepare || request.TryId.IsEmpty))
+        {
+            await _holds.WaitAsync(request.Actions, token);
+        }
+
         TransactResponse response = await TransactWrite.SubmitAsync(core, request).WaitAsync(token);
         response.AppliedIndex = State.AppliedIndex; // answered after it was applied here
         return response;
+    }
+
+    private async ValueTask<IGroupAnswer> ReadAtOnceAsync(TransactReadRequest request, CancellationToken token)
+    {
+        if (request.Release)
+        {
+            _holds.Release(request.Hold, request.Items);
+            return new TransactReadResponse();
+        }
+
+        if (request.Hold != 0)
+        {
+            _holds.Take(request.Hold, request.Items);
+        }
+
+        return await Sequencer.SubmitAsync(new TransactRead(request)).WaitAsync(token);
     }
 
     private async ValueTask<IGroupAnswer> SettleAsync(SettleRequest request, CancellationToken token)

@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Node.Expiry;
 using DynaCluster.Node.Regions;
+using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Streams;
 
 namespace DynaCluster.Node.Groups;
@@ -13,6 +14,8 @@ public sealed record GroupSettings
     public StreamTimes Streams { get; init; } = new();
 
     public RegionBounds Regions { get; init; } = new();
+
+    public EntrySizes EntrySizes { get; init; } = EntrySizes.Default;
 
     /// <summary>A node whose clock is further off from the others' leads nothing; and how far a stamp may lie ahead of
     /// this node's clock and still move a group's.</summary>

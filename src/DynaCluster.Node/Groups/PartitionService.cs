@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Tables;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
@@ -34,6 +35,12 @@ internal sealed class PartitionService(
             if (request.NeedsRoom && MayNotGrow(replica))
             {
                 return request.Refused(RequestErrors.Refused(ApiErrors.DiskNearlyFull()));
+            }
+
+            if (request is RangeRequest { Index: >= GlobalIndexSchema.FirstId, ContinuesPage: false } range
+                && replica.IsAlone)
+            {
+                await IndexCatchUp.WaitAsync(replicas, range.Target.Table, replica.Core.Time, token);
             }
 
             IGroupAnswer answer = await replica.AnswerAsync(request, token);

@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.Collections.Immutable;
 
 namespace DynaCluster.Node.Groups;
 
@@ -11,6 +12,8 @@ internal sealed class ReplicaTable
 
     /// <summary>Ascending by group.</summary>
     public IEnumerable<GroupReplica> All => _replicas.Values.OrderBy(static replica => replica.Group);
+
+    public ImmutableArray<GroupReplica> Unordered => _replicas.Values;
 
     public GroupReplica? Find(uint group) => _replicas.GetValueOrDefault(group);
 

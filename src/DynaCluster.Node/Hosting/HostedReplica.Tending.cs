@@ -3,6 +3,7 @@ using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
+using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Hosting;
 
@@ -24,12 +25,16 @@ internal sealed partial class HostedReplica
     {
         try
         {
-            return await TendOnceAsync(supply);
+            TimeSpan pause = await TendOnceAsync(supply);
+            _fetchOutage.End();
+            return pause;
         }
         catch (SnapshotException failure)
         {
             TimeSpan pause = _backoff.Next();
-            composer.Events.FetchFailed(Identity.Group, Identity.Replica, _source, pause, failure.Message);
+            _fetchOutage.NoteFailure();
+            LogLevel level = _fetchOutage.IsPersistent ? LogLevel.Warning : LogLevel.Information;
+            composer.Events.FetchFailed(level, Identity.Group, Identity.Replica, _source, pause, failure.Message);
             AskNext();
             return pause;
         }

@@ -15,6 +15,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
     : Duty(composer.Parts.Failed)
 {
     private readonly Backoff _backoff = new(composer.NextRandom(), Limits.FetchDelayFirst, Limits.FetchDelayMax);
+    private readonly Outage _fetchOutage = new(composer.Parts.Time);
     private volatile FetchProgress? _fetching;
     private long _lag;
     private volatile GroupReplica? _open;

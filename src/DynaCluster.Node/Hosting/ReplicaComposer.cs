@@ -77,6 +77,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Region = RegionId.Of(settings.Region),
             ClockOffsetMax = parts.Groups.ClockOffsetMax,
             GatheredOperations = parts.Groups.GatheredOperations,
+            Sizes = parts.Groups.EntrySizes,
             Time = _steady,
             Random = NextRandom(),
             Metrics = Metrics,

@@ -21,6 +21,8 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Duty
     /// here, and everything has to be kept.</summary>
     public ChangePlace? ConfirmedOf(uint table) => _shipping.GetValueOrDefault(table)?.Confirmed;
 
+    public TableShipping? ShippingOf(uint table) => _shipping.GetValueOrDefault(table);
+
     /// <summary>Null: nothing has begun here yet.</summary>
     public BackfillResponse? Report(uint table, uint index) => _shipping.GetValueOrDefault(table)?.Report(index);
 

@@ -46,6 +46,9 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         }
     }
 
+    /// <summary>Completes when <see cref="ConfirmedIndex"/> may have grown.</summary>
+    public Task NextProgress => _moved.Next;
+
     /// <summary>As long as a destination has not answered, it may be as old as this.</summary>
     public ChangeLag Lag
     {

@@ -40,7 +40,10 @@ internal sealed class UpdateItemWrite(WriteRequest request) : ItemWrite(request)
         return KeyRules.CheckUpdated(
             schema,
             ItemExtracts.Indexed(schema, new MapView(before.Span)),
-            ItemExtracts.Indexed(schema, new MapView(after.Span)));
+            ItemExtracts.Indexed(schema, new MapView(after.Span)))
+            ?? (Request.Strict
+                ? KeyRules.CheckIndexKeySizes(schema, new MapView(before.Span), new MapView(after.Span))
+                : null);
     }
 
     protected override ReadOnlyMemory<byte> Returned(

@@ -62,6 +62,8 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
 
     public Random Random => random;
 
+    public required EntrySizes Sizes { get; init; }
+
     /// <summary>For a write that begins its entry: no change of an earlier entry has this index or one behind it, and
     /// the write's own entry gets it or one behind it.</summary>
     public long NextIndex { get; private set; }

@@ -78,7 +78,7 @@ internal sealed partial class GroupSequencer
     {
         long begun = _parts.Time.GetTimestamp();
         while (!epoch.Poisoned && Open().Batch.Writes.Count < Limits.EntryOperationsMax
-            && Open().Bytes < Limits.EntryBytesMax
+            && Open().Bytes < _parts.Sizes.BatchBytes
             && (Open().IsEmpty || _parts.Time.GetElapsedTime(begun) < Limits.EntryEvaluationDuration)
             && NextWrite() is { } write)
         {
@@ -94,7 +94,7 @@ internal sealed partial class GroupSequencer
             }
 
             // What does not fit begins the next entry, evaluated upon this one.
-            bool fits = Open().Bytes + _evaluation.StagedBytes <= Limits.EntryBytesMax;
+            bool fits = Open().Bytes + _evaluation.StagedBytes <= _parts.Sizes.BatchBytes;
             if (!fits && Open().HasEffects && !AppendOpen(epoch))
             {
                 write.End(WriteFate.NotApplied);

@@ -37,7 +37,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     public GroupSequencer(SequencerParts parts)
     {
         _parts = parts;
-        _evaluation = new Evaluation(parts.State, parts.Time, parts.Random);
+        _evaluation = new Evaluation(parts.State, parts.Time, parts.Random) { Sizes = parts.Sizes };
         _deadlineTicks = parts.Time.TimestampFrequency / 1000 * Limits.WriteDeadlineMilliseconds;
         parts.InFlight.Settled = _signal.Set;
     }

@@ -39,6 +39,8 @@ internal sealed record SequencerParts
     /// <summary>So many waiting writes make an entry though another one is on its way; 1: any do.</summary>
     public required int GatheredOperations { get; init; }
 
+    public EntrySizes Sizes { get; init; } = EntrySizes.Default;
+
     public required TimeProvider Time { get; init; }
 
     /// <summary>Used by the sequencer's flow only.</summary>

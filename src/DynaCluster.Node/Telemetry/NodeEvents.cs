@@ -44,11 +44,11 @@ internal static partial class NodeEvents
     public static partial void StateReplaced(
         this ILogger log, uint group, ulong replica, ulong source, long index, long bytes, double seconds);
 
-    [LoggerMessage(EventName = "FetchFailed", Level = LogLevel.Warning,
+    [LoggerMessage(EventName = "FetchFailed",
         Message = "Group {Group}: replica {Replica} gets no state from replica {Source}, and asks again in {Pause}: "
             + "{Reason}")]
     public static partial void FetchFailed(
-        this ILogger log, uint group, ulong replica, ulong source, TimeSpan pause, string reason);
+        this ILogger log, LogLevel level, uint group, ulong replica, ulong source, TimeSpan pause, string reason);
 
     [LoggerMessage(EventName = "VotersChanged", Level = LogLevel.Information,
         Message = "Group {Group}: {Action} of replica {Replica} is done")]
@@ -73,17 +73,17 @@ internal static partial class NodeEvents
             + "is refused, unless other nodes have room. Make room, or set a smaller reserve with --disk-reserve SIZE")]
     public static partial void DiskIsFull(this ILogger log, string folder, string free, string reserve);
 
-    [LoggerMessage(EventName = "CatalogUnreachable", Level = LogLevel.Warning,
+    [LoggerMessage(EventName = "CatalogUnreachable",
         Message = "No node that has the catalog can be reached, the last copy stands: {Reason}")]
-    public static partial void CatalogUnreachable(this ILogger log, string reason);
+    public static partial void CatalogUnreachable(this ILogger log, LogLevel level, string reason);
 
     [LoggerMessage(EventName = "NodeJoined", Level = LogLevel.Information,
         Message = "This is node {Node} of cluster {Cluster}")]
     public static partial void NodeJoined(this ILogger log, ulong node, Guid cluster);
 
-    [LoggerMessage(EventName = "JoinWaits", Level = LogLevel.Warning,
+    [LoggerMessage(EventName = "JoinWaits",
         Message = "Waiting to join a cluster: {Reason}")]
-    public static partial void JoinWaits(this ILogger log, string reason);
+    public static partial void JoinWaits(this ILogger log, LogLevel level, string reason);
 
     [LoggerMessage(EventName = "GroupPlaced", Level = LogLevel.Information,
         Message = "Group {Group} is placed on the nodes {Nodes}")]

@@ -109,7 +109,7 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
         {
             Finish(evaluation, items[done - 1]);
             bytesLeft -= items[done - 1].CalculateSize();
-            if (done < items.Length && evaluation.StagedBytes + bytesLeft > Limits.TransactionEffectBytesMax)
+            if (done < items.Length && evaluation.StagedBytes + bytesLeft > evaluation.Sizes.TransactionBytes)
             {
                 PreparedTransaction remainder = record.Clone();
                 remainder.Items.Clear();

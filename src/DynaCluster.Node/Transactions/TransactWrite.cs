@@ -116,10 +116,10 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
             evaluation.Discard();
             response.Verdict = TransactVerdict.Refused;
         }
-        else if (evaluation.StagedBytes > Limits.TransactionEffectBytesMax)
+        else if (evaluation.StagedBytes > evaluation.Sizes.TransactionBytes)
         {
             evaluation.Discard();
-            Refuse(ApiErrors.TransactionTooLarge);
+            Refuse(ApiErrors.TransactionEffectsTooLarge);
             return;
         }
         else if (!TryNote(evaluation, response))

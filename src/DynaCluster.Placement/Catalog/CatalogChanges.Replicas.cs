@@ -46,7 +46,8 @@ public static partial class CatalogChanges
         TableDefinition table, ReplicaChange change, DateTimeOffset now, TimeSpan seedHold)
     {
         string region = change.Replica.Region;
-        return FindReplica(table, region) is not { } replica ? ApiErrors.ReplicaNotFound(region)
+        return FindReplica(table, region) is null && !table.IsGlobal() ? ApiErrors.TableWithoutReplicas
+            : FindReplica(table, region) is not { } replica ? ApiErrors.ReplicaNotFound(region)
             : replica.Status == TableReplicaStatus.Deleting ? ApiErrors.ReplicaInUse
             : change.Action == ReplicaAction.Update ? CheckOverrides(table, change.Replica)
             : replica.DeletionProtection ? ApiErrors.ReplicaProtected(table.Name, region)

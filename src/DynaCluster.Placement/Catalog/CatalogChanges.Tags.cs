@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
+using Google.Protobuf.Collections;
 
 namespace DynaCluster.Placement.Catalog;
 
@@ -14,8 +15,35 @@ public static partial class CatalogChanges
             return ApiErrors.TableNotFound(change.Table);
         }
 
+        if (ChangeTags(table.Tags, change) is { } error)
+        {
+            return error;
+        }
+
+        edit.Store(table);
+        return table;
+    }
+
+    public static ApiError? TagStream(CatalogEdit edit, TagTableChange change)
+    {
+        if (edit.FindStream(change.StreamTable, change.StreamLabel) is not { } stream)
+        {
+            return ApiErrors.StreamMissing;
+        }
+
+        ApiError? error = ChangeTags(stream.Tags, change);
+        if (error is null)
+        {
+            edit.Store(stream);
+        }
+
+        return error;
+    }
+
+    private static ApiError? ChangeTags(RepeatedField<TableTag> stored, TagTableChange change)
+    {
         SortedDictionary<string, TableTag> tags = new(StringComparer.Ordinal);
-        foreach (TableTag tag in table.Tags.Concat(change.Tags))
+        foreach (TableTag tag in stored.Concat(change.Tags))
         {
             tags[tag.Key] = tag;
         }
@@ -25,14 +53,14 @@ public static partial class CatalogChanges
             tags.Remove(key);
         }
 
-        if (tags.Count > Limits.TableTagsMax)
+        // A table that was created with more tags can still change and remove them.
+        if (tags.Count > Math.Max(Limits.TableTagsMax, stored.Count))
         {
             return ApiErrors.TooManyTags();
         }
 
-        table.Tags.Clear();
-        table.Tags.Add(tags.Values);
-        edit.Store(table);
-        return table;
+        stored.Clear();
+        stored.Add(tags.Values);
+        return null;
     }
 }

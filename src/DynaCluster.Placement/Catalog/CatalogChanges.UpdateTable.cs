@@ -7,8 +7,8 @@ public static partial class CatalogChanges
 {
     /// <summary>
     /// Billing mode, throughput, deletion protection, table class, global indexes, stream, replicas. All but the
-    /// protection make the table UPDATING until the lifecycle ends it. The answer shows the throughput from before the
-    /// change, as DynamoDB does while it is updating. How many decreases a day are allowed is not limited here yet.
+    /// protection and the on-demand ceilings make the table UPDATING until the lifecycle ends it. The answer shows the
+    /// throughput from before the change, as DynamoDB does while it is updating. Decreases per day are not limited.
     /// </summary>
     /// <param name="seedHold">How long a replica that others were copied from may not be deleted.</param>
     public static Outcome<TableDefinition> UpdateTable(
@@ -202,7 +202,6 @@ public static partial class CatalogChanges
             table.WarmWriteUnits = change.WarmWriteUnits;
         }
 
-        return change.HasTableClass || change.HasMaxReadRequestUnits || change.HasMaxWriteRequestUnits
-            || change.HasWarmReadUnits || change.HasWarmWriteUnits;
+        return change.HasTableClass || change.HasWarmReadUnits || change.HasWarmWriteUnits;
     }
 }

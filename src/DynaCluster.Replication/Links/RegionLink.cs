@@ -49,17 +49,13 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
         return !wasReachable;
     }
 
-    /// <returns>False: it was unreachable before.</returns>
-    public bool Lose(string problem)
+    public void Lose(string problem)
     {
-        LinkHealth before = _health;
-        _health = before with { Problem = problem };
+        _health = _health with { Problem = problem };
         if (Volatile.Read(ref _reached) is { Task.IsCompleted: true })
         {
             Interlocked.Exchange(ref _reached, NewSignal());
         }
-
-        return before.IsReachable;
     }
 
     /// <summary>Completes when the region answers.</summary>

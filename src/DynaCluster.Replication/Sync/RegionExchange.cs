@@ -4,6 +4,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Replication.Links;
 using DynaCluster.Replication.Telemetry;
+using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Replication.Sync;
 
@@ -11,6 +12,7 @@ namespace DynaCluster.Replication.Sync;
 /// knows.</summary>
 internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, RegionGossip desk)
 {
+    private readonly Outage _outage = new(parts.Time);
     private readonly Random _random = parts.NewRandom();
 
     public async Task RunAsync(CancellationToken token)
@@ -48,14 +50,17 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         }
         catch (RegionUnreachableException e)
         {
-            if (link.Lose(e.Message))
+            link.Lose(e.Message);
+            if (_outage.NoteFailure())
             {
-                parts.Log.RegionLost(link.Definition.Name, e.Message);
+                LogLevel level = _outage.IsPersistent ? LogLevel.Warning : LogLevel.Information;
+                parts.Log.RegionLost(level, link.Definition.Name, e.Message);
             }
 
             return;
         }
 
+        _outage.End();
         TimeSpan roundTrip = parts.Time.GetElapsedTime(begun);
         long answeredAt = (parts.Time.GetUtcNow() - (roundTrip / 2)).ToUnixTimeMilliseconds();
         desk.Hear(link, response.Tables);

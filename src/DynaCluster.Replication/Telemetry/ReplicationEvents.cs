@@ -9,9 +9,9 @@ internal static partial class ReplicationEvents
         Message = "Region {Region} answers, in {RoundTrip:F0} ms")]
     public static partial void RegionReached(this ILogger log, string region, double roundTrip);
 
-    [LoggerMessage(EventName = "RegionLost", Level = LogLevel.Warning,
+    [LoggerMessage(EventName = "RegionLost",
         Message = "Region {Region} does not answer; changes wait for it and are sent when it does: {Reason}")]
-    public static partial void RegionLost(this ILogger log, string region, string reason);
+    public static partial void RegionLost(this ILogger log, LogLevel level, string region, string reason);
 
     [LoggerMessage(EventName = "NewsRefused", Level = LogLevel.Warning,
         Message = "What another region says of {Name} could not be taken over, and is tried again: {Reason}")]

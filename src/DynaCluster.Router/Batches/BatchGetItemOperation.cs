@@ -226,10 +226,18 @@ internal sealed class BatchGetItemOperation(ItemContext context) : DynamoOperati
     {
         foreach (BatchGetTableInput table in input.Tables)
         {
-            if (CheckWithoutTable(table) is { } error)
+            ApiError? error = CheckWithoutTable(table)
+                ?? StrictParameters.Check(context.Router.Options, in table.Expressions, in table.Legacy, scratch);
+            if (error is not null)
             {
                 return error;
             }
+        }
+
+        if (context.Router.Options.IsStrict && input.Tables.Exists(static table => table.Legacy.Projects)
+            && input.Tables.Exists(static table => table.Expressions.Projection is not null))
+        {
+            return ApiErrors.MixedParameters("AttributesToGet", "ProjectionExpression");
         }
 
         var tables = new List<BatchGetTable>(input.Tables.Count);

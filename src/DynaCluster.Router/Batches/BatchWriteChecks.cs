@@ -159,9 +159,9 @@ internal sealed class BatchWriteChecks(RouterContext context)
     }
 
     // In a batch the service says of a put with a wrong key what it says of a wrong key.
-    private static ApiError? CheckItem(TableSchema schema, MapView item)
+    private ApiError? CheckItem(TableSchema schema, MapView item)
     {
-        ApiError? error = KeyRules.CheckItem(schema, item);
+        ApiError? error = KeyRules.CheckItem(schema, item) ?? StrictParameters.CheckItem(context.Options, schema, item);
         return error is not null
             && (error.Message.Contains("Missing the key", StringComparison.Ordinal)
                 || error.Message.Contains("Type mismatch for key", StringComparison.Ordinal))

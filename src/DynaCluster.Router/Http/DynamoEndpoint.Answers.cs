@@ -69,7 +69,8 @@ public sealed partial class DynamoEndpoint
     }
 
     private Task AnswerOtherMethodAsync(HttpContext context)
-        => HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method)
+        => (HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method))
+            && context.Request.Path.Value is null or "" or "/" or "/ping"
             ? PlainAsync(context, StatusCodes.Status200OK, $"healthy: dynamodb.{_options.Region}.amazonaws.com ")
             : PlainAsync(context, StatusCodes.Status404NotFound, "<UnknownOperationException/>\n");
 

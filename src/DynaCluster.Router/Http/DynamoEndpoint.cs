@@ -18,6 +18,8 @@ public sealed partial class DynamoEndpoint
 {
     private const string JsonType = "application/json";
     private const string AmzJsonType = "application/x-amz-json-1.0";
+    private const string OtherServicesType = "application/x-amz-json-1.1";
+    private const int ServiceNameLengthMax = 100;
 
     private readonly OperationTable _operations;
     private readonly OperationRunner _runner;
@@ -131,6 +133,13 @@ public sealed partial class DynamoEndpoint
             return;
         }
 
+        if (type is null && FindOtherService(request) is { } service)
+        {
+            context.Response.ContentType = OtherServicesType;
+            await AnswerAsync(context, exchange, ApiErrors.ServiceNotSupported(service));
+            return;
+        }
+
         if (type is null && exchange.Body.Length > 0)
         {
             await PlainAsync(context, StatusCodes.Status404NotFound, "<UnknownOperationException/>\n");
@@ -181,7 +190,8 @@ public sealed partial class DynamoEndpoint
 
         if (operation is null)
         {
-            return new(JsonText.IsWellFormed(exchange.Body.Span) ? ApiErrors.UnknownTarget : ApiErrors.MalformedJson);
+            bool isMalformed = exchange.Body.Length > 0 && !JsonText.IsWellFormed(exchange.Body.Span);
+            return new(isMalformed ? ApiErrors.MalformedJson : ApiErrors.UnknownTarget);
         }
 
         HttpCall call = new(operation, exchange);
@@ -198,6 +208,17 @@ public sealed partial class DynamoEndpoint
     /// <summary>Presigners move it into the query, all of which is signed.</summary>
     private static string TargetOf(HttpRequest request)
         => (string?)request.Headers[SigV4Verifier.TargetName] ?? request.Query[SigV4Verifier.TargetName].ToString();
+
+    /// <summary>The service of a request that an SDK meant for KMS, Application Auto Scaling or the like.</summary>
+    private static string? FindOtherService(HttpRequest request)
+    {
+        string target = TargetOf(request);
+        return request.ContentType?.StartsWith(OtherServicesType, StringComparison.OrdinalIgnoreCase) == true
+            && target.LastIndexOf('.') is > 0 and <= ServiceNameLengthMax and var end
+            && !target.StartsWith("DynamoDB", StringComparison.Ordinal)
+            ? target[..end]
+            : null;
+    }
 
     private static string? MediaType(string? contentType)
     {

@@ -83,6 +83,7 @@ internal sealed class GetItemOperation(ItemContext context) : DynamoOperation("G
         ApiError? error = table.NameError
             ?? constraints.Error
             ?? input.Legacy.Check(in input.Expressions)
+            ?? StrictParameters.Check(context.Router.Options, in input.Expressions, in input.Legacy, scratch)
             ?? input.Expressions.CheckPresence(GetItemWire.Expressions)
             ?? input.Key.Error;
         if (error is not null)

@@ -35,5 +35,6 @@ internal sealed class PutItemOperation(ItemContext context) : WriteItemOperation
         return size > Limits.ItemBytesMax ? ApiErrors.ItemTooLarge() : null;
     }
 
-    private protected override ApiError? CheckKeys(TableSchema table, MapView item) => KeyRules.CheckItem(table, item);
+    private protected override ApiError? CheckKeys(TableSchema table, MapView item)
+        => KeyRules.CheckItem(table, item) ?? StrictParameters.CheckItem(Options, table, item);
 }

@@ -19,6 +19,7 @@ internal abstract partial class WriteItemOperation
         int size = 0;
         ApiError? error = table.NameError
             ?? input.Expressions.CheckPresence(Expressions)
+            ?? StrictParameters.Check(context.Router.Options, in input.Expressions, in input.Legacy, scratch)
             ?? input.Item.Error
             ?? CheckItem(input.Item.MapIn(scratch), out size)
             ?? Compile(in input, scratch, table, asked)

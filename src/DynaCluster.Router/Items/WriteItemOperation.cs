@@ -19,6 +19,9 @@ internal readonly record struct WriteItemCall(
 {
     /// <summary>As the request has it: a name or an ARN, UTF-8. Valid until the request ends.</summary>
     public ReadOnlyMemory<byte> TableName { get; init; }
+
+    /// <summary>The update came as the legacy parameter AttributeUpdates, which has its own error text.</summary>
+    public bool HasAttributeUpdates { get; init; }
 }
 
 /// <summary>A write of one item that was done.</summary>
@@ -48,6 +51,8 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
     }
 
     private protected abstract DoorForm<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; }
+
+    private protected RouterOptions Options => context.Router.Options;
 
     private protected abstract WriteKind Kind { get; }
 
@@ -79,7 +84,9 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
         if (outcome.Error is { } error)
         {
             context.Meter.Refused(call.Table.Name, error, call.SizeAfter);
-            return error;
+            return call.HasAttributeUpdates && error.Message == ApiErrors.UpdateOperandType().Message
+                ? ApiErrors.UpdateTypeMismatch
+                : error;
         }
 
         ConsumedUnits units = WriteUnits.Of(outcome.Value);
@@ -128,6 +135,7 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
         ApiError? error = table.NameError
             ?? constraints.Error
             ?? input.Legacy.Check(in input.Expressions)
+            ?? StrictParameters.Check(context.Router.Options, in input.Expressions, in input.Legacy, scratch)
             ?? input.Expressions.CheckPresence(Expressions)
             ?? input.Item.Error;
         if (error is not null)
@@ -147,7 +155,11 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
 
         error = table.Missing ?? CheckKeys(table.Schema, item);
         return error is null
-            ? Complete(table.Schema, item, request, capacity, size) with { TableName = input.TableName!.Value } // found
+            ? Complete(table.Schema, item, request, capacity, size) with
+            {
+                TableName = input.TableName!.Value, // the table was found by it
+                HasAttributeUpdates = input.Legacy.HasUpdates,
+            }
             : error;
     }
 
@@ -216,13 +228,14 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
         return null;
     }
 
-    private static WriteItemCall Complete(
+    private WriteItemCall Complete(
         TableSchema table, MapView item, WriteRequest request, CapacityMode capacity, int size)
     {
         ItemKey key = ItemKey.Of(table, item);
         request.Target = ItemKey.TargetOf(table);
         request.Key = UnsafeByteOperations.UnsafeWrap(key.StorageKey);
         request.Item = UnsafeByteOperations.UnsafeWrap(item.Encoded.ToArray());
+        request.Strict = context.Router.Options.IsStrict;
         request.CollectionMetrics &= table.LocalIndexes.Count > 0;
         return new WriteItemCall(table, key.Hash, request, capacity, size);
     }

@@ -128,7 +128,7 @@ public static partial class ItemJsonReader
     {
         if (json.TokenType == JsonTokenType.Null)
         {
-            fault ??= ApiErrors.SetMemberNull;
+            fault ??= type == AttributeType.StringSet ? ApiErrors.StringSetMemberNull : ApiErrors.SetMemberNull;
         }
         else if (type == AttributeType.BinarySet)
         {

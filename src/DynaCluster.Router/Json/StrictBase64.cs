@@ -22,16 +22,15 @@ internal static class StrictBase64
         }
 
         ReadOnlySpan<byte> unpadded = text.EndsWith("=="u8) ? text[..^2] : text.EndsWith("="u8) ? text[..^1] : text;
-        int wrong = unpadded.IndexOfAnyExcept(s_alphabet);
-        if (wrong >= 0)
-        {
-            return ApiErrors.Base64Character((char)unpadded[wrong]);
-        }
-
         int strayBits = (text.Length - unpadded.Length) switch { 0 => 0, 1 => 0b11, _ => 0b1111 };
         if (strayBits != 0 && (Alphabet.IndexOf(unpadded[^1]) & strayBits) != 0)
         {
             return ApiErrors.Base64Ending;
+        }
+
+        if (unpadded.ContainsAnyExcept(s_alphabet))
+        {
+            return ApiErrors.Base64Character;
         }
 
         OperationStatus status = Base64.DecodeFromUtf8(text, bytes, out _, out written);

@@ -1,7 +1,9 @@
 using System.Globalization;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
+using DynaCluster.Model.Tables;
 using DynaCluster.Protocol.Api;
+using DynaCluster.Router.Batches;
 using DynaCluster.Router.Messages;
 using DynaCluster.Router.Requests;
 
@@ -20,7 +22,7 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
         BatchExecuteStatementRequest request, CancellationToken token)
     {
         Constraints constraints = default;
-        constraints.Length(request.Statements.Count, 1, StatementsMax, "[]", "statements");
+        StatementConstraints.CheckCount(request.Statements.Count, StatementsMax, "statements", ref constraints);
         for (int i = 0; i < request.Statements.Count; i++)
         {
             BatchStatementRequest one = request.Statements[i];
@@ -46,6 +48,12 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
             && !await _refresh.RefreshAsync())
         {
             return ApiErrors.CatalogUnconfirmed;
+        }
+
+        if (context.Router.Options.IsStrict
+            && BatchOutcome.HasDuplicates([.. parsed.Select(one => FindItem(one.Parsed)).OfType<ItemKey>()]))
+        {
+            return ApiErrors.DuplicateKeys;
         }
 
         (BatchStatementResponse Response, ConsumedCapacity? Capacity)[] done = await Task.WhenAll(
@@ -132,6 +140,24 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
         {
             return (Fail(StatementErrors.Reword(e.Error), null), null);
         }
+    }
+
+    /// <returns>Null if the statement names no item; it fails by itself then.</returns>
+    private ItemKey? FindItem(Statement? statement)
+    {
+        if (statement is null || _runner.LookUp(statement) is not { NameError: null, Missing: null } table)
+        {
+            return null;
+        }
+
+        AttributeMap? item = statement is InsertStatement insert
+            ? insert.Item
+            : StatementKeys.FindKey(table.Schema, statement.Where, []);
+        using ItemWriter writer = new();
+        return item is not null && ItemMessageReader.ReadItem(item, writer) is null
+            && KeyRules.CheckKeyAttributes(table.Schema, new MapView(writer.Written)) is null
+            ? ItemKey.Of(table.Schema, new MapView(writer.Written))
+            : null;
     }
 
     private static AttributeMap? ItemOf(StatementAnswer answer)

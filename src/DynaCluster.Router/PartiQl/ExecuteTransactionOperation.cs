@@ -22,8 +22,8 @@ internal sealed class ExecuteTransactionOperation(ItemContext context)
         ExecuteTransactionRequest request, CancellationToken token)
     {
         Constraints constraints = default;
-        constraints.Length(
-            request.TransactStatements.Count, 1, Limits.TransactionActionsMax, "[]", "transactStatements");
+        StatementConstraints.CheckCount(
+            request.TransactStatements.Count, Limits.TransactionActionsMax, "transactStatements", ref constraints);
         for (int i = 0; i < request.TransactStatements.Count; i++)
         {
             ParameterizedStatement one = request.TransactStatements[i];
@@ -41,8 +41,24 @@ internal sealed class ExecuteTransactionOperation(ItemContext context)
             static (one, at) => At(at, () => StatementParser.Parse(one.Statement, one.Parameters)))];
         bool[] reads = [.. statements.Select(static one => one is SelectStatement { IsCondition: false })];
         return reads.Distinct().Count() > 1 ? ApiErrors.StatementsMixed
+            : Cancel(statements) is { } cancelled ? cancelled
             : reads[0] ? await ReadAsync(statements, request, token)
             : await WriteAsync(statements, request, token);
+    }
+
+    /// <summary>A statement that does not fit its table cancels the transaction with a reason.</summary>
+    private ApiError? Cancel(Statement[] statements)
+    {
+        ApiError?[] errors = [.. statements.Select(statement => _runner.LookUp(statement) switch
+        {
+            { NameError: not null } => null,
+            { Missing: { } missing } => missing,
+            var table => StatementWrites.CheckKeys(table.Schema, statement),
+        })];
+        return Array.TrueForAll(errors, static error => error is null) ? null : ApiErrors.TransactionCancelled(
+            [.. errors.Select(static error => error is null
+                ? Model.Errors.CancellationReason.None
+                : Model.Errors.CancellationReason.Of(error))]);
     }
 
     /// <summary>What is wrong with one statement is said with its place.</summary>
@@ -85,7 +101,7 @@ internal sealed class ExecuteTransactionOperation(ItemContext context)
                 done.Responses.Select((one, at) => new ItemResponse
                 {
                     Item = one.Item is { } item
-                        ? StatementPaths.Project(item, ((SelectStatement)statements[at]).Paths)
+                        ? StatementPaths.Prune(item, ((SelectStatement)statements[at]).Paths)
                         : null,
                 }),
             },

@@ -10,8 +10,11 @@ namespace DynaCluster.Router.PartiQl;
 /// itself decides.</summary>
 internal sealed class KeyRanges(KeyAttributeSchema partitionKey, KeyAttributeSchema? sortKey)
 {
-    /// <summary>With more it is cheaper to read everything.</summary>
-    private const int RangesMax = 50;
+    /// <summary>AND multiplies the numbers of ranges. Above this product only one side narrows the read.</summary>
+    private const int PairsMax = 2500;
+
+    /// <summary>Whether a condition had too many combinations with another one to be used.</summary>
+    public bool HasIgnoredConditions { get; private set; }
 
     /// <returns>Ascending and apart from each other; null: any key.</returns>
     public List<KeyRange>? Find(StatementNode? where) => where switch
@@ -48,20 +51,23 @@ internal sealed class KeyRanges(KeyAttributeSchema partitionKey, KeyAttributeSch
             found.AddRange(branch);
         }
 
-        List<KeyRange> merged = KeyRange.Merge(found);
-        return merged.Count <= RangesMax ? merged : null;
+        return KeyRange.Merge(found);
     }
 
-    private static List<KeyRange>? Both(List<KeyRange>? one, List<KeyRange>? other)
+    private List<KeyRange>? Both(List<KeyRange>? one, List<KeyRange>? other)
     {
         if (one is null || other is null)
         {
             return one ?? other;
         }
 
-        List<KeyRange> both = KeyRange.Merge(
-            one.SelectMany(_ => other, static (left, right) => left.And(right)).OfType<KeyRange>());
-        return both.Count <= RangesMax ? both : one;
+        if (one.Count * other.Count > PairsMax)
+        {
+            HasIgnoredConditions = true;
+            return one.TrueForAll(static range => range.Partition is not null) ? one : other;
+        }
+
+        return KeyRange.Merge(one.SelectMany(_ => other, static (left, right) => left.And(right)).OfType<KeyRange>());
     }
 
     private List<KeyRange>? Compare(StatementPath path, string sign, StatementValue value)

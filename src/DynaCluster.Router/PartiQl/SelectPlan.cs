@@ -10,6 +10,9 @@ namespace DynaCluster.Router.PartiQl;
 /// <param name="Ranges">A Query each; null: it reads everything.</param>
 internal sealed record SelectPlan(SelectStatement Select, IReadOnlyList<KeyRange>? Ranges, RangeSource Source)
 {
+    /// <summary>The number of reads that DynamoDB makes for one statement.</summary>
+    private const int StrictRangesMax = 50;
+
     private KeyAttributeSchema PartitionKey => Source.PartitionKey[0];
 
     private KeyAttributeSchema? SortKey => Source.SortKey.Count == 0 ? null : Source.SortKey[0];
@@ -17,16 +20,27 @@ internal sealed record SelectPlan(SelectStatement Select, IReadOnlyList<KeyRange
     private bool IsDescending => Select.Order.Any(one => one.Name == SortKey?.Name && one.Descending);
 
     /// <exception cref="ApiException">The statement does not fit the table.</exception>
-    public static SelectPlan Of(SelectStatement select, in RangeSource source)
+    public static SelectPlan Of(SelectStatement select, in RangeSource source, bool isStrict)
     {
         if (source.PartitionKey.Count > 1 || source.SortKey.Count > 1)
         {
             throw new ApiException(ApiErrors.StatementIndexOfManyKeys);
         }
 
+        if (StatementPaths.FindDuplicateName(select.Paths, mayRepeat: !isStrict) is { } name)
+        {
+            throw new ApiException(ApiErrors.StatementDuplicateName(name));
+        }
+
         KeyAttributeSchema? sortKey = source.SortKey.Count == 0 ? null : source.SortKey[0];
-        List<KeyRange>? ranges = new KeyRanges(source.PartitionKey[0], sortKey).Find(select.Where);
+        KeyRanges finder = new(source.PartitionKey[0], sortKey);
+        List<KeyRange>? ranges = finder.Find(select.Where);
         bool isQuery = ranges?.TrueForAll(static one => one.Partition is not null) == true;
+        if (isStrict && isQuery && (ranges?.Count > StrictRangesMax || finder.HasIgnoredConditions))
+        {
+            throw new ApiException(ApiErrors.TooManyReads);
+        }
+
         SelectPlan plan = new(select, isQuery ? ranges : null, source);
         plan.CheckFilter();
         plan.CheckOrder();
@@ -75,14 +89,6 @@ internal sealed record SelectPlan(SelectStatement Select, IReadOnlyList<KeyRange
         }
 
         return scan;
-    }
-
-    /// <summary>A page that ended here has all of the range: no item is behind the range's last key.</summary>
-    public bool IsLast(KeyRange range, AttributeMap key)
-    {
-        KeyBound? end = IsDescending ? range.Low : range.High;
-        return !Source.IsIndex && (SortKey is null || (end is { Closed: true }
-            && StatementValues.Encode(key[SortKey.Name]).AsSpan().SequenceEqual(end.Bytes)));
     }
 
     /// <summary>Paths whose top attributes are asked for; the answer is cut to them.</summary>

@@ -46,14 +46,13 @@ internal sealed partial class StatementParser
 
     private StatementNode ReadComparison()
     {
-        if (TakesSign("("))
+        int expansions = _expansions;
+        StatementNode left = ReadSide(out bool isNested);
+        if (isNested && !Token.IsSign("=") && !Token.IsSign("<>") && !Token.IsSign("!="))
         {
-            StatementNode inner = ReadNested(ReadAny);
-            TakeSign(")");
-            return inner;
+            return left;
         }
 
-        StatementNode left = ReadSum();
         if (Takes("IS"))
         {
             return ReadType(left);
@@ -75,13 +74,31 @@ internal sealed partial class StatementParser
 
         string sign = Token.Text == "!=" ? "<>" : Token.Text;
         _next++;
-        StatementNode right = ReadSum();
         if (s_orders.Contains(sign))
         {
-            CheckOrdered(sign, left, right);
+            StatementNode bound = ReadSum();
+            CheckOrdered(sign, left, bound);
+            return new StatementPair(left, sign, bound);
         }
 
-        return Simplify(left, sign, right);
+        StatementNode right = ReadSide(out _);
+        return IsCondition(left) || IsCondition(right)
+            ? CompareCondition(left, sign, right, hasExpansion: _expansions != expansions)
+            : new StatementPair(left, sign, right);
+    }
+
+    /// <summary>An operand, or a condition in parentheses.</summary>
+    private StatementNode ReadSide(out bool isNested)
+    {
+        isNested = TakesSign("(");
+        if (!isNested)
+        {
+            return ReadSum();
+        }
+
+        StatementNode inner = ReadNested(ReadAny);
+        TakeSign(")");
+        return inner;
     }
 
     /// <summary>Text, numbers and binary have an order. A statement that needs another is wrong on any table.</summary>
@@ -98,14 +115,35 @@ internal sealed partial class StatementParser
         }
     }
 
-    /// <summary>A condition may be compared with true or false.</summary>
-    private static StatementNode Simplify(StatementNode left, string sign, StatementNode right)
+    private static bool IsCondition(StatementNode node) => node is not (StatementPath or StatementValue
+        or StatementCall { Name: "size" or "list_append" or "if_not_exists" or "set_add" or "set_delete" });
+
+    /// <summary>Expressions cannot compare the result of a condition, so this says the same with AND, OR and NOT.
+    /// </summary>
+    /// <param name="hasExpansion">A side was already expanded so. Nesting would double its size each time.</param>
+    private StatementNode CompareCondition(StatementNode left, string sign, StatementNode right, bool hasExpansion)
     {
-        bool isCondition = left is StatementCall { Name: not "size" } && sign is "=" or "<>"
-            && right is StatementValue { Value.ValueCase: ValueCase.Bool };
-        return !isCondition ? new StatementPair(left, sign, right)
-            : ((StatementValue)right).Value.Bool == (sign == "=") ? left
-            : new StatementNot(left);
+        (StatementNode condition, StatementNode other) = IsCondition(left) ? (left, right) : (right, left);
+        if (other is StatementValue { Value: { ValueCase: ValueCase.Bool } constant })
+        {
+            return constant.Bool == (sign == "=") ? condition : new StatementNot(condition);
+        }
+
+        if (hasExpansion)
+        {
+            throw Malformed("It is nested too deep");
+        }
+
+        _expansions++;
+        StatementJunction equal = new(All: false, [BothAre(true), BothAre(false)]);
+        return sign == "=" ? equal : new StatementNot(equal);
+
+        StatementJunction BothAre(bool value) => new(All: true, [Is(condition, value), Is(other, value)]);
+
+        static StatementNode Is(StatementNode side, bool value)
+            => !IsCondition(side) ? new StatementPair(side, "=", new StatementValue(new() { Bool = value }))
+                : value ? side
+                : new StatementNot(side);
     }
 
     private StatementNode ReadType(StatementNode operand)
@@ -167,14 +205,22 @@ internal sealed partial class StatementParser
         return new StatementIn(operand, candidates);
     }
 
-    private StatementNode ReadSum()
+    private StatementNode ReadSum(int operatorsMax = 0)
     {
+        StatementToken first = Token;
         StatementNode left = ReadOperand();
-        while (Token.IsSign("+") || Token.IsSign("-"))
+        int operators = 0;
+        for (; Token.IsSign("+") || Token.IsSign("-"); operators++)
         {
             string sign = Token.Text;
             _next++;
             left = new StatementPair(left, sign, ReadOperand());
+        }
+
+        if (operators > operatorsMax)
+        {
+            string text = _statement[first.At..Token.At].TrimEnd();
+            throw Refused(ApiErrors.StatementArithmetic(StatementConstraints.Excerpt(text)), first);
         }
 
         return left;
@@ -216,7 +262,7 @@ internal sealed partial class StatementParser
                 TakeSign(",");
             }
 
-            arguments.Add(ReadNested(ReadSum));
+            arguments.Add(ReadNested(() => ReadSum()));
         }
 
         return arguments.Count > 0 || name is "set_add" or "set_delete"

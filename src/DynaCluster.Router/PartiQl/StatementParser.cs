@@ -28,6 +28,7 @@ internal sealed partial class StatementParser
     private int _next;
     private int _nextParameter;
     private int _depth;
+    private int _expansions;
 
     private StatementParser(string statement, IReadOnlyList<AttributeValue> parameters)
     {
@@ -220,7 +221,7 @@ internal sealed partial class StatementParser
                     TakeSign("=");
                 }
 
-                actions.Add((path, sets ? ReadSum() : null));
+                actions.Add((path, sets ? ReadSum(operatorsMax: 1) : null));
             }
             while (TakesSign(","));
         }

@@ -25,6 +25,49 @@ internal static class StatementPaths
         return shown;
     }
 
+    /// <summary>What a SELECT in a transaction shows: each path inside its parents, as in a projection.</summary>
+    public static AttributeMap Prune(AttributeMap item, IReadOnlyList<StatementPath> paths)
+        => paths.Count == 0 ? item : Prune(new AttributeValue { M = item }, paths, depth: 0)?.M ?? new AttributeMap();
+
+    /// <summary>Finds a name under which <see cref="Project"/> would show two paths.</summary>
+    /// <param name="mayRepeat">A path that is repeated counts once.</param>
+    public static string? FindDuplicateName(IReadOnlyList<StatementPath> paths, bool mayRepeat) => paths
+        .GroupBy(NameOf, StringComparer.Ordinal)
+        .FirstOrDefault(same => same.Skip(1).Any(path => !mayRepeat || !path.Steps.SequenceEqual(same.First().Steps)))
+        ?.Key;
+
+    /// <param name="paths">Those that lead through the value, whose first steps have been taken.</param>
+    /// <returns>Null if none of them exists.</returns>
+    private static AttributeValue? Prune(AttributeValue value, IEnumerable<StatementPath> paths, int depth)
+    {
+        if (paths.Any(path => path.Steps.Count == depth))
+        {
+            return value;
+        }
+
+        AttributeMap map = new();
+        AttributeList list = new();
+        foreach (IGrouping<(string? Name, int Index), StatementPath> step in paths
+            .GroupBy(path => path.Steps[depth]).OrderBy(static step => step.Key.Index))
+        {
+            if (Child(value, step.Key) is not { } child || Prune(child, step, depth + 1) is not { } kept)
+            {
+                continue;
+            }
+
+            if (step.Key.Name is { } name)
+            {
+                map[name] = kept;
+            }
+            else
+            {
+                list.Values.Add(kept);
+            }
+        }
+
+        return map.Values.Count > 0 ? new() { M = map } : list.Values.Count > 0 ? new() { L = list } : null;
+    }
+
     /// <summary>With the indexes behind it: a.b[0] is b[0].</summary>
     private static string NameOf(StatementPath path)
     {
@@ -39,15 +82,9 @@ internal static class StatementPaths
     }
 
     private static AttributeValue? Find(AttributeMap item, StatementPath path)
-    {
-        AttributeValue? value = new() { M = item };
-        foreach ((string? name, int index) in path.Steps)
-        {
-            value = name is not null
-                ? value?.M?.Values.GetValueOrDefault(name)
-                : value?.L?.Values.ElementAtOrDefault(index);
-        }
+        => path.Steps.Aggregate((AttributeValue?)new AttributeValue { M = item }, Child);
 
-        return value;
-    }
+    private static AttributeValue? Child(AttributeValue? value, (string? Name, int Index) step) => step.Name is { } name
+        ? value?.M?.Values.GetValueOrDefault(name)
+        : value?.L?.Values.ElementAtOrDefault(step.Index);
 }

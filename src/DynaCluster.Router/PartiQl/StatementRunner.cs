@@ -37,7 +37,7 @@ internal sealed class StatementRunner(ItemContext context)
         Outcome<RangeSource> source = RangeSource.Find(FindTable(select).Entry, select.Index);
         return source.Error is { } error
             ? throw new ApiException(StatementErrors.Reword(error))
-            : SelectPlan.Of(select, source.Value);
+            : SelectPlan.Of(select, source.Value, context.Router.Options.IsStrict);
     }
 
     /// <exception cref="ApiException">It could not be done.</exception>
@@ -155,7 +155,7 @@ internal sealed class StatementRunner(ItemContext context)
                 answer.Capacity = StatementCapacity.Sum(answer.Capacity, page.Capacity);
             }
 
-            if (page.LastKey is { } last && !plan.IsLast(ranges[at], last))
+            if (page.LastKey is { } last)
             {
                 return new StatementPlace(at, last);
             }

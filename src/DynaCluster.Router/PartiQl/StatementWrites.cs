@@ -74,6 +74,21 @@ internal static class StatementWrites
         return check;
     }
 
+    /// <summary>An UPDATE or DELETE must name the whole key, and an UPDATE may not change it.</summary>
+    public static ApiError? CheckKeys(TableSchema table, Statement statement)
+    {
+        if (statement is UpdateStatement or DeleteStatement
+            && StatementKeys.FindKey(table, statement.Where, []) is null)
+        {
+            return ApiErrors.StatementKeyMissing;
+        }
+
+        return (statement as UpdateStatement)?.Actions.Select(static action => action.Path.Top)
+            .FirstOrDefault(name => name == table.PartitionKey.Name || name == table.SortKey?.Name) is { } key
+            ? ApiErrors.KeyUpdated(key)
+            : null;
+    }
+
     private static StatementNode All(List<StatementNode> conditions)
         => conditions.Count == 1 ? conditions[0] : new StatementJunction(All: true, conditions);
 

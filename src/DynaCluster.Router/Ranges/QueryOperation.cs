@@ -1,6 +1,7 @@
 using DynaCluster.Expressions;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
+using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
@@ -26,17 +27,17 @@ internal sealed class QueryOperation(ItemContext context) : RangeReadOperation("
 
         input.Legacy.Constrain(ref constraints);
         TableLookup table = TableLookup.Find(Context.Router, input.TableName);
-        bool projects = input.Expressions.Projection is not null || input.Legacy.Projects;
         ApiError? error = table.NameError
             ?? constraints.Error
             ?? input.Legacy.Check(in input.Expressions)
+            ?? StrictParameters.Check(Context.Router.Options, in input.Expressions, in input.Legacy, scratch)
             ?? input.Expressions.CheckPresence(QueryWire.Expressions)
             ?? (input.StartKey.Error is { } wrong ? StartKey.ValueError(wrong) : null)
             ?? (input.Expressions.KeyCondition is null && !input.Legacy.HasKeyConditions
                 ? ApiErrors.KeyConditionMissing
                 : null)
-            ?? RangeSelection.Check(select, projects, input.IndexName is not null, counted: true)
-            ?? (table.Missing is { } missing ? CheckKeyCondition(in input.Expressions, scratch) ?? missing : null);
+            ?? RangeSelection.Check(select, in input, counted: true)
+            ?? (table.Missing is { } missing ? CheckExpressions(in input.Expressions, scratch) ?? missing : null);
         if (error is not null)
         {
             return error;
@@ -53,22 +54,22 @@ internal sealed class QueryOperation(ItemContext context) : RangeReadOperation("
             Context.Router.Expressions, in input, scratch, source);
         if ((plans.Error ?? RangeSelection.CheckIndex(source, select, plans.Value)) is { } refused)
         {
-            return refused;
+            return CheckExpressions(in input.Expressions, scratch) ?? refused;
         }
 
         KeySelection selection = plans.Value.Selection!; // a Query's plans have one
         QueryRange range = QueryRange.Of(source, selection);
         Outcome<StartKey> start = Start(in input, scratch, source, selection, range);
-        if (start.Error is not null)
+        if ((start.Error ?? CheckStrictly(in input, source, selection, range, start.Value)) is { } invalid)
         {
-            return start.Error;
+            return invalid;
         }
 
         return new RangeReadCall
         {
             Source = source,
             TableName = input.TableName!.Value, // it is there: the table was found
-            Select = RangeSelection.Resolve(select, projects, source.IsIndex),
+            Select = RangeSelection.Resolve(select, input.Projects, source.IsIndex),
             Capacity = capacity,
             Consistent = input.Consistent,
             Reverse = input.Backward,
@@ -76,18 +77,47 @@ internal sealed class QueryOperation(ItemContext context) : RangeReadOperation("
             Filter = plans.Value.Filter,
             Projection = plans.Value.Projection,
             Hashes = new HashInterval(range.Hash, range.Hash),
-            Keys = (range.Low, range.High),
+            Keys = range,
             After = start.Value.StorageKey,
         };
     }
 
-    // A table that is not there is told after what is wrong with the condition in itself.
-    private ApiError? CheckKeyCondition(in ExpressionMembers expressions, ItemWriter scratch)
+    /// <summary>Finds the errors that do not depend on the table, in DynamoDB's order.</summary>
+    private ApiError? CheckExpressions(in ExpressionMembers expressions, ItemWriter scratch)
     {
-        Outcome<Substitutions?> substitutions = expressions.Substitutions(scratch);
-        return substitutions.Error ?? (expressions.KeyCondition is { } condition
-            ? Context.Router.Expressions.CheckKeyCondition(condition.Span, substitutions.Value!) // it has an expression
-            : null);
+        Outcome<Substitutions?> given = expressions.Substitutions(scratch);
+        if (given.Error is not null || given.Value is not { } substitutions)
+        {
+            return given.Error;
+        }
+
+        ExpressionCompiler compiler = Context.Router.Expressions;
+        return (expressions.Filter is { } filter ? compiler.CompileFilter(filter.Span, substitutions, []).Error : null)
+            ?? ProjectionPlan.Of(compiler, expressions.Projection, substitutions).Error
+            ?? (expressions.KeyCondition is { } keys ? compiler.CheckKeyCondition(keys.Span, substitutions) : null);
+    }
+
+    private ApiError? CheckStrictly(
+        in RangeReadInput input, in RangeSource source, KeySelection selection, in QueryRange range, StartKey start)
+    {
+        if (!Context.Router.Options.IsStrict || input.IsStatement)
+        {
+            return null;
+        }
+
+        if (start.Given && range.EndsAt(source, start.StorageKey.Span, input.Backward))
+        {
+            return selection.Sort.Comparison switch
+            {
+                SortComparison.All or SortComparison.Equal => ApiErrors.StartKeyOfOnlyItem,
+                SortComparison.BeginsWith => ApiErrors.StartKeyOutsideQuery,
+                _ => ApiErrors.StartKeyOutsideSortRange,
+            };
+        }
+
+        static int Sum(IReadOnlyList<byte[]> values) => values.Sum(static one => new AttributeView(one).Bytes.Length);
+        int bound = Math.Max(selection.Sort.First.Length, selection.Sort.Second.Length);
+        return KeyRules.CheckKeySizes(Sum(selection.PartitionKeys), Sum(selection.SortPrefix) + bound);
     }
 
     private static Outcome<StartKey> Start(
@@ -106,16 +136,25 @@ internal sealed class QueryOperation(ItemContext context) : RangeReadOperation("
             return start;
         }
 
-        IReadOnlyList<KeyAttributeSchema> partitionKey = source.PartitionKey;
-        for (int i = 0; i < partitionKey.Count; i++)
+        if (range.Contains(start.Value.StorageKey.Span))
         {
-            key.TryGet(partitionKey[i].NameUtf8.Span, out AttributeView partition);
-            if (!partition.Encoded.SequenceEqual(selection.PartitionKeys[i]))
-            {
-                return ApiErrors.StartKeyOutsideQuery;
-            }
+            return start;
         }
 
-        return range.Contains(start.Value.StorageKey.Span) ? start : ApiErrors.StartKeyOutsideSortRange;
+        if (selection.Sort.Comparison == SortComparison.All)
+        {
+            return ApiErrors.StartKeyOutsideQuery;
+        }
+
+        List<byte[]> partition = [];
+        foreach (KeyAttributeSchema attribute in source.PartitionKey)
+        {
+            key.TryGet(attribute.NameUtf8.Span, out AttributeView value);
+            partition.Add(value.Encoded.ToArray());
+        }
+
+        return QueryRange.Of(source, selection with { PartitionKeys = partition }).Contains(start.Value.StorageKey.Span)
+            ? ApiErrors.StartKeyOfOtherPartition
+            : ApiErrors.StartKeyOutsideSortRange;
     }
 }

@@ -29,6 +29,12 @@ internal readonly record struct QueryRange(ulong Hash, byte[] Low, byte[] High)
     public bool Contains(ReadOnlySpan<byte> storageKey)
         => storageKey.SequenceCompareTo(Low) >= 0 && storageKey.SequenceCompareTo(High) < 0;
 
+    /// <summary>Whether no later key can be in the range. That is never known of an index, whose keys repeat.</summary>
+    public bool EndsAt(in RangeSource source, ReadOnlySpan<byte> storageKey, bool reverse)
+        => !source.IsIndex && (source.Table.SortKey is null || (reverse
+            ? storageKey.SequenceEqual(Low)
+            : High[^1] == 0 && storageKey.SequenceEqual(High.AsSpan(..^1))));
+
     private static QueryRange Of(GlobalIndexSchema index, KeySelection selection)
     {
         using var keys = new ItemWriter(InitialBytes);

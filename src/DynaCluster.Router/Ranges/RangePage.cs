@@ -29,7 +29,7 @@ internal sealed class RangePage
     public ByteString LastKey { get; private set; } = ByteString.Empty;
 
     /// <returns>True when the page is full.</returns>
-    public bool Add(RangeResponse answer)
+    public bool Add(RangeReadCall call, RangeResponse answer)
     {
         _visited = true;
         Count += answer.Count;
@@ -41,7 +41,7 @@ internal sealed class RangePage
             _items.Add(answer.Items);
         }
 
-        if (answer.Stopped)
+        if (answer.Stopped && !call.EndsAt(answer.LastKey))
         {
             LastKey = answer.LastKey;
         }

@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
@@ -36,18 +37,24 @@ internal sealed class RangeReadCall
     public required HashInterval Hashes { get; init; }
 
     /// <summary>A Query's storage keys [low, high); null: a Scan, whose hashes say it.</summary>
-    public (byte[] Low, byte[] High)? Keys { get; init; }
+    public QueryRange? Keys { get; init; }
 
     /// <summary>Storage key behind which to begin; empty: at the edge.</summary>
     public required ByteString After { get; init; }
+
+    /// <summary>Whether a page that stopped at this key needs no LastEvaluatedKey.</summary>
+    public bool EndsAt(ByteString lastKey)
+        => Keys is { } keys && !Source.IsIndex
+            && keys.EndsAt(Source, ItemKey.Of(Table, new MapView(lastKey.Span)).StorageKey, Reverse);
 
     /// <summary>The part of this that one group has to answer.</summary>
     /// <param name="part">The group's own hashes of <see cref="Hashes"/>.</param>
     /// <param name="page">What the groups before it have answered.</param>
     public RangeRequest RequestTo(uint group, HashInterval part, RangePage page)
     {
-        (byte[] low, byte[] high) = Keys
-            ?? (Source.Edge(part.Low), part.High == ulong.MaxValue ? Source.End() : Source.Edge(part.High + 1));
+        (byte[] low, byte[] high) = Keys is { } keys
+            ? (keys.Low, keys.High)
+            : (Source.Edge(part.Low), part.High == ulong.MaxValue ? Source.End() : Source.Edge(part.High + 1));
         Target target = ItemKey.TargetOf(Table);
         target.Group = group;
         return new RangeRequest
@@ -64,6 +71,7 @@ internal sealed class RangeReadCall
             Filter = Filter,
             Projection = Projection,
             Select = Select,
+            ContinuesPage = !page.IsEmpty,
         };
     }
 }

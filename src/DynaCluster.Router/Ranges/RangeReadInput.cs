@@ -24,6 +24,8 @@ internal struct RangeReadInput
     /// </summary>
     public bool IsStatement;
 
+    public readonly bool Projects => Expressions.Projection is not null || Legacy.Projects;
+
     /// <summary>Takes the member that the reader stands on, if both operations have it.</summary>
     public bool TryReadShared(ref RequestJson json, ItemWriter scratch, ExpressionKinds expressions)
     {

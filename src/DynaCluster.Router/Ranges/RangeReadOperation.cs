@@ -84,7 +84,7 @@ internal abstract class RangeReadOperation(string name, ItemContext context) : D
                 return error;
             }
 
-            if (page.Add(outcome.Value))
+            if (page.Add(call, outcome.Value))
             {
                 break;
             }

@@ -13,15 +13,21 @@ internal static class RangeSelection
 {
     /// <param name="select">Unspecified: not given.</param>
     /// <param name="counted">Query words these like broken constraints.</param>
-    public static ApiError? Check(RangeSelect select, bool projects, bool onIndex, bool counted) => select switch
+    public static ApiError? Check(RangeSelect select, in RangeReadInput input, bool counted)
     {
-        RangeSelect.All when projects => ApiErrors.ProjectionNotSelected("ALL_ATTRIBUTES", counted),
-        RangeSelect.Projected when projects => ApiErrors.ProjectionNotSelected("ALL_PROJECTED_ATTRIBUTES", counted),
-        RangeSelect.Count when projects => ApiErrors.ProjectionNotSelected("only the Count", counted),
-        RangeSelect.Specific when !projects => ApiErrors.ProjectionMissing(counted),
-        RangeSelect.Projected when !onIndex => ApiErrors.ProjectedAttributesWithoutIndex,
-        _ => null,
-    };
+        string parameter = input.Legacy.Projects ? "AttributesToGet" : "ProjectionExpression";
+        return (select, input.Projects) switch
+        {
+            (RangeSelect.All, true) => ApiErrors.ProjectionNotSelected(parameter, "ALL_ATTRIBUTES", counted),
+            (RangeSelect.Projected, true)
+                => ApiErrors.ProjectionNotSelected(parameter, "ALL_PROJECTED_ATTRIBUTES", counted),
+            (RangeSelect.Count, true) => ApiErrors.ProjectionNotSelected(parameter, "only the Count", counted),
+            (RangeSelect.Specific, false) => ApiErrors.ProjectionMissing(counted),
+            (RangeSelect.Projected, false) when input.IndexName is null
+                => ApiErrors.ProjectedAttributesWithoutIndex(counted),
+            _ => null,
+        };
+    }
 
     /// <summary>What a global index does not hold cannot be asked of it: nothing is fetched from the table.</summary>
     public static ApiError? CheckIndex(in RangeSource source, RangeSelect select, in RangePlans plans)

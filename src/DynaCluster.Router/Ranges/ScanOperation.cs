@@ -27,14 +27,14 @@ internal sealed class ScanOperation(ItemContext context) : RangeReadOperation("S
         constraints.Range(input.Limit, 1, int.MaxValue, "limit", "Limit");
         input.Legacy.Constrain(ref constraints);
         TableLookup table = TableLookup.Find(Context.Router, input.TableName);
-        bool projects = input.Expressions.Projection is not null || input.Legacy.Projects;
         ApiError? error = table.NameError
             ?? constraints.Error
             ?? input.Legacy.Check(in input.Expressions)
+            ?? StrictParameters.Check(Context.Router.Options, in input.Expressions, in input.Legacy, scratch)
             ?? input.Expressions.CheckPresence(ScanWire.Expressions)
             ?? (input.StartKey.Error is { } wrong ? StartKey.ValueError(wrong) : null)
             ?? CheckSegments(input.Segment, input.TotalSegments)
-            ?? RangeSelection.Check(select, projects, input.IndexName is not null, counted: false);
+            ?? RangeSelection.Check(select, in input, counted: false);
         if (error is not null)
         {
             return error;
@@ -70,7 +70,7 @@ internal sealed class ScanOperation(ItemContext context) : RangeReadOperation("S
         {
             Source = source,
             TableName = input.TableName!.Value, // it is there: the table was found
-            Select = RangeSelection.Resolve(select, projects, source.IsIndex),
+            Select = RangeSelection.Resolve(select, input.Projects, source.IsIndex),
             Capacity = capacity,
             Consistent = input.Consistent,
             Reverse = false,

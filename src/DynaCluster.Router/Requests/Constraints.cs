@@ -16,6 +16,9 @@ public struct Constraints
 
     private List<Violation>? _violations;
 
+    /// <summary>The Streams API never repeats a value in its errors.</summary>
+    public bool HidesValues { get; init; }
+
     /// <summary>Null: no constraint is broken.</summary>
     public readonly ApiError? Error => ErrorIn([]);
 
@@ -45,7 +48,8 @@ public struct Constraints
     /// <param name="isAlone">That validation tells of nothing else then.</param>
     public void Violated(string? value, string member, string constraint, string? current = null, bool isAlone = false)
         => Add(new Violation(
-            member, Text(value is null ? " null" : $" '{value}'", member, constraint), current, isAlone));
+            member, Text(value is null ? " null" : HidesValues ? "" : $" '{value}'", member, constraint), current,
+            isAlone));
 
     /// <summary>The same for a member whose value the service leaves out of the text.</summary>
     public void ViolatedUnshown(string member, string constraint)

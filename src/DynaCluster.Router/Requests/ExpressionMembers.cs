@@ -104,6 +104,21 @@ internal struct ExpressionMembers
         return true;
     }
 
+    /// <summary>The length of the longest attribute name in ExpressionAttributeNames, in bytes.</summary>
+    public readonly int LongestName(ItemWriter scratch)
+    {
+        int longest = 0;
+        if (_names.Exists)
+        {
+            foreach (MapEntry name in new MapView(_names.MemoryIn(scratch).Span))
+            {
+                longest = Math.Max(longest, name.Value.Bytes.Length);
+            }
+        }
+
+        return longest;
+    }
+
     /// <summary>Substitutions without an expression that could use them.</summary>
     public readonly ApiError? CheckPresence(ExpressionKinds kinds)
     {

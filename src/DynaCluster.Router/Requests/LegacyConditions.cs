@@ -33,6 +33,9 @@ internal sealed class LegacyConditions
 
     public int Count => _entries.Count;
 
+    /// <inheritdoc cref="LegacyMembers.LongestName"/>
+    public int LongestName => _entries.Max(static entry => entry.Name.Length);
+
     /// <inheritdoc cref="LegacyMembers.DepthError"/>
     public ApiError? DepthError
         => _entries.Select(static entry => entry.FindFault())

@@ -32,6 +32,18 @@ internal struct LegacyMembers
     /// <summary>The error of a value that nests far too deep, if there is one.</summary>
     public readonly ApiError? DepthError => _expected?.DepthError ?? _updates?.DepthError;
 
+    public readonly bool HasUpdates => _updates is not null;
+
+    /// <summary>The name of a member that the request has, but without content; null if there is none.</summary>
+    public string? EmptyMember { get; private set; }
+
+    /// <summary>The length of the longest attribute name, in bytes.</summary>
+    public readonly int LongestName => new[]
+    {
+        _expected?.LongestName, _keyConditions?.LongestName, _filter?.LongestName, _updates?.LongestName,
+        _attributesToGet?.Max(static name => name.Length),
+    }.Max() ?? 0;
+
     private readonly bool IsAny => _conditionalOperator == "OR";
 
     private readonly bool IsGiven => _expected is not null || _keyConditions is not null || _filter is not null
@@ -43,6 +55,7 @@ internal struct LegacyMembers
         if (json.Is("Expected"u8))
         {
             _expected = LegacyConditions.Read(ref json, scratch, "Expected");
+            EmptyMember ??= _expected is null ? "Expected" : null;
         }
         else if (json.Is("KeyConditions"u8))
         {
@@ -51,14 +64,17 @@ internal struct LegacyMembers
         else if (json.Is("QueryFilter"u8))
         {
             _filter = LegacyConditions.Read(ref json, scratch, "QueryFilter");
+            EmptyMember ??= _filter is null ? "QueryFilter" : null;
         }
         else if (json.Is("ScanFilter"u8))
         {
             _filter = LegacyConditions.Read(ref json, scratch, "ScanFilter");
+            EmptyMember ??= _filter is null ? "ScanFilter" : null;
         }
         else if (json.Is("AttributeUpdates"u8))
         {
             _updates = LegacyUpdates.Read(ref json, scratch);
+            EmptyMember ??= _updates is null ? "AttributeUpdates" : null;
         }
         else if (json.Is("AttributesToGet"u8))
         {
@@ -79,7 +95,15 @@ internal struct LegacyMembers
 
     /// <summary>Adds an empty list of names.</summary>
     public readonly void ConstrainNames(ref Constraints constraints)
-        => constraints.Length(GetsNothing ? 0 : 1, 1, 1, "[]", "attributesToGet");
+    {
+        const string constraint = "Member must have length greater than or equal to 1";
+        if (GetsNothing)
+        {
+            constraints.Violated(
+                "[]", "attributesToGet", constraint,
+                $"Value at 'AttributesToGet' failed to satisfy constraint: {constraint}");
+        }
+    }
 
     /// <summary>Adds that, and words that the service does not know.</summary>
     public readonly void Constrain(ref Constraints constraints)
@@ -93,7 +117,9 @@ internal struct LegacyMembers
         {
             constraints.Violated(
                 _conditionalOperator, "conditionalOperator", "Member must satisfy enum value set: [OR, AND]",
-                "Failed to satisfy constraint: Member must satisfy enum value set: [ALL, OR]", isAlone: true);
+                $"Value '{_conditionalOperator}' at 'conditionalOperator' failed to satisfy constraint: "
+                + "Member must satisfy enum value set: [AND, OR]",
+                isAlone: true);
         }
     }
 

@@ -20,6 +20,9 @@ internal sealed class LegacyUpdates
         => _entries.Select(static entry => entry.Value?.Error)
             .FirstOrDefault(static error => error is { IsOfDepth: true });
 
+    /// <inheritdoc cref="LegacyMembers.LongestName"/>
+    public int LongestName => _entries.Max(static entry => entry.Name.Length);
+
     /// <returns>Null: it holds nothing.</returns>
     public static LegacyUpdates? Read(ref RequestJson json, ItemWriter scratch)
     {

@@ -63,6 +63,9 @@ public sealed record RouterOptions
 
     public ErrorStyle ErrorStyle { get; init; }
 
+    /// <summary>Rejects the requests that DynamoDB rejects although they have a correct result here.</summary>
+    public bool IsStrict { get; init; }
+
     /// <summary>How long a request may take before its outcome is unknown: longer than a group waits for the place and
     /// then for the fate of a write (<see cref="Model.Limits.WriteDeadlineMilliseconds"/> each), which knows
     /// more.</summary>

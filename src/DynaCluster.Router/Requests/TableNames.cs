@@ -22,7 +22,7 @@ public static class TableNames
 
     /// <summary>
     /// The table that a request names, by name or by ARN. An ARN of another region or account names a table that is not
-    /// here.
+    /// here; --strict-validation reports DynamoDB's errors for it.
     /// </summary>
     /// <param name="given">The member TableName; null when it is absent.</param>
     public static Outcome<string> Resolve(string? given, RouterOptions options)
@@ -112,9 +112,12 @@ public static class TableNames
             return ApiErrors.InvalidTableName;
         }
 
-        if (!text[parts[3]].SequenceEqual(options.Region) || !text[parts[4]].SequenceEqual(options.Account))
+        bool isOfRegion = text[parts[3]].SequenceEqual(options.Region);
+        if (!isOfRegion || !text[parts[4]].SequenceEqual(options.Account))
         {
-            return ApiErrors.TableNotFound(arn);
+            return !options.IsStrict ? ApiErrors.TableNotFound(arn)
+                : isOfRegion ? ApiErrors.ArnOfOtherAccount(arn)
+                : ApiErrors.ArnOfOtherRegion(arn);
         }
 
         return new string(text[parts[5]][resource.Length..]);

@@ -55,7 +55,7 @@ internal sealed record DescribeStreamWire
 
     public Outcome<DescribeStreamWire> Check()
     {
-        Constraints constraints = default;
+        Constraints constraints = new() { HidesValues = true };
         StreamConstraints.CheckArn(StreamArn, ref constraints);
         constraints.Range(Limit, 1, Limits.ShardsPageMax, "limit");
         StreamConstraints.CheckShardId(AfterShardId, "exclusiveStartShardId", ref constraints);

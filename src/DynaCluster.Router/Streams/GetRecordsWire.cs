@@ -36,7 +36,7 @@ internal sealed record GetRecordsWire(string ShardIterator, int Limit)
     /// <summary>From the members as they came; null: absent.</summary>
     public static Outcome<GetRecordsWire> Of(string? iterator, int? limit)
     {
-        Constraints constraints = default;
+        Constraints constraints = new() { HidesValues = true };
         constraints.Required(iterator is not null, "shardIterator");
         if (iterator is not null)
         {
@@ -44,9 +44,9 @@ internal sealed record GetRecordsWire(string ShardIterator, int Limit)
                 iterator.Length, 1, Streams.ShardIterator.LengthMax, iterator, "shardIterator");
         }
 
-        constraints.Range(limit, 1, Limits.StreamRecordsMax, "limit");
-        return constraints.Error is { } error
-            ? error
+        constraints.Range(limit, 1, int.MaxValue, "limit");
+        return constraints.Error is { } error ? error
+            : limit > Limits.StreamRecordsMax ? ApiErrors.TooManyRecords
             : new GetRecordsWire(iterator!, limit ?? Limits.StreamRecordsMax); // required above
     }
 }

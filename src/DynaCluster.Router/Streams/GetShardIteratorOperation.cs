@@ -36,10 +36,15 @@ internal sealed class GetShardIteratorOperation(RouterContext context) : DynamoO
             return wire.Error;
         }
 
+        if (context.Options.IsStrict && wire.Value is { NeedsNumber: false, SequenceNumber: not null })
+        {
+            return ApiErrors.SequenceNumberNotExpected;
+        }
+
         Outcome<StreamDefinition> stream = StreamArns.Find(context, wire.Value.StreamArn!); // required by the reader
         if (stream.Error is not null)
         {
-            return stream.Error;
+            return stream.Error == ApiErrors.InvalidStreamArn ? stream.Error : ApiErrors.StreamMissing;
         }
 
         Outcome<(ShardIds Id, Shard Shard)> shard = await FindShardAsync(stream.Value, wire.Value.ShardId!, token);

@@ -16,6 +16,8 @@ internal sealed record GetShardIteratorWire
 
     public string? SequenceNumber { get; set; }
 
+    public bool NeedsNumber => Type is "AT_SEQUENCE_NUMBER" or "AFTER_SEQUENCE_NUMBER";
+
     public static Outcome<GetShardIteratorWire> Read(RequestBody body)
     {
         GetShardIteratorWire wire = new();
@@ -51,7 +53,7 @@ internal sealed record GetShardIteratorWire
 
     public Outcome<GetShardIteratorWire> Check()
     {
-        Constraints constraints = default;
+        Constraints constraints = new() { HidesValues = true };
         StreamConstraints.CheckArn(StreamArn, ref constraints);
         constraints.Required(ShardId is not null, "shardId");
         StreamConstraints.CheckShardId(ShardId, "shardId", ref constraints);
@@ -64,7 +66,6 @@ internal sealed record GetShardIteratorWire
             return error;
         }
 
-        bool needsNumber = Type is "AT_SEQUENCE_NUMBER" or "AFTER_SEQUENCE_NUMBER";
-        return needsNumber && SequenceNumber is null ? ApiErrors.SequenceNumberMissing(Type!) : this; // required above
+        return NeedsNumber && SequenceNumber is null ? ApiErrors.SequenceNumberMissing : this;
     }
 }

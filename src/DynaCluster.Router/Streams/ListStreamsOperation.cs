@@ -6,7 +6,7 @@ using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Streams;
 
-/// <summary>ListStreams: those that can be read, by table and label, also of tables that are gone.</summary>
+/// <summary>ListStreams: those that can be read, by table and newest first, also of deleted tables.</summary>
 internal sealed class ListStreamsOperation(RouterContext context) : DynamoOperation("ListStreams")
 {
     public override bool IsOfStreams => true;
@@ -55,30 +55,35 @@ internal sealed class ListStreamsOperation(RouterContext context) : DynamoOperat
         {
             if (StreamArns.Split(arn, context.Options) is not { } parts)
             {
-                return ApiErrors.InvalidStreamArn(arn);
+                return ApiErrors.InvalidStreamArn;
+            }
+
+            if (wire.Value.TableName is { } table && table != parts.Table)
+            {
+                return ApiErrors.StartStreamOfOtherTable(arn);
             }
 
             after = parts;
         }
 
-        StreamDefinition[] behind =
+        StreamDefinition[] page =
         [
             .. context.Catalog.Current.Streams
                 .Where(stream => wire.Value.TableName is null || stream.TableName == wire.Value.TableName)
                 .Where(stream => wire.Value.AfterArn is null || IsBehind(stream, after))
-                .Take(wire.Value.Limit + 1),
+                .OrderBy(static stream => stream.TableName, StringComparer.Ordinal)
+                .ThenByDescending(static stream => stream.Label, StringComparer.Ordinal)
+                .Take(wire.Value.Limit),
         ];
-        bool hasMore = behind.Length > wire.Value.Limit;
-        StreamDefinition[] page = hasMore ? behind[..^1] : behind;
-        return new StreamsPage(page, hasMore ? StreamArns.Of(page[^1], context.Options) : null);
+        return new StreamsPage(page, page.Length == wire.Value.Limit ? StreamArns.Of(page[^1], context.Options) : null);
     }
 
     private static bool IsBehind(StreamDefinition stream, (string Table, string Label) place)
     {
         int order = string.CompareOrdinal(stream.TableName, place.Table);
-        return order > 0 || (order == 0 && string.CompareOrdinal(stream.Label, place.Label) > 0);
+        return order > 0 || (order == 0 && string.CompareOrdinal(stream.Label, place.Label) < 0);
     }
 }
 
-/// <param name="LastArn">Null: there are no more.</param>
+/// <param name="LastArn">Null if the page is not full.</param>
 internal sealed record StreamsPage(IReadOnlyList<StreamDefinition> Streams, string? LastArn);

@@ -43,7 +43,7 @@ internal sealed record ListStreamsWire(string? TableName, string? AfterArn, int 
     /// <summary>From the members as they came; null: absent.</summary>
     public static Outcome<ListStreamsWire> Of(string? table, string? after, int? limit, RouterOptions options)
     {
-        Constraints constraints = default;
+        Constraints constraints = new() { HidesValues = true };
         constraints.Range(limit, 1, Limits.StreamsPageMax, "limit");
         if (after is not null)
         {

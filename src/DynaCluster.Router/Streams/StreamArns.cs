@@ -20,7 +20,7 @@ internal static class StreamArns
     {
         if (Split(arn, context.Options) is not var (table, label))
         {
-            return ApiErrors.InvalidStreamArn(arn);
+            return ApiErrors.InvalidStreamArn;
         }
 
         return context.Catalog.Current.FindStream(table, label) is { } stream

@@ -31,9 +31,9 @@ internal sealed class CreateTableOperation(RouterContext context) : DynamoOperat
         }
 
         Outcome<TableDefinition> draft = TableDraft.Create(wire.Value);
-        if (draft.Error is not null)
+        if ((draft.Error ?? (context.Options.IsStrict ? StrictTableRules.Check(wire.Value) : null)) is { } invalid)
         {
-            return draft.Error;
+            return invalid;
         }
 
         var change = new CatalogRequest { CreateTable = new CreateTableChange { Draft = draft.Value } };

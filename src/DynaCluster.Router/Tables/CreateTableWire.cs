@@ -61,11 +61,10 @@ public sealed class CreateTableWire
         TableConstraints.CheckKeySchema(members.KeySchema, "keySchema", ref constraints);
         IndexConstraints.Check(members.GlobalIndexes, ref constraints);
         TableConstraints.CheckLocalIndexes(members.LocalIndexes, ref constraints);
-        TableConstraints.CheckTableClass(members.TableClass, ref constraints);
         TableConstraints.CheckStream(members.Stream, ref constraints);
         TagConstraints.Check(members.Tags, ref constraints);
         TableConstraints.CheckWarm(members.Warm, "", ref constraints);
-        if (constraints.Error is { } error)
+        if ((constraints.Error ?? TableConstraints.CheckTableClass(members.TableClass)) is { } error)
         {
             return error;
         }

@@ -33,9 +33,11 @@ internal static class IndexDescriptionJson
             json.WriteNumber("ItemCount"u8, items);
             json.WriteString("IndexArn"u8, $"{options.TableArn(table.Name)}/index/{index.Name}");
             WriteCeilings(json, index);
-            TableDescriptionJson.WriteWarmThroughput(
-                json, table.BillingMode, (index.ReadCapacityUnits, index.WriteCapacityUnits),
-                (index.WarmReadUnits, index.WarmWriteUnits));
+            if (!options.IsStrict || index is not { Status: IndexStatus.Creating, WarmReadUnits: 0, WarmWriteUnits: 0 })
+            {
+                TableDescriptionJson.WriteWarmThroughput(json, WarmUnits.Of(table, index));
+            }
+
             json.WriteEndObject();
         }
 

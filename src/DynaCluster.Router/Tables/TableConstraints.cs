@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Tables;
@@ -64,8 +65,8 @@ internal static class TableConstraints
             "OLD_IMAGE", "KEYS_ONLY", "NEW_AND_OLD_IMAGES", "NEW_IMAGE");
     }
 
-    public static void CheckTableClass(string? tableClass, ref Constraints constraints)
-        => constraints.OneOf(tableClass, "tableClass", "STANDARD", "STANDARD_INFREQUENT_ACCESS");
+    public static ApiError? CheckTableClass(string? tableClass)
+        => tableClass is null or "STANDARD" or "STANDARD_INFREQUENT_ACCESS" ? null : ApiErrors.InvalidTableClass;
 
     /// <param name="elementsMax">Global indexes have no bound here; theirs is told in other words.</param>
     public static void CheckKeySchema(

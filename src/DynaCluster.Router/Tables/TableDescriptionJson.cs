@@ -16,17 +16,26 @@ internal static class TableDescriptionJson
         table = table.AsHere();
         json.WriteStartObject();
         json.WriteStartObject(member);
-        WriteKeys(json, table);
+        bool isComplete = !options.IsStrict || table.Status != TableStatus.Deleting; // DynamoDB omits members then
+        if (isComplete)
+        {
+            WriteKeys(json, table);
+        }
+
         json.WriteString("TableName"u8, table.Name);
         json.WriteString("TableStatus"u8, StatusWord(table.Status));
-        WriteTime(json, "CreationDateTime", table.CreatedAtMs);
+        WriteTime(json, "CreationDateTime", isComplete ? table.CreatedAtMs : 0);
         WriteBilling(json, table);
         json.WriteNumber("TableSizeBytes"u8, counts.SizeBytes);
         json.WriteNumber("ItemCount"u8, counts.Items);
         json.WriteString("TableArn"u8, options.TableArn(table.Name));
         json.WriteString("TableId"u8, table.TableUuid);
-        WriteLocalIndexes(json, table, counts, options);
-        IndexDescriptionJson.Write(json, table, counts, options);
+        if (isComplete)
+        {
+            WriteLocalIndexes(json, table, counts, options);
+            IndexDescriptionJson.Write(json, table, counts, options);
+        }
+
         WriteStream(json, table, options);
         if (table.TableClass.Length > 0)
         {
@@ -36,9 +45,11 @@ internal static class TableDescriptionJson
         }
 
         json.WriteBoolean("DeletionProtectionEnabled"u8, table.DeletionProtection);
-        WriteWarmThroughput(
-            json, table.BillingMode, (table.ReadCapacityUnits, table.WriteCapacityUnits),
-            (table.WarmReadUnits, table.WarmWriteUnits));
+        if (!options.IsStrict || table is not { Status: TableStatus.Creating, WarmReadUnits: 0, WarmWriteUnits: 0 })
+        {
+            WriteWarmThroughput(json, WarmUnits.Of(table));
+        }
+
         ReplicaDescriptionJson.Write(json, table);
         json.WriteEndObject();
         json.WriteEndObject();
@@ -124,17 +135,12 @@ internal static class TableDescriptionJson
         WriteCeilings(json, table);
     }
 
-    /// <summary>What a table or index takes at once. Nothing is throttled here, so that it is always ready; the least
-    /// numbers are those that the service begins with.</summary>
-    /// <param name="provisioned">Of the table or index.</param>
-    /// <param name="asked">0: nothing.</param>
-    internal static void WriteWarmThroughput(
-        Utf8JsonWriter json, BillingMode billing, (long Read, long Write) provisioned, (long Read, long Write) asked)
+    /// <summary>Its status is always ACTIVE, because nothing has to be prepared for it.</summary>
+    internal static void WriteWarmThroughput(Utf8JsonWriter json, WarmUnits units)
     {
-        (long read, long write) = billing == BillingMode.PayPerRequest ? (12_000, 4_000) : provisioned;
         json.WriteStartObject("WarmThroughput"u8);
-        json.WriteNumber("ReadUnitsPerSecond"u8, Math.Max(read, asked.Read));
-        json.WriteNumber("WriteUnitsPerSecond"u8, Math.Max(write, asked.Write));
+        json.WriteNumber("ReadUnitsPerSecond"u8, units.Read);
+        json.WriteNumber("WriteUnitsPerSecond"u8, units.Write);
         json.WriteString("Status"u8, "ACTIVE"u8);
         json.WriteEndObject();
     }

@@ -63,6 +63,8 @@ internal static partial class TableDraft
             .Where(index => index.KeySchema!.Exists( // required by the reader
                 key => !wire.AttributeDefinitions.Exists(defined => defined.Name == key.Name)))
             .Select(index => ApiErrors.KeysNotDefined(Names(index.KeySchema!), DefinedNames(wire)))
+            .Concat((wire.GlobalIndexes ?? []).Select(static index => CheckIndexKeys(index.KeySchema!))
+                .Where(static error => error == ApiErrors.KeyAttributeRepeated)) // before unused definitions
             .FirstOrDefault();
     }
 

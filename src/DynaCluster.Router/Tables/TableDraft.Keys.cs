@@ -13,7 +13,7 @@ internal static partial class TableDraft
             return ApiErrors.KeyWithoutDefinition;
         }
 
-        ApiError? error = CheckKeys(wire, wire.KeySchema);
+        ApiError? error = CheckKeys(wire, wire.KeySchema) ?? CheckDefinedOnce(wire);
         if (error is not null)
         {
             return error;
@@ -22,6 +22,14 @@ internal static partial class TableDraft
         bool alone = wire.LocalIndexes is null && wire.GlobalIndexes is null;
         return alone && wire.KeySchema.Count != wire.AttributeDefinitions.Count
             ? ApiErrors.KeysAndDefinitionsDiffer
+            : null;
+    }
+
+    private static ApiError? CheckDefinedOnce(CreateTableWire wire)
+    {
+        HashSet<string?> defined = new(StringComparer.Ordinal);
+        return wire.AttributeDefinitions.Find(one => !defined.Add(one.Name)) is { Name: { } repeated }
+            ? ApiErrors.AttributeDefinedTwice(repeated)
             : null;
     }
 
@@ -132,17 +140,7 @@ internal static partial class TableDraft
             used.Add(key.Name);
         }
 
-        HashSet<string?> defined = new(StringComparer.Ordinal);
-        foreach (AttributeDefinitionMember definition in wire.AttributeDefinitions)
-        {
-            if (!defined.Add(definition.Name))
-            {
-                return ApiErrors.InvalidParameter(
-                    $"Duplicate AttributeName in AttributeDefinitions: {definition.Name}");
-            }
-        }
-
-        return defined.Count == used.Count
+        return wire.AttributeDefinitions.Count == used.Count
             ? null
             : ApiErrors.DefinitionsNotUsed(DefinedNames(wire), string.Join(", ", used));
     }

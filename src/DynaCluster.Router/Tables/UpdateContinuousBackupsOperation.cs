@@ -22,6 +22,11 @@ internal sealed partial class UpdateContinuousBackupsOperation(RouterContext con
         }
 
         PointInTimeRecoverySpecification wanted = request.PointInTimeRecoverySpecification;
+        if (context.Options.IsStrict && wanted is { PointInTimeRecoveryEnabled: false, HasRecoveryPeriodInDays: true })
+        {
+            return ApiErrors.RecoveryPeriodWithoutRecovery;
+        }
+
         int period = wanted.HasRecoveryPeriodInDays ? wanted.RecoveryPeriodInDays : PeriodDaysMax;
         ProtectTableChange change = new()
         {

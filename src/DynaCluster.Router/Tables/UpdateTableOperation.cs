@@ -33,9 +33,11 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
         }
 
         Outcome<UpdateTableChange> change = ToChange(wire.Value);
-        if (change.Error is not null)
+        TableDefinition? known = context.Catalog.Current.Find(wire.Value.Name)?.Definition;
+        ApiError? error = change.Error ?? (context.Options.IsStrict ? StrictTableRules.Check(wire.Value, known) : null);
+        if (error is not null)
         {
-            return change.Error;
+            return error;
         }
 
         Outcome<TableDefinition> updated = await context.Partitions.ChangeTableAsync(

@@ -138,11 +138,10 @@ public sealed class UpdateTableWire
         TableConstraints.CheckBilling(BillingMode, Throughput, ref constraints);
         IndexConstraints.Check(GlobalIndexUpdates, ref constraints);
         TableConstraints.CheckWarm(Warm, "", ref constraints);
-        TableConstraints.CheckTableClass(TableClass, ref constraints);
         TableConstraints.CheckStream(Stream, ref constraints);
         ReplicaConstraints.Check(ReplicaUpdates, ref constraints);
         constraints.OneOf(MultiRegionConsistency, "multiRegionConsistency", "EVENTUAL", "STRONG");
-        if (constraints.Error is { } error)
+        if ((constraints.Error ?? TableConstraints.CheckTableClass(TableClass)) is { } error)
         {
             return error;
         }

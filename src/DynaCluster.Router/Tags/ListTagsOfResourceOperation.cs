@@ -10,13 +10,14 @@ internal sealed class ListTagsOfResourceOperation(RouterContext context)
     public override ValueTask<Outcome<ListTagsOfResourceResponse>> ActAsync(
         ListTagsOfResourceRequest request, CancellationToken token)
     {
-        Outcome<string> table = TagConstraints.FindTable(request.HasResourceArn ? request.ResourceArn : null, context);
-        if (table.Error is { } refusal)
+        Outcome<TaggedResource> resource =
+            TaggedResource.Find(request.HasResourceArn ? request.ResourceArn : null, context);
+        if (resource.Error is { } refusal)
         {
             return new(refusal);
         }
 
-        IEnumerable<Tag> tags = (context.Catalog.Current.Find(table.Value)?.Definition.Tags ?? [])
+        IEnumerable<Tag> tags = resource.Value.Tags
             .Select(static tag => new Tag { Key = tag.Key, Value = tag.Value });
         return new(new ListTagsOfResourceResponse { Tags = { tags } });
     }

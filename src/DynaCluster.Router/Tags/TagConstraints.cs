@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
@@ -6,39 +7,15 @@ using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Tags;
 
-/// <summary>What the service asks of tags, and of the resource that has them.</summary>
+/// <summary>What the service asks of tags.</summary>
 internal static class TagConstraints
 {
     private const int KeyLengthMax = 128;
     private const int ValueLengthMax = 256;
     private const string Reserved = "aws:";
 
-    /// <summary>The table of an ARN; tags belong to nothing else.</summary>
-    /// <param name="arn">Null: not given.</param>
-    public static Outcome<string> FindTable(string? arn, RouterContext context)
-    {
-        Constraints constraints = default;
-        constraints.Required(arn is not null, "resourceArn");
-        if (arn is null)
-        {
-            return constraints.Error!; // it is missing
-        }
-
-        if (!arn.StartsWith("arn:", StringComparison.Ordinal))
-        {
-            return ApiErrors.InvalidResourceArn(arn);
-        }
-
-        Outcome<string> name = TableNames.Resolve(arn, context.Options);
-        if (name.Error is not null)
-        {
-            return name.Error.Type == "ValidationException" ? ApiErrors.InvalidResourceArn(arn)
-                : arn.Split(':')[4] == context.Options.Account ? ApiErrors.TaggedResourceNotFound(arn)
-                : ApiErrors.TaggedResourceDenied(arn);
-        }
-
-        return context.Catalog.Current.Find(name.Value) is null ? ApiErrors.TaggedResourceNotFound(arn) : name;
-    }
+    /// <summary>CreateTable accepts more than 50 tags, but the table's definition must fit into a log entry.</summary>
+    private const int TagsBytesMax = 1024 * 1024;
 
     /// <summary>Adds what the service model refuses of a list of tags.</summary>
     public static void Check(IReadOnlyList<Tag> tags, ref Constraints constraints)
@@ -67,8 +44,13 @@ internal static class TagConstraints
         }
     }
 
-    public static ApiError? CheckKeys(IEnumerable<Tag> tags)
+    public static ApiError? CheckKeys(IReadOnlyList<Tag> tags)
     {
+        if (tags.Sum(static tag => (long)tag.CalculateSize()) > TagsBytesMax)
+        {
+            return ApiErrors.TooManyTags();
+        }
+
         HashSet<string> keys = new(StringComparer.Ordinal);
         foreach (Tag tag in tags)
         {
@@ -86,7 +68,18 @@ internal static class TagConstraints
         return null;
     }
 
+    /// <summary>Only --strict-validation checks this.</summary>
+    public static ApiError? CheckCharacters(IEnumerable<Tag> tags) => tags
+        .Select(static tag => !HasTagCharacters(tag.Key) ? ApiErrors.TagCharacters("Key", tag.Key)
+            : !HasTagCharacters(tag.Value) ? ApiErrors.TagCharacters("Value", tag.Value)
+            : null)
+        .OfType<ApiError>().FirstOrDefault();
+
     public static IEnumerable<TableTag> ToDefinitions(IEnumerable<Tag> tags)
         => tags.OrderBy(static tag => tag.Key, StringComparer.Ordinal)
             .Select(static tag => new TableTag { Key = tag.Key, Value = tag.Value });
+
+    private static bool HasTagCharacters(string text) => text.EnumerateRunes().All(static rune
+        => Rune.IsLetter(rune) || Rune.IsNumber(rune) || Rune.IsSeparator(rune)
+            || (rune.IsAscii && "_.:/=+-@".Contains((char)rune.Value, StringComparison.Ordinal)));
 }

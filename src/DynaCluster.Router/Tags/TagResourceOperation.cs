@@ -13,19 +13,21 @@ internal sealed class TagResourceOperation(RouterContext context)
     {
         Constraints constraints = default;
         TagConstraints.Check(request.Tags, ref constraints);
-        Outcome<string> table = TagConstraints.FindTable(request.HasResourceArn ? request.ResourceArn : null, context);
+        Outcome<TaggedResource> resource =
+            TaggedResource.Find(request.HasResourceArn ? request.ResourceArn : null, context);
         ApiError? refusal = constraints.Error
             ?? (request.Tags.Count == 0 ? ApiErrors.TagsMissing : null)
             ?? TagConstraints.CheckKeys(request.Tags)
-            ?? table.Error;
+            ?? (context.Options.IsStrict ? TagConstraints.CheckCharacters(request.Tags) : null)
+            ?? resource.Error;
         if (refusal is not null)
         {
             return refusal;
         }
 
-        TagTableChange change = new() { Table = table.Value, Tags = { TagConstraints.ToDefinitions(request.Tags) } };
-        Outcome<TableDefinition> tagged = await context.Partitions.ChangeTableAsync(
-            table.Value, new CatalogRequest { TagTable = change }, token);
-        return tagged.Error is { } error ? error : new TagResourceResponse();
+        TagTableChange change = new() { Tags = { TagConstraints.ToDefinitions(request.Tags) } };
+        return await resource.Value.ChangeAsync(context, change, token) is { } error
+            ? error
+            : new TagResourceResponse();
     }
 }

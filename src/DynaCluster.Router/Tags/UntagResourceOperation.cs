@@ -12,8 +12,9 @@ internal sealed class UntagResourceOperation(RouterContext context)
     public override async ValueTask<Outcome<UntagResourceResponse>> ActAsync(
         UntagResourceRequest request, CancellationToken token)
     {
-        Outcome<string> table = TagConstraints.FindTable(request.HasResourceArn ? request.ResourceArn : null, context);
-        if ((request.TagKeys.Count == 0 ? ApiErrors.TagKeysMissing : table.Error) is { } refusal)
+        Outcome<TaggedResource> resource =
+            TaggedResource.Find(request.HasResourceArn ? request.ResourceArn : null, context);
+        if ((request.TagKeys.Count == 0 ? ApiErrors.TagKeysMissing : resource.Error) is { } refusal)
         {
             return refusal;
         }
@@ -25,9 +26,9 @@ internal sealed class UntagResourceOperation(RouterContext context)
             return broken;
         }
 
-        TagTableChange change = new() { Table = table.Value, Removed = { request.TagKeys } };
-        Outcome<TableDefinition> untagged = await context.Partitions.ChangeTableAsync(
-            table.Value, new CatalogRequest { TagTable = change }, token);
-        return untagged.Error is { } error ? error : new UntagResourceResponse();
+        TagTableChange change = new() { Removed = { request.TagKeys } };
+        return await resource.Value.ChangeAsync(context, change, token) is { } error
+            ? error
+            : new UntagResourceResponse();
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
@@ -43,6 +44,12 @@ internal sealed class TransactGetItemsOperation(ItemContext context) : DynamoOpe
         if (outcome.Error is not null)
         {
             return outcome.Error;
+        }
+
+        if (context.Router.Options.IsStrict
+            && outcome.Value.Sum(static item => (long)item.Size) > Limits.TransactionBytesMax)
+        {
+            return ApiErrors.TransactionReadsTooMuch; // without the option, only each group checks its part
         }
 
         List<TableUnits> units = [];
@@ -93,34 +100,49 @@ internal sealed class TransactGetItemsOperation(ItemContext context) : DynamoOpe
         }
 
         GetItemCall[] calls = new GetItemCall[input.Items.Count];
+        ApiError? missing = null;
         for (int i = 0; i < calls.Length; i++)
         {
             Outcome<GetItemCall> call = Check(in input.Items[i].Input, scratch);
-            if (call.Error is not null)
+            if (call.Error is null)
+            {
+                calls[i] = call.Value;
+            }
+            else if (!TransactionPlaces.DefersMissingTable(call.Error, ref missing))
             {
                 return call.Error;
             }
-
-            calls[i] = call.Value;
         }
 
+        ApiError? error = missing ?? AddKeys(input, calls, scratch)
+            ?? _places.Check([.. calls.Select(static call => new ItemKey(call.Hash, call.Request.Key.ToByteArray()))]);
+        return error is null ? new TransactGetCall(calls, capacity) : error;
+    }
+
+    /// <summary>An empty key makes the request invalid. Other keys that do not fit cancel the transaction.</summary>
+    private static ApiError? AddKeys(TransactGetInput input, GetItemCall[] calls, ItemWriter scratch)
+    {
+        ApiError? cancelled = null;
         for (int i = 0; i < calls.Length; i++)
         {
             MapView key = input.Items[i].Input.Key.MapIn(scratch);
-            if (KeyRules.CheckKey(calls[i].Table, key) is { } error)
+            if (KeyRules.CheckKey(calls[i].Table, key) is not { } error)
             {
-                return TransactionPlaces.Cancelled(calls.Length, i, error);
+                ItemKey place = ItemKey.Of(calls[i].Table, key);
+                calls[i].Request.Key = UnsafeByteOperations.UnsafeWrap(place.StorageKey);
+                calls[i] = calls[i] with { Hash = place.Hash };
             }
-
-            ItemKey place = ItemKey.Of(calls[i].Table, key);
-            calls[i].Request.Key = UnsafeByteOperations.UnsafeWrap(place.StorageKey);
-            calls[i] = calls[i] with { Hash = place.Hash };
+            else if (ApiErrors.IsEmptyKey(error.Message))
+            {
+                return error;
+            }
+            else
+            {
+                cancelled ??= TransactionPlaces.Cancelled(calls.Length, i, error);
+            }
         }
 
-        return _places.Check([.. calls.Select(static call => new ItemKey(call.Hash, call.Request.Key.ToByteArray()))])
-            is { } apart
-            ? apart
-            : new TransactGetCall(calls, capacity);
+        return cancelled;
     }
 
     /// <summary>All but its key.</summary>
@@ -129,6 +151,7 @@ internal sealed class TransactGetItemsOperation(ItemContext context) : DynamoOpe
         TableLookup table = TableLookup.Find(context.Router, input.TableName);
         ApiError? error = table.NameError
             ?? input.Expressions.CheckPresence(GetItemWire.Expressions)
+            ?? StrictParameters.Check(context.Router.Options, in input.Expressions, in input.Legacy, scratch)
             ?? input.Key.Error;
         if (error is not null)
         {

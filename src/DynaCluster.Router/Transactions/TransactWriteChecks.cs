@@ -41,6 +41,7 @@ internal sealed class TransactWriteChecks(ItemContext context)
         }
 
         WriteItemCall[] calls = new WriteItemCall[requests.Length];
+        ApiError? missing = null;
         for (int i = 0; i < calls.Length; i++)
         {
             TransactAction action = input.Actions[i];
@@ -50,15 +51,17 @@ internal sealed class TransactWriteChecks(ItemContext context)
             }
 
             Outcome<WriteItemCall> call = Of(action.Kind).CheckAction(in action.Input, scratch, requests[i]);
-            if (call.Error is not null)
+            if (call.Error is null)
+            {
+                calls[i] = call.Value;
+            }
+            else if (!TransactionPlaces.DefersMissingTable(call.Error, ref missing))
             {
                 return call.Error;
             }
-
-            calls[i] = call.Value;
         }
 
-        ApiError? error = Complete(input, calls, scratch) ?? _places.Check([.. calls.Select(PlaceOf)])
+        ApiError? error = missing ?? Complete(input, calls, scratch) ?? _places.Check([.. calls.Select(PlaceOf)])
             ?? CheckSize(calls);
         return error is null
             ? new TransactWriteCall(calls, ToRequest(input, calls, scratch), capacity, metrics)
@@ -90,22 +93,29 @@ internal sealed class TransactWriteChecks(ItemContext context)
         };
     }
 
-    /// <summary>Keys that do not fit their table are the fault of one action: the transaction is cancelled.</summary>
+    /// <summary>An empty key makes the request invalid. Other keys that do not fit cancel the transaction.</summary>
     private ApiError? Complete(TransactWriteInput input, WriteItemCall[] calls, ItemWriter scratch)
     {
+        ApiError? cancelled = null;
         for (int i = 0; i < calls.Length; i++)
         {
             TransactAction action = input.Actions[i];
             Outcome<WriteItemCall> whole = Of(action.Kind).CompleteAction(in calls[i], in action.Input, scratch);
-            if (whole.Error is { } error)
+            if (whole.Error is not { } error)
             {
-                return TransactionPlaces.Cancelled(calls.Length, i, error);
+                calls[i] = whole.Value;
             }
-
-            calls[i] = whole.Value;
+            else if (ApiErrors.IsEmptyKey(error.Message))
+            {
+                return error;
+            }
+            else
+            {
+                cancelled ??= TransactionPlaces.Cancelled(calls.Length, i, error);
+            }
         }
 
-        return null;
+        return cancelled;
     }
 
     private static ApiError? CheckSize(WriteItemCall[] calls)

@@ -51,7 +51,10 @@ internal sealed class TransactWriteItemsOperation(ItemContext context) : DynamoO
             case TransactVerdict.Mismatch:
                 return ApiErrors.TokenMismatch;
             case TransactVerdict.Refused:
-                return ApiErrors.TransactionCancelled([.. answer.Actions.Select(ReasonOf)]);
+                return answer.Actions.Select(static action => action.Error?.Message ?? "")
+                    .FirstOrDefault(ApiErrors.IsEmptyKey) is { } emptyKey // an update stores one in an index key
+                    ? ApiErrors.Validation(emptyKey)
+                    : ApiErrors.TransactionCancelled([.. answer.Actions.Select(ReasonOf)]);
             default:
                 _answered.Add(call.Request.Token, call.Request.Digest);
                 form.Write(target, new TransactWriteDone(call, answer, Count(call, answer)));

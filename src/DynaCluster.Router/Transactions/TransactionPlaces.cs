@@ -35,6 +35,15 @@ internal sealed class TransactionPlaces(RouterContext context)
         return ApiErrors.TransactionCancelled(reasons);
     }
 
+    /// <summary>A missing table is reported only after the expressions of all actions were checked.</summary>
+    /// <returns>False if the error is of another kind.</returns>
+    public static bool DefersMissingTable(ApiError error, ref ApiError? missing)
+    {
+        bool isMissing = error.Type == "ResourceNotFoundException";
+        missing ??= isMissing ? error : null;
+        return isMissing;
+    }
+
     public ApiError? Check(List<ItemKey> keys)
     {
         if (BatchOutcome.HasDuplicates(keys))

@@ -5,7 +5,7 @@ namespace DynaCluster.Routing.Links;
 /// <summary>What the ways to other nodes' groups log.</summary>
 internal static partial class LinkEvents
 {
-    [LoggerMessage(EventName = "NodeUnreachable", Level = LogLevel.Warning,
+    [LoggerMessage(EventName = "NodeUnreachable",
         Message = "The groups of the node at {Address} cannot be reached and are tried again until they can: {Reason}")]
-    public static partial void NodeUnreachable(this ILogger log, string address, string reason);
+    public static partial void NodeUnreachable(this ILogger log, LogLevel level, string address, string reason);
 }

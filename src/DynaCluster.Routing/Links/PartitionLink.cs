@@ -121,7 +121,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     private async Task RunAsync()
     {
         await Task.Yield(); // connecting is none of the first caller's work
-        bool told = false;
+        Outage outage = new(_time);
         while (!_stopping.IsCancellationRequested)
         {
             try
@@ -129,17 +129,17 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
                 await ExchangeAsync(() =>
                 {
                     _backoff.Reset();
-                    told = false;
+                    outage.End();
                 });
             }
             catch (Exception e) // whatever it was: the link tries again, and says so once
             {
-                if (!told && !_stopping.IsCancellationRequested)
+                if (outage.NoteFailure() && !_stopping.IsCancellationRequested)
                 {
-                    _log.NodeUnreachable(_address, (e as RpcException)?.Status.Detail ?? e.Message);
+                    LogLevel level = outage.IsPersistent ? LogLevel.Warning : LogLevel.Information;
+                    string reason = (e as RpcException)?.Status.Detail ?? e.Message;
+                    _log.NodeUnreachable(level, _address, reason);
                 }
-
-                told = true;
             }
 
             Fail();

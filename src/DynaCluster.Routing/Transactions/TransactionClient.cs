@@ -19,6 +19,9 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
     /// <summary>A conflict is told when it was met so often: others are done within moments.</summary>
     private const int ConflictsMax = 4;
 
+    /// <summary>If the items of a read changed between these rounds, it asks their groups to delay writes.</summary>
+    private const int RoundsWithoutHold = 2;
+
     private const string ConflictType = "TransactionConflictException";
 
     private readonly ConcurrentDictionary<uint, long> _heard = new();
@@ -87,14 +90,24 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
         }
 
         TransactionPart[] parts = TransactionPart.Cut(map, hashes);
-        long[] seen = new long[parts.Length];
+        TransactReadRequest[] requests =
+            [.. parts.Select(part => new TransactReadRequest { Items = { part.Places.Select(at => items[at]) } })];
+        Outcome<IReadOnlyList<GetResponse>> outcome = await ReadInRoundsAsync(parts, requests, items.Count, token);
+        if (requests[0].Hold != 0)
+        {
+            Array.ForEach(requests, static request => request.Release = true);
+            await AskAllAsync(parts, requests, token); // a hold that this does not reach ends by itself
+        }
+
+        return outcome;
+    }
+
+    private async Task<Outcome<IReadOnlyList<GetResponse>>> ReadInRoundsAsync(
+        TransactionPart[] parts, TransactReadRequest[] requests, int count, CancellationToken token)
+    {
         for (int round = 1; ; round++)
         {
-            Outcome<TransactReadResponse>[] answers = await Task.WhenAll(parts.Select(async (part, i) =>
-                await partitions.AskAsync(
-                    part.Hash,
-                    new TransactReadRequest { Items = { part.Places.Select(at => items[at]) }, Seen = seen[i] },
-                    token)));
+            Outcome<TransactReadResponse>[] answers = await AskAllAsync(parts, requests, token);
             if (Array.Find(answers, static one => one.Error is not null).Error is { } error)
             {
                 return error;
@@ -102,25 +115,50 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
 
             // What did not change between two rounds was there at one moment between them; one group has one moment.
             bool isOfOneMoment = parts.Length == 1 || Array.TrueForAll(answers, static one => !one.Value.Changed);
-            if (isOfOneMoment && Array.TrueForAll(answers, static one => one.Value.Locked.Count == 0))
+            bool isLocked = Array.Exists(answers, static one => one.Value.Locked.Count > 0);
+            if (isOfOneMoment && !isLocked)
             {
-                return Join(parts, answers, items.Count);
+                return Join(parts, answers, count);
             }
 
             if (round >= Limits.TransactionReadRoundsMax)
             {
-                return ApiErrors.TransactionCancelled([.. ReasonsOf(parts, answers, items.Count)]);
+                return ApiErrors.TransactionCancelled([.. ReasonsOf(parts, answers, count)]);
             }
 
+            ulong hold = round == RoundsWithoutHold ? NewHold() : requests[0].Hold;
             for (int i = 0; i < parts.Length; i++)
             {
-                seen[i] = answers[i].Value.Seen;
+                requests[i].Seen = answers[i].Value.Seen;
+                requests[i].Hold = hold;
             }
 
-            if (round > 1)
+            if (round > 1 && isLocked)
             {
                 await PauseAsync(token);
             }
+        }
+    }
+
+    /// <summary>Sends copies, because a link may still use a request that it has answered with an error.</summary>
+    private Task<Outcome<TransactReadResponse>[]> AskAllAsync(
+        TransactionPart[] parts, TransactReadRequest[] requests, CancellationToken token) => Task.WhenAll(
+            parts.Select(async (part, i) => await partitions.AskAsync(
+                part.Hash,
+                new TransactReadRequest
+                {
+                    Items = { requests[i].Items },
+                    Seen = requests[i].Seen,
+                    Hold = requests[i].Hold,
+                    Release = requests[i].Release,
+                },
+                token)));
+
+    private ulong NewHold()
+    {
+        lock (_chance)
+        {
+            return (ulong)random.NextInt64(1, long.MaxValue);
         }
     }
 

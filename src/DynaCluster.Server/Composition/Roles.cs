@@ -104,6 +104,7 @@ public static class Roles
         Region = options.Region,
         Account = options.Account,
         ErrorStyle = options.ErrorStyle,
+        IsStrict = options.HasStrictValidation,
         Origins = new PageOrigins(options.Origins),
         Buckets = options.Buckets,
         PrivatePaths = [.. options.Security.Paths, options.Data],

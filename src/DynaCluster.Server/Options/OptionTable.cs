@@ -78,6 +78,10 @@ public static class OptionTable
         new("error-style", "STYLE", "How what is wrong with a request is worded: current, as DynamoDB does it "
             + "today, or earlier. Default: current.");
 
+    public static readonly OptionDefinition StrictValidation =
+        new("strict-validation", "", "Reject requests that work here but that DynamoDB rejects. Use it to test an "
+            + "application that will run on AWS.");
+
     public static readonly OptionDefinition Groups =
         new("groups", "N", "Partition groups, 1 to 128. Fixed when the folder is made. "
             + "Default: one for two processors, at most 4.");
@@ -139,9 +143,9 @@ public static class OptionTable
     public static IReadOnlyList<OptionDefinition> All { get; } =
     [
         Config, Data, Ephemeral, Bind, Insecure, Port, GrpcPort, NodePort, AdminPort, AdminBind, Advertise, Origins,
-        Zone, Roles, Join, Bootstrap, Region, Account, ErrorStyle, Groups, DiskReserve, TtlSweepInterval,
-        TtlChangeInterval, RegionBacklog, ClockOffsetMax, HoldLevel, Auth, FirstKey, Keyring, Certs, PublicCerts,
-        ClearNodePort, Proxies, MetricsToken, Buckets, Console,
+        Zone, Roles, Join, Bootstrap, Region, Account, ErrorStyle, StrictValidation, Groups, DiskReserve,
+        TtlSweepInterval, TtlChangeInterval, RegionBacklog, ClockOffsetMax, HoldLevel, Auth, FirstKey, Keyring, Certs,
+        PublicCerts, ClearNodePort, Proxies, MetricsToken, Buckets, Console,
     ];
 
     /// <summary>By its name or its variable's, however people write those.</summary>

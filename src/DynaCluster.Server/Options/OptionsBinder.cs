@@ -60,6 +60,7 @@ public sealed partial class OptionsBinder(OptionValues values)
             Region = Name(OptionTable.Region, "us-east-1"),
             Account = Account(),
             ErrorStyle = Style(),
+            HasStrictValidation = Flag(OptionTable.StrictValidation),
             HasConsole = HasConsole(),
             Groups = (int?)Number(OptionTable.Groups, 1, Limits.DataGroupsMax) ?? (ephemeral ? 1 : null),
             DiskReserveBytes = Size(OptionTable.DiskReserve) ?? (ephemeral ? 0 : null),

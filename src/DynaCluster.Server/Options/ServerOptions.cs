@@ -86,6 +86,8 @@ public sealed record ServerOptions
 
     public required ErrorStyle ErrorStyle { get; init; }
 
+    public bool HasStrictValidation { get; init; }
+
     /// <summary>Null: as the folder has it, and <see cref="GroupsDefault"/> in a new one.</summary>
     public required int? Groups { get; init; }
 

@@ -19,6 +19,9 @@ internal sealed class JoinedTrio : IAsyncDisposable
 
     public ServerProcess First => _nodes[0]!; // started before anybody has it
 
+    /// <summary>What the running processes have written.</summary>
+    public string Output => string.Concat(_nodes.Select(static node => node?.Output));
+
     /// <summary>Every group has a voter on every node when it returns.</summary>
     /// <param name="folders">Of the three nodes.</param>
     /// <param name="last">Options of the third in place of the usual ones.</param>
@@ -57,6 +60,18 @@ internal sealed class JoinedTrio : IAsyncDisposable
         }
 
         await Task.WhenAll(Enumerable.Range(0, _nodes.Length).Select(node => StartAsync(node, s_options)));
+    }
+
+    /// <summary>Stops one node in order and starts it again.</summary>
+    /// <returns>What the stopped process wrote.</returns>
+    public async Task<string> RestartAsync(int node)
+    {
+        await using ServerProcess old = _nodes[node]!; // all run
+        old.Terminate();
+        await old.WaitForExitAsync(Eventually.Patience);
+        await StartAsync(node, s_options);
+        await WaitUntilWholeAsync();
+        return old.Output;
     }
 
     public Task WaitUntilWholeAsync() => Eventually.IsSoAsync(

@@ -64,6 +64,17 @@ public sealed class RolloutTests(SharedTrio shared) : IClassFixture<SharedTrio>
     }
 
     [Fact(Explicit = true)]
+    public async Task A_join_and_a_rolling_restart_log_no_warning()
+    {
+        using TemporaryFolder folder = new();
+        await using JoinedTrio trio =
+            await JoinedTrio.StartAsync([.. "abc".Select(name => Path.Combine(folder.Path, $"{name}"))]);
+        string log = await trio.RestartAsync(0) + await trio.RestartAsync(1) + await trio.RestartAsync(2) + trio.Output;
+        Assert.Contains("\"event\":\"PeerLost\"", log, StringComparison.Ordinal);
+        Assert.All(log.Split('\n'), static line => Assert.DoesNotMatch("\"LogLevel\":\"(Warning|Error)", line));
+    }
+
+    [Fact(Explicit = true)]
     public async Task A_probe_needs_neither_key_nor_proxy()
     {
         using TemporaryFolder folder = new();

@@ -29,7 +29,7 @@ public sealed class GlobalTableTests(Target target) : ConformanceTest(target)
 
     [Fact]
     public async Task A_replica_that_is_not_there_is_not_deleted() => await RefusedAsync(
-        "Please retry the request without these replicas: [eu-west-1].",
+        "Replica specified in the Replica Update or Replica Delete action of the request was not found.",
         new ReplicationGroupUpdate { Delete = new DeleteReplicationGroupMemberAction { RegionName = "eu-west-1" } });
 
     [Fact]

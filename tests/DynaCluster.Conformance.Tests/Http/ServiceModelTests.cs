@@ -23,7 +23,10 @@ public sealed class ServiceModelTests(Target target) : ConformanceTest(target)
 
     /// <summary>Of errors that do not name the member.</summary>
     private static readonly string[] s_otherWords =
-        ["enum value set", "Atleast one Tag", "At least one of", "is not supported", "can only contain one of"];
+    [
+        "enum value set", "Atleast one Tag", "At least one of", "is not supported", "can only contain one of",
+        "Invalid table-class",
+    ];
 
     [Theory]
     [InlineData(typeof(BatchGetItemRequest), """{"RequestItems":{"$table":{"Keys":[$key]}}}""")]

@@ -83,6 +83,27 @@ public sealed partial class WireTests(Target target) : ConformanceTest(target)
     }
 
     [Fact]
+    public async Task GET_of_another_path_is_not_found()
+    {
+        using HttpResponseMessage answer = await Target.Http.GetAsync(new Uri(Target.Endpoint + "/anything"), Token);
+        Assert.Equal(HttpStatusCode.NotFound, answer.StatusCode);
+    }
+
+    [Fact]
+    public async Task A_request_for_another_service_gets_a_JSON_error_that_names_it()
+    {
+        using HttpRequestMessage request = new(HttpMethod.Post, Target.Endpoint)
+        {
+            Content = new StringContent("{}", new MediaTypeHeaderValue("application/x-amz-json-1.1")),
+            Headers = { { "X-Amz-Target", "TrentService.DescribeKey" } },
+        };
+        using HttpResponseMessage answer = await Target.Http.SendAsync(request, Token);
+        JsonElement error = JsonSerializer.Deserialize<JsonElement>(await answer.Content.ReadAsStringAsync(Token));
+        Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
+        Assert.StartsWith("The service TrentService is not supported", error.GetProperty("message").GetString());
+    }
+
+    [Fact]
     public async Task Requests_without_credentials_pass()
     {
         using HttpResponseMessage answer = await CallAsync("ListTables", "{}");

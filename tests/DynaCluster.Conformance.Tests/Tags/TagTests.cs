@@ -38,7 +38,7 @@ public sealed class TagTests(Target target) : ConformanceTest(target)
         string table = await CreateTableAsync();
         string arn = (await Client.DescribeTableAsync(table, Token)).Table.TableArn;
         List<Tag> tags = [.. Enumerable.Range(0, 51).Select(n => new Tag { Key = $"k{n}", Value = "" })];
-        await Assert.ThrowsAsync<LimitExceededException>(
+        await FailsValidationAsync(
             () => Client.TagResourceAsync(new TagResourceRequest { ResourceArn = arn, Tags = tags }, Token));
         Assert.Empty(await TagsAsync(arn));
     }

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
@@ -16,6 +17,10 @@ public sealed class DerivedState(SimulatedCluster cluster)
     {
         SortedDictionary<string, string> expected = [];
         SortedDictionary<string, string> found = [];
+        HashSet<uint> ofOtherTables = [.. cluster.Serving
+            .SelectMany(static life => life.Host?.Catalog.Current.Tables ?? [])
+            .Where(other => other.Schema.Id != table.Id)
+            .SelectMany(static other => other.Definition.GlobalIndexes.Select(static index => index.Id))];
         foreach (uint group in Groups())
         {
             if (cluster.Copy(group) is not { } copy)
@@ -31,7 +36,10 @@ public sealed class DerivedState(SimulatedCluster cluster)
             foreach ((byte[] key, byte[] entry) in Read(
                 copy.State, ColumnFamily.LocalIndex, GlobalIndexSchema.FirstId, uint.MaxValue))
             {
-                found.Add($"{group} {Convert.ToHexString(key)}", Convert.ToHexString(entry));
+                if (!ofOtherTables.Contains(BinaryPrimitives.ReadUInt32BigEndian(key)))
+                {
+                    found.Add($"{group} {Convert.ToHexString(key)}", Convert.ToHexString(entry));
+                }
             }
         }
 

@@ -21,6 +21,9 @@ public sealed class LogWatch(Action<string> found)
     /// <summary>Hears who leads.</summary>
     public Action<string> Said { get; init; } = static _ => { };
 
+    /// <summary>A larger entry could not be replicated.</summary>
+    public int EntryBytesMax { get; init; } = int.MaxValue;
+
     /// <summary>Elections that were won.</summary>
     public int LeadershipCount => _leaders.Count;
 
@@ -56,6 +59,11 @@ public sealed class LogWatch(Action<string> found)
     /// <summary>A log took an entry, by itself or from a leader.</summary>
     public void Placed(ReplicaIdentity replica, LogPosition position, LogEntryKind kind, ReadOnlySpan<byte> payload)
     {
+        if (payload.Length > EntryBytesMax)
+        {
+            found($"group {replica.Group}: {position} has {payload.Length} bytes and cannot be replicated");
+        }
+
         Entry entry = Entry.Of(kind, payload);
         if (!_placed.TryAdd((replica.Group, position), entry) && _placed[(replica.Group, position)] != entry)
         {

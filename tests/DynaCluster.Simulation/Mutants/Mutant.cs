@@ -15,6 +15,7 @@ public static class Mutant
             ["acknowledges-before-sync"] = AcknowledgesBeforeSync,
             ["answers-before-the-end"] = AnswersBeforeTheEnd,
             ["answers-refusals-at-once"] = AnswersRefusalsAtOnce,
+            ["commits-in-one-entry"] = CommitsInOneEntry,
             ["decides-too-late"] = DecidesTooLate,
             ["evaluates-before-barrier"] = EvaluatesBeforeBarrier,
             ["evaluates-upon-holes"] = static forms => EvaluatesUponHoles(forms),
@@ -80,6 +81,10 @@ public static class Mutant
     /// <summary>Trims of change logs take one change too much.</summary>
     public static NodeForms TrimsWhatIsNeeded(NodeForms forms)
         => forms with { OpenLog = static opening => opening.Open(new GreedyTrims(opening.State)) };
+
+    /// <summary>The commit of a transaction is never split, whatever the schema has become.</summary>
+    public static NodeForms CommitsInOneEntry(NodeForms forms)
+        => forms with { HasLargeTransactions = true, CommitsInOneEntry = true };
 
     /// <summary>A transaction that is sent again is another one.</summary>
     public static NodeForms RenewsTokens(NodeForms forms) => forms with { RenewsTokens = true };

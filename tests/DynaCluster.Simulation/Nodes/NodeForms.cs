@@ -69,6 +69,12 @@ public sealed record NodeForms
     /// <summary>One more table has rows that expire, and lags of that are waited for at the end.</summary>
     public bool Expires { get; init; }
 
+    /// <summary>One more table has large transactions, and a frame holds only a small entry.</summary>
+    public bool HasLargeTransactions { get; init; }
+
+    /// <summary>With large transactions: a commit is one entry, however much its effects have grown.</summary>
+    public bool CommitsInOneEntry { get; init; }
+
     public Func<SimulatedDisk, TimeProvider, ILogStore> OpenStore { get; init; }
         = static (disk, time) => new SimulatedLogStore(disk, time);
 

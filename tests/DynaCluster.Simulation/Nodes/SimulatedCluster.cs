@@ -1,9 +1,11 @@
 using DynaCluster.Consensus;
+using DynaCluster.Model;
 using DynaCluster.Model.Time;
 using DynaCluster.Replication;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Networks;
+using DynaCluster.Simulation.Workloads;
 using DynaCluster.Simulation.Worlds;
 
 namespace DynaCluster.Simulation.Nodes;
@@ -23,7 +25,11 @@ public sealed class SimulatedCluster
         Id = new Guid((int)(RegionId.Of(forms.Region) & int.MaxValue), 2, 3, [4, 5, 6, 7, 8, 9, 10, 11]);
         Found = found;
         Network = new SimulatedNetwork(world);
-        Watch = new LogWatch(found) { Said = world.Trace.Add };
+        Watch = new LogWatch(found)
+        {
+            Said = world.Trace.Add,
+            EntryBytesMax = forms.HasLargeTransactions ? LargeTransactions.FrameBytes : Limits.LogEntryBytesMax,
+        };
         QuorumPatience = TimeSpan.FromMilliseconds(world.Random.Next(200, 3000));
         Pace = forms.Paces[world.Random.Next(forms.Paces.Count)];
         Nodes = [.. Enumerable.Range(0, forms.Nodes).Select(number => new SimulatedNode(this, number))];

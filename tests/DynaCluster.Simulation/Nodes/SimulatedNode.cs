@@ -4,9 +4,11 @@ using DynaCluster.Model;
 using DynaCluster.Node.Expiry;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
+using DynaCluster.Node.Sequencing;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Logs;
+using DynaCluster.Simulation.Workloads;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -205,6 +207,9 @@ public sealed partial class SimulatedNode
                     },
                     Streams = forms.Streams,
                     Regions = forms.Regions,
+                    EntrySizes = !forms.HasLargeTransactions ? EntrySizes.Default
+                        : forms.CommitsInOneEntry ? LargeTransactions.Sizes with { TransactionBytes = int.MaxValue }
+                        : LargeTransactions.Sizes,
 
                     // Under few clients a node that gathers has one entry in flight, another one several.
                     GatheredOperations = int.IsOddInteger(Number) ? Limits.EntryGatheredOperations : 1,

@@ -72,8 +72,9 @@ public static class SimulationRun
         IndexedRows indexed = new(world, cluster, report);
         Task churning = indexed.ChurnAsync(Connect(), () => isOver);
         Leases? leases = cluster.Forms.Expires ? new Leases(cluster, report) : null;
+        LargeTransactions? large = cluster.Forms.HasLargeTransactions ? new(cluster, Connect(), report) : null;
         await Task.WhenAll(
-            [leases?.RunAsync(Connect(), operations) ?? Task.CompletedTask,
+            [leases?.RunAsync(Connect(), operations) ?? Task.CompletedTask, large?.RunAsync() ?? Task.CompletedTask,
             churn.RunAsync(operations / OperationsPerTable), .. clients.Select(client => client.RunAsync(operations)),
             .. Enumerable.Range(0, CounterClientCount).Select(_ => counter.RunAsync(Connect(), operations)),
             .. Enumerable.Range(1, SharingClientCount)
@@ -94,6 +95,7 @@ public static class SimulationRun
             counter.CheckAllAsync(Connect()), shared.CheckAllAsync(Connect()), indexed.CheckAllAsync(Connect()),
             transfers.CheckAllAsync(Connect()), appends.CheckAllAsync(Connect())]);
         await (leases?.CheckAllAsync(Connect()) ?? Task.CompletedTask);
+        await (large?.CheckAllAsync() ?? Task.CompletedTask);
         await CheckCaughtUpAsync(cluster);
         keeper.End();
         await keeping;

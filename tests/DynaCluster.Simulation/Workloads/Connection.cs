@@ -34,10 +34,17 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
     }
 
     /// <summary>Drives transactions as a router does.</summary>
-    public TransactionClient Transactions(PartitionMap map) => new(
-        new PartitionClient(
-            cluster.Forms.TransactsThrough(_channel), () => map, world.Time, new Random(world.Random.Next())),
-        new Random(world.Random.Next()));
+    /// <param name="through">Wraps the channel to the groups.</param>
+    public TransactionClient Transactions(
+        PartitionMap map, Func<IPartitionChannel, IPartitionChannel>? through = null) => new(
+            new PartitionClient(
+                (through ?? cluster.Forms.TransactsThrough)(_channel), () => map, world.Time,
+                new Random(world.Random.Next()))
+            {
+                SchemaVersion = table => cluster.Serving
+                    .Max(life => life.Host?.Catalog.Current.Find(table)?.Schema.Version) ?? 0,
+            },
+            new Random(world.Random.Next()));
 
     /// <summary>Reads until it is answered: a read that was lost is asked again.</summary>
     public async Task<GetResponse> GetAsync(GetRequest request)

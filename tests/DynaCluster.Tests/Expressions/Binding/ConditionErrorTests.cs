@@ -79,7 +79,7 @@ public sealed class ConditionErrorTests
     [Theory]
     [InlineData("attribute_exists(:n)", "attribute_exists")]
     [InlineData("attribute_not_exists(size(a))", "attribute_not_exists")]
-    [InlineData("attribute_type(:s, :s)", "attribute_type")]
+    [InlineData("attribute_type(size(a), :s)", "attribute_type")]
     public void Some_functions_want_a_path(string condition, string name)
         => Refused(condition, $"Operator or function requires a document path; operator or function: {name}");
 

@@ -165,7 +165,7 @@ public sealed class UpdateTests
     [Fact]
     public void Sums_of_more_than_38_digits_are_refused()
         => Assert.Equal(
-            "Attempting to store more than 38 significant digits in a Number",
+            "Number overflow. Attempting to store a number with magnitude larger than supported range",
             new ExpressionRequest("""{":v":1e-10}""").Apply("SET a = b + :v", """{"b":1e30}"""));
 
     [Fact]

@@ -1,9 +1,12 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Keys;
+using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Transactions;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
+using DynaCluster.Storage.Entries;
+using DynaCluster.Storage.Records;
 using DynaCluster.Tests.Node.Items;
 using DynaCluster.Tests.Node.Sequencing;
 using Google.Protobuf;
@@ -59,6 +62,18 @@ public sealed class SettleWriteTests
             AssertAppliedOnce(bed);
         });
 
+    [Fact]
+    public void A_write_whose_effects_fit_no_entry_fails_alone() => SequencerBed.RunLeading(async bed =>
+    {
+        bed.Log.CommitsAtOnce = true;
+        int before = bed.Log.Entries.Count;
+
+        Assert.NotNull((await bed.Sequencer.SubmitAsync(new OversizedWrite())).Error);
+
+        Assert.Equal(before, bed.Log.Entries.Count);
+        Assert.Null((await bed.PutAsync(NodeItems.Map(("pk", "next")))).Error);
+    });
+
     private static async Task PrepareAsync(SequencerBed bed)
     {
         bed.Log.CommitsAtOnce = true;
@@ -91,5 +106,20 @@ public sealed class SettleWriteTests
         }
 
         Assert.Equal(Items, count);
+    }
+
+    private sealed class OversizedWrite : GroupWrite<SettleResponse>
+    {
+        public override TableVersion Table => default;
+
+        public override int Bytes => 1;
+
+        public override void Evaluate(Evaluation evaluation)
+        {
+            evaluation.Put(RecordKind.PreparedTransaction, LockTable.KeyOf(0), new byte[Limits.LogEntryBytesMax]);
+            Decide(new SettleResponse());
+        }
+
+        protected override SettleResponse Failure(RequestError error) => new() { Error = error };
     }
 }

@@ -104,7 +104,7 @@ public sealed class TransactWriteTests
 
                 byte[][] keys = [.. Enumerable.Range(0, 22).Select(static number => NodeItems.Key($"{number}"))];
                 TransactResponse refused = await bed.TransactAsync("t", WriteKind.Delete, null, keys);
-                Assert.Equal(ApiErrors.TransactionTooLarge.Message, refused.Error?.Message);
+                Assert.Equal(ApiErrors.TransactionEffectsTooLarge.Message, refused.Error?.Message);
                 Assert.Equal(22, bed.TotalOf(0));
                 Assert.Equal(
                     TransactVerdict.Done, (await bed.TransactAsync("t", WriteKind.Delete, null, keys[..19])).Verdict);

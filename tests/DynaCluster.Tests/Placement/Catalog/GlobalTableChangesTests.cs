@@ -400,7 +400,12 @@ public sealed class GlobalTableChangesTests
 
     [Fact]
     public void A_replica_that_is_not_there_is_not_deleted()
-        => Assert.Contains("without these replicas: [us]", _eu.DeleteReplica("us").Error?.Message);
+    {
+        Assert.StartsWith("Replica specified in the Replica Update", _eu.DeleteReplica("us").Error?.Message);
+        _eu.AddReplica("us");
+        _eu.Settle();
+        Assert.Contains("without these replicas: [ap]", _eu.DeleteReplica("ap").Error?.Message);
+    }
 
     [Fact]
     public void A_provisioned_table_gets_no_replica()

@@ -100,8 +100,7 @@ public sealed class ReplicaUpdatesTests
         "Cannot add or delete the local region through ReplicaUpdates. Use CreateTable, DeleteTable, or UpdateTable")]
     [InlineData(
         "{\"Delete\":{\"RegionName\":\"eu-west-1\"}}",
-        "Update global table operation failed because one or more replicas were not part of the global table. Please "
-        + "retry the request without these replicas: [eu-west-1].")]
+        "Replica specified in the Replica Update or Replica Delete action of the request was not found.")]
     [InlineData(
         "{\"Create\":{\"RegionName\":\"mars\"}}",
         "Region mars is not supported. The latest version of global tables are only supported in the following "

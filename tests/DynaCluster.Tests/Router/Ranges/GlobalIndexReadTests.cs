@@ -7,6 +7,9 @@ namespace DynaCluster.Tests.Router.Ranges;
 /// <summary>Query and Scan on global indexes. JSON is written with single quotes.</summary>
 public sealed class GlobalIndexReadTests
 {
+    private const string NoEquality =
+        "HASH key attributes country, city must have equality conditions specified in the query";
+
     private const string Gap = "RANGE key attributes year must have equality conditions specified in the query "
         + "because a condition is present on key attribute month";
 
@@ -134,8 +137,8 @@ public sealed class GlobalIndexReadTests
     }
 
     [Theory]
-    [InlineData("country = :i", "Query condition missed key schema element: city")]
-    [InlineData("country = :i AND city > :r", "Query key condition not supported")]
+    [InlineData("country = :i", NoEquality)]
+    [InlineData("country = :i AND city > :r", NoEquality)]
     [InlineData("country = :i AND city = :r AND month = :1", Gap)]
     [InlineData("country = :i AND city = :r AND year > :20 AND month = :1", Gap)]
     [InlineData("country = :i AND city = :r AND z = :1", "Query condition missed key schema element: year")]

@@ -113,9 +113,10 @@ public sealed class CurrentErrorTests
     [InlineData("'Limit':0", "1 validation error detected: Value at 'Limit' failed to satisfy constraint: "
         + "Member must have value greater than or equal to 1")]
     [InlineData("'Segment':5,'TotalSegments':5",
-        "The Segment parameter is zero-based and must be less than parameter TotalSegments")]
-    [InlineData("'Select':'SPECIFIC_ATTRIBUTES'", "1 validation error detected: "
-        + "Must specify the AttributesToGet or ProjectionExpression when choosing to get SPECIFIC_ATTRIBUTES")]
+        "The Segment parameter is zero-based and must be less than parameter TotalSegments: "
+        + "Segment: 5 is not less than TotalSegments: 5")]
+    [InlineData("'Select':'SPECIFIC_ATTRIBUTES'",
+        "Must specify the AttributesToGet or ProjectionExpression when choosing to get SPECIFIC_ATTRIBUTES")]
     [InlineData("'ExclusiveStartKey':{'x':{'S':'a'}}", "The provided starting key is invalid")]
     [InlineData("'ScanFilter':{'a':{'ComparisonOperator':'NULL'}},'ConditionalOperator':'AND'",
         "ConditionalOperator can only be used when Filter or Expected has two or more elements")]
@@ -128,7 +129,8 @@ public sealed class CurrentErrorTests
         "{'TableName':'absent','KeyConditions':{'pk':{'ComparisonOperator':'EQ','AttributeValueList':[{'S':'a'}]}},"
         + "'QueryFilter':{'b':{'ComparisonOperator':'NULL'},'c':{'ComparisonOperator':'NULL'}},"
         + "'ConditionalOperator':'XOR','Select':'X'}",
-        "Failed to satisfy constraint: Member must satisfy enum value set: [ALL, OR]");
+        "Value 'XOR' at 'conditionalOperator' failed to satisfy constraint: "
+        + "Member must satisfy enum value set: [AND, OR]");
 
     [Theory]
     [InlineData("begins_with(sk, :n) AND pk = :missing", "Invalid KeyConditionExpression: Incorrect operand type for "

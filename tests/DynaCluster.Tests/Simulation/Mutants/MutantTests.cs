@@ -78,6 +78,10 @@ public sealed class MutantTests
     public void HazardT09_mutant_that_reads_through_locks_is_found()
         => AssertFound(NodeForms.Three, Mutant.ReadsThroughLocks);
 
+    [Fact(Explicit = true)]
+    public void HazardR28_mutant_that_commits_in_one_entry_is_found()
+        => AssertFound(NodeForms.Three with { HasLargeTransactions = true }, Mutant.CommitsInOneEntry);
+
     /// <param name="control">The same without the fault; null: the forms as they are.</param>
     private static void AssertFound(
         NodeForms forms, Func<NodeForms, NodeForms> mutant, Func<NodeForms, NodeForms>? control = null)

@@ -1,0 +1,82 @@
+using DynaCluster.Model;
+
+namespace DynaCluster.Node.Groups;
+
+/// <summary>Lets a read of a global index show every write that was acknowledged before it, where all groups have
+/// their only voter on this node. Test suites that were written for DynamoDB Local rely on that.</summary>
+internal static class IndexCatchUp
+{
+    private static readonly TimeSpan s_startPause = TimeSpan.FromMilliseconds(5);
+
+    /// <summary>Completes when the table's indexes have all changes that are applied now, or after
+    /// <see cref="Limits.IndexReadWait"/>.</summary>
+    public static async ValueTask WaitAsync(
+        ReplicaTable replicas, uint table, TimeProvider time, CancellationToken token)
+    {
+        List<(GroupReplica Source, long Applied)>? behind = null;
+        foreach (GroupReplica source in replicas.Unordered)
+        {
+            long applied = source.State.AppliedIndex;
+            if (source.IsAlone && NextProgress(source, table, applied) is not null)
+            {
+                (behind ??= []).Add((source, applied));
+            }
+        }
+
+        if (behind is null)
+        {
+            return;
+        }
+
+        using CancellationTokenSource late = new(Limits.IndexReadWait, time);
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
+        try
+        {
+            foreach ((GroupReplica source, long applied) in behind)
+            {
+                while (NextProgress(source, table, applied) is { } progress)
+                {
+                    await progress.WaitAsync(ending.Token);
+                }
+            }
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            // The index is far behind. The read shows what it has.
+        }
+    }
+
+    /// <returns>Null if there is nothing to wait for.</returns>
+    private static Task? NextProgress(GroupReplica source, uint table, long applied)
+    {
+        if (!source.Gate.TryEnter())
+        {
+            return null;
+        }
+
+        try
+        {
+            if (source.FindSchema(table) is not { GlobalIndexes.Count: > 0 })
+            {
+                return null;
+            }
+
+            if (source.Consumers?.ShippingOf(table) is not { } shipping)
+            {
+                return Task.Delay(s_startPause, source.Core.Time); // the leadership or the index is just beginning
+            }
+
+            if (shipping.ConfirmedIndex >= applied)
+            {
+                return null;
+            }
+
+            Task moved = shipping.NextProgress;
+            return shipping.ConfirmedIndex >= applied ? null : moved;
+        }
+        finally
+        {
+            source.Gate.Exit();
+        }
+    }
+}

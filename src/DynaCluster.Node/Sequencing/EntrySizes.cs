@@ -1,0 +1,11 @@
+using DynaCluster.Model;
+
+namespace DynaCluster.Node.Sequencing;
+
+/// <summary>Limits for the size of log entries. The simulator lowers them to reach them with small items.</summary>
+/// <param name="BatchBytes">Several writes share an entry up to this size.</param>
+/// <param name="TransactionBytes">The effects of a transaction in one entry.</param>
+public sealed record EntrySizes(int BatchBytes, int TransactionBytes)
+{
+    public static EntrySizes Default { get; } = new(Limits.EntryBytesMax, Limits.TransactionEffectBytesMax);
+}

@@ -1,0 +1,31 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Model.Items;
+using DynaCluster.Model.Tables;
+
+namespace DynaCluster.Router.Requests;
+
+/// <summary>The rules of --strict-validation for the parameters of operations on items.</summary>
+internal static class StrictParameters
+{
+    public static ApiError? Check(
+        RouterOptions options, in ExpressionMembers expressions, in LegacyMembers legacy, ItemWriter scratch)
+    {
+        if (!options.IsStrict)
+        {
+            return null;
+        }
+
+        if (legacy.EmptyMember is { } empty && expressions.Present is { Length: > 0 } present)
+        {
+            return ApiErrors.MixedParameters(empty, present);
+        }
+
+        return Math.Max(expressions.LongestName(scratch), legacy.LongestName) > Limits.AttributeNameBytesMax
+            ? ApiErrors.AttributeNameTooLong
+            : null;
+    }
+
+    public static ApiError? CheckItem(RouterOptions options, TableSchema table, MapView item)
+        => options.IsStrict ? KeyRules.CheckIndexKeySizes(table, default, item) : null;
+}
