@@ -30,6 +30,11 @@ internal sealed class ExpressionText(MapField<string, string> names, MapField<st
 
     public string Name(string name)
     {
+        if (name.Length == 0)
+        {
+            throw new ApiException(ApiErrors.StatementPathEmpty);
+        }
+
         if (names.FirstOrDefault(one => one.Value == name) is { Key: { } known })
         {
             return known;

@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
@@ -10,8 +11,8 @@ namespace DynaCluster.Router.PartiQl;
 /// itself decides.</summary>
 internal sealed class KeyRanges(KeyAttributeSchema partitionKey, KeyAttributeSchema? sortKey)
 {
-    /// <summary>AND multiplies the numbers of ranges. Above this product only one side narrows the read.</summary>
-    private const int PairsMax = 2500;
+    /// <summary>The number of reads that DynamoDB makes for one statement.</summary>
+    public const int ReadsMax = 50;
 
     /// <summary>Whether a condition had too many combinations with another one to be used.</summary>
     public bool HasIgnoredConditions { get; private set; }
@@ -34,6 +35,18 @@ internal sealed class KeyRanges(KeyAttributeSchema partitionKey, KeyAttributeSch
             => [new KeyRange(null, KeyBound.Of(prefix, closed: true), KeyBound.BehindPrefix(prefix))],
         _ => null,
     };
+
+    /// <summary>Query rejects a key that is empty or too long. This drops such partitions, which cannot exist, and
+    /// reads the whole partition for such a sort key.</summary>
+    public static List<KeyRange> WithValidKeys(IEnumerable<KeyRange> ranges) => KeyRange.Merge(ranges
+        .Where(static range => IsValid(range.Partition, Limits.PartitionKeyBytesMax))
+        .Select(static range
+            => IsValid(range.Low, Limits.SortKeyBytesMax) && IsValid(range.High, Limits.SortKeyBytesMax)
+                ? range
+                : new KeyRange(range.Partition, null, null)));
+
+    private static bool IsValid(KeyBound? bound, int bytesMax)
+        => bound is null || (bound.Bytes.Length > 0 && bound.Bytes.Length <= bytesMax);
 
     private List<KeyRange>? FindAll(StatementJunction all)
         => all.Conditions.Aggregate((List<KeyRange>?)null, (found, one) => Both(found, Find(one)));
@@ -61,13 +74,19 @@ internal sealed class KeyRanges(KeyAttributeSchema partitionKey, KeyAttributeSch
             return one ?? other;
         }
 
-        if (one.Count * other.Count > PairsMax)
+        // AND multiplies the ranges. If that gives too many, one side alone narrows the read.
+        if (one.Count * other.Count <= ReadsMax * ReadsMax)
         {
-            HasIgnoredConditions = true;
-            return one.TrueForAll(static range => range.Partition is not null) ? one : other;
+            List<KeyRange> both = KeyRange.Merge(
+                one.SelectMany(_ => other, static (left, right) => left.And(right)).OfType<KeyRange>());
+            if (both.Count <= Math.Max(ReadsMax, Math.Max(one.Count, other.Count)))
+            {
+                return both;
+            }
         }
 
-        return KeyRange.Merge(one.SelectMany(_ => other, static (left, right) => left.And(right)).OfType<KeyRange>());
+        HasIgnoredConditions = true;
+        return one.TrueForAll(static range => range.Partition is not null) ? one : other;
     }
 
     private List<KeyRange>? Compare(StatementPath path, string sign, StatementValue value)

@@ -10,9 +10,6 @@ namespace DynaCluster.Router.PartiQl;
 /// <param name="Ranges">A Query each; null: it reads everything.</param>
 internal sealed record SelectPlan(SelectStatement Select, IReadOnlyList<KeyRange>? Ranges, RangeSource Source)
 {
-    /// <summary>The number of reads that DynamoDB makes for one statement.</summary>
-    private const int StrictRangesMax = 50;
-
     private KeyAttributeSchema PartitionKey => Source.PartitionKey[0];
 
     private KeyAttributeSchema? SortKey => Source.SortKey.Count == 0 ? null : Source.SortKey[0];
@@ -36,9 +33,9 @@ internal sealed record SelectPlan(SelectStatement Select, IReadOnlyList<KeyRange
         KeyRanges finder = new(source.PartitionKey[0], sortKey);
         List<KeyRange>? ranges = finder.Find(select.Where);
         bool isQuery = ranges?.TrueForAll(static one => one.Partition is not null) == true;
-        if (isStrict && isQuery && (ranges?.Count > StrictRangesMax || finder.HasIgnoredConditions))
+        if (isQuery && ranges is not null && (ranges.Count > KeyRanges.ReadsMax || finder.HasIgnoredConditions))
         {
-            throw new ApiException(ApiErrors.TooManyReads);
+            ranges = isStrict ? throw new ApiException(ApiErrors.TooManyReads) : KeyRanges.WithValidKeys(ranges);
         }
 
         SelectPlan plan = new(select, isQuery ? ranges : null, source);

@@ -14,6 +14,10 @@ internal static class StatementForms
     public static readonly DoorForm<QueryRequest, RangeReadInput, StatementPage, RangeReadDone> Query =
         new(ReadQuery, WritePage);
 
+    /// <summary>For the ranges after the first one of a page.</summary>
+    public static readonly DoorForm<QueryRequest, RangeReadInput, StatementPage, RangeReadDone> NextQuery =
+        new(ReadNextQuery, WritePage);
+
     public static readonly DoorForm<ScanRequest, RangeReadInput, StatementPage, RangeReadDone> Scan =
         new(ReadScan, WritePage);
 
@@ -21,6 +25,12 @@ internal static class StatementForms
     {
         ReadForms.Query.Read(request, scratch, ref input);
         input.IsStatement = true;
+    }
+
+    private static void ReadNextQuery(QueryRequest request, ItemWriter scratch, ref RangeReadInput input)
+    {
+        ReadQuery(request, scratch, ref input);
+        input.ContinuesPage = true;
     }
 
     private static void ReadScan(ScanRequest request, ItemWriter scratch, ref RangeReadInput input)

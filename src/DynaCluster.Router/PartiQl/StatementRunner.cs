@@ -142,7 +142,9 @@ internal sealed class StatementRunner(ItemContext context)
             }
 
             StatementPage page = new();
-            if (await _query.ExecuteAsync(StatementForms.Query, query, page, token) is { } error)
+            ApiError? error = await _query.ExecuteAsync(
+                at == place.Range ? StatementForms.Query : StatementForms.NextQuery, query, page, token);
+            if (error is not null)
             {
                 return error;
             }

@@ -78,6 +78,7 @@ internal sealed class QueryOperation(ItemContext context) : RangeReadOperation("
             Projection = plans.Value.Projection,
             Hashes = new HashInterval(range.Hash, range.Hash),
             Keys = range,
+            ContinuesPage = input.ContinuesPage,
             After = start.Value.StorageKey,
         };
     }

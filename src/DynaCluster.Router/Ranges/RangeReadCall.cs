@@ -42,6 +42,9 @@ internal sealed class RangeReadCall
     /// <summary>Storage key behind which to begin; empty: at the edge.</summary>
     public required ByteString After { get; init; }
 
+    /// <summary>An earlier Query of the same statement has already waited for the index.</summary>
+    public bool ContinuesPage { get; init; }
+
     /// <summary>Whether a page that stopped at this key needs no LastEvaluatedKey.</summary>
     public bool EndsAt(ByteString lastKey)
         => Keys is { } keys && !Source.IsIndex
@@ -71,7 +74,7 @@ internal sealed class RangeReadCall
             Filter = Filter,
             Projection = Projection,
             Select = Select,
-            ContinuesPage = !page.IsEmpty,
+            ContinuesPage = ContinuesPage || !page.IsEmpty,
         };
     }
 }

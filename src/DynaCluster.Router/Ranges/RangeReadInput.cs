@@ -24,6 +24,9 @@ internal struct RangeReadInput
     /// </summary>
     public bool IsStatement;
 
+    /// <inheritdoc cref="RangeReadCall.ContinuesPage"/>
+    public bool ContinuesPage;
+
     public readonly bool Projects => Expressions.Projection is not null || Legacy.Projects;
 
     /// <summary>Takes the member that the reader stands on, if both operations have it.</summary>

@@ -69,7 +69,7 @@ public sealed class ConcurrentReadTests : IAsyncLifetime
     [Fact(Explicit = true)]
     public async Task TransactGetItems_makes_progress_under_constant_writes_and_fails_none_of_them()
     {
-        const int Writers = 4, ItemsEach = 3, Reads = 60, Attempts = 3;
+        const int Writers = 4, ItemsEach = 3, Reads = 60;
         await Clients.CreateTableAsync(_client, "hot");
         using CancellationTokenSource stop = new();
         Task writing = Task.WhenAll(Enumerable.Range(0, Writers).Select(async writer =>
@@ -88,24 +88,33 @@ public sealed class ConcurrentReadTests : IAsyncLifetime
             })],
         };
         int succeeded = 0;
-        for (int attempt = 0; attempt < Reads * Attempts && succeeded < Reads; attempt++)
+        for (int i = 0; i < Reads; i++)
         {
-            try
+            if (await ReadAsync(read) is { } items)
             {
-                IEnumerable<int> values = (await _client.TransactGetItemsAsync(read, Token)).Responses.Select(
+                IEnumerable<int> values = items.Select(
                     static one => int.Parse(one.Item?.GetValueOrDefault("n")?.S ?? "0", provider: null));
                 Assert.All(values.Chunk(ItemsEach), static own
                     => Assert.True(own.SequenceEqual(own.OrderDescending()) && own[0] - own[^1] <= 1));
                 succeeded++;
             }
-            catch (TransactionCanceledException)
-            {
-                // A machine that stalls for longer than a hold lasts can still cause this.
-            }
         }
 
         await stop.CancelAsync();
         await writing;
-        Assert.Equal(Reads, succeeded);
+        Assert.InRange(succeeded, Reads * 95 / 100, Reads);
+    }
+
+    /// <returns>Null if it was cancelled. SDKs do not retry that.</returns>
+    private async Task<List<ItemResponse>?> ReadAsync(TransactGetItemsRequest read)
+    {
+        try
+        {
+            return (await _client.TransactGetItemsAsync(read, Token)).Responses;
+        }
+        catch (TransactionCanceledException)
+        {
+            return null;
+        }
     }
 }
