@@ -12,7 +12,7 @@ One test project; the arguments are xunit options, such as -class '*KillTests'
   conformance         Black-box tests through the AWS SDK. DYNACLUSTER_ENDPOINT=URL selects another target.
   conformance-auth    The same with access keys, against one process and against three nodes with TLS.
   conformance-moving  The same against three nodes whose leaders move all the time.
-  cluster             Tests with real processes, including those that dotnet test leaves out.
+  cluster             Tests with real processes, also the slow ones, except those of the suites below.
 
 Source code
   format              The whitespace of the C# files. ./dev generate format corrects it.
@@ -20,7 +20,8 @@ Source code
 
 Use from outside
   samples             The sample applications against a new server.
-  clients             The AWS CLI, SDKs and object mappers of other languages. Needs node, boto3 and the AWS CLI.
+  clients             The AWS CLI, SDKs and object mappers of other languages. Needs node, boto3, the AWS CLI
+                      and Chromium.
   console             The console in headless Chromium, with screenshots in artifacts/console.
   upgrade             A rolling upgrade and a rollback under load. --from COMMIT selects the earlier version.
   release             Make a release with the suffix -dev.0, try each part, and run conformance against its server.

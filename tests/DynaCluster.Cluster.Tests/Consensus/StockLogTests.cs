@@ -9,9 +9,8 @@ namespace DynaCluster.Cluster.Tests.Consensus;
 /// <summary>
 /// Why the log is our own. The same case for both: the disks of the two followers stand still, a client writes, all
 /// three processes are killed, and the two followers return. The consensus library's own write-ahead log lets a
-/// follower acknowledge what it has not flushed. Only ./dev test histories runs this: the library rarely changes.
+/// follower acknowledge what it has not flushed.
 /// </summary>
-[Trait("Suite", "histories")]
 public sealed class StockLogTests
 {
     private const string First = "1";
@@ -23,6 +22,7 @@ public sealed class StockLogTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "histories")] // the library rarely changes
     public async Task Stock_log_loses_an_acknowledged_write_when_two_followers_are_killed_before_their_flush()
     {
         await using StockTrio trio = new();
