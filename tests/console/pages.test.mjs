@@ -129,7 +129,7 @@ for (const hand of HANDS) {
     await user.type('Attribute with the time', 'expires')
     await user.press('Turn on')
     await user.sees('0 of 5 items would expire now.')
-    await user.confirm('Turn on')
+    await user.confirm('Turn on time to live')
     await user.sees('On: an item is deleted after the time in expires.')
     await user.type('Key', 'team')
     await user.type('Value', 'music')

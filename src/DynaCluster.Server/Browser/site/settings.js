@@ -37,7 +37,7 @@ function TimeToLive({ TableName }) {
         <button>${isOn ? 'Turn off' : 'Turn on'}</button>
       </div>
     <//>`}
-    ${sample && html`<${Dialog} title="Turn on time to live?" verb="Turn on"
+    ${sample && html`<${Dialog} title="Turn on time to live?" verb="Turn on time to live"
       act=${() => update(true, sample.attribute)} close=${() => setSample(undefined)}>
       <p class=${sample.expired > 0 ? 'notice bad' : ''}>
         ${`${count(sample.expired)} of ${countOf(sample.size, 'item')} would expire now.`}
