@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Amazon.DynamoDBv2;
 using DynaCluster.Chaos.Runs;
 using DynaCluster.Client.Admin;
@@ -11,6 +12,9 @@ namespace DynaCluster.Cluster.Tests.Upgrades;
 [Trait("Suite", "upgrade")]
 public sealed class ProtectionUpgradeTests
 {
+    /// <summary>The first data directory format whose servers enforce credentials.</summary>
+    private const int CredentialsFormat = 2;
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact(Explicit = true)]
@@ -23,6 +27,7 @@ public sealed class ProtectionUpgradeTests
         using AmazonDynamoDBClient open = trio.CreateClient();
         MixedLoad before = new(open, "before", callers: 4);
         await before.CreateTableAsync();
+        int formerFormat = await ReadManifestAsync(trio, "format");
         await Clients.WaitForActiveAsync(trio.Nodes, "before"); // an earlier build may deny it until then
         await RestartUnderLoadAsync(trio, before, [.. site.Options, "--clear-node-port", "--auth", "observe"]);
         int written = (await open.ScanAsync(new() { TableName = "before", ConsistentRead = true }, Token)).Items.Count;
@@ -41,11 +46,19 @@ public sealed class ProtectionUpgradeTests
         (_, IReadOnlyList<string> differing) = await DigestCheck.RunAsync(trio.Watch, ServerTrio.Count, Token);
         Assert.Empty(differing);
 
-        await trio.Nodes.TerminateAsync(0);
-        trio.Nodes.Start(0, former);
-        await Eventually.IsSoAsync("it has stopped", () => Task.FromResult(!trio.Nodes.IsRunning(0)));
-        Assert.Contains("written by a newer dynacluster", await File.ReadAllTextAsync(trio.Nodes.Places[0].Log, Token));
+        Assert.Equal(CredentialsFormat, await ReadManifestAsync(trio, "minimumReader"));
+        if (formerFormat < CredentialsFormat) // later builds enforce credentials themselves
+        {
+            await trio.Nodes.TerminateAsync(0);
+            trio.Nodes.Start(0, former);
+            await Eventually.IsSoAsync("it has stopped", () => Task.FromResult(!trio.Nodes.IsRunning(0)));
+            Assert.Contains(
+                "written by a newer dynacluster", await File.ReadAllTextAsync(trio.Nodes.Places[0].Log, Token));
+        }
     }
+
+    private static async Task<int> ReadManifestAsync(ServerTrio trio, string member) => (int)JsonNode.Parse(
+        await File.ReadAllTextAsync(Path.Combine(trio.Nodes.Places[0].Data, "dynacluster.folder"), Token))![member]!;
 
     private static async Task RestartUnderLoadAsync(ServerTrio trio, MixedLoad load, string[] options)
     {
