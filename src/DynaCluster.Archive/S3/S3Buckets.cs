@@ -91,6 +91,10 @@ internal sealed class S3Buckets(S3Connection connection, S3Location? archive) : 
             {
                 // The credentials may be limited to a longer prefix, or to writing.
             }
+            catch (BucketException missing) when (missing.Code == S3Connection.NoSuchBucket)
+            {
+                throw new BucketException(missing.Code, $"The specified bucket does not exist: {Location}");
+            }
 
             _checked[directory] = true;
             return false;

@@ -32,6 +32,13 @@ internal sealed class RestorePlan
         {
             Add(cluster, lost, requestedMs);
         }
+
+        long time = requestedMs != 0 ? requestedMs : TimeMs;
+        Omitted.AddRange(cluster.Backups
+            .Where(job => job.Backup.IsSystem && time != 0 && job.Table.CreatedAtMs <= time
+                && time < JobView.TimeMs(job))
+            .Select(static job => $"{job.Table.Name} was not restored: it existed at that time, but was deleted at "
+                + $"{JobView.Time(JobView.TimeMs(job))}. Its system backup {job.Id.Name} has its last items."));
     }
 
     /// <summary>The time of all tables that are restored to a point in time; 0 if there are none.</summary>
@@ -39,7 +46,7 @@ internal sealed class RestorePlan
 
     public List<RestoreStep> Steps { get; } = [];
 
-    /// <summary>A sentence for each table of which the archive has nothing to restore.</summary>
+    /// <summary>A sentence for each table that is left out although it may be expected.</summary>
     public List<string> Omitted { get; } = [];
 
     /// <summary>A sentence for each table whose files for point-in-time recovery cannot be read.</summary>
@@ -108,7 +115,10 @@ internal sealed class RestorePlan
         }
         else
         {
-            Omitted.Add($"{table.Name} was not restored: {late ?? "it had no point-in-time recovery"}"
+            string reason = late ?? (table.RecoveryPeriodDays > 0
+                ? "the first copy for its point-in-time recovery was unfinished"
+                : "it had no point-in-time recovery");
+            Omitted.Add($"{table.Name} was not restored: {reason}"
                 + $", and it has no backup{(requestedMs == 0 ? "" : " up to that time")}.");
         }
     }

@@ -67,9 +67,8 @@ internal sealed partial class ImportRunner(JobContext context)
             }
         }
 
-        // Only the owner's failure ends the import, because another node may see other files or none.
-        catch (Exception fault)
-            when (fault is not (ApiException or OperationCanceledException) && job.Bucket.Node == context.Node)
+        // While the owner is a member, only its failure ends the import: another node may see other files or none.
+        catch (Exception fault) when (fault is not (ApiException or OperationCanceledException) && !HasOtherOwner(job))
         {
             (end.FailureCode, end.FailureMessage) = BucketImports.FailureOf(fault)
                 ?? (ApiErrors.InternalFailure.Type, $"{fault.GetType().Name}: {fault.Message}");
@@ -77,6 +76,9 @@ internal sealed partial class ImportRunner(JobContext context)
 
         return end;
     }
+
+    private bool HasOtherOwner(ImportJob job) => job.Bucket.Node != context.Node
+        && context.Catalog.Current.Nodes.GetValueOrDefault(job.Bucket.Node)?.State == NodeState.Active;
 
     private async Task<ImportProgress> LoadAsync(ImportJob job, IBuckets buckets, CancellationToken token)
     {
@@ -87,8 +89,7 @@ internal sealed partial class ImportRunner(JobContext context)
             () => BucketImports.Open(buckets, job.Bucket, table, Pause, token));
 
         // Two nodes may load the same rows, unless some are deletes: the slower node could bring a deleted item back.
-        if (rows.AppliesChanges && job.Bucket.Node != context.Node
-            && context.Catalog.Current.Nodes.GetValueOrDefault(job.Bucket.Node)?.State == NodeState.Active)
+        if (rows.AppliesChanges && HasOtherOwner(job))
         {
             throw new InputException(
                 $"The import contains deletes, so only node {job.Bucket.Node} can continue it. Start that node, or "
@@ -102,7 +103,7 @@ internal sealed partial class ImportRunner(JobContext context)
         if (rows.Identity != job.Source
             || !await BucketImports.OnOwnThreadAsync(() => pump.SkipDone(token.ThrowIfCancellationRequested)))
         {
-            throw new InputException(job.Bucket.Node == context.Node
+            throw new InputException(!HasOtherOwner(job)
                 ? "The files have changed since the import began. Delete the table and start the import again."
                 : $"This node sees other files than node {job.Bucket.Node}, which began the import. Start that node.");
         }

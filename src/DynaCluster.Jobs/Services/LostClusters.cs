@@ -69,7 +69,8 @@ internal sealed partial class LostClusters(ClusterArchive archive)
     private async Task<LostCluster> DescribeAsync(string timeline, CancellationToken token)
     {
         LostCluster cluster = new() { Timeline = timeline };
-        if (await ReadCatalogAsync(timeline, cluster.Problems, token) is { } catalog)
+        ArchivedCatalog? catalog = await ReadCatalogAsync(timeline, cluster.Problems, token);
+        if (catalog is not null)
         {
             (cluster.Region, cluster.WrittenAtMs) = (catalog.Cluster.Region, catalog.WrittenAtMs);
             foreach (TableDefinition table in catalog.Tables.Where(static one => one.Status != TableStatus.Deleting))
@@ -99,6 +100,11 @@ internal sealed partial class LostClusters(ClusterArchive archive)
             }
         }
 
+        cluster.Problems.Add((catalog?.Tables ?? [])
+            .Where(table => table is { Status: TableStatus.Deleting, RecoveryWindow.CopiedAtMs: > 0 }
+                && !cluster.Backups.Any(backup => backup.Backup.IsSystem && backup.Table.Id == table.Id))
+            .Select(static table => $"The table {table.Name} was being deleted and has no system backup yet. It is "
+                + "not part of --all, but you can restore it by its name."));
         return cluster;
     }
 

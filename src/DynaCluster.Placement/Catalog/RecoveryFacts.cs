@@ -42,8 +42,9 @@ public static class RecoveryFacts
             ? ApiErrors.NodesKnowNoBackups
             : StorageNodes(nodes).Select(node => ProblemOf(state, id, node.Id) is { } problem
                 ? ApiErrors.BackupsUnavailable(
-                    $"node {node.Id} cannot use the cluster's archive ({problem.TrimEnd('.')}). Start all storage "
-                    + "nodes with the same --archive, a shared directory or s3://BUCKET/PREFIX")
+                    $"node {node.Id} cannot use the cluster's archive ({problem.TrimEnd('.')}). All storage nodes "
+                    + "need the same --archive, a shared directory or s3://BUCKET/PREFIX, and the permissions or "
+                    + "credentials to write to it")
                 : null).OfType<ApiError>().FirstOrDefault();
     }
 

@@ -69,7 +69,10 @@ public sealed class S3ArchiveTests(SeaweedServer store)
         await client.BeginExportAsync(Table, Bucket, $"{prefix}/archive");
         Assert.Equal("S3AccessDenied", (await client.WaitForEndAsync(JobKind.Export)).FailureCode);
         await client.BeginExportAsync(Table, "no-such-bucket", prefix);
-        Assert.Equal("S3NoSuchBucket", (await client.WaitForEndAsync(JobKind.Export)).FailureCode);
+        Job missing = await client.WaitForEndAsync(JobKind.Export);
+        Assert.Equal(
+            ("S3NoSuchBucket", "The specified bucket does not exist: s3://no-such-bucket"),
+            (missing.FailureCode, missing.FailureMessage));
         Assert.Equal("S3AccessDenied", (await client.ImportAsync(Bucket, $"{prefix}/archive/", "denied")).FailureCode);
     }
 

@@ -45,6 +45,27 @@ public sealed class RestorePlanTests
         Assert.StartsWith("table1 was not restored", Assert.Single(plan.Omitted), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(1500, 0)]
+    [InlineData(3000, 1)]
+    [InlineData(5000, 0)]
+    public void A_table_that_was_deleted_after_the_requested_time_is_named(long requested, int omitted)
+    {
+        Job last = Backup(2, 4000);
+        (last.Backup.IsSystem, last.Table.CreatedAtMs) = (true, 2000);
+        RestorePlan plan = new(Cluster([Table(1, 1000, 9000)], last), requested, []);
+        Assert.Equal(omitted, plan.Omitted.Count);
+        Assert.All(plan.Omitted, line => Assert.Matches($"^table2 was not restored.*{last.Id.Name}", line));
+    }
+
+    [Fact]
+    public void A_table_whose_first_copy_was_unfinished_is_not_said_to_have_had_no_recovery()
+    {
+        LostTable table = Table(1);
+        table.Table.RecoveryPeriodDays = 7;
+        Assert.Contains("first copy", Assert.Single(new RestorePlan(Cluster([table]), 0, []).Omitted));
+    }
+
     [Fact]
     public void A_damaged_journal_is_not_silently_replaced_by_an_older_backup()
     {

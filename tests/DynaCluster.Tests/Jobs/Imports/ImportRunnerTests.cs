@@ -114,6 +114,15 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
     }
 
     [Fact]
+    public async Task Any_node_fails_an_import_whose_owner_has_left_the_cluster()
+    {
+        _job.Bucket.Node = 7;
+        _bed.Write("b/rows", "{id:3}");
+        await new ImportRunner(ContextOf(node: 2)).Tasks(_catalog.Current).Single().RunAsync(Token);
+        Assert.StartsWith("The files have changed", Assert.Single(_notes).FailureMessage);
+    }
+
+    [Fact]
     public async Task A_canceled_import_stops_retrying()
     {
         ImportRunner runner = new(ContextOf(node: 1) with
