@@ -3,7 +3,7 @@ using DynaCluster.Bench.Clusters;
 namespace DynaCluster.Bench;
 
 /// <summary>Compares the server's CPU time for creating and deleting a table in a nearly full catalog with that in a
-/// nearly empty one. The other tables have streams.</summary>
+/// nearly empty one. The other tables have a stream and a GSI.</summary>
 internal static class CatalogCost
 {
     private const int FewTables = 10;
@@ -43,7 +43,11 @@ internal static class CatalogCost
     }
 
     private static string TableOf(string name) => Dataset.Table(name, sorted: false)[..^1]
-        + ""","StreamSpecification":{"StreamEnabled":true,"StreamViewType":"KEYS_ONLY"}}""";
+        + """
+            ,"StreamSpecification":{"StreamEnabled":true,"StreamViewType":"KEYS_ONLY"},
+            "GlobalSecondaryIndexes":[{"IndexName":"index","KeySchema":[{"AttributeName":"pk","KeyType":"HASH"}],
+            "Projection":{"ProjectionType":"KEYS_ONLY"}}]}
+            """;
 
     private static async Task<double> MeasureAsync(HttpClient http, Target target, int rounds)
     {

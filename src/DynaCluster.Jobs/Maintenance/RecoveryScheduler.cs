@@ -40,12 +40,21 @@ internal sealed class RecoveryScheduler(JobContext context)
         }
     }
 
+    /// <summary>Examines all protected tables once per tick, and in between only those that have changed.</summary>
     private async Task ScheduleAsync(CancellationToken token)
     {
+        CatalogTables? examined = null;
+        long roundAt = 0;
         while (true)
         {
             Task replaced = context.Catalog.Replaced;
-            foreach (TableEntry table in context.Catalog.Current.Tables.Protected)
+            CatalogTables tables = context.Catalog.Current.Tables;
+            if (examined is null || context.Time.GetElapsedTime(roundAt) >= context.Settings.Tick)
+            {
+                (examined, roundAt) = (null, context.Time.GetTimestamp());
+            }
+
+            foreach (TableEntry table in examined is null ? tables.Protected : tables.ChangesSince(examined).Stored)
             {
                 if (NextStep(context.Catalog.Current, table.Definition) is not { } request)
                 {
@@ -62,6 +71,7 @@ internal sealed class RecoveryScheduler(JobContext context)
                 }
             }
 
+            examined = tables;
             await context.WaitAsync(replaced, context.Settings.Tick, CancellationToken.None).WaitAsync(token);
             await Task.Yield();
         }

@@ -84,8 +84,14 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Back
             core.Backlog.Forget(table);
         }
 
-        foreach (uint table in wanted.Where(table => !running.ContainsKey(table)).Order())
+        foreach (uint table in wanted.Order())
         {
+            if (ShippingOf(table) is { } begun)
+            {
+                begun.NoteSchemaChange();
+                continue;
+            }
+
             var shipping = new TableShipping(table, core, parts);
             CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(token);
             _shipping = _shipping.SetItem(table, shipping);

@@ -25,6 +25,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
 
     private readonly DateTimeOffset _begun = core.Time.GetUtcNow();
     private readonly ChangeSignal _moved = new();
+    private readonly ChangeSignal _schemaChanged = new();
     private readonly ConcurrentDictionary<uint, long> _finishedAt = new();
     private volatile IndexLane[] _lanes = [];
 
@@ -73,6 +74,9 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
             Items = state.Items,
         };
     }
+
+    /// <summary>The table may have a new index to fill.</summary>
+    public void NoteSchemaChange() => _schemaChanged.Pulse();
 
     public async Task RunAsync(CancellationToken token)
     {
@@ -169,7 +173,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     {
         while (true)
         {
-            Task changed = core.SchemasChanged.Next;
+            Task changed = _schemaChanged.Next;
             GlobalIndexSchema? unfinished = await core.Reads.RunAsync(table, () => core.Schemas.Find(table)
                 ?.GlobalIndexes.FirstOrDefault(index => index.Backfill && !Read(index.Id).Finished));
             if (unfinished is null)
