@@ -5,14 +5,27 @@ namespace DynaCluster.Server.Composition;
 /// <summary>Applies the option --memory.</summary>
 internal static class ProcessMemory
 {
+    /// <summary>The runtime's threshold is at least this share of the memory, whatever the heap limit is.</summary>
+    private const double HighMemoryLoadShare = 0.9;
+
     /// <summary>Also lowers the limit of the managed heap to its share.</summary>
     /// <param name="limit">Null to size the caches from the machine or the container, and leave the heap alone.</param>
+    /// <exception cref="StartRefusedException">The limit is higher than the memory.</exception>
     public static MemoryShares Divide(long? limit)
     {
-        long available = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        GCMemoryInfo memory = GC.GetGCMemoryInfo();
+        long available = memory.TotalAvailableMemoryBytes;
         if (limit is null)
         {
             return MemoryShares.Of(available);
+        }
+
+        long physical = (long)(memory.HighMemoryLoadThresholdBytes / HighMemoryLoadShare);
+        if (limit > physical)
+        {
+            throw StartRefusedException.CannotStart(
+                $"--memory is {limit >> 20} MiB, but this machine or container has only about {physical >> 20} MiB."
+                + $"{Environment.NewLine}Give the server at most 85% of that.");
         }
 
         MemoryShares shares = MemoryShares.Within(limit.Value);

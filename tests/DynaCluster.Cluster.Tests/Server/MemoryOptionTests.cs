@@ -19,11 +19,13 @@ public sealed class MemoryOptionTests
         Assert.Equal((512, 979), (MebibytesOf("heap_limit"), MebibytesOf("cache_limit")));
     }
 
-    [Fact]
-    public async Task A_limit_that_is_too_low_is_rejected()
+    [Theory]
+    [InlineData("100MB", "memory must be at least 512MiB")]
+    [InlineData("100TiB", "this machine or container has only about")]
+    public async Task A_limit_that_is_too_low_or_too_high_is_rejected(string limit, string reason)
     {
-        (int exitCode, string output) = await ServerProcess.RunAsync("--ephemeral", "--memory", "100MB");
+        (int exitCode, string output) = await ServerProcess.RunAsync("--ephemeral", "--memory", limit);
         Assert.NotEqual(0, exitCode);
-        Assert.Contains("memory must be at least 512MiB", output, StringComparison.Ordinal);
+        Assert.Contains(reason, output, StringComparison.Ordinal);
     }
 }
