@@ -65,7 +65,8 @@ internal static partial class ServerEvents
 
     [LoggerMessage(EventName = "ExportMisconfigured", Level = LogLevel.Warning,
         Message = "No traces or metrics are sent, because the exporter rejects its settings ({Reason}). Check "
-            + "{Variables}: headers have the form name=value and no comma within a value, and named files must exist")]
+            + "{Variables}: headers have the form name=value and no comma within a value, intervals are above 0, and "
+            + "named files must exist")]
     public static partial void ExportMisconfigured(this ILogger logger, string reason, string variables);
 
     [LoggerMessage(EventId = 14, EventName = "ExportFailed", Level = LogLevel.Warning,
