@@ -63,7 +63,7 @@ internal sealed class SlowDisk : IDisposable
         return Footprint.Judge(share >= 0.99 && bypasses == 0,
                 $"{share:P2} of all bytes read were delayed; {bypasses} mappings of table files or io_uring")
             & Footprint.Judge(other == 0,
-                $"delayed reads: {pool} by the read pool, {background} by compactions, {other} by other threads");
+                $"delayed reads: {pool} by the read pool, {background} by background threads, {other} by others");
     }
 
     public void Dispose()

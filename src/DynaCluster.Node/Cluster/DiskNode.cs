@@ -35,21 +35,21 @@ public sealed class DiskNode : IAsyncDisposable
     private readonly NodeLogThread _logThread;
     private readonly ReplicaSupply _supply;
     private readonly DiskReserve _reserve;
-    private readonly ReadPool _reads = ReadPool.ForProcessors(Environment.ProcessorCount);
+    private readonly ReadPool _reads;
     private readonly long _heldAtStart;
     private readonly NodeHost? _host;
     private bool _disposed;
 
     private DiskNode(DiskNodeSettings settings, DiskNodeParts parts, ILoggerFactory logging, FatalStop fatal)
     {
-        string folder = settings.Folder;
-        _identity = parts.Identity;
+        (string folder, _identity) = (settings.Folder, parts.Identity);
         Guid cluster = _identity.Cluster;
         _heldAtStart = DiskSpace.MeasureHeld(folder);
         var shares = new DiskShares(SpaceFor(folder).Room);
         _reserve = new DiskReserve(
             () => SpaceFor(folder), settings.ReserveBytes, BallastOf(settings, shares), settings.Time);
         WarnOfLittleRoom(settings, logging);
+        _reads = ReadPool.For(Environment.ProcessorCount, settings.Memory.HeapBytes);
         _resources = RocksResources.For(settings.Memory, shares);
         _store = SegmentLogStore.Open(Path.Combine(folder, "raftlog"), segmentBytes: shares.LogSegmentBytes);
         var log = new NodeLog(_store, fatal) { Time = settings.Time, DiskReads = _reads };

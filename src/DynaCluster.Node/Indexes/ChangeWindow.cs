@@ -55,7 +55,8 @@ internal sealed class ChangeWindow(
     {
         lock (_gate)
         {
-            _chunks.RemoveAll(static one => one.Chunk is { IsCompletedSuccessfully: true, Result: null });
+            _chunks.RemoveAll(
+                static one => one.Chunk is { IsFaulted: true } or { IsCompletedSuccessfully: true, Result: null });
             if (_chunks.Find(one => one.From == from).Chunk is { } known)
             {
                 return (known, true);

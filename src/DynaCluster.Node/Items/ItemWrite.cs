@@ -34,6 +34,8 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
     public override int Bytes
         => OverheadBytes + request.Key.Length + request.Item.Length + request.Condition.Length + request.Update.Length;
 
+    public override int PrefetchedBytes => _replaced.Item.Value?.Length ?? 0;
+
     public override bool AddsChanges => true;
 
     /// <summary>What is to become of the item, when nothing was wrong.</summary>

@@ -4,6 +4,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
+using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
 using Google.Protobuf;
@@ -91,6 +92,7 @@ internal sealed class RangeRead
         long expected = Math.Min(
             _request.Limit == 0 ? bytesMax : (long)_request.Limit * TypicalItemBytes,
             isScan ? bytesMax : QueryReadaheadBytes);
+        ReadPool.NoteResultSize(expected); // the readahead takes that much for each file
         using IStorageCursor cursor = _state.OpenCursor(
             family, low, high, _request.Reverse, new CursorUse((int)expected, isScan));
         while (cursor.MoveNext())
@@ -101,6 +103,7 @@ internal sealed class RangeRead
                 continue;
             }
 
+            ReadPool.NoteResultSize(_output.Length);
             Evaluate(item, isTable ? ItemHeader.Read(cursor.Value).Size : ItemSize.OfItem(item));
             if (_response.Scanned == _request.Limit || _response.ScannedBytes >= (ulong)bytesMax
                 || _fetchedBytes >= bytesMax)

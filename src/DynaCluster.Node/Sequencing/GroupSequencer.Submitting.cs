@@ -102,7 +102,7 @@ internal sealed partial class GroupSequencer
         else if (accepting)
         {
             _parts.Metrics.Throttled(_parts.Log.Group);
-            if (write.Bytes > Limits.UncountedBytesMax)
+            if (write.QueuedBytes > Limits.UncountedBytesMax)
             {
                 write.EndBusy(); // few of them fill the queue: one that comes a little later finds room
             }

@@ -39,7 +39,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
         _parts = parts;
         _evaluation = new Evaluation(parts.State, parts.Time, parts.Random) { Sizes = parts.Sizes };
         _deadlineTicks = parts.Time.TimestampFrequency / 1000 * Limits.WriteDeadlineMilliseconds;
-        _pacer = new WritePacer(parts.State, parts.Time, _signal.Set);
+        _pacer = new WritePacer(parts.State, parts.Reads, parts.Time, _signal.Set);
         parts.InFlight.Settled = _signal.Set;
     }
 

@@ -28,8 +28,14 @@ internal abstract class GroupWrite
     /// <summary>The epoch of the group's range that the request was made for; 0: not to be compared.</summary>
     public virtual ulong RangeEpoch => 0;
 
-    /// <summary>What it takes of the queue's bounds.</summary>
+    /// <summary>The size of the request.</summary>
     public abstract int Bytes { get; }
+
+    /// <summary>The size of the items that it has prefetched and still holds.</summary>
+    public virtual int PrefetchedBytes => 0;
+
+    /// <summary>What it takes of the queue's bounds. Set when it is queued.</summary>
+    public int QueuedBytes { get; set; }
 
     /// <summary>Timestamp of its arrival in the queue.</summary>
     public long ArrivedAt { get; set; }

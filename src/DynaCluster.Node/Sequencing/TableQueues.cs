@@ -8,6 +8,9 @@ namespace DynaCluster.Node.Sequencing;
 /// </summary>
 internal sealed class TableQueues
 {
+    /// <summary>No write counts for more, so that even the largest one finds room and leaves some for others.</summary>
+    private const int WriteBytesMax = Limits.SequencerQueueBytesMax / 4;
+
     private readonly Dictionary<uint, TableQueue> _tables = [];
     private readonly Queue<TableQueue> _turns = new();
 
@@ -26,18 +29,19 @@ internal sealed class TableQueues
         }
 
         // Large writes leave room for small ones, which wait behind them.
-        int part = write.Bytes > Limits.UncountedBytesMax ? 2 : 1;
+        int bytes = write.QueuedBytes = Math.Min(write.Bytes + write.PrefetchedBytes, WriteBytesMax);
+        int part = bytes > Limits.UncountedBytesMax ? 2 : 1;
         bool full = queue.Writes.Count >= Limits.SequencerQueueOperationsMax
-            || queue.Bytes + write.Bytes > Limits.SequencerQueueBytesMax / part
-            || Bytes + write.Bytes > Limits.SequencerQueuesBytesMax / part;
+            || queue.Bytes + bytes > Limits.SequencerQueueBytesMax / part
+            || Bytes + bytes > Limits.SequencerQueuesBytesMax / part;
         if (full)
         {
             return false;
         }
 
         queue.Writes.Enqueue(write);
-        queue.Bytes += write.Bytes;
-        Bytes += write.Bytes;
+        queue.Bytes += bytes;
+        Bytes += bytes;
         Count++;
         TakeTurn(queue);
         return true;
@@ -127,8 +131,8 @@ internal sealed class TableQueues
     private GroupWrite Remove(TableQueue queue)
     {
         GroupWrite write = queue.Writes.Dequeue();
-        queue.Bytes -= write.Bytes;
-        Bytes -= write.Bytes;
+        queue.Bytes -= write.QueuedBytes;
+        Bytes -= write.QueuedBytes;
         Count--;
         return write;
     }

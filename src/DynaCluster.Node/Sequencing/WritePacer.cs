@@ -7,7 +7,8 @@ namespace DynaCluster.Node.Sequencing;
 /// thread that applies the log, and in the end stop all writes at once. Used only by the sequencer's task.
 /// </summary>
 /// <param name="resume">Called when a pause has ended.</param>
-internal sealed class WritePacer(PartitionState state, TimeProvider time, Action resume) : IDisposable
+internal sealed class WritePacer(PartitionState state, StateReads reads, TimeProvider time, Action resume)
+    : IDisposable
 {
     /// <summary>The limit when the pressure begins. It halves six times until the pressure is full.</summary>
     private const double FirstBytesPerSecond = 128 * 1024 * 1024;
@@ -18,7 +19,8 @@ internal sealed class WritePacer(PartitionState state, TimeProvider time, Action
     /// <summary>Shorter pauses are added up, because timers are not more exact.</summary>
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(2);
 
-    private (double Pressure, long At)? _measured;
+    private (Task Running, long At)? _measurement;
+    private double _pressure;
     private long _resumeAt = time.GetTimestamp();
     private ITimer? _timer;
 
@@ -40,15 +42,31 @@ internal sealed class WritePacer(PartitionState state, TimeProvider time, Action
     public TimeSpan Charge(int bytes)
     {
         long now = time.GetTimestamp();
-        if (_measured is not { } last || time.GetElapsedTime(last.At, now) >= s_measurePause)
+        if (_measurement is not { } last
+            || (last.Running.IsCompleted && time.GetElapsedTime(last.At, now) >= s_measurePause))
         {
-            _measured = last = (state.MeasureDebt().Pressure, now);
+            _measurement = (MeasureAsync(), now);
         }
 
-        double seconds = last.Pressure == 0 ? 0 : bytes * Math.Pow(2, Halvings * last.Pressure) / FirstBytesPerSecond;
+        double pressure = Volatile.Read(ref _pressure);
+        double seconds = pressure == 0 ? 0 : bytes * Math.Pow(2, Halvings * pressure) / FirstBytesPerSecond;
         _resumeAt = Math.Max(_resumeAt, now) + (long)(seconds * time.TimestampFrequency);
         return TimeSpan.FromSeconds(seconds);
     }
 
     public void Dispose() => _timer?.Dispose();
+
+    /// <summary>A measurement runs on the read pool, because it takes a lock that a compaction with a low priority may
+    /// hold. Until it has ended, the previous result applies.</summary>
+    private async Task MeasureAsync()
+    {
+        try
+        {
+            Volatile.Write(ref _pressure, (await reads.RunOnDiskAsync(0, state.MeasureDebt)).Pressure);
+        }
+        catch (ObjectDisposedException)
+        {
+            // The replica is closing.
+        }
+    }
 }

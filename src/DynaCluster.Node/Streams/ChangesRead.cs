@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Protocol;
+using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
@@ -11,6 +12,9 @@ namespace DynaCluster.Node.Streams;
 /// <summary>Reads a table's changes for one stream shard from a replica's applied state.</summary>
 internal static class ChangesRead
 {
+    private const long TypicalRecordBytes = 1024;
+    private const int ReadaheadBytes = 128 * 1024;
+
     public static ChangesResponse Read(PartitionState state, ChangesRequest request)
     {
         // In this order: a shard that is open here is closed by an entry behind the index, so everything up to the
@@ -56,7 +60,8 @@ internal static class ChangesRead
         (ChangeOffset From, ChangeOffset End) part)
     {
         using IStorageCursor cursor = state.OpenCursor(
-            ColumnFamily.Changes, part.From.Key(request.Table), part.End.Key(request.Table), reverse: false);
+            ColumnFamily.Changes, part.From.Key(request.Table), part.End.Key(request.Table), reverse: false,
+            new CursorUse((int)Math.Min(request.Limit * TypicalRecordBytes, ReadaheadBytes), IsScan: true));
         ChangeOffset next = part.From;
         long bytes = 0;
         int skipped = 0;
@@ -73,6 +78,7 @@ internal static class ChangesRead
                 return next;
             }
 
+            ReadPool.NoteResultSize(bytes);
             next = place.Next;
             if (!isShown)
             {

@@ -4,6 +4,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
+using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
@@ -28,6 +29,8 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
     /// <summary>So its place in the log is in front of all writes that it does not see.</summary>
     public override bool BeginsEntry => true;
 
+    public override int PrefetchedBytes => _found.Sum(static found => found.Value?.Length ?? 0);
+
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
     {
         _found.Clear();
@@ -35,6 +38,8 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
         int bytes = 0;
         foreach (GetRequest item in request.Items)
         {
+            ReadPool.NoteResultSize(bytes);
+
             // What lies behind the bound is looked at only if others have become smaller.
             PooledValue? found = bytes > Limits.TransactionBytesMax
                 ? null

@@ -5,6 +5,7 @@ using DynaCluster.Node.Items;
 using DynaCluster.Node.Recovery;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
+using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
@@ -41,6 +42,8 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     public override int Bytes { get; }
 
+    public override int PrefetchedBytes => _actions.Sum(static action => action.PrefetchedBytes);
+
     public override bool AddsChanges => true;
 
     /// <summary>Has the group learn the tables that it does not know yet, then decides.</summary>
@@ -62,9 +65,12 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
     {
         _schemas = schemas;
+        int bytes = 0;
         foreach (ItemWrite action in _actions)
         {
+            ReadPool.NoteResultSize(bytes);
             action.Prefetch(state, schemas);
+            bytes += action.PrefetchedBytes;
         }
     }
 

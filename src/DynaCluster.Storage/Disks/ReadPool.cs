@@ -8,9 +8,18 @@ namespace DynaCluster.Storage.Disks;
 /// table with many misses does not delay the others. Threads start on demand and end when they are idle. Thread-safe.
 /// </summary>
 /// <param name="threadsMax">The most reads that are sent to the disk at once.</param>
-public sealed class ReadPool(int threadsMax) : ReadScheduler
+/// <param name="largeReadsMax">The most reads that build a large result at once.</param>
+public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadScheduler
 {
     private const int StackBytes = 1024 * 1024;
+    private const int SmallResultBytesMax = 64 * 1024;
+
+    /// <summary>A page of 1 MB takes about 4 MB while it is built, so large reads take an eighth of the heap.</summary>
+    private const long HeapBytesPerLargeRead = 32 * 1024 * 1024;
+
+    /// <summary>The pool whose read this thread is running, until that read has a place for a large result.</summary>
+    [ThreadStatic]
+    private static ReadPool? s_ofSmallRead;
 
     private static readonly TimeSpan s_idleTime = TimeSpan.FromSeconds(30);
 
@@ -24,13 +33,28 @@ public sealed class ReadPool(int threadsMax) : ReadScheduler
     private readonly List<Worker> _idle = [];
 
     private readonly int _tableThreadsMax = Math.Max(1, threadsMax * 3 / 4);
+    private readonly object _largeGate = new();
     private int _threads;
+    private long _largeBegun;
+    private long _largeEnded;
 
     public int Waiting { get; private set; }
 
     public int Running { get; private set; }
 
-    public static ReadPool ForProcessors(int processors) => new(Math.Clamp(16 * processors, 64, 256));
+    public static ReadPool For(int processors, long heapBytes) => new(
+        Math.Clamp(16 * processors, 64, 256), (int)Math.Clamp(heapBytes / HeapBytesPerLargeRead, 4, 256));
+
+    /// <summary>A read calls this while its result grows. If the result is large and the read runs on a pool, it waits
+    /// until few enough other large reads are running.</summary>
+    public static void NoteResultSize(long bytes)
+    {
+        if (bytes > SmallResultBytesMax && s_ofSmallRead is { } pool)
+        {
+            s_ofSmallRead = null;
+            pool.BeginLargeRead();
+        }
+    }
 
     public override bool IsFull(uint table)
     {
@@ -42,7 +66,7 @@ public sealed class ReadPool(int threadsMax) : ReadScheduler
 
     public override Task<T> RunAsync<T>(uint table, Func<T> read)
     {
-        Read<T> work = new(read);
+        Read<T> work = new(this, read);
         Worker? woken = null;
         bool starts = false;
         lock (_lock)
@@ -74,6 +98,39 @@ public sealed class ReadPool(int threadsMax) : ReadScheduler
         }
 
         return work.Task;
+    }
+
+    private void BeginLargeRead()
+    {
+        lock (_largeGate)
+        {
+            for (long ticket = _largeBegun++; ticket - _largeEnded >= largeReadsMax;)
+            {
+                Monitor.Wait(_largeGate);
+            }
+        }
+    }
+
+    private T Run<T>(Func<T> read)
+    {
+        s_ofSmallRead = this;
+        try
+        {
+            return read();
+        }
+        finally
+        {
+            if (s_ofSmallRead is null)
+            {
+                lock (_largeGate)
+                {
+                    _largeEnded++;
+                    Monitor.PulseAll(_largeGate);
+                }
+            }
+
+            s_ofSmallRead = null;
+        }
     }
 
     private void Work()
@@ -158,14 +215,14 @@ public sealed class ReadPool(int threadsMax) : ReadScheduler
         public bool IsReady { get; set; }
     }
 
-    private sealed class Read<T>(Func<T> read)
+    private sealed class Read<T>(ReadPool pool, Func<T> read)
         : TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         public void Run()
         {
             try
             {
-                SetResult(read());
+                SetResult(pool.Run(read));
             }
             catch (Exception failure)
             {

@@ -8,18 +8,19 @@ namespace DynaCluster.Storage.Engines;
 /// </summary>
 public sealed class PooledValue : IDisposable
 {
-    private readonly int _length;
     private byte[]? _array;
 
     public PooledValue(ReadOnlySpan<byte> value)
     {
         _array = ArrayPool<byte>.Shared.Rent(value.Length);
-        _length = value.Length;
+        Length = value.Length;
         value.CopyTo(_array);
     }
 
+    public int Length { get; }
+
     public ReadOnlyMemory<byte> Memory
-        => _array.AsMemory(0, _array is null ? throw new ObjectDisposedException(nameof(PooledValue)) : _length);
+        => _array.AsMemory(0, _array is null ? throw new ObjectDisposedException(nameof(PooledValue)) : Length);
 
     public void Dispose()
     {

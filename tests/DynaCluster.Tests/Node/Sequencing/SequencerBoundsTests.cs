@@ -31,6 +31,37 @@ public sealed class SequencerBoundsTests
     }
 
     [Fact]
+    public void A_write_that_is_larger_than_the_queue_finds_room_and_leaves_room()
+    {
+        var queues = new TableQueues();
+        Assert.True(queues.TryAdd(Write(table: 1, bytes: 10)));
+        Assert.True(queues.TryAdd(Write(table: 1, bytes: 2 * Limits.SequencerQueueBytesMax)));
+        Assert.True(queues.TryAdd(Write(table: 1, bytes: 10)));
+        queues.RemoveUpTo(long.MaxValue, []);
+        Assert.Equal(0, queues.Bytes);
+    }
+
+    [Fact]
+    public void Small_writes_are_charged_for_the_large_items_that_they_hold() => SequencerBed.RunLeading(async bed =>
+    {
+        bed.Log.CommitsAtOnce = true;
+        await bed.PutAsync(NodeItems.Map(("pk", "a"), ("v", new string('x', 390_000))));
+        var queues = new TableQueues();
+        int accepted = Enumerable.Range(0, 100).Count(_ =>
+        {
+            ItemWrite delete = ItemWrite.Of(new WriteRequest
+            {
+                Kind = WriteKind.Delete,
+                Target = new Target { Table = bed.Definition.Id },
+                Key = ByteString.CopyFrom(NodeItems.StorageKey(bed.Definition, NodeItems.Key("a"))),
+            });
+            delete.Prefetch(bed.State, bed.Schemas);
+            return queues.TryAdd(delete);
+        });
+        Assert.Equal(Limits.SequencerQueueBytesMax / 2 / 390_000, accepted);
+    });
+
+    [Fact]
     public void Tables_are_served_by_bytes()
     {
         var queues = new TableQueues();

@@ -105,15 +105,7 @@ public sealed class SlowDiskTests
             {
                 bed.Definition = bed.Definition.Clone();
                 bed.Definition.Version++;
-                bed.Definition.GlobalIndexes.Add(new GlobalIndexDefinition
-                {
-                    Id = 0x80000000 + number,
-                    Name = $"index{number}",
-                    PartitionKey = { bed.Definition.PartitionKey },
-                    Projection = ProjectionType.All,
-                    Status = IndexStatus.Active,
-                    SinceVersion = bed.Definition.Version,
-                });
+                bed.Definition.GlobalIndexes.Add(IndexOf(number, bed.Definition));
                 await bed.LearnTableAsync();
                 await bed.PutAsync(NodeItems.Item($"key{number}", 1));
             }
@@ -129,6 +121,23 @@ public sealed class SlowDiskTests
             disk.SetResult();
             Assert.Equal([1u, 1u, 2u], (await read)!.For(1).Select(static entry => entry.Index - 0x80000000));
         });
+
+    [Fact]
+    public void A_failed_read_of_changes_is_not_kept_for_the_next_attempt() => SequencerBed.RunLeading(async bed =>
+    {
+        bed.Log.CommitsAtOnce = true;
+        bed.Definition = bed.Definition.Clone();
+        bed.Definition.Version++;
+        bed.Definition.GlobalIndexes.Add(IndexOf(1, bed.Definition));
+        await bed.LearnTableAsync();
+        await bed.PutAsync(NodeItems.Item("a", 1));
+        ChangeWindow window = new(
+            bed.Definition.Id, bed.State, bed.Core.Reads, bed.Schemas, static () => new PartitionMap([(1u, 0ul)]));
+        (bed.Disk.Released, bed.Engine.Misses) = (Task.FromException(new IOException()), static () => true);
+        await Assert.ThrowsAsync<IOException>(() => window.ReadAsync(new ChangeOffset(1, 0)).AsTask());
+        bed.Disk.Released = Task.CompletedTask;
+        Assert.Single((await window.ReadAsync(new ChangeOffset(1, 0)))!.For(1));
+    });
 
     [Fact]
     public void A_replica_closes_only_when_its_reads_on_the_pool_have_ended() => SequencerBed.RunLeading(async bed =>
@@ -177,4 +186,14 @@ public sealed class SlowDiskTests
             Assert.True(condition.Holds(version));
             return Task.CompletedTask;
         });
+
+    private static GlobalIndexDefinition IndexOf(uint number, TableDefinition table) => new()
+    {
+        Id = 0x80000000 + number,
+        Name = $"index{number}",
+        PartitionKey = { table.PartitionKey },
+        Projection = ProjectionType.All,
+        Status = IndexStatus.Active,
+        SinceVersion = table.Version,
+    };
 }

@@ -42,6 +42,33 @@ public sealed class ReadPoolTests : IDisposable
     }
 
     [Fact]
+    public async Task Large_reads_wait_for_each_other_and_small_ones_do_not()
+    {
+        ReadPool pool = new(threadsMax: 16, largeReadsMax: 2);
+        using CountdownEvent arrived = new(6);
+        using SemaphoreSlim admitted = new(0);
+        Task<bool>[] large = [.. Enumerable.Range(0, arrived.InitialCount).Select(_ => pool.RunAsync<bool>(1, () =>
+        {
+            arrived.Signal();
+            ReadPool.NoteResultSize(Limits.PageBytesMax);
+            ReadPool.NoteResultSize(Limits.PageBytesMax);
+            admitted.Release();
+            _disk.Wait(s_patience, Token);
+            throw new IOException();
+        }))];
+        Assert.True(arrived.Wait(s_patience, Token));
+        Assert.True(await admitted.WaitAsync(s_patience, Token) && await admitted.WaitAsync(s_patience, Token));
+        Assert.Equal(0, await pool.RunAsync(1, () =>
+        {
+            ReadPool.NoteResultSize(1024);
+            return admitted.CurrentCount;
+        }).WaitAsync(s_patience, Token));
+        _disk.Set();
+        await Assert.ThrowsAsync<IOException>(() => Task.WhenAll(large).WaitAsync(s_patience, Token));
+        Assert.Equal(4, admitted.CurrentCount);
+    }
+
+    [Fact]
     public async Task A_failed_read_fails_only_its_caller()
     {
         ReadPool pool = new(threadsMax: 1);
