@@ -2,7 +2,7 @@ using DynaCluster.Model;
 
 namespace DynaCluster.Server.Composition;
 
-/// <summary>Applies the option --memory.</summary>
+/// <summary>Applies the option --memory, and keeps the memory of an idle process low.</summary>
 internal static class ProcessMemory
 {
     /// <summary>The runtime's threshold is at least this share of the memory, whatever the heap limit is.</summary>
@@ -37,4 +37,8 @@ internal static class ProcessMemory
 
         return shares with { HeapBytes = Math.Min(shares.HeapBytes, available) };
     }
+
+    /// <summary>The start leaves about 30 MB of garbage, which an idle process would never collect.</summary>
+    public static void ReleaseGarbage()
+        => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
 }

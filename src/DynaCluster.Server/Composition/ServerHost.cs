@@ -179,6 +179,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             _log.NodePortOpen(_node.Address);
         }
 
+        ProcessMemory.ReleaseGarbage();
         if (endpoint is not null)
         {
             Announce(endpoint, grpc, admin, gate.Mode == AuthMode.On);
