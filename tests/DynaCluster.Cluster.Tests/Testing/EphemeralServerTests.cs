@@ -9,16 +9,22 @@ using DynaCluster.Testing;
 namespace DynaCluster.Cluster.Tests.Testing;
 
 /// <summary>A database for tests, as a test of somebody else has it.</summary>
-public sealed class EphemeralServerTests
+public sealed class EphemeralServerTests : IDisposable
 {
+    private const string FolderPattern = "dynacluster-ephemeral-*";
+
+    private readonly TemporaryFolder _temporary = new();
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     public EphemeralServerTests() => Environment.SetEnvironmentVariable("DYNACLUSTER_SERVER", ServerBinary.Path);
 
+    public void Dispose() => _temporary.Dispose();
+
     [Fact]
     public async Task Two_databases_side_by_side_share_nothing_and_leave_nothing()
     {
-        string[] before = Folders();
+        string[] folders;
         await using (TestDatabase one = await TestDatabase.StartAsync(token: Token))
         await using (TestDatabase other = await TestDatabase.StartAsync(["--region", "eu-west-1"], Token))
         {
@@ -29,10 +35,11 @@ public sealed class EphemeralServerTests
 
             await using DynaClient stranger = new(other.Grpc);
             Assert.Empty(await stranger.ListTablesAsync(Token).ToListAsync(Token));
-            Assert.Equal(2, Folders().Except(before).Count());
+            folders = [FolderOf(one), FolderOf(other)];
+            Assert.Distinct(folders);
         }
 
-        Assert.Empty(Folders().Except(before));
+        Assert.DoesNotContain(folders, Directory.Exists);
     }
 
     [Fact]
@@ -60,18 +67,19 @@ public sealed class EphemeralServerTests
     [Fact]
     public async Task Without_an_input_it_runs_until_a_signal_and_the_next_one_removes_what_a_killed_one_left()
     {
-        string[] before = Folders();
         const string script = "exec \"$0\" --ephemeral </dev/null";
         using Process server = Start(["/bin/sh", "-c", script, ServerBinary.Path], out _);
-        string left = Assert.Single(Folders().Except(before));
+        string left = Assert.Single(Directory.GetDirectories(_temporary.Path, FolderPattern));
         await Task.Delay(TimeSpan.FromMilliseconds(300), TimeProvider.System, Token);
         Assert.False(server.HasExited);
         server.Kill();
         await server.WaitForExitAsync(Token);
         Assert.True(Directory.Exists(left));
 
-        await using TestDatabase next = await TestDatabase.StartAsync(token: Token);
+        using Process next = Start(["--ephemeral"], out _);
         Assert.False(Directory.Exists(left));
+        next.StandardInput.Close();
+        await next.WaitForExitAsync(Token).WaitAsync(Eventually.Patience, Token);
     }
 
     [Fact]
@@ -82,12 +90,25 @@ public sealed class EphemeralServerTests
         Assert.Contains("Remove --data or --ephemeral", refusal.Message, StringComparison.Ordinal);
     }
 
-    private static string[] Folders() => Directory.GetDirectories(Path.GetTempPath(), "dynacluster-ephemeral-*");
+    /// <summary>Other programs on the machine may have such folders too, and delete them at any time.</summary>
+    private static string FolderOf(TestDatabase database)
+        => Assert.Single(Directory.GetDirectories(Path.GetTempPath(), FolderPattern), folder =>
+        {
+            try
+            {
+                return File.ReadLines(Path.Combine(folder, "operator")).Contains($"grpc_endpoint = {database.Grpc}");
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                return false;
+            }
+        });
 
     /// <param name="command">Options of the server, or a command that becomes it.</param>
-    private static Process Start(string[] command, out string endpoint)
+    private Process Start(string[] command, out string endpoint)
     {
         ProcessStartInfo start = ServerBinary.Start(command[0][0] == '/' ? command : [ServerBinary.Path, .. command]);
+        start.Environment["TMPDIR"] = _temporary.Path;
         start.RedirectStandardInput = start.RedirectStandardOutput = true;
         Process server = Process.Start(start)!; // it is made anew
         string line = server.StandardOutput.ReadLine() ?? "";
