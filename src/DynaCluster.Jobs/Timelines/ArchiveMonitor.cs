@@ -12,6 +12,10 @@ internal sealed partial class ArchiveMonitor(JobContext context, ClusterArchive 
 {
     private const int HealthyPauseTicks = 30;
 
+    /// <summary>The last report that this node sent, which its own copy of the catalog may not show for a long time.
+    /// It is empty while the outcome is unknown.</summary>
+    private ArchiveReport? _sent;
+
     [GeneratedRegex(@"\.[0-9a-f]{8}\.partial")]
     private static partial Regex TemporarySuffix { get; }
 
@@ -27,14 +31,16 @@ internal sealed partial class ArchiveMonitor(JobContext context, ClusterArchive 
         {
             ArchiveReport? before = RecoveryFacts.ReportOf(context.Catalog.Current.Recovery, context.Node);
             ArchiveReport report = await CheckAsync(before, token);
-            if (!report.Equals(before))
+            if (!report.Equals(before) || !report.Equals(_sent ?? before))
             {
                 if (report.Problem.Length > 0 && context.Catalog.Current.Recovery.ArchiveId != 0)
                 {
                     context.Log.ArchiveUnusable(archive.Location, report.Problem);
                 }
 
+                _sent = new ArchiveReport();
                 await context.AskCatalogAsync(new JobRequest { Report = report }, token);
+                _sent = report;
             }
 
             await context.DelayAsync((report.ArchiveId == 0 ? 1 : HealthyPauseTicks) * context.Settings.Tick, token);
