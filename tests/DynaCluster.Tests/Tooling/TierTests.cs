@@ -48,12 +48,16 @@ public sealed class TierTests
     {
         string[] benchmarks =
         [
-            .. from Match match in Regex.Matches(
-                   Read("bench/DynaCluster.Bench/Program.cs"), @"Command \w+ = new\(""([a-z-]+)"", (.*)")
+            .. from file in Repository.Instance.Files
+               where file.Path.StartsWith("bench/", StringComparison.Ordinal)
+               from Match match in Regex.Matches(file.Tree.ToString(), @"Command \w+ =\s+new\(\s*""([a-z-]+)"",\s+(.*)")
                where !match.Groups[2].Value.StartsWith("\"Internal:", StringComparison.Ordinal) // a child process
                select match.Groups[1].Value.Replace("-bench", "", StringComparison.Ordinal),
         ];
-        Assert.Contains("compare", benchmarks);
+        Assert.Equal(
+            Regex.Matches(Read("scripts/benchmarks.sh"), "(?m)^  ([a-z]+)  +[A-Z0-9a-z]")
+                .Select(static listed => listed.Groups[1].Value).Order(),
+            benchmarks.Order());
         Repository.AssertNone(
             benchmarks.Where(static name => !Calls(Commands, $"bench {name}")),
             "Benchmarks that no step of .ci/steps runs");
