@@ -45,6 +45,7 @@ internal sealed class WritePacer(PartitionState state, StateReads reads, TimePro
         if (_measurement is not { } last
             || (last.Running.IsCompleted && time.GetElapsedTime(last.At, now) >= s_measurePause))
         {
+            _measurement?.Running.GetAwaiter().GetResult(); // throws if the previous one has failed
             _measurement = (MeasureAsync(), now);
         }
 

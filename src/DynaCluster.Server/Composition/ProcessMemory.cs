@@ -5,7 +5,7 @@ namespace DynaCluster.Server.Composition;
 /// <summary>Applies the option --memory, and keeps the memory of an idle process low.</summary>
 internal static class ProcessMemory
 {
-    /// <summary>The runtime's threshold is at least this share of the memory, whatever the heap limit is.</summary>
+    /// <summary>By default, the runtime's threshold is at least this share of the memory.</summary>
     private const double HighMemoryLoadShare = 0.9;
 
     /// <summary>Also lowers the limit of the managed heap to its share.</summary>
@@ -20,8 +20,8 @@ internal static class ProcessMemory
             return MemoryShares.Of(available);
         }
 
-        long physical = (long)(memory.HighMemoryLoadThresholdBytes / HighMemoryLoadShare);
-        if (limit > physical)
+        long physical = Math.Max(available, (long)(memory.HighMemoryLoadThresholdBytes / HighMemoryLoadShare));
+        if (limit >> 20 > (physical >> 20) + 1) // allows for the rounding of the threshold
         {
             throw StartRefusedException.CannotStart(
                 $"--memory is {limit >> 20} MiB, but this machine or container has only about {physical >> 20} MiB."

@@ -17,9 +17,9 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
     /// <summary>A page of 1 MB takes about 4 MB while it is built, so large reads take an eighth of the heap.</summary>
     private const long HeapBytesPerLargeRead = 32 * 1024 * 1024;
 
-    /// <summary>The pool whose read this thread is running, until that read has a place for a large result.</summary>
+    /// <summary>The read that this thread is running, until it has a place for a large result.</summary>
     [ThreadStatic]
-    private static ReadPool? s_ofSmallRead;
+    private static (LargeReadGate Gate, uint Table)? s_smallRead;
 
     private static readonly TimeSpan s_idleTime = TimeSpan.FromSeconds(30);
 
@@ -33,10 +33,8 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
     private readonly List<Worker> _idle = [];
 
     private readonly int _tableThreadsMax = Math.Max(1, threadsMax * 3 / 4);
-    private readonly object _largeGate = new();
+    private readonly LargeReadGate _large = new(largeReadsMax);
     private int _threads;
-    private long _largeBegun;
-    private long _largeEnded;
 
     public int Waiting { get; private set; }
 
@@ -49,10 +47,10 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
     /// until few enough other large reads are running.</summary>
     public static void NoteResultSize(long bytes)
     {
-        if (bytes > SmallResultBytesMax && s_ofSmallRead is { } pool)
+        if (bytes > SmallResultBytesMax && s_smallRead is { } read)
         {
-            s_ofSmallRead = null;
-            pool.BeginLargeRead();
+            s_smallRead = null;
+            read.Gate.Enter(read.Table);
         }
     }
 
@@ -66,7 +64,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
 
     public override Task<T> RunAsync<T>(uint table, Func<T> read)
     {
-        Read<T> work = new(this, read);
+        Read<T> work = new(this, table, read);
         Worker? woken = null;
         bool starts = false;
         lock (_lock)
@@ -100,36 +98,21 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
         return work.Task;
     }
 
-    private void BeginLargeRead()
+    private T Run<T>(uint table, Func<T> read)
     {
-        lock (_largeGate)
-        {
-            for (long ticket = _largeBegun++; ticket - _largeEnded >= largeReadsMax;)
-            {
-                Monitor.Wait(_largeGate);
-            }
-        }
-    }
-
-    private T Run<T>(Func<T> read)
-    {
-        s_ofSmallRead = this;
+        s_smallRead = (_large, table);
         try
         {
             return read();
         }
         finally
         {
-            if (s_ofSmallRead is null)
+            if (s_smallRead is null)
             {
-                lock (_largeGate)
-                {
-                    _largeEnded++;
-                    Monitor.PulseAll(_largeGate);
-                }
+                _large.Exit(table);
             }
 
-            s_ofSmallRead = null;
+            s_smallRead = null;
         }
     }
 
@@ -215,14 +198,14 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
         public bool IsReady { get; set; }
     }
 
-    private sealed class Read<T>(ReadPool pool, Func<T> read)
+    private sealed class Read<T>(ReadPool pool, uint table, Func<T> read)
         : TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously)
     {
         public void Run()
         {
             try
             {
-                SetResult(pool.Run(read));
+                SetResult(pool.Run(table, read));
             }
             catch (Exception failure)
             {

@@ -42,9 +42,9 @@ public sealed class ReadPoolTests : IDisposable
     }
 
     [Fact]
-    public async Task Large_reads_wait_for_each_other_and_small_ones_do_not()
+    public async Task Large_reads_of_a_table_wait_for_each_other_but_delay_no_small_read_and_no_other_table()
     {
-        ReadPool pool = new(threadsMax: 16, largeReadsMax: 2);
+        ReadPool pool = new(threadsMax: 16, largeReadsMax: 3);
         using CountdownEvent arrived = new(6);
         using SemaphoreSlim admitted = new(0);
         Task<bool>[] large = [.. Enumerable.Range(0, arrived.InitialCount).Select(_ => pool.RunAsync<bool>(1, () =>
@@ -58,11 +58,15 @@ public sealed class ReadPoolTests : IDisposable
         }))];
         Assert.True(arrived.Wait(s_patience, Token));
         Assert.True(await admitted.WaitAsync(s_patience, Token) && await admitted.WaitAsync(s_patience, Token));
-        Assert.Equal(0, await pool.RunAsync(1, () =>
+        foreach ((uint table, int bytes) in ((uint, int)[])[(1, 1024), (2, Limits.PageBytesMax)])
         {
-            ReadPool.NoteResultSize(1024);
-            return admitted.CurrentCount;
-        }).WaitAsync(s_patience, Token));
+            Assert.Equal(0, await pool.RunAsync(table, () =>
+            {
+                ReadPool.NoteResultSize(bytes);
+                return admitted.CurrentCount;
+            }).WaitAsync(s_patience, Token));
+        }
+
         _disk.Set();
         await Assert.ThrowsAsync<IOException>(() => Task.WhenAll(large).WaitAsync(s_patience, Token));
         Assert.Equal(4, admitted.CurrentCount);
