@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using Amazon.DynamoDBv2.Model;
+using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Processes;
 using DynaCluster.Protocol;
 
@@ -28,7 +29,7 @@ public sealed class S3ArchiveTests(SeaweedServer store)
             await lost.Client.EnableRecoveryAsync(Table);
             await lost.Client.BackUpAsync(Table);
             backedUp = await lost.Client.ReadAsync(Table);
-            await lost.Client.WaitUntilArchivedAsync(Table);
+            await WaitUntilDefinitionIsArchivedAsync(prefix);
             await lost.Client.FillAsync(Table, Items / 2, amount: 2);
             latest = await lost.Client.ReadAsync(Table);
             await lost.Client.WaitUntilArchivedAsync(Table);
@@ -176,5 +177,15 @@ public sealed class S3ArchiveTests(SeaweedServer store)
                 """;
             call.Response.Close(Encoding.UTF8.GetBytes(body), willBlock: false);
         }
+    }
+
+    /// <summary>Table definitions reach the archive a few seconds after a change, and only another cluster shows that.
+    /// </summary>
+    private async Task WaitUntilDefinitionIsArchivedAsync(string prefix)
+    {
+        await using BackupCluster other = await BackupCluster.StartAsync(1, 1, place => store.Configure(place, prefix));
+        await Eventually.IsSoAsync("the archive has a restorable table", async () =>
+            (await other.Client.Service.ListLostClustersAsync(new(), cancellationToken: Token)).Clusters
+                .Any(static cluster => cluster.Tables.Any(static table => table.EarliestMs > 0)));
     }
 }
