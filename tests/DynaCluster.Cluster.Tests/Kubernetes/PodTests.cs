@@ -45,7 +45,13 @@ public sealed class PodTests
         await using PodSet pods = new(await Manifests.RenderAsync("zones"));
         await UnderLoadAsync(pods, async () =>
         {
-            string node = Regex.Match(await pods.DynaAsync("status"), @"\b(\d+)\b.*dynacluster-5\.").Groups[1].Value;
+            string node = "";
+            await Eventually.IsSoAsync("the first pod has learned of the last one", async () =>
+            {
+                string status = await pods.DynaAsync("status");
+                node = Regex.Match(status, @"\b(\d+)\b.*dynacluster-5\.").Groups[1].Value;
+                return node.Length > 0 ? null : status;
+            });
             await pods.DynaAsync($"node remove {node} --force --wait --yes");
             await pods.DeleteAsync(5);
             await pods.DeleteClaimAsync(5);
