@@ -42,7 +42,8 @@ public sealed class DiskNode : IAsyncDisposable
 
     private DiskNode(DiskNodeSettings settings, DiskNodeParts parts, ILoggerFactory logging, FatalStop fatal)
     {
-        (string folder, _identity) = (settings.Folder, parts.Identity);
+        string folder = settings.Folder;
+        _identity = parts.Identity;
         Guid cluster = _identity.Cluster;
         _heldAtStart = DiskSpace.MeasureHeld(folder);
         var shares = new DiskShares(SpaceFor(folder).Room);
@@ -68,17 +69,7 @@ public sealed class DiskNode : IAsyncDisposable
         try
         {
             _host = new NodeHost(
-                new NodeSettings
-                {
-                    ClusterId = cluster,
-                    Region = settings.Region,
-                    Account = settings.Account,
-                    DataGroups = _identity.DataGroups,
-                    RequiresCredentials = settings.RequiresCredentials,
-                    First = _identity.Node == FounderId ? parts.Definition : null,
-                    Replicas = [.. Enumerable.Range(0, _identity.DataGroups + 1)
-                        .Select(group => FindReplica((uint)group)).OfType<ReplicaPlacement>()],
-                },
+                HostSettings(settings, parts),
                 new NodeParts
                 {
                     Catalog = parts.Catalog,
@@ -159,6 +150,18 @@ public sealed class DiskNode : IAsyncDisposable
         DiskSpace space = DiskSpace.Of(folder);
         return space with { Available = space.Available - (_host?.UnflushedBytes ?? 0), Held = _heldAtStart };
     }
+
+    private NodeSettings HostSettings(DiskNodeSettings settings, DiskNodeParts parts) => new()
+    {
+        ClusterId = _identity.Cluster,
+        Region = settings.Region,
+        Account = settings.Account,
+        DataGroups = _identity.DataGroups,
+        RequiresCredentials = settings.RequiresCredentials,
+        First = _identity.Node == FounderId ? parts.Definition : null,
+        Replicas = [.. Enumerable.Range(0, _identity.DataGroups + 1)
+            .Select(group => FindReplica((uint)group)).OfType<ReplicaPlacement>()],
+    };
 
     private void Observe(Meter meter, NodeLog log, bool isStorage)
     {

@@ -3,40 +3,26 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
-using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
 
 namespace DynaCluster.Node.Indexes;
 
 /// <summary>
-/// One step of a GSI backfill: rereads the items, adds a change record for each that belongs in the index, and saves
-/// the progress. Does nothing if another step has run in the meantime.
+/// One step of a GSI backfill: adds a change record for each item that belongs in the index, and saves the
+/// progress. Does nothing if another step has run in the meantime.
 /// </summary>
 internal sealed class BackfillWrite(TableVersion table, uint index, BackfillState before, BackfillState after)
     : GroupWrite<BackfillResponse>
 {
     private const int OverheadBytes = 256;
 
-    private readonly List<(byte[] Key, Prefetched Item)> _items = [];
-
-    /// <summary>Storage keys of the items that are looked at, ascending.</summary>
-    public required IReadOnlyList<byte[]> Keys { get; init; }
+    /// <summary>The items that the step covers, by ascending storage key.</summary>
+    public required IReadOnlyList<(byte[] Key, Prefetched Item)> Items { get; init; }
 
     public override TableVersion Table => table;
 
     public override int Bytes => OverheadBytes;
-
-    public override void Prefetch(PartitionState state, GroupSchemas schemas)
-    {
-        _items.Clear();
-        long tag = state.AppliedIndex;
-        foreach (byte[] key in Keys)
-        {
-            _items.Add((key, new Prefetched(tag, state.Read(ColumnFamily.Items, key))));
-        }
-    }
 
     public override void Evaluate(Evaluation evaluation)
     {
@@ -46,7 +32,7 @@ internal sealed class BackfillWrite(TableVersion table, uint index, BackfillStat
         GlobalIndexSchema? schema = evaluation.Schema.GlobalIndexes.FirstOrDefault(known => known.Id == index);
         if (schema is not null && now.Items == before.Items && now.Last.Span.SequenceEqual(before.Last.Span))
         {
-            foreach ((byte[] key, Prefetched item) in _items)
+            foreach ((byte[] key, Prefetched item) in Items)
             {
                 Stage(evaluation, schema, evaluation.ReadItem(key, item));
             }
@@ -55,7 +41,7 @@ internal sealed class BackfillWrite(TableVersion table, uint index, BackfillStat
             now = after;
         }
 
-        foreach ((_, Prefetched item) in _items)
+        foreach ((_, Prefetched item) in Items)
         {
             item.Value?.Dispose();
         }

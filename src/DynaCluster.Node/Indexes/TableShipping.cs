@@ -200,12 +200,13 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         }
 
         BackfillState before = await core.Reads.RunAsync(table, () => Read(index.Id));
-        (List<byte[]> keys, bool isEnd) = await core.Reads.RunAsync(table, () => NextKeys(before.Last.Span));
+        (List<(byte[] Key, Prefetched)> items, bool isEnd) =
+            await core.Reads.RunAsync(table, () => NextItems(before.Last.Span));
         var after = new BackfillState(
-            isEnd, before.Items + (ulong)keys.Count, keys.Count == 0 ? before.Last : keys[^1]);
+            isEnd, before.Items + (ulong)items.Count, items.Count == 0 ? before.Last : items[^1].Key);
         var write = new BackfillWrite(new TableVersion(table, schema.Version), index.Id, before, after)
         {
-            Keys = keys,
+            Items = items,
         };
         BackfillResponse response = await core.Sequencer.SubmitAsync(write).WaitAsync(token);
         if (response.Error is not null)
@@ -227,27 +228,27 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         }
     }
 
-    private (List<byte[]> Keys, bool IsEnd) NextKeys(ReadOnlySpan<byte> last)
+    /// <summary>Returns the values too, so that they need not pass through the cache.</summary>
+    private (List<(byte[] Key, Prefetched Item)> Items, bool IsEnd) NextItems(ReadOnlySpan<byte> last)
     {
         byte[] low = last.IsEmpty ? KeyCodec.HashEdge(table, 0) : [.. last, 0];
-
-        // The blocks are cached, because the backfill step reads the items again at once.
+        long tag = core.State.AppliedIndex;
         using IStorageCursor cursor = core.State.OpenCursor(
-            ColumnFamily.Items, low, KeyCodec.TableEnd(table), reverse: false, new(int.MaxValue, IsScan: false));
-        List<byte[]> keys = [];
+            ColumnFamily.Items, low, KeyCodec.TableEnd(table), reverse: false, CursorUse.LongScan);
+        List<(byte[], Prefetched)> items = [];
         long bytes = 0;
-        while (keys.Count < Limits.BackfillItemsMax && bytes < Limits.BackfillBytesMax)
+        while (items.Count < Limits.BackfillItemsMax && bytes < Limits.BackfillBytesMax)
         {
             if (!cursor.MoveNext())
             {
-                return (keys, true);
+                return (items, true);
             }
 
-            keys.Add(cursor.Key.ToArray());
+            items.Add((cursor.Key.ToArray(), new Prefetched(tag, new PooledValue(cursor.Value))));
             bytes += cursor.Value.Length;
         }
 
-        return (keys, false);
+        return (items, false);
     }
 
     /// <summary>The lane that is least far; idle only if all are.</summary>

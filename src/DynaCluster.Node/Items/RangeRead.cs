@@ -19,7 +19,6 @@ namespace DynaCluster.Node.Items;
 internal sealed class RangeRead
 {
     private const int ReadUnitBytes = 4096;
-    private const int TypicalItemBytes = 1024;
 
     /// <summary>Most item collections are small, and readahead applies to every file that a Query visits.</summary>
     private const int QueryReadaheadBytes = 64 * 1024;
@@ -89,12 +88,10 @@ internal sealed class RangeRead
         ColumnFamily family = isTable ? ColumnFamily.Items : ColumnFamily.LocalIndex;
         long bytesMax = _request.MaxBytes == 0 ? Limits.PageBytesMax : _request.MaxBytes;
         bool isScan = !KeyCodec.HaveSameHash(_request.Low.Span, _request.High.Span);
-        long expected = Math.Min(
-            _request.Limit == 0 ? bytesMax : (long)_request.Limit * TypicalItemBytes,
-            isScan ? bytesMax : QueryReadaheadBytes);
-        ReadPool.NoteResultSize(expected); // the readahead takes that much for each file
-        using IStorageCursor cursor = _state.OpenCursor(
-            family, low, high, _request.Reverse, new CursorUse((int)expected, isScan));
+        var use = CursorUse.ForPage(
+            _request.Limit, isScan ? bytesMax : Math.Min(bytesMax, QueryReadaheadBytes), isScan);
+        ReadPool.NoteResultSize(use.ExpectedBytes); // the readahead takes that much for each file
+        using IStorageCursor cursor = _state.OpenCursor(family, low, high, _request.Reverse, use);
         while (cursor.MoveNext())
         {
             MapView item = new(isTable ? ItemHeader.ItemOf(cursor.Value) : cursor.Value);

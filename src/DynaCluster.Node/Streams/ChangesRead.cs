@@ -12,7 +12,6 @@ namespace DynaCluster.Node.Streams;
 /// <summary>Reads a table's changes for one stream shard from a replica's applied state.</summary>
 internal static class ChangesRead
 {
-    private const long TypicalRecordBytes = 1024;
     private const int ReadaheadBytes = 128 * 1024;
 
     public static ChangesResponse Read(PartitionState state, ChangesRequest request)
@@ -61,7 +60,7 @@ internal static class ChangesRead
     {
         using IStorageCursor cursor = state.OpenCursor(
             ColumnFamily.Changes, part.From.Key(request.Table), part.End.Key(request.Table), reverse: false,
-            new CursorUse((int)Math.Min(request.Limit * TypicalRecordBytes, ReadaheadBytes), IsScan: true));
+            CursorUse.ForPage(request.Limit, ReadaheadBytes, isScan: true));
         ChangeOffset next = part.From;
         long bytes = 0;
         int skipped = 0;

@@ -19,6 +19,7 @@ namespace DynaCluster.Node.Transactions;
 internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<TransactReadResponse>
 {
     private readonly List<Prefetched> _found = [];
+    private int _prefetchedBytes;
 
     public override TableVersion Table => new(request.Target.Table, request.Target.SchemaVersion);
 
@@ -29,7 +30,7 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
     /// <summary>So its place in the log is in front of all writes that it does not see.</summary>
     public override bool BeginsEntry => true;
 
-    public override int PrefetchedBytes => _found.Sum(static found => found.Value?.Length ?? 0);
+    public override int PrefetchedBytes => _prefetchedBytes;
 
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
     {
@@ -47,6 +48,8 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
             _found.Add(bytes > Limits.TransactionBytesMax ? default : new Prefetched(tag, found));
             bytes += found?.Memory.Length ?? 0;
         }
+
+        _prefetchedBytes = bytes;
     }
 
     public override void Evaluate(Evaluation evaluation)

@@ -25,6 +25,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
     private readonly TableVersion[] _others;
     private GroupSchemas? _schemas;
     private (uint Place, PreparedTransaction Record)? _prepared;
+    private int _prefetchedBytes;
 
     private TransactWrite(TransactRequest request)
     {
@@ -42,7 +43,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     public override int Bytes { get; }
 
-    public override int PrefetchedBytes => _actions.Sum(static action => action.PrefetchedBytes);
+    public override int PrefetchedBytes => _prefetchedBytes;
 
     public override bool AddsChanges => true;
 
@@ -65,12 +66,12 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
     {
         _schemas = schemas;
-        int bytes = 0;
+        _prefetchedBytes = 0;
         foreach (ItemWrite action in _actions)
         {
-            ReadPool.NoteResultSize(bytes);
+            ReadPool.NoteResultSize(_prefetchedBytes);
             action.Prefetch(state, schemas);
-            bytes += action.PrefetchedBytes;
+            _prefetchedBytes += action.PrefetchedBytes;
         }
     }
 

@@ -8,6 +8,10 @@ internal static class ProcessMemory
     /// <summary>By default, the runtime's threshold is at least this share of the memory.</summary>
     private const double HighMemoryLoadShare = 0.9;
 
+    private const long IdleAllocationBytesMax = 8 * 1024 * 1024;
+
+    private static readonly TimeSpan s_idleCheckDelay = TimeSpan.FromSeconds(3);
+
     /// <summary>Also lowers the limit of the managed heap to its share.</summary>
     /// <param name="limit">Null to size the caches from the machine or the container, and leave the heap alone.</param>
     /// <exception cref="StartRefusedException">The limit is higher than the memory.</exception>
@@ -38,7 +42,15 @@ internal static class ProcessMemory
         return shares with { HeapBytes = Math.Min(shares.HeapBytes, available) };
     }
 
-    /// <summary>The start leaves about 30 MB of garbage, which an idle process would never collect.</summary>
-    public static void ReleaseGarbage()
-        => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+    /// <summary>The start leaves about 30 MB of garbage, which an idle process would never collect. The collection
+    /// takes about 0.1 s, so it waits until the first responses are sent, and a busy process leaves it out.</summary>
+    public static async Task ReleaseStartupGarbageAsync(Task stop)
+    {
+        long before = GC.GetTotalAllocatedBytes();
+        if (await Task.WhenAny(stop, Task.Delay(s_idleCheckDelay, TimeProvider.System)) != stop
+            && GC.GetTotalAllocatedBytes() - before < IdleAllocationBytesMax)
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+        }
+    }
 }

@@ -73,6 +73,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             // a signal during the start: what has begun is stopped below
         }
 
+        await ProcessMemory.ReleaseStartupGarbageAsync(_stop.Task);
         string reason = await _stop.Task;
         _ready = false;
         _log.Stopping(reason);
@@ -179,7 +180,6 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             _log.NodePortOpen(_node.Address);
         }
 
-        ProcessMemory.ReleaseGarbage();
         if (endpoint is not null)
         {
             Announce(endpoint, grpc, admin, gate.Mode == AuthMode.On);

@@ -72,7 +72,13 @@ public interface IStorageCursor : IDisposable
 /// the cache.</param>
 public readonly record struct CursorUse(int ExpectedBytes, bool IsScan)
 {
+    private const long TypicalRecordBytes = 1024;
+
     public static CursorUse LongScan => new(int.MaxValue, IsScan: true);
+
+    /// <param name="records">The most records that will be read; 0 if there is no such limit.</param>
+    public static CursorUse ForPage(uint records, long bytesMax, bool isScan)
+        => new((int)(records == 0 ? bytesMax : Math.Min(records * TypicalRecordBytes, bytesMax)), isScan);
 }
 
 /// <param name="Bytes">An estimate of the bytes that compactions have yet to rewrite.</param>

@@ -37,6 +37,9 @@ public sealed class MemoryEngine : IStorageEngine
     /// <summary>What <see cref="MeasureDebt"/> reports.</summary>
     public CompactionDebt Debt { get; set; }
 
+    /// <summary>Lets a test see how each cursor is opened.</summary>
+    public Action<ColumnFamily, CursorUse>? CursorOpened { get; set; }
+
     /// <summary>An engine with what is flushed of this one, as a process that starts after a crash finds it.</summary>
     public MemoryEngine Crash() => new(_flushed);
 
@@ -81,6 +84,7 @@ public sealed class MemoryEngine : IStorageEngine
     public IStorageCursor OpenCursor(
         ColumnFamily family, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, bool reverse, CursorUse use = default)
     {
+        CursorOpened?.Invoke(family, use);
         if (CachedReads.Current is { } cached && Misses())
         {
             cached.Miss();
