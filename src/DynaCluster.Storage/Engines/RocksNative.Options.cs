@@ -99,6 +99,9 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_options_set_max_compaction_bytes(nint options, ulong value);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_options_set_uncache_aggressiveness(nint options, uint value);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_options_add_compact_on_deletion_collector_factory_del_ratio(
         nint options, nuint window, nuint deletions, double ratio);
 

@@ -43,6 +43,9 @@ internal static class RocksTuning
     /// <summary>A file of which this part are deletions is merged downwards at once.</summary>
     private const double DeletedPartBeforeCompaction = 0.75;
 
+    /// <summary>RocksDB looks for a deleted file's blocks in the cache while about one in so many is found.</summary>
+    private const uint UncacheAggressiveness = 300;
+
     private const int Lz4 = 4;
     private const int Warnings = 2;
 
@@ -88,6 +91,9 @@ internal static class RocksTuning
         rocksdb_options_set_level0_file_num_compaction_trigger(options, Level0FilesBeforeCompaction);
         rocksdb_options_set_level0_slowdown_writes_trigger(options, Level0FilesBeforeSlowdown);
         rocksdb_options_set_level0_stop_writes_trigger(options, Level0FilesBeforeStop);
+
+        // Otherwise the blocks of compacted files fill the cache, and each new block costs page faults until it is full.
+        rocksdb_options_set_uncache_aggressiveness(options, UncacheAggressiveness);
 
         // A compaction needs the room of what it merges a second time: smaller steps on a small disk.
         rocksdb_options_set_target_file_size_base(options, (ulong)resources.Disk.Share(FileBytes));
