@@ -18,7 +18,7 @@ usage: ./dev bench NAME [options]
   backups   Write latency during a backup, the cost of point-in-time recovery, and a 10 GB restore. Needs wrk.
   disk      More data than memory: a slow disk, the p99 with 3 GB, and YCSB on 20 GB, which redraws its plot. Needs cc.
   catalog   The cost of creating a table with 10 and with 2,500 tables.
-  auth      The cost of signatures and TLS for GetItem. Needs wrk.
+  auth      The cost of signatures, TLS and policies for GetItem. Needs wrk.
   trace     The cost of tracing for GetItem, off and on. Needs wrk.
   rest      Time to the first response, and memory when idle. The targets are for the native server.
   starts    Start-up time of an empty test database compared with dynalite and moto. Needs node.

@@ -95,7 +95,11 @@ suite_conformance_auth() {
   export DYNACLUSTER_CREDENTIALS=$folder/key
   "$dyna_program" lab up --auth --dir "$folder/lab" --port 15300 >/dev/null &&
     "$dyna_program" keys create --user tests --out "$folder/key" --dir "$folder/lab" &&
-    DYNACLUSTER_ENDPOINT=https://127.0.0.1:15301 SSL_CERT_FILE=$folder/lab/secrets/ca.crt DYNA_BROKEN_CALLS=300 \
+    echo '{"Statement": {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam::000000000000:user/tests"},
+      "Action": "sts:AssumeRole"}}' |
+    "$dyna_program" roles create tests --trust - --policy AmazonDynamoDBFullAccess --dir "$folder/lab" &&
+    DYNACLUSTER_ROLE=tests DYNACLUSTER_ENDPOINT=https://127.0.0.1:15301 SSL_CERT_FILE=$folder/lab/secrets/ca.crt \
+      DYNA_BROKEN_CALLS=300 \
       suite_conformance "$@" || status=$?
   "$dyna_program" lab down --delete --dir "$folder/lab"
   [ "$status" -ne 0 ] || suite_conformance "$@" || status=$?

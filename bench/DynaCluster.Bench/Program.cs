@@ -28,7 +28,7 @@ Command compare = new("compare", "Compare one node with dynalite and with a mini
 };
 compare.SetAction(async (parsed, _) => Exit(parsed,
     await new Comparison(parsed.GetValue(pairs), parsed.GetValue(seconds)).RunAsync()));
-Command authBench = new("auth-bench", "Measure the cost of signatures and TLS for GetItem.") { pairs, seconds };
+Command authBench = new("auth-bench", "Measure the cost of signatures, TLS and policies.") { pairs, seconds };
 authBench.SetAction(async (parsed, _) => Exit(parsed,
     await SecurityComparison.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds))));
 Command traceBench = new("trace-bench", "Measure the cost of tracing for GetItem, off and on.") { pairs, seconds };

@@ -6,10 +6,12 @@ using DynaCluster.Protocol.Security;
 namespace DynaCluster.Bench;
 
 /// <summary>CPU for each GetItem of a server that checks nothing, of one that checks the same signed requests, and of
-/// one that does so by TLS.</summary>
+/// one that does so by TLS. It also relates the cost of evaluating a policy to that.</summary>
 internal static class SecurityComparison
 {
     private const double SignatureBar = 1.15;
+    private const double PlainPolicyBar = 0.01;
+    private const double ConditionalPolicyBar = 0.05;
     private const int Keys = 20_000;
     private const int ItemBytes = 1024;
 
@@ -49,7 +51,12 @@ internal static class SecurityComparison
 
         double Median(int at) => all.Skip(1).Select(cpu => cpu[at] / cpu[at - 1]).Order().ElementAt(rounds / 2);
         Console.WriteLine($"signature: {Median(1):F3} x the CPU (target {SignatureBar}); TLS: {Median(2):F3} x that");
-        return Median(1) <= SignatureBar;
+        double get = all.Skip(1).Select(static cpu => cpu[1]).Order().ElementAt(rounds / 2);
+        (double plain, double conditional) = (PolicyCost.Measure(false), PolicyCost.Measure(true));
+        Console.WriteLine($"policy without conditions: {plain * 1000:F0} ns, {plain / get:P2} of a signed GetItem "
+            + $"(target {PlainPolicyBar:P0}); with conditions: {conditional * 1000:F0} ns, {conditional / get:P2} "
+            + $"(target {ConditionalPolicyBar:P0})");
+        return Median(1) <= SignatureBar && plain / get <= PlainPolicyBar && conditional / get <= ConditionalPolicyBar;
     }
 
     private static string RequestOf(AccessCredentials key, int n)

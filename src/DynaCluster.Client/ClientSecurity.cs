@@ -12,6 +12,13 @@ public sealed record ClientSecurity
     /// </summary>
     public AccessCredentials? Credentials { get; init; }
 
+    /// <summary>
+    /// For temporary credentials: returns the current ones, which then replace <see cref="Credentials"/> in new
+    /// signatures. It must not block. A signature is reused for a minute, so renew credentials earlier than that before
+    /// they expire. It needs <see cref="Credentials"/> to be set.
+    /// </summary>
+    public Func<AccessCredentials>? RenewCredentials { get; init; }
+
     /// <summary>The cluster's region, which is part of each signature. The default is us-east-1.</summary>
     public string Region { get; init; } = "us-east-1";
 
@@ -29,7 +36,7 @@ public sealed record ClientSecurity
 
     internal ChannelSettings ApplyTo(ChannelSettings settings, TimeProvider time) => settings with
     {
-        Signing = Credentials is null ? null : new CallSigning(Credentials, Region, time),
+        Signing = Credentials is null ? null : new CallSigning(Credentials, Region, time) { Renew = RenewCredentials },
         Tls = AuthorityFile is { } file
             ? new ChannelTls { Trusted = () => Authorities.Read(file), Region = Credentials is null ? null : Region }
             : UsesTls ? new ChannelTls() : null,
@@ -38,6 +45,11 @@ public sealed record ClientSecurity
     /// <summary>Says at once what every connection would fail of.</summary>
     internal void Check()
     {
+        if (RenewCredentials is not null && Credentials is null)
+        {
+            throw new ArgumentException("RenewCredentials is set, but Credentials is not. Set both.");
+        }
+
         if (AuthorityFile is not null)
         {
             Authorities.Read(AuthorityFile);

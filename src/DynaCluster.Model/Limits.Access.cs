@@ -10,6 +10,40 @@ public static partial class Limits
 
     public const int UserNameLengthMax = 64;
 
+    /// <summary>Of a group, policy or network.</summary>
+    public const int AccessNameLengthMax = 128;
+
+    /// <summary>Of all users, groups, roles, policies and networks, because a copy of the catalog is one message.
+    /// </summary>
+    public const int AccessBytesMax = 8 * 1024 * 1024;
+
+    /// <summary>This and the following sizes of policies are IAM's, in characters without whitespace.</summary>
+    public const int ManagedPolicySizeMax = 6_144;
+    public const int TrustPolicySizeMax = 4_096;
+    public const int SessionPolicySizeMax = 2_048;
+    public const int UserInlinePoliciesSizeMax = 2_048;
+    public const int GroupInlinePoliciesSizeMax = 5_120;
+    public const int RoleInlinePoliciesSizeMax = 10_240;
+
+    /// <summary>With whitespace, as in DynamoDB.</summary>
+    public const int ResourcePolicyBytesMax = 20 * 1024;
+
+    public const int AttachedPoliciesMax = 20;
+    public const int SessionPoliciesMax = 10;
+    public const int GroupsOfUserMax = 10;
+    public const int IdentityTagsMax = 50;
+    public const int NetworkRangesMax = 50;
+
+    public const int SessionSecondsMin = 15 * 60;
+    public const int SessionSecondsDefault = 3_600;
+    public const int SessionSecondsMax = 12 * 3_600;
+
+    /// <summary>Keeps a request's headers below the limits of common proxies.</summary>
+    public const int SessionTokenLengthMax = 7_168;
+
+    /// <summary>Combinations of caller, action and table whose statements a node keeps selected.</summary>
+    public const int CachedEvaluatorsMax = 32_768;
+
     /// <summary>Of an access key's id, and of its secret.</summary>
     public const int KeyTextLengthMax = 128;
 

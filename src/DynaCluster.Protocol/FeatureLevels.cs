@@ -16,6 +16,7 @@ public static class FeatureLevels
         (NodeDefinition.CredentialsLevel, "access keys"),
         (NodeDefinition.LoadsLevel, "imports into new tables"),
         (NodeDefinition.RecoveryLevel, "backups and point-in-time recovery"),
+        (NodeDefinition.PoliciesLevel, "policies, groups, roles and networks"),
     ];
 
     /// <summary>The level that this version supports.</summary>

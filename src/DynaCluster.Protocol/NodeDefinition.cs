@@ -15,6 +15,9 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that record changes for backups and point-in-time recovery.</summary>
     public const uint RecoveryLevel = 5;
 
+    /// <summary>The level of versions that enforce policies and accept session tokens.</summary>
+    public const uint PoliciesLevel = 6;
+
     /// <summary>Whether the cluster can do something because of this node: also one that is away comes back.</summary>
     public bool Reaches(uint level) => State == NodeState.Removed || Level >= level;
 }

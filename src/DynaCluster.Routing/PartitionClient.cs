@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Topology;
 using DynaCluster.Protocol;
@@ -104,15 +103,31 @@ public sealed class PartitionClient
         return outcome;
     }
 
+    /// <returns>The revision of the resource policy that was stored or deleted.</returns>
+    public async ValueTask<Outcome<string>> ChangeResourcePolicyAsync(CatalogRequest request, CancellationToken token)
+    {
+        IGroupAnswer answer = await SendChangeAsync(request, token);
+        if (answer.Error is { } error)
+        {
+            return ToApiError(error, answer);
+        }
+
+        await Follow(((CatalogResponse)answer).Revision, token);
+        return ((CatalogResponse)answer).PolicyRevision;
+    }
+
+    private async ValueTask<IGroupAnswer> SendChangeAsync(CatalogRequest request, CancellationToken token)
+    {
+        IGroupAnswer answer = await _channel.SendAsync(request, token);
+        return answer.Error is { Fate: RequestFate.NotApplied }
+            ? await SendAgainAsync(new Route(request, null), token)
+            : answer;
+    }
+
     private async ValueTask<Outcome<TableDefinition>> ChangeAsync(
         CatalogRequest request, TableChangeTrace? trace, CancellationToken token)
     {
-        IGroupAnswer answer = await _channel.SendAsync(request, token);
-        if (answer.Error is { Fate: RequestFate.NotApplied })
-        {
-            answer = await SendAgainAsync(new Route(request, null), token);
-        }
-
+        IGroupAnswer answer = await SendChangeAsync(request, token);
         if (answer.Error is { } error)
         {
             return error.Fate == RequestFate.Unknown && trace is not null

@@ -8,7 +8,8 @@ using DynaCluster.Protocol.Security;
 namespace DynaCluster.Conformance.Tests;
 
 /// <summary>What the tests talk to: the endpoint in DYNACLUSTER_ENDPOINT, or a server of this build on an empty folder.
-/// DYNACLUSTER_CREDENTIALS names a file with the key that signs; a server of this build then asks for it.</summary>
+/// DYNACLUSTER_CREDENTIALS names a file with the key that signs; a server of this build then asks for it.
+/// DYNACLUSTER_ROLE names a role that the clients assume with that key.</summary>
 public sealed class Target : IAsyncLifetime
 {
     private static readonly string? s_keyFile = Environment.GetEnvironmentVariable("DYNACLUSTER_CREDENTIALS");
@@ -27,8 +28,7 @@ public sealed class Target : IAsyncLifetime
     public AmazonDynamoDBClient Client { get; private set; } = null!; // set before the first test
 
     /// <summary>Raw requests, where the SDK would hide what is asked for.</summary>
-    public HttpClient Http { get; }
-        = new(new RequestSigner(Key, new SocketsHttpHandler())) { Timeout = TimeSpan.FromSeconds(30) };
+    public HttpClient Http { get; private set; } = null!; // set before the first test
 
     public async ValueTask InitializeAsync()
     {
@@ -45,9 +45,15 @@ public sealed class Target : IAsyncLifetime
             Endpoint = _server.Endpoint;
         }
 
+        AccessCredentials key = Environment.GetEnvironmentVariable("DYNACLUSTER_ROLE") is { Length: > 0 } role
+            ? await StsClient.AssumeRoleAsync(Endpoint, Key, role)
+            : Key;
+        Http = new(new RequestSigner(key, new SocketsHttpHandler())) { Timeout = TimeSpan.FromSeconds(30) };
         Amazon.AWSConfigs.InitializeCollections = true;
         Client = new AmazonDynamoDBClient(
-            new BasicAWSCredentials(Key.KeyId, Key.Secret),
+            key.SessionToken is { } token
+                ? new SessionAWSCredentials(key.KeyId, key.Secret, token)
+                : new BasicAWSCredentials(key.KeyId, key.Secret),
             new AmazonDynamoDBConfig
             {
                 ServiceURL = Endpoint,

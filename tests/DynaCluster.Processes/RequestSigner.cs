@@ -6,15 +6,22 @@ namespace DynaCluster.Processes;
 /// <summary>Signs raw requests to a DynamoDB door of us-east-1.</summary>
 public sealed class RequestSigner(AccessCredentials key, HttpMessageHandler transport) : DelegatingHandler(transport)
 {
+    public string Service { get; init; } = "dynamodb";
+
     /// <summary>The headers of a POST to / that make its signature.</summary>
     /// <param name="target">Empty: it has none.</param>
-    public static (string Name, string Value)[] Sign(AccessCredentials key, string host, string target, byte[] body)
+    public static (string Name, string Value)[] Sign(
+        AccessCredentials key, string host, string target, byte[] body, string service = "dynamodb")
     {
-        (string, string) date = ("x-amz-date", SigV4.TimeOf(TimeProvider.System.GetUtcNow()));
+        (string, string)[] added =
+        [
+            ("x-amz-date", SigV4.TimeOf(TimeProvider.System.GetUtcNow())),
+            .. key.SessionToken is { } token ? [("x-amz-security-token", token)] : ((string, string)[])[],
+        ];
         string authorization = SigV4.Authorize(
-            key, "us-east-1/dynamodb", "/", [("host", host), date, ("x-amz-target", target)],
+            key, $"us-east-1/{service}", "/", [("host", host), .. added, ("x-amz-target", target)],
             Convert.ToHexStringLower(SHA256.HashData(body)));
-        return [date, ("authorization", authorization)];
+        return [.. added, ("authorization", authorization)];
     }
 
     protected override async Task<HttpResponseMessage> SendAsync(
@@ -25,7 +32,7 @@ public sealed class RequestSigner(AccessCredentials key, HttpMessageHandler tran
             string target = string.Join(',', request.Headers.Concat(content.Headers)
                 .Where(static header => header.Key == "X-Amz-Target").SelectMany(static header => header.Value));
             byte[] body = await content.ReadAsByteArrayAsync(cancellationToken);
-            foreach ((string name, string value) in Sign(key, door.Authority, target, body))
+            foreach ((string name, string value) in Sign(key, door.Authority, target, body, Service))
             {
                 request.Headers.Remove(name);
                 request.Headers.TryAddWithoutValidation(name, value);

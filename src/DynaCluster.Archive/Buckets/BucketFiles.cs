@@ -17,6 +17,9 @@ internal sealed class BucketFiles(
     private readonly Dictionary<string, long> _lengths = [];
     private readonly HashSet<string> _listedDirectories = [];
 
+    /// <summary>Called with the key of each file before it is looked up or read. It may throw.</summary>
+    public Action<string>? Check { get; init; }
+
     /// <summary>Selects the non-empty objects with a prefix in key order. If manifests of exports are among them, it
     /// selects the data files that the manifests list instead.</summary>
     public IReadOnlyList<InputFile> Below(string prefix)
@@ -49,6 +52,7 @@ internal sealed class BucketFiles(
     /// <summary>A manifest may name files outside the prefix. One listing usually finds all of them.</summary>
     private InputFile Find(string key)
     {
+        Check?.Invoke(key);
         if (!_lengths.ContainsKey(key) && DirectoryOf(key).EndsWith("data/", StringComparison.Ordinal)
             && _listedDirectories.Add(DirectoryOf(key)))
         {

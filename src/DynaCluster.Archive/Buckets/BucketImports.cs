@@ -21,11 +21,23 @@ public static class BucketImports
         TableDefinition table,
         Action<Exception>? beforeRetry = null,
         CancellationToken token = default)
+        => Open(new BucketFiles(buckets, BucketOf(import), beforeRetry, token), import, table, token);
+
+    /// <param name="check">Called with the key of each file before it is read, including manifests. It may throw.
+    /// </param>
+    public static RowSource OpenChecked(
+        IBuckets buckets, BucketImport import, TableDefinition table, Action<string> check, CancellationToken token)
+        => Open(new BucketFiles(buckets, BucketOf(import), null, token) { Check = check }, import, table, token);
+
+    private static BucketAccess BucketOf(BucketImport import)
+        => new(import.Bucket) { Owner = import.HasOwner ? import.Owner : null };
+
+    private static RowSource Open(
+        BucketFiles files, BucketImport import, TableDefinition table, CancellationToken token)
     {
-        BucketAccess bucket = new(import.Bucket) { Owner = import.HasOwner ? import.Owner : null };
         KeyAttribute[] keys = table.SortKey is null ? [table.PartitionKey] : [table.PartitionKey, table.SortKey];
         return new RowSource(
-            new BucketFiles(buckets, bucket, beforeRetry, token).Below(import.Prefix),
+            files.Below(import.Prefix),
             new ReadOptions
             {
                 IsOfService = true,

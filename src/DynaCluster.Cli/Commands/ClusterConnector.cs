@@ -5,7 +5,6 @@ using DynaCluster.Client;
 using DynaCluster.Client.Admin;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
-using DynaCluster.Protocol.Security;
 using Grpc.Core;
 
 namespace DynaCluster.Cli.Commands;
@@ -91,7 +90,7 @@ internal sealed partial class ClusterConnector
     {
         if (Array.Exists(await ResolveAsync(parsed, token), static address => address.Http is not null))
         {
-            (await OpenAsync(parsed, token)).Client.Dispose();
+            await ReachAsync(parsed, token);
         }
 
         return new DynaClient(OptionsOf(parsed));
@@ -100,8 +99,22 @@ internal sealed partial class ClusterConnector
     /// <summary>The same for long work: it says at once if nobody is there, and later waits out a restart.</summary>
     public async Task<DynaClient> ConnectPatientlyAsync(ParseResult parsed, CancellationToken token)
     {
-        (await OpenAsync(parsed, token)).Client.Dispose();
+        await ReachAsync(parsed, token);
         return CreatePatientClient(parsed);
+    }
+
+    /// <summary>Checks that a node responds and accepts the credentials, which need no permission for that.</summary>
+    /// <exception cref="AdminException">None does.</exception>
+    public async Task ReachAsync(ParseResult parsed, CancellationToken token)
+    {
+        try
+        {
+            (await OpenAsync(parsed, token)).Client.Dispose();
+        }
+        catch (AdminException e) when (e.GetBaseException() is RpcException { StatusCode: StatusCode.PermissionDenied })
+        {
+            // The caller may use tables without being allowed to see the cluster's status.
+        }
     }
 
     /// <summary>A client that waits out a restart. Call it after <see cref="OpenAsync"/>.</summary>

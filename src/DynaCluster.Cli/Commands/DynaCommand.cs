@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DynaCluster.Client.Admin;
+using DynaCluster.Protocol;
 using Spectre.Console;
 
 namespace DynaCluster.Cli.Commands;
@@ -41,7 +42,13 @@ internal sealed class DynaCommand
             TransactionCommands.Create(context),
             RegionCommands.Create(context),
             new AccessCommands(context).CreateKeys(),
+            new IdentityCommands(context, AccessKind.User).Create(),
+            new IdentityCommands(context, AccessKind.Group).Create(),
+            new IdentityCommands(context, AccessKind.Role).Create(),
+            new PolicyCommands(context).Create(),
+            new NetworkCommands(context).Create(),
             new AccessCommands(context).CreateAuth(),
+            new AccessCommands(context).CreateKeyring(),
             new CertificateCommands(context).Create(),
             LabCommands.Create(context),
         };
@@ -178,6 +185,9 @@ internal static class CliExitCodes
 
     /// <summary>Of status --check: something cannot be written.</summary>
     public const int Unwritable = 4;
+
+    /// <summary>Of policies check: the request would be denied.</summary>
+    public const int Denied = 5;
 
     public const int Interrupted = 130;
 }

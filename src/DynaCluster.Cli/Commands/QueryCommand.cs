@@ -1,7 +1,6 @@
 using System.CommandLine;
 using DynaCluster.Cli.Views;
 using DynaCluster.Client;
-using DynaCluster.Client.Admin;
 using DynaCluster.Client.Errors;
 using DynaCluster.Protocol.Api;
 
@@ -70,8 +69,7 @@ internal static class QueryCommand
             }
             catch (DynaException failure)
             {
-                (AdminClient found, _) = await connector.OpenAsync(parsed, token); // nobody there: that says why
-                found.Dispose();
+                await connector.ReachAsync(parsed, token); // if no node responds, this says why
                 throw new CliException(failure.Message, failure);
             }
 

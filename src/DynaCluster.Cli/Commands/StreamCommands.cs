@@ -1,6 +1,5 @@
 using System.CommandLine;
 using DynaCluster.Client;
-using DynaCluster.Client.Admin;
 using DynaCluster.Client.Errors;
 using DynaCluster.Protocol.Api;
 using Google.Protobuf;
@@ -46,8 +45,7 @@ internal static class StreamCommands
             }
             catch (DynaException failure)
             {
-                (AdminClient found, _) = await connector.OpenAsync(parsed, token); // nobody there: that says why
-                found.Dispose();
+                await connector.ReachAsync(parsed, token); // if no node responds, this says why
                 throw new CliException(failure.Message, failure);
             }
 

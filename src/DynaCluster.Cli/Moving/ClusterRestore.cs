@@ -155,6 +155,20 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
             Print($"{table.Name}: replicas in other regions are not restored.");
         }
 
+        LostTable lost = cluster.Tables.First(one => one.Table.Id == table.Id);
+        if (lost.MissingPrincipals.Count > 0)
+        {
+            Print($"{table.Name}: its resource policy names {string.Join(", ", lost.MissingPrincipals)}, which this "
+                + "cluster does not have. Run `dyna users import`, or store the policy again after creating them.");
+        }
+
+        if (lost.HasStreamPolicy)
+        {
+            table = new TableDefinition(table) { Stream = null };
+            Print($"{table.Name}: its stream is off, because it had a resource policy, which is not restored. Enable "
+                + "the stream and store the policy again.");
+        }
+
         try
         {
             await new RestoredSettings(session, table).ApplyAsync(token);

@@ -21,7 +21,7 @@ internal sealed partial class AwsSettings(string? profile = null)
     /// <summary>The access key in the environment, or null.</summary>
     public AccessCredentials? KeyInVariables
         => Variables("AWS_ACCESS_KEY_ID") is { } id && Variables("AWS_SECRET_ACCESS_KEY") is { } secret
-            ? new AccessCredentials(id, secret)
+            ? new AccessCredentials(id, secret).WithSession(Variables("AWS_SESSION_TOKEN"))
             : null;
 
     /// <summary>The access key for a DynaCluster cluster. Null if there is none, or if the AWS CLI would sign as
@@ -32,7 +32,8 @@ internal sealed partial class AwsSettings(string? profile = null)
     /// <summary>Null if there are <see cref="Credentials"/>.</summary>
     public string? WhyNoCredentials => Credentials is not null ? null
         : Profile is { Provider: { } setting } other
-            ? $"The AWS profile {other.Name} uses {setting}, but a DynaCluster cluster accepts only its access keys."
+            ? $"The AWS profile {other.Name} uses {setting}, which dyna does not resolve for a cluster. Set its "
+                + "credentials in the environment with `aws configure export-credentials --format env`."
         : $"The AWS profile {Profile.Name} has no access key.";
 
     /// <summary>Null: none is set.</summary>

@@ -8,7 +8,8 @@ namespace DynaCluster.Cli.Views;
 internal static class AccessView
 {
     public static string Sentence(KeyReport key)
-        => $"{key.KeyId} is a {(key.Disabled ? "disabled " : "")}key of {key.User}, whose policy is {key.Policy}.";
+        => $"{key.KeyId} is a {(key.Disabled ? "disabled " : "")}key of {key.User}"
+            + (key.Policy.Length > 0 ? $", whose policy is {key.Policy}." : ".");
 
     public static IRenderable Of(ListKeysResponse all)
     {

@@ -18,6 +18,9 @@ internal sealed record StatusReport(
     /// <summary>Null if the server is too old to report it, or did not do so in time.</summary>
     public ArchivePart? Archive { get; init; }
 
+    /// <summary>Policies are stored, but the responding node does not require authentication.</summary>
+    public bool PoliciesUnenforced { get; init; }
+
     /// <param name="time">Says how late it is here.</param>
     /// <param name="names">What a lab calls its nodes, by their ids.</param>
     public static StatusReport Of(
@@ -28,6 +31,7 @@ internal sealed record StatusReport(
         [.. status.Groups.Select(group => OfGroup(group, GroupCopies.Of(status, group)))])
         {
             Safety = SafetyPart.Of(DataSafety.Of(status), time),
+            PoliciesUnenforced = status.PoliciesUnenforced,
             Indexes = [.. status.Indexes.Select(static index => new IndexPart(
             index.Table,
             index.Index,

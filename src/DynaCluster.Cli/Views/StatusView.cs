@@ -28,6 +28,12 @@ internal static class StatusView
             rows.Add(Indexes(report));
         }
 
+        if (report.PoliciesUnenforced)
+        {
+            rows.Add(new Markup("[yellow]Policies are stored, but not enforced,[/] because this node does not require "
+                + "authentication. Start it with --auth on to enforce them."));
+        }
+
         return new Rows(rows);
     }
 

@@ -40,7 +40,8 @@ public sealed partial class AdminClient
     public Task<AccessChangeResponse> EnableKeyAsync(string keyId, CancellationToken token)
         => ChangeAsync(Keys.EnableKeyAsync, new KeyRequest { KeyId = keyId }, token);
 
-    /// <summary>Deletes an access key. Deleting a user's last key also deletes the user.</summary>
+    /// <summary>Deletes an access key. A user that has only ever been given keys is deleted with its last one.
+    /// </summary>
     public Task<AccessChangeResponse> DeleteKeyAsync(string keyId, CancellationToken token)
         => ChangeAsync(Keys.DeleteKeyAsync, new KeyRequest { KeyId = keyId }, token);
 

@@ -8,6 +8,9 @@ namespace DynaCluster.Client.Admin;
 /// <summary>Inspects and administers a cluster through the gRPC port of any of its nodes. Thread-safe.</summary>
 public sealed partial class AdminClient : IDisposable
 {
+    /// <summary>Enough for all identities and policies in one response.</summary>
+    private const int ResponseBytesMax = 32 * 1024 * 1024;
+
     /// <summary>Includes the TLS handshake, which takes seconds in a process that starts on a busy machine.</summary>
     private static readonly TimeSpan s_connectDuration = TimeSpan.FromSeconds(15);
 
@@ -34,7 +37,8 @@ public sealed partial class AdminClient : IDisposable
         security.Check();
         Endpoint = endpoint;
         ChannelSettings settings = security.ApplyTo(
-            new ChannelSettings { ConnectDuration = s_connectDuration, PassesTraces = true }, TimeProvider.System);
+            new() { ConnectDuration = s_connectDuration, PassesTraces = true, ReceiveBytesMax = ResponseBytesMax },
+            TimeProvider.System);
         _channel = GrpcChannels.Open(endpoint, settings);
         _isConfidential = GrpcChannels.IsConfidential(endpoint, settings);
         _cluster = new Protocol.Admin.AdminClient(_channel);

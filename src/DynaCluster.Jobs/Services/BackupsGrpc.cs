@@ -1,4 +1,5 @@
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Security;
 using Grpc.Core;
 
 namespace DynaCluster.Jobs.Services;
@@ -24,10 +25,10 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
         => _service.AskAsync(new JobRequest { Schedule = request }, context.CancellationToken);
 
     public override Task<JobsResponse> BeginVerify(BeginVerifyRequest request, ServerCallContext context)
-        => _service.BeginVerifyAsync(request, context.CancellationToken);
+        => _service.BeginVerifyAsync(request, context.FindOrigin(), context.CancellationToken);
 
     public override Task<JobsResponse> BeginRestore(BeginRestoreRequest request, ServerCallContext context)
-        => _service.BeginRestoreAsync(request, context.CancellationToken);
+        => _service.BeginRestoreAsync(request, context.FindOrigin(), context.CancellationToken);
 
     public override Task<JobsResponse> ReplaceArchive(ReplaceArchiveRequest request, ServerCallContext context)
         => _service.ReplaceArchiveAsync(context.CancellationToken);

@@ -14,6 +14,8 @@ namespace DynaCluster.Jobs.Services;
 /// <summary>The gRPC service behind `dyna backup` and the console's Backups tab.</summary>
 internal sealed class BackupsService(JobContext context, ClusterArchive archive, ArchiveSources sources)
 {
+    private LostClusters Lost => new(archive, context.Catalog.Current);
+
     public Task<ArchiveStatusResponse> StatusAsync(CancellationToken token) => TryAsync(
         async () =>
         {
@@ -42,16 +44,19 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
     public Task<JobsResponse> AskAsync(JobRequest request, CancellationToken token)
         => TryAsync(() => Task.FromResult(request), token);
 
-    public Task<JobsResponse> BeginVerifyAsync(BeginVerifyRequest request, CancellationToken token)
+    public Task<JobsResponse> BeginVerifyAsync(
+        BeginVerifyRequest request, RequestOrigin? origin, CancellationToken token)
     {
         Job job = request.Backup is { } backup
             ? new Job { Id = context.NewId(JobKind.Verify), Source = new JobSource { Backup = backup } }
             : new Job { Id = context.NewId(JobKind.BaseCopy), BaseCopy = new BaseCopyJob { Compares = true } };
         job.Table = new TableDefinition { Name = request.LiveTable };
+        job.Origin = origin;
         return AskAsync(new JobRequest { Begin = new BeginJob { Job = job } }, token);
     }
 
-    public Task<JobsResponse> BeginRestoreAsync(BeginRestoreRequest request, CancellationToken token) => TryAsync(
+    public Task<JobsResponse> BeginRestoreAsync(
+        BeginRestoreRequest request, RequestOrigin? origin, CancellationToken token) => TryAsync(
         async () =>
         {
             if (request.TargetName.Length is < 3 or > Limits.TableNameLengthMax
@@ -64,10 +69,18 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
             job.Id = context.NewId(JobKind.Restore);
             job.Time = job.Source.IsLatest ? 0 : job.Time;
             job.Restore = new RestoreJob { TargetName = request.TargetName };
-            return new JobRequest
+            job.Origin = origin;
+            BeginJob begin = new() { Job = job, Target = RecoveryFacts.DraftOf(job.Table, request.TargetName) };
+            if (job.Source.IsLost && job.Table.Name == request.TargetName)
             {
-                Begin = new BeginJob { Job = job, Target = RecoveryFacts.DraftOf(job.Table, request.TargetName) },
-            };
+                begin.ResourcePolicy = await Lost.RestoreProtectionAsync(request.Source!.Timeline, begin.Target, token);
+            }
+
+            // An older leader of the catalog would create the table without its policy.
+            return begin.ResourcePolicy is not null
+                && AccessRules.CheckLevel(context.Catalog.Current.Nodes.Values) is { } old
+                ? throw new ApiException(old)
+                : new JobRequest { Begin = begin };
         },
         token);
 
@@ -106,7 +119,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
     public Task<ListLostClustersResponse> ListLostAsync(CancellationToken token) => TryAsync(
         async () => new ListLostClustersResponse
         {
-            Clusters = { await new LostClusters(archive).ListAsync(context.Catalog.Current.Recovery.Timeline, token) },
+            Clusters = { await Lost.ListAsync(token) },
         },
         static refusal => new ListLostClustersResponse { Refusal = refusal });
 
@@ -197,7 +210,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
 
         if (selection.Timeline.Length > 0)
         {
-            return await new LostClusters(archive).SelectAsync(selection, token);
+            return await Lost.SelectAsync(selection, token);
         }
 
         // The query also brings this node's copy of the catalog up to date.

@@ -6,26 +6,31 @@ using DynaCluster.Archive.Stores;
 using DynaCluster.Jobs.Timelines;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using Google.Protobuf.Collections;
 
 namespace DynaCluster.Jobs.Services;
 
 /// <summary>Describes the other clusters and timelines in the archive from their files alone.</summary>
-internal sealed partial class LostClusters(ClusterArchive archive)
+internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapshot own)
 {
     private readonly Dictionary<string, ulong> _resolved = [];
 
     [GeneratedRegex(@"\A[0-9a-zA-Z-]{1,64}/\d{14}-[0-9a-f]{8}\z")]
     private static partial Regex TimelineName { get; }
 
-    public async Task<List<LostCluster>> ListAsync(string ownTimeline, CancellationToken token)
+    [GeneratedRegex(":dynamodb:([^:\"]*):([^:\"]*):")]
+    private static partial Regex RegionAndAccount { get; }
+
+    public async Task<List<LostCluster>> ListAsync(CancellationToken token)
     {
         List<LostCluster> clusters = [];
         foreach (string cluster in await archive.ListDirectoriesAsync("", token))
         {
             foreach (string timeline in (await archive.ListDirectoriesAsync(cluster, token))
-                .Select(name => $"{cluster}/{name}").Where(name => name != ownTimeline && TimelineName.IsMatch(name)))
+                .Select(name => $"{cluster}/{name}")
+                .Where(name => name != own.Recovery.Timeline && TimelineName.IsMatch(name)))
             {
                 clusters.Add(await DescribeAsync(timeline, token));
             }
@@ -66,6 +71,46 @@ internal sealed partial class LostClusters(ClusterArchive archive)
             };
     }
 
+    /// <summary>Gives the draft of a restored table the tags of the lost table with its name.</summary>
+    /// <returns>That table's resource policy, with its ARNs moved to this region and account; null if it had none.
+    /// </returns>
+    public async Task<AccessRecord?> RestoreProtectionAsync(
+        string timeline, TableDefinition draft, CancellationToken token)
+    {
+        ArchivedCatalog? catalog = await ReadCatalogAsync(timeline, [], token);
+        if (catalog?.Tables.FirstOrDefault(table => table.Name == draft.Name) is not { } lost)
+        {
+            return null;
+        }
+
+        draft.Tags.Add(lost.Tags);
+        AccessRecord? policy = FindPolicy(catalog, AccessKind.TablePolicy, lost.Id);
+        static string Move(string field, string from, string to) => field == from ? to : field;
+        policy?.Document = RegionAndAccount.Replace(policy.Document, found
+            => $":dynamodb:{Move(found.Groups[1].Value, catalog.Cluster.Region, own.Cluster.Region)}:"
+                + $"{Move(found.Groups[2].Value, catalog.Cluster.Account, own.Cluster.Account)}:");
+        return policy;
+    }
+
+    private static AccessRecord? FindPolicy(ArchivedCatalog catalog, AccessKind kind, uint id)
+        => catalog.ResourcePolicies.FirstOrDefault(one => one.Kind == kind && one.Name == AccessRecords.NameOf(id));
+
+    private void DescribePolicies(ArchivedCatalog catalog, IEnumerable<LostTable> tables)
+    {
+        HashSet<string> ids =
+        [
+            .. own.Identities.Users.Select(static user => user.Id),
+            .. own.Access.Of(AccessKind.Role).Select(static role => role.Id),
+        ];
+        foreach (LostTable lost in tables)
+        {
+            lost.MissingPrincipals.Add(FindPolicy(catalog, AccessKind.TablePolicy, lost.Table.Id)?.PrincipalIds
+                .Where(principal => !ids.Contains(principal.Value)).Select(static principal => principal.Key) ?? []);
+            lost.HasStreamPolicy =
+                lost.Table.Stream is { } stream && FindPolicy(catalog, AccessKind.StreamPolicy, stream.Id) is not null;
+        }
+    }
+
     private async Task<LostCluster> DescribeAsync(string timeline, CancellationToken token)
     {
         LostCluster cluster = new() { Timeline = timeline };
@@ -85,6 +130,8 @@ internal sealed partial class LostClusters(ClusterArchive archive)
                     cluster.Problems.Add(damage.Message);
                 }
             }
+
+            DescribePolicies(catalog, cluster.Tables);
         }
 
         foreach (string name in await archive.ListDirectoriesAsync($"{timeline}/backups", token))

@@ -66,14 +66,14 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
 
     private async Task RunAsync(CancellationToken token)
     {
-        IReadOnlyList<TableEntry>? written = null;
+        CatalogSnapshot? written = null;
         for (long writtenAt = 0; ; await context.DelayAsync(PollTicks * context.Settings.Tick, token))
         {
-            IReadOnlyList<TableEntry> tables = context.Catalog.Current.Tables;
+            CatalogSnapshot catalog = context.Catalog.Current;
             if (written is null || context.Time.GetElapsedTime(writtenAt) >= context.Settings.Period
-                || !tables.SequenceEqual(written))
+                || !catalog.Tables.SequenceEqual(written.Tables) || catalog.Access != written.Access)
             {
-                (written, writtenAt) = (await WriteAsync(token) ? tables : null, context.Time.GetTimestamp());
+                (written, writtenAt) = (await WriteAsync(token) ? catalog : null, context.Time.GetTimestamp());
             }
         }
     }
@@ -103,6 +103,8 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
             Cluster = catalog.Cluster,
             WrittenAtMs = context.NowMs,
             Tables = { catalog.Tables.Select(static table => table.Definition) },
+            ResourcePolicies =
+                { catalog.Access.Of(AccessKind.TablePolicy), catalog.Access.Of(AccessKind.StreamPolicy) },
         };
         string directory = DirectoryOf(state.Timeline);
         await archive.PutAsync(

@@ -38,7 +38,7 @@ public static partial class ApiErrors
         + $"secret must have {Limits.SecretLengthMin} to {Limits.KeyTextLengthMax} ASCII characters and no spaces.");
 
     public static ApiError TooManyUsers { get; } = LimitExceeded(
-        $"A cluster can have at most {Limits.UsersMax} users. Delete all access keys of one user first.");
+        $"A cluster can have at most {Limits.UsersMax} users. Delete one with `dyna users delete` first.");
 
     public static ApiError NodeChecksNoCredentials { get; } = Validation(
         "The cluster requires authentication, but this node does not advertise support for it. Run a newer version on "
@@ -89,21 +89,9 @@ public static partial class ApiErrors
             : "Date in Credential scope does not match YYYYMMDD from ISO-8601 version of date from HTTP: "
                 + $"'{said[0]}' != '{wanted[0]}', from '{time}'."));
 
-    /// <param name="action">With its service, e.g. dynamodb:PutItem.</param>
-    public static ApiError NotAuthorized(string user, string action, string resource) => AccessDenied(
-        $"User: {user} is not authorized to perform: {action} on resource: {resource} because no identity-based "
-        + $"policy allows the {action} action");
-
-    public static ApiError StsActionUnknown { get; } = new(
-        "InvalidAction", 400,
-        "GetCallerIdentity is the only supported action of the Security Token Service. Use access keys instead.");
-
-    public static ApiError PolicyUnknown(IEnumerable<string> known)
-        => Validation($"There is no such policy. The available policies are: {string.Join(", ", known)}.");
-
-    public static ApiError UserHasOtherPolicy(string user, string policy) => ResourceInUse(
-        $"The user {user} already has the policy {policy}, which applies to all of the user's keys. Omit --policy, or "
-        + "specify a new user.");
+    public static ApiError UserHasOtherPolicy(string user, IEnumerable<string> policies) => ResourceInUse(
+        $"The user {user} already has the policy {string.Join(", ", policies.DefaultIfEmpty("(none)"))}, which applies "
+        + "to all of the user's keys. Omit --policy, or change the user with `dyna users update`.");
 
     public static ApiError TooManyKeys(string user)
         => LimitExceeded(

@@ -64,6 +64,24 @@ public static partial class KeyCodec
     public static ReadOnlySpan<byte> PartitionOf(ReadOnlySpan<byte> key)
         => key[TableLength..(EdgeLength + key[EdgeLength..].IndexOf((ReadOnlySpan<byte>)[0, 1]) + TerminatorLength)];
 
+    /// <summary>The bytes of the partition key's value in an item's storage key.</summary>
+    public static ReadOnlySpan<byte> PartitionValueOf(ReadOnlySpan<byte> key)
+    {
+        ReadOnlySpan<byte> escaped = PartitionOf(key)[HashLength..^TerminatorLength];
+        if (!escaped.Contains((byte)0))
+        {
+            return escaped;
+        }
+
+        byte[] value = new byte[escaped.Length - escaped.Count((byte)0)];
+        for (int from = 0, to = 0; to < value.Length; from += escaped[from] == 0 ? 2 : 1)
+        {
+            value[to++] = escaped[from];
+        }
+
+        return value;
+    }
+
     /// <summary>Whether the bounds of a range lie within one hash, as those of a Query do.</summary>
     public static bool HaveSameHash(ReadOnlySpan<byte> one, ReadOnlySpan<byte> other)
         => one.CommonPrefixLength(other) >= EdgeLength;

@@ -31,6 +31,9 @@ public static partial class NumberCodec
     private const int ScaleMin = -129;
     private const int ScaleMax = 126;
 
+    public static NumberFault FaultOf(string number)
+        => TryParse(System.Text.Encoding.UTF8.GetBytes(number), stackalloc byte[EncodedLengthMax], out _);
+
     /// <summary>
     /// Writes DynamoDB's canonical text: plain digits, no exponent, no superfluous zeros. Returns its length.
     /// </summary>

@@ -32,6 +32,8 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
         int offset = Math.Clamp(request.UtcOffsetMinutes, -UtcOffsetMinutesMax, UtcOffsetMinutesMax);
         status.Summary = safety.Tell(parts.Time, TimeSpan.FromMinutes(offset));
         (status.Complete, status.Writable) = (safety.IsComplete, safety.IsWritable);
+        status.PoliciesUnenforced = !parts.RequiresCredentials
+            && parts.View.Current is { Identities.CredentialsRequired: false, Access.Count: > 0 };
         return status;
     }
 
@@ -157,6 +159,9 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
 internal sealed record AdminServiceParts(
     NodeIdentity Identity, CatalogView View, ClusterClients Clients, IPartitionChannel Cluster, TimeProvider Time)
 {
+    /// <summary>The node was started with authentication on.</summary>
+    public bool RequiresCredentials { get; init; }
+
     public required LastHeard Heard { get; init; }
 
     public required ILogger Events { get; init; }

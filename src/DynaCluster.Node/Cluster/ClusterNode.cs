@@ -2,7 +2,6 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using DynaCluster.Consensus;
-using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
@@ -147,8 +146,12 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <summary>Empty until it is started.</summary>
     public MetricHistory History { get; }
 
-    private AdminServiceParts AdminParts
-        => new(Identity, _catalog, _clients, Partitions, _settings.Time) { Heard = _heard, Events = _events };
+    private AdminServiceParts AdminParts => new(Identity, _catalog, _clients, Partitions, _settings.Time)
+    {
+        Heard = _heard,
+        Events = _events,
+        RequiresCredentials = _settings.RequiresCredentials,
+    };
 
     private RoutingTable Table => _directory?.Table ?? RoutingTable.Empty; // null only while composing
 

@@ -25,6 +25,8 @@ internal sealed class CatalogAuthority(
     /// <summary>Asks all nodes of the cluster how they are; those that are silent are left out.</summary>
     public required Func<CancellationToken, Task<IReadOnlyList<NodeStatus>>> AskNodesAsync { get; init; }
 
+    public CatalogAudit Audit { get; } = new(view);
+
     /// <summary>This node decides changes now.</summary>
     public bool IsLed => replicas.Find(Group) is { IsServing: true };
 
@@ -53,11 +55,15 @@ internal sealed class CatalogAuthority(
         // Asked before the sequencer, which waits for nobody; what was removed meanwhile counts there.
         IReadOnlyList<NodeStatus> answers = request.RemoveNode is { Force: false } ? await AskNodesAsync(token) : [];
         CatalogRule rule = RuleOf(request, answers);
+        bool hasChanged = false;
         CatalogAnswer answer = await DecideAsync(
             (edit, now, random) =>
             {
                 edit.RequestId = request.RequestId;
-                return rule(edit, now, random);
+                Outcome<CatalogResponse> outcome =
+                    CatalogChanges.CheckGuard(edit, request.Guard) is { } stale ? stale : rule(edit, now, random);
+                hasChanged = edit.Mutations.Count > 0;
+                return outcome;
             },
             request.CalculateSize(),
             token);
@@ -68,6 +74,18 @@ internal sealed class CatalogAuthority(
 
         CatalogResponse response = answer.Response
             ?? throw new InvariantBrokenException("an evaluated change has a response");
+        if (hasChanged)
+        {
+            Audit.Note(request, response);
+        }
+
+        await WaitForEffectAsync(request, response, token);
+        response.Revision = view.Current.Revision; // applied before it was answered
+        return response;
+    }
+
+    private async Task WaitForEffectAsync(CatalogRequest request, CatalogResponse response, CancellationToken token)
+    {
         switch (request.ChangeCase)
         {
             case CatalogRequest.ChangeOneofCase.CreateTable:
@@ -85,9 +103,6 @@ internal sealed class CatalogAuthority(
                 await WaitAsync(snapshot => snapshot.Find(response.Table.Id) is null, token);
                 break;
         }
-
-        response.Revision = view.Current.Revision; // applied before it was answered
-        return response;
     }
 
     /// <summary>What this node has applied is everything, when it still leads after the question.</summary>
@@ -168,14 +183,17 @@ internal sealed class CatalogAuthority(
         CatalogRequest.ChangeOneofCase.NoteImport => (edit, now, _)
             => OfTable(CatalogChanges.NoteImport(edit, request.NoteImport, now)),
         CatalogRequest.ChangeOneofCase.Identity => (edit, now, random)
-            => CatalogChanges.ChangeIdentities(edit, request.Identity, now, random) is { } error
-                ? error
-                : new CatalogResponse(),
+            => new AccessRules(edit, now, random).Apply(request.Identity) is { } error ? error : new CatalogResponse(),
+        CatalogRequest.ChangeOneofCase.ResourcePolicy => (edit, now, random)
+            => OfPolicy(new AccessRules(edit, now, random).ChangeResourcePolicy(request.ResourcePolicy)),
         _ => throw new InvariantBrokenException("a change of the catalog is one of the known ones"),
     };
 
     private static Outcome<CatalogResponse> OfTable(Outcome<TableDefinition> outcome)
         => outcome.Error is { } error ? error : new CatalogResponse { Table = outcome.Value };
+
+    private static Outcome<CatalogResponse> OfPolicy(Outcome<string> outcome)
+        => outcome.Error is { } error ? error : new CatalogResponse { PolicyRevision = outcome.Value };
 
     private static Outcome<CatalogResponse> OfNode(Outcome<NodeDefinition> outcome)
         => outcome.Error is { } error ? error : new CatalogResponse { Node = outcome.Value };

@@ -10,7 +10,7 @@ internal static class CatalogJobs
 {
     /// <param name="replica">The replica of group 0, whose gate the caller has entered.</param>
     public static async Task<JobResponse> AnswerAsync(
-        GroupReplica replica, CatalogView view, JobRequest request, CancellationToken token)
+        GroupReplica replica, CatalogView view, JobRequest request, CatalogAudit audit, CancellationToken token)
     {
         if (view.Current.Map is null || (request.Query is not null && !await replica.ConfirmAsync(token)))
         {
@@ -38,6 +38,7 @@ internal static class CatalogJobs
             return new JobResponse { Error = failure };
         }
 
+        audit.Note(request.Begin?.Job.Origin, "dynamodb", response.Job?.Table?.Name);
         response.Revision = view.Current.Revision; // the change was applied before the write completed
         return response;
     }

@@ -48,7 +48,7 @@ internal sealed class PartitionService(
             }
 
             IGroupAnswer answer = request is JobRequest job
-                ? await CatalogJobs.AnswerAsync(replica, view, job, token)
+                ? await CatalogJobs.AnswerAsync(replica, view, job, catalog.Audit, token)
                 : await replica.AnswerAsync(request, token);
             if (answer.Error is { } error)
             {

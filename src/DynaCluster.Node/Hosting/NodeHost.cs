@@ -8,6 +8,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Storage.Partitions;
+using DynaCluster.Telemetry.Audit;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Hosting;
@@ -37,6 +38,14 @@ public sealed class NodeHost : IAsyncDisposable
 
     private volatile bool _defined;
     private volatile bool _stopped;
+
+    /// <summary>Gets a line for each change that this node decides as the catalog's leader. Set it before the start.
+    /// </summary>
+    public AuditLog? Audit
+    {
+        get => _catalog.Audit.Log;
+        set => _catalog.Audit.Log = value;
+    }
 
     /// <summary>Opens the states; throws what the engine factory throws, and leaves nothing open then.</summary>
     public NodeHost(NodeSettings settings, NodeParts parts)

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Identity;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 using Grpc.Core;
@@ -7,16 +8,18 @@ using Grpc.Core;
 namespace DynaCluster.Node.Keys;
 
 /// <summary>
-/// The operator's API for access keys, served by any node. The listener has already checked who may call it, and how.
+/// The operator's API for access control, served by any node. The listener has already checked who may call it.
 /// </summary>
 internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
 {
+    private AccessDirectory Directory => desk.State.DirectoryOf(desk.State.Catalog.Current);
+
     public override async Task<AccessChangeResponse> CreateKey(CreateKeyRequest request, ServerCallContext context)
     {
         bool isNew = request.KeyId.Length == 0 && request.Secret.Length == 0;
         AccessCredentials key = isNew ? AccessCredentials.Create() : new(request.KeyId, request.Secret);
         AddKeyChange change = new() { User = request.User, Policy = request.Policy };
-        ApiError? error = await desk.AddAsync(key, change, context.CancellationToken);
+        ApiError? error = await desk.AddAsync(key, change, context.FindOrigin(), context.CancellationToken);
         if (error is not null || CatalogChanges.FindKey(desk.Identities, key.KeyId) is not var (user, stored))
         {
             return await AnswerAsync(error ?? ApiErrors.KeyNotFound, context);
@@ -50,10 +53,64 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
         {
             CredentialsRequired = desk.Identities.CredentialsRequired,
             Nodes = { await desk.AskAllAsync(context.CancellationToken) },
+            ResourcePolicies = { ResourcesWithPolicies(desk.State.Catalog.Current) },
         };
 
+    public override async Task<AccessChangeResponse> ChangeAccess(AccessChange request, ServerCallContext context)
+    {
+        if (request.Action == AccessAction.Import || request.Keys.Count > 0)
+        {
+            return new AccessChangeResponse { Refusal = "Use ImportIdentities to import identities and keys." };
+        }
+
+        AccessChangeResponse response =
+            await ChangeAsync(new IdentityChange { Access = new AccessChanges { Changes = { request } } }, context);
+        if (response.Refusal.Length == 0 && request.Action is AccessAction.Create or AccessAction.Update)
+        {
+            response.Warnings.Add(PolicyWarnings.Of(request.Record, Directory));
+        }
+
+        return response;
+    }
+
+    public override Task<ListAccessResponse> ListAccess(ListAccessRequest request, ServerCallContext context)
+        => Task.FromResult(new ListAccessResponse
+        {
+            Records =
+            {
+                Directory.All(request.Kind).Where(record => request.Name.Length == 0 || record.Name == request.Name),
+            },
+        });
+
+    public override Task<CheckAccessResponse> CheckAccess(CheckAccessRequest request, ServerCallContext context)
+    {
+        Outcome<CheckAccessResponse> result = AccessCheck.Run(request, desk.State);
+        return Task.FromResult(result.Error is { } error ? new() { Refusal = error.Message } : result.Value);
+    }
+
+    public override Task<IdentityExport> ExportIdentities(ExportIdentitiesRequest request, ServerCallContext context)
+        => Task.FromResult(new IdentityTransfer(desk).Export());
+
+    public override async Task<AccessChangeResponse> ImportIdentities(IdentityExport request, ServerCallContext context)
+        => await AnswerAsync(
+            await new IdentityTransfer(desk).ImportAsync(request, context.FindOrigin(), context.CancellationToken),
+            context);
+
+    public override async Task<AccessChangeResponse> RotateKeyring(
+        RotateKeyringRequest request, ServerCallContext context)
+        => await AnswerAsync(await desk.RotateAsync(context.FindOrigin(), context.CancellationToken), context);
+
+    private IEnumerable<string> ResourcesWithPolicies(CatalogSnapshot catalog)
+    {
+        bool Has(AccessKind kind, uint id) => catalog.Access.Find(kind, AccessRecords.NameOf(id)) is not null;
+        return catalog.Tables.Select(static table => table.Definition)
+            .Where(table => Has(AccessKind.TablePolicy, table.Id)).Select(table => Directory.TableArn(table.Name))
+            .Concat(catalog.Streams.Where(stream => Has(AccessKind.StreamPolicy, stream.Id))
+                .Select(stream => $"{Directory.TableArn(stream.TableName)}/stream/{stream.Label}"));
+    }
+
     private async Task<AccessChangeResponse> ChangeAsync(IdentityChange change, ServerCallContext context)
-        => await AnswerAsync(await desk.ChangeAsync(change, context.CancellationToken), context);
+        => await AnswerAsync(await desk.ChangeAsync(change, context.FindOrigin(), context.CancellationToken), context);
 
     private async Task<AccessChangeResponse> AnswerAsync(ApiError? error, ServerCallContext context)
     {
@@ -62,7 +119,7 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
             return new AccessChangeResponse
             {
                 Refusal = error.Type == ApiErrors.InternalFailure.Type
-                    ? "The outcome of the change is unknown. Check it with `dyna keys list` or `dyna auth report`."
+                    ? "The outcome of the change is unknown. List the keys or identities to see whether it was made."
                     : error.Message,
             };
         }
@@ -78,7 +135,7 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
     {
         KeyId = key.Id,
         User = user.Name,
-        Policy = string.Join(',', user.Policies),
+        Policy = string.Join(',', Directory.Find(AccessKind.User, user.Name)?.Policies ?? []),
         Disabled = key.Disabled,
         SecretLost = desk.State.Keyring.Open(key) is null,
         CreatedAtMs = key.CreatedAtMs,

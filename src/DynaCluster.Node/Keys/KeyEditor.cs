@@ -44,36 +44,59 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
     /// <summary>The same key may be added again, which also brings back a secret that was lost.</summary>
     /// <param name="change">Without its key.</param>
     /// <returns>Null: done.</returns>
-    internal async Task<ApiError?> AddAsync(AccessCredentials key, AddKeyChange change, CancellationToken token)
+    internal async Task<ApiError?> AddAsync(
+        AccessCredentials key, AddKeyChange change, RequestOrigin? origin, CancellationToken token)
     {
-        if ((IsWellFormed(key) ? CheckLevel() : ApiErrors.KeyMalformed) is { } error)
+        Outcome<ulong> sealing = (CheckKey(key) ?? CheckLevel()) is { } error ? error : await SealingKeyAsync(token);
+        if (sealing.Error is not null)
         {
-            return error;
+            return sealing.Error;
         }
 
-        if (CatalogChanges.FindKey(Identities, key.KeyId) is var (_, known)
-            && state.Keyring.Open(known) is { } secret && secret != key.Secret)
+        change.Key = state.Keyring.Seal(key, sealing.Value);
+        return await ChangeAsync(new IdentityChange { AddKey = change }, origin, token);
+    }
+
+    /// <returns>Why the key cannot be added; null if it can.</returns>
+    internal ApiError? CheckKey(AccessCredentials key) => !IsWellFormed(key) ? ApiErrors.KeyMalformed
+        : CatalogChanges.FindKey(Identities, key.KeyId) is var (_, known)
+            && state.Keyring.Open(known) is { } secret && secret != key.Secret ? ApiErrors.KeyExists(key.KeyId)
+        : null;
+
+    /// <summary>The key that encrypts new secrets. If this node lacks it, all nodes first get another one.</summary>
+    internal async Task<Outcome<ulong>> SealingKeyAsync(CancellationToken token)
+        => Identities.SealingKey is var sealing && state.Keyring.Has(sealing)
+            ? sealing
+            : await ShareAsync(state.Keyring.AnyKey(Identities.RetiredKeys), token);
+
+    /// <summary>Encrypts all secrets with a new sealing key, which also ends all sessions.</summary>
+    internal async Task<ApiError?> RotateAsync(RequestOrigin? origin, CancellationToken token)
+    {
+        Outcome<ulong> sealing = AccessRules.CheckLevel(state.Catalog.Current.Nodes.Values) is { } error
+            ? error
+            : await ShareAsync(state.Keyring.AddNew(), token);
+        if (sealing.Error is not null || !await catalog.ConfirmCatalogAsync(token))
         {
-            return ApiErrors.KeyExists(key.KeyId);
+            return sealing.Error ?? ApiErrors.CatalogUnconfirmed;
         }
 
-        ulong sealing = Identities.SealingKey;
-        if (!state.Keyring.Has(sealing))
+        Identities all = Identities;
+        ResealChange change = new() { SealingKey = sealing.Value, Revision = all.Revision };
+        foreach (AccessKeyDefinition key in all.Users.SelectMany(static user => user.Keys))
         {
-            sealing = state.Keyring.AnyKey();
-            if (await ExchangeKeyringsAsync(token) is { Length: > 0 } failures)
-            {
-                return ApiErrors.KeyringNotShared(failures);
-            }
+            change.Keys.Add(state.Keyring.Open(key) is { } secret
+                ? [state.Keyring.Seal(new AccessCredentials(key.Id, secret), sealing.Value)]
+                : []);
         }
 
-        change.Key = state.Keyring.Seal(key, sealing);
-        return await ChangeAsync(new IdentityChange { AddKey = change }, token);
+        return await ChangeAsync(new IdentityChange { Reseal = change }, origin, token);
     }
 
     /// <returns>Null: done, and this node's copy of the catalog shows it.</returns>
-    internal async Task<ApiError?> ChangeAsync(IdentityChange change, CancellationToken token)
-        => CheckLevel() ?? (await catalog.ChangeCatalogAsync(new CatalogRequest { Identity = change }, token)).Error;
+    internal async Task<ApiError?> ChangeAsync(IdentityChange change, RequestOrigin? origin, CancellationToken token)
+        => CheckLevel() ?? (change.Access is null ? null : AccessRules.CheckLevel(state.Catalog.Current.Nodes.Values))
+            ?? (await catalog.ChangeCatalogAsync(new CatalogRequest { Identity = change, Origin = origin }, token))
+                .Error;
 
     /// <summary>Gives every other node this one's sealing keys, and takes theirs.</summary>
     /// <returns>Why not, for each node where it failed.</returns>
@@ -110,6 +133,9 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
     /// <summary>The catalog checks it, too; but an older program that leads it would not understand the question.
     /// </summary>
     private ApiError? CheckLevel() => CatalogChanges.CheckCredentialsLevel(state.Catalog.Current.Nodes.Values);
+
+    private async Task<Outcome<ulong>> ShareAsync(ulong key, CancellationToken token)
+        => await ExchangeKeyringsAsync(token) is { Length: > 0 } failures ? ApiErrors.KeyringNotShared(failures) : key;
 
     private async Task<string?> ExchangeAsync(NodeDefinition node, CancellationToken token)
     {

@@ -33,7 +33,8 @@ public sealed partial class KeyringSynchronizer(
     public Task Settled => _settled.Task;
 
     private bool LacksKeys => desk.Identities.Users.SelectMany(static user => user.Keys)
-        .Any(key => !desk.State.Keyring.Has(key.SealingKey));
+        .Select(static key => key.SealingKey).Append(desk.Identities.SealingKey) // session tokens need the last one
+        .Any(key => key != 0 && !desk.State.Keyring.Has(key));
 
     protected override async Task ActAsync()
     {
@@ -64,8 +65,8 @@ public sealed partial class KeyringSynchronizer(
     private async Task<(string, bool)?> AddFirstAsync()
     {
         AddKeyChange change = new() { User = FirstUser, Policy = ManagedPolicies.Administrator, OnlyAsFirst = true };
-        if (_first is not null && desk.Identities.Users.Count == 0
-            && await desk.AddAsync(_first, change, Stopping) is ApiError error)
+        if (_first is not null && desk.Identities.Users.All(static user => user.Keys.Count == 0)
+            && await desk.AddAsync(_first, change, null, Stopping) is ApiError error)
         {
             return ($"the key from --first-key has not been added yet. {error.Message}", error.Status >= 500);
         }

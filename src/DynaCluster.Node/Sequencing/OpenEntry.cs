@@ -103,7 +103,7 @@ internal sealed class OpenEntry
 
     private void Add(in StagedMutation mutation, uint table)
     {
-        _writer.NeedReader(mutation.Kind.ReaderNeeded());
+        _writer.NeedReader(mutation.Kind.ReaderNeeded(mutation.Key));
         if (mutation.RangeEnd is { } end)
         {
             // The overlay knows single keys only; of transactions that are deleted it has none: they are old.

@@ -23,6 +23,11 @@ public static partial class CatalogChanges
             return ApiErrors.NodeChecksNoCredentials;
         }
 
+        if (node.Level < NodeDefinition.PoliciesLevel && edit.ReadIdentities().HasPolicies)
+        {
+            return ApiErrors.NodeEnforcesNoPolicies;
+        }
+
         if (node.Level < NodeDefinition.RecoveryLevel && edit.ReadRecovery().ArchiveId != 0)
         {
             return ApiErrors.NodeRecordsNothing;

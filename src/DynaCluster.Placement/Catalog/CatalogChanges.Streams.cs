@@ -1,5 +1,4 @@
 using System.Globalization;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 
@@ -14,6 +13,7 @@ public static partial class CatalogChanges
             && stream.Id == asked.Id && HasPassed(stream, retention, now))
         {
             edit.Remove(stream);
+            AccessRules.RemoveResourcePolicy(edit, AccessKind.StreamPolicy, stream.Id);
         }
     }
 

@@ -95,8 +95,18 @@ public static partial class CatalogChanges
 
         edit.Store(table);
         edit.Store(counters);
-        return table;
+        return change.ResourcePolicy.Length > 0
+            && new AccessRules(edit, now, random).AddResourcePolicy(table, change.ResourcePolicy) is { } invalid
+            ? invalid
+            : table;
     }
+
+    /// <summary>Rejects a change if its table was replaced or created since the request was authorized. The router
+    /// then refreshes its catalog and authorizes the request again.</summary>
+    public static ApiError? CheckGuard(CatalogEdit edit, TableGuard? guard)
+        => guard is not null && edit.FindTable(guard.Name) is { } table && table.Id != guard.Id
+            ? ApiErrors.TableNotFound(guard.Name)
+            : null;
 
     /// <summary>The table becomes DELETING; asked again while it is, nothing changes and the answer is the
     /// same.</summary>
@@ -205,6 +215,7 @@ public static partial class CatalogChanges
             counters.Tables--;
             edit.Remove(table);
             edit.Store(counters);
+            AccessRules.RemoveResourcePolicy(edit, AccessKind.TablePolicy, table.Id);
             SettleStream(edit, table);
             NoteRemoval(edit, table);
         }

@@ -27,6 +27,10 @@ public static class CatalogCopies
         (List<TableEntry> stored, List<uint> removed) = now.Tables.ChangesSince(sent?.Tables ?? CatalogTables.Empty);
         copy.Tables.Add(stored.Select(static table => table.Definition));
         copy.RemovedTables.Add(removed);
+        (IEnumerable<AccessRecord> removedAccess, IEnumerable<AccessRecord> storedAccess) =
+            now.Access.ChangesSince(sent?.Access ?? AccessRecords.Empty);
+        copy.RemovedAccess.Add(removedAccess);
+        copy.Access.Add(storedAccess);
         copy.StreamsTold = sent is null || !ReferenceEquals(sent.Streams, now.Streams);
         if (copy.StreamsTold)
         {
@@ -47,8 +51,9 @@ public static class CatalogCopies
             .. before.Streams.Take(copy.StreamsKeptFirst), .. copy.Streams,
             .. before.Streams.TakeLast(copy.StreamsKeptLast),
         ];
+        AccessRecords access = (copy.Whole ? AccessRecords.Empty : before.Access).With(copy.RemovedAccess, copy.Access);
         return CatalogSnapshots.Of(
-            copy, tables, streams, copy.Identities ?? before.Identities,
+            copy, tables, streams, (copy.Identities ?? before.Identities, access),
             copy.Imports.Count > 0 ? copy.Imports : before.Imports);
     }
 

@@ -76,6 +76,10 @@ public sealed class CatalogEdit(CatalogLookup lookup)
     /// <summary>Returns a copy that belongs to the caller, or null.</summary>
     public Job? FindJob(JobId id) => lookup(CatalogKeys.Job(id)) is { } bytes ? Job.Parser.ParseFrom(bytes.Span) : null;
 
+    /// <summary>Returns a copy that belongs to the caller, or null.</summary>
+    public AccessRecord? FindAccess(AccessKind kind, string name)
+        => lookup(CatalogKeys.Access(kind, name)) is { } bytes ? AccessRecord.Parser.ParseFrom(bytes.Span) : null;
+
     public string Account => Cluster.Account;
 
     /// <summary>Name of this region.</summary>
@@ -135,6 +139,10 @@ public sealed class CatalogEdit(CatalogLookup lookup)
         Store(counters);
         _mutations.Add(new(CatalogKeys.Identities.ToArray(), identities.ToByteArray()));
     }
+
+    /// <param name="record">Null to delete it.</param>
+    public void Store(AccessKind kind, string name, AccessRecord? record)
+        => _mutations.Add(new(CatalogKeys.Access(kind, name), record?.ToByteArray()));
 
     public void Store(RecoveryState state) => _mutations.Add(new(CatalogKeys.Recovery.ToArray(), state.ToByteArray()));
 

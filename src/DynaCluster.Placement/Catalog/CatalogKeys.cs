@@ -41,6 +41,9 @@ public enum CatalogRecord : byte
 
     /// <summary>Followed by the kind u8, the creation time i64 and the number u32, big-endian.</summary>
     Job = 12,
+
+    /// <summary>Followed by the kind u8 and the name.</summary>
+    Access = 13, // equals RecordKinds.AccessRecordMark
 }
 
 /// <summary>Keys of the catalog's records.</summary>
@@ -70,6 +73,9 @@ public static class CatalogKeys
         BinaryPrimitives.WriteUInt32BigEndian(key.AsSpan(2 + sizeof(long)), id.Number);
         return key;
     }
+
+    public static byte[] Access(AccessKind kind, string name)
+        => [(byte)CatalogRecord.Access, unchecked((byte)kind), .. Encoding.UTF8.GetBytes(name)];
 
     public static byte[] ImportJob(uint id) => Numbered(CatalogRecord.ImportJob, id);
 

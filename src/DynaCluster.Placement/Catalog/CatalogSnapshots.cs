@@ -28,17 +28,13 @@ public sealed class CatalogSnapshots
     private StreamDefinition[] _streams = [];
     private ImportJob[]? _imports;
     private Identities _identities = new();
+    private AccessRecords _access = AccessRecords.Empty;
 
     public CatalogSnapshots(PartitionState state)
     {
         _state = state;
-        using IStorageCursor cursor = state.OpenCursor(
-            ColumnFamily.Catalog, default, [(byte)CatalogRecord.Job], reverse: false);
-        while (cursor.MoveNext())
-        {
-            Note(cursor.Key, cursor.Value.ToArray());
-        }
-
+        Load([], [(byte)CatalogRecord.Job]); // jobs are many, and are read on demand
+        Load([(byte)CatalogRecord.Access], [(byte)CatalogRecord.Access + 1]);
         state.CatalogChanged = Note;
     }
 
@@ -66,14 +62,14 @@ public sealed class CatalogSnapshots
             Placements = { _placements.Values },
             Jobs = { _rest.Recovery.OpenJobs.Select(FindOpenJob).OfType<Job>() },
         };
-        return Of(rest, _tables, _streams, _identities, _imports ??= [.. _importsById.Values]);
+        return Of(rest, _tables, _streams, (_identities, _access), _imports ??= [.. _importsById.Values]);
     }
 
     /// <param name="rest">Everything but what the others name.</param>
     /// <param name="streams">Ascending by table name and label.</param>
     internal static CatalogSnapshot Of(
-        CatalogCopy rest, CatalogTables tables, IReadOnlyList<StreamDefinition> streams, Identities identities,
-        IReadOnlyList<ImportJob> imports) => new()
+        CatalogCopy rest, CatalogTables tables, IReadOnlyList<StreamDefinition> streams,
+        (Identities Users, AccessRecords Records) access, IReadOnlyList<ImportJob> imports) => new()
         {
             Revision = rest.Revision,
             Cluster = rest.Cluster,
@@ -88,7 +84,8 @@ public sealed class CatalogSnapshots
             Streams = streams,
             Regions = rest.Regions,
             AbsentTables = rest.AbsentTables,
-            Identities = identities,
+            Identities = access.Users,
+            Access = access.Records,
             Imports = imports,
             Recovery = rest.Recovery ?? new RecoveryState(),
             Jobs = rest.Jobs,
@@ -117,6 +114,15 @@ public sealed class CatalogSnapshots
 
     /// <summary>The parts of a table's or a stream's key: the account, the table's name, and the label.</summary>
     private static string[] NamesIn(ReadOnlySpan<byte> key) => Encoding.UTF8.GetString(key[1..]).Split('\0');
+
+    private void Load(ReadOnlySpan<byte> low, ReadOnlySpan<byte> high)
+    {
+        using IStorageCursor cursor = _state.OpenCursor(ColumnFamily.Catalog, low, high, reverse: false);
+        while (cursor.MoveNext())
+        {
+            Note(cursor.Key, cursor.Value.ToArray());
+        }
+    }
 
     private Job? FindOpenJob(JobId id)
         => _openJobs.TryGetValue(id, out Job? job) ? job : _openJobs[id] = JobRecords.Find(_state, id);
@@ -154,6 +160,11 @@ public sealed class CatalogSnapshots
                 break;
             case CatalogRecord.Identities:
                 _identities = Identities.Parser.ParseFrom(value ?? []);
+                break;
+            case CatalogRecord.Access:
+                _access = value is null
+                    ? _access.With([new() { Kind = (AccessKind)key[1], Name = Encoding.UTF8.GetString(key[2..]) }], [])
+                    : _access.With([], [AccessRecord.Parser.ParseFrom(value)]);
                 break;
             case CatalogRecord.Recovery:
                 _rest.Recovery = RecoveryState.Parser.ParseFrom(value ?? []);

@@ -112,6 +112,8 @@ public sealed class CatalogSnapshot
     /// <summary>Users and their keys. Shared: never change them.</summary>
     public Identities Identities { get; init; } = new();
 
+    public AccessRecords Access { get; init; } = AccessRecords.Empty;
+
     /// <summary>Null: there is none (any more).</summary>
     public StreamDefinition? FindStream(string tableName, string label)
         => Streams.FirstOrDefault(stream => stream.Label == label && stream.TableName == tableName);

@@ -8,7 +8,7 @@ namespace DynaCluster.Placement.Catalog;
 /// <summary>The rules that begin a job. The caller discards all changes if a rule returns an error.</summary>
 public sealed partial class JobRules
 {
-    private Outcome<JobResponse> Begin(Job job, TableDefinition? target)
+    private Outcome<JobResponse> Begin(Job job, BeginJob request)
     {
         Job? same = job.Backup is { IsSystem: true } ? null : edit.FindJob(job.Id);
         if ((same ?? Open.Find(other => Repeats(job, other))) is { } begun)
@@ -37,8 +37,8 @@ public sealed partial class JobRules
         JobResponse response = new() { Job = job };
         if (job.Restore is not null)
         {
-            Outcome<TableDefinition> created = CreateTarget(job, target!); // a restore always has a draft
-            if (created.Error is { } rejected)
+            Outcome<TableDefinition> created = CreateTarget(job, request.Target);
+            if ((created.Error ?? RestorePolicy(created.Value, request.ResourcePolicy)) is { } rejected)
             {
                 return rejected;
             }
@@ -72,10 +72,17 @@ public sealed partial class JobRules
         _ => false,
     };
 
+    /// <summary>If the request has an id, another table with the same name does not count.</summary>
+    private TableDefinition? FindSource(Job job)
+        => job.Table.Id == 0 ? FindTable(job.Table.Name) : FindTable(job.Table.Name, job.Table.Id);
+
+    private ApiError? RestorePolicy(TableDefinition table, AccessRecord? policy)
+        => policy is null ? null : new AccessRules(edit, now, random).RestoreResourcePolicy(table, policy);
+
     /// <summary>A user's backup or a base copy.</summary>
     private ApiError? ReadLiveTable(Job job)
     {
-        TableDefinition? table = FindTable(job.Table.Name);
+        TableDefinition? table = FindSource(job);
         if (table is null || table.Status == TableStatus.Creating
             || (table.Status == TableStatus.Deleting && job.BaseCopy is null))
         {
@@ -132,7 +139,7 @@ public sealed partial class JobRules
     private ApiError? ReadPointInTime(Job job)
     {
         bool isSystem = job.Backup is { IsSystem: true };
-        if (FindTable(job.Table.Name) is not { } table || (table.Status == TableStatus.Deleting) != isSystem)
+        if (FindSource(job) is not { } table || (table.Status == TableStatus.Deleting) != isSystem)
         {
             return ApiErrors.BackupTableNotFound(job.Table.Name);
         }

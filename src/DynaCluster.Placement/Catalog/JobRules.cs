@@ -23,7 +23,7 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
     {
         Outcome<JobResponse> outcome = request.ActionCase switch
         {
-            JobRequest.ActionOneofCase.Begin => Begin(request.Begin.Job.Clone(), request.Begin.Target),
+            JobRequest.ActionOneofCase.Begin => Begin(request.Begin.Job.Clone(), request.Begin),
             JobRequest.ActionOneofCase.Note => Note(request.Note),
             JobRequest.ActionOneofCase.Delete => Delete(request.Delete),
             JobRequest.ActionOneofCase.Report => Report(request.Report),

@@ -1,37 +1,79 @@
+using System.Collections.Frozen;
+
 namespace DynaCluster.Placement.Catalog;
 
-/// <summary>
-/// The permission level that a request requires or a user has. Each level includes the ones before it.
-/// </summary>
-public enum Right
-{
-    None,
-
-    /// <summary>Items, tables, streams, and the state of the cluster.</summary>
-    Read,
-
-    /// <summary>Everything of the DynamoDB API.</summary>
-    Write,
-
-    /// <summary>Nodes, regions and access keys.</summary>
-    Administer,
-}
-
-/// <summary>The policies that can be attached to users, named after IAM's managed policies.</summary>
+/// <summary>The built-in policies, which are named after IAM's managed policies.</summary>
 public static class ManagedPolicies
 {
     public const string ReadOnly = "AmazonDynamoDBReadOnlyAccess";
     public const string FullAccess = "AmazonDynamoDBFullAccess";
     public const string Administrator = "AdministratorAccess";
 
-    public static IReadOnlyList<string> All { get; } = [ReadOnly, FullAccess, Administrator];
+    private const string ClusterReads = """
+        "dynacluster:ArchiveStatus", "dynacluster:ClusterStatus", "dynacluster:DescribeLoad",
+                "dynacluster:ListJobs", "dynacluster:ListTransactions", "dynacluster:MetricHistory",
+                "dynacluster:RegionStatus", "dynacluster:ServerReflectionInfo", "dynacluster:VerifyGroup",
+                "dynacluster:VerifyTable"
+        """;
 
-    /// <summary>A policy that this program does not know may deny anything: its user has no right.</summary>
-    public static Right RightOf(IReadOnlyList<string> policies) => policies switch
+    private const string StreamReads = """
+        "dynamodb:DescribeStream", "dynamodb:GetRecords", "dynamodb:GetShardIterator", "dynamodb:ListStreams"
+        """;
+
+    private const string ReadOnlyDocument = $$$"""
+        {
+          "Version": "2012-10-17",
+          "Statement": [
+            {
+              "Effect": "Allow",
+              "Action": [
+                "dynamodb:BatchGetItem", "dynamodb:Describe*", "dynamodb:Get*", "dynamodb:List*", "dynamodb:Query",
+                "dynamodb:Scan",
+                {{{ClusterReads}}}
+              ],
+              "Resource": "*"
+            },
+            {
+              "Effect": "Allow",
+              "Action": "dynamodb:PartiQLSelect",
+              "Resource": "*",
+              "Condition": { "Null": { "dynacluster:ConditionCheck": "true" } }
+            }
+          ]
+        }
+        """;
+
+    private const string FullActions = $"""
+        "dynamodb:*", "s3:GetObject", "s3:ListBucket", "s3:PutObject",
+                "dynacluster:BeginLoad", "dynacluster:Load", "dynacluster:NoteLoad",
+                {ClusterReads}
+        """;
+
+    public static IReadOnlyDictionary<string, string> Documents { get; } = new Dictionary<string, string>
     {
-        [ReadOnly] => Right.Read,
-        [FullAccess] => Right.Write,
-        [Administrator] => Right.Administer,
-        _ => Right.None,
-    };
+        [ReadOnly] = ReadOnlyDocument,
+        [FullAccess] = Allowing(FullActions),
+        [FullAccess + "_v2"] = Allowing(FullActions),
+        [Administrator] = Allowing("\"*\""),
+        ["AWSLambdaDynamoDBExecutionRole"] = Allowing(StreamReads),
+        ["AWSLambdaInvocation-DynamoDB"] = Allowing(StreamReads),
+    }.ToFrozenDictionary(StringComparer.Ordinal);
+
+    /// <summary>Whether versions without policy documents also enforce this policy.</summary>
+    public static bool IsKnownToOlderVersions(string name) => name is ReadOnly or FullAccess or Administrator;
+
+    private static string Allowing(string actions) => $$"""
+        {
+          "Version": "2012-10-17",
+          "Statement": [
+            {
+              "Effect": "Allow",
+              "Action": [
+                {{actions}}
+              ],
+              "Resource": "*"
+            }
+          ]
+        }
+        """;
 }

@@ -10,6 +10,8 @@ namespace DynaCluster.Placement.Identity;
 /// <param name="Asked">The authentication mode set by the node's options.</param>
 public sealed record AccessState(CatalogView Catalog, Keyring Keyring, AuthMode Asked, TimeProvider Time)
 {
+    private volatile AccessDirectory? _directory;
+
     /// <summary>The stricter of option and catalog.</summary>
     public AuthMode Mode => Catalog.Current.Identities.CredentialsRequired ? AuthMode.On : Asked;
 
@@ -17,4 +19,14 @@ public sealed record AccessState(CatalogView Catalog, Keyring Keyring, AuthMode 
     public AccessCredentials Operator { get; } = AccessCredentials.Create();
 
     public RefusalTally Refusals { get; } = new(Time);
+
+    /// <summary>The identities and policies of a snapshot. A table must be authorized with the directory of the
+    /// snapshot that it was found in, because it may have been created together with its policy.</summary>
+    public AccessDirectory DirectoryOf(CatalogSnapshot catalog)
+    {
+        AccessDirectory? known = _directory;
+        return known is not null && known.IsOf(catalog) ? known
+            : known?.Revision > catalog.Revision ? new AccessDirectory(catalog)
+            : _directory = new AccessDirectory(catalog);
+    }
 }

@@ -49,15 +49,16 @@ public sealed class Keyring
 
     public bool Has(ulong id) => _keys.ContainsKey(id);
 
-    /// <summary>The id of one of its keys; an empty ring gets one.</summary>
-    public ulong AnyKey()
-    {
-        if (_keys.IsEmpty)
-        {
-            Add([ByteString.CopyFrom(RandomNumberGenerator.GetBytes(KeyBytes))]);
-        }
+    /// <summary>The id of one of its keys that is not retired. If there is none, it adds one.</summary>
+    public ulong AnyKey(IEnumerable<ulong>? retired = null)
+        => _keys.Keys.Except(retired ?? []).Order().Select(static id => (ulong?)id).FirstOrDefault() ?? AddNew();
 
-        return _keys.Keys.Min();
+    /// <returns>The id of the new key.</returns>
+    public ulong AddNew()
+    {
+        byte[] key = RandomNumberGenerator.GetBytes(KeyBytes);
+        Add([ByteString.CopyFrom(key)]);
+        return IdOf(key);
     }
 
     /// <summary>They are durable before they are used.</summary>
@@ -76,35 +77,48 @@ public sealed class Keyring
         }
     }
 
-    public AccessKeyDefinition Seal(AccessCredentials credentials, ulong sealingKey)
+    public AccessKeyDefinition Seal(AccessCredentials credentials, ulong sealingKey) => new()
     {
-        byte[] secret = Encoding.UTF8.GetBytes(credentials.Secret);
-        Span<byte> box = new byte[NonceBytes + TagBytes + secret.Length];
-        RandomNumberGenerator.Fill(box[..NonceBytes]);
-        using AesGcm cipher = new(_keys[sealingKey], TagBytes);
-        cipher.Encrypt(
-            box[..NonceBytes], secret, box[(NonceBytes + TagBytes)..], box.Slice(NonceBytes, TagBytes),
-            Encoding.UTF8.GetBytes(credentials.KeyId));
-        return new() { Id = credentials.KeyId, SealingKey = sealingKey, SealedSecret = ByteString.CopyFrom(box) };
-    }
+        Id = credentials.KeyId,
+        SealingKey = sealingKey,
+        SealedSecret = ByteString.CopyFrom(
+            Encrypt(sealingKey, Encoding.UTF8.GetBytes(credentials.Secret), Encoding.UTF8.GetBytes(credentials.KeyId))),
+    };
 
     /// <returns>The secret; null: no key of this ring has sealed it for this id.</returns>
     public string? Open(AccessKeyDefinition key)
+        => Decrypt(key.SealingKey, key.SealedSecret.Span, Encoding.UTF8.GetBytes(key.Id)) is { } secret
+            ? Encoding.UTF8.GetString(secret)
+            : null;
+
+    /// <returns>The nonce, the tag and the ciphertext of AES-256-GCM.</returns>
+    internal byte[] Encrypt(ulong sealingKey, ReadOnlySpan<byte> plaintext, ReadOnlySpan<byte> associated)
     {
-        ReadOnlySpan<byte> box = key.SealedSecret.Span;
-        if (!_keys.TryGetValue(key.SealingKey, out byte[]? sealing) || box.Length < NonceBytes + TagBytes)
+        byte[] bytes = new byte[NonceBytes + TagBytes + plaintext.Length];
+        Span<byte> box = bytes;
+        RandomNumberGenerator.Fill(box[..NonceBytes]);
+        using AesGcm cipher = new(_keys[sealingKey], TagBytes);
+        cipher.Encrypt(
+            box[..NonceBytes], plaintext, box[(NonceBytes + TagBytes)..], box.Slice(NonceBytes, TagBytes), associated);
+        return bytes;
+    }
+
+    /// <returns>Null unless that key of this ring has encrypted it with the same associated data.</returns>
+    internal byte[]? Decrypt(ulong sealingKey, ReadOnlySpan<byte> box, ReadOnlySpan<byte> associated)
+    {
+        if (!_keys.TryGetValue(sealingKey, out byte[]? key) || box.Length < NonceBytes + TagBytes)
         {
             return null;
         }
 
-        byte[] secret = new byte[box.Length - NonceBytes - TagBytes];
-        using AesGcm cipher = new(sealing, TagBytes);
+        byte[] plaintext = new byte[box.Length - NonceBytes - TagBytes];
+        using AesGcm cipher = new(key, TagBytes);
         try
         {
             cipher.Decrypt(
-                box[..NonceBytes], box[(NonceBytes + TagBytes)..], box.Slice(NonceBytes, TagBytes), secret,
-                Encoding.UTF8.GetBytes(key.Id));
-            return Encoding.UTF8.GetString(secret);
+                box[..NonceBytes], box[(NonceBytes + TagBytes)..], box.Slice(NonceBytes, TagBytes), plaintext,
+                associated);
+            return plaintext;
         }
         catch (AuthenticationTagMismatchException)
         {
@@ -112,6 +126,8 @@ public sealed class Keyring
         }
     }
 
-    private ImmutableDictionary<ulong, byte[]> With(IEnumerable<byte[]> keys) => _keys.SetItems(keys.Select(
-        static key => KeyValuePair.Create(BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(key)), key)));
+    private static ulong IdOf(byte[] key) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(key));
+
+    private ImmutableDictionary<ulong, byte[]> With(IEnumerable<byte[]> keys)
+        => _keys.SetItems(keys.Select(static key => KeyValuePair.Create(IdOf(key), key)));
 }

@@ -6,8 +6,23 @@ namespace DynaCluster.Protocol.Security;
 public sealed record AccessCredentials(string KeyId, string Secret)
 {
     private const string Base32 = "ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
+    private const string TemporaryPrefix = "DYNT";
     private const int IdCharacters = 16;
     private const int SecretBytes = 30;
+
+    /// <summary>The session token of temporary credentials; null for an access key.</summary>
+    public string? SessionToken { get; init; }
+
+    /// <summary>Creates the key id and secret of temporary credentials.</summary>
+    public static AccessCredentials CreateTemporary() => Create() with
+    {
+        KeyId = IdOf(TemporaryPrefix, SystemRandom(IdCharacters)),
+    };
+
+    /// <summary>Adds a session token from the AWS CLI's settings if a DynaCluster cluster has issued the key id for a
+    /// session. With any other key id, the token is left over from other credentials.</summary>
+    public AccessCredentials WithSession(string? token)
+        => KeyId.StartsWith(TemporaryPrefix, StringComparison.Ordinal) ? this with { SessionToken = token } : this;
 
     /// <summary>A new one, with a secret of 240 bits.</summary>
     public static AccessCredentials Create() => new(

@@ -25,7 +25,9 @@ public sealed class CredentialsFile
 
     /// <summary>Null: the profile has none.</summary>
     public AccessCredentials? Credentials
-        => this[KeyIdName] is { } id && this[SecretName] is { } secret ? new AccessCredentials(id, secret) : null;
+        => this[KeyIdName] is { } id && this[SecretName] is { } secret
+            ? new AccessCredentials(id, secret).WithSession(this["aws_session_token"])
+            : null;
 
     /// <param name="profile">Null: the only one, else "default".</param>
     /// <exception cref="IOException">The file cannot be read.</exception>

@@ -11,30 +11,25 @@ using Google.Protobuf;
 namespace DynaCluster.Router.Batches;
 
 /// <summary>BatchGetItem: reads up to 100 items by key, independently and concurrently.</summary>
-internal sealed class BatchGetItemOperation(ItemContext context) : DynamoOperation("BatchGetItem")
+internal sealed class BatchGetItemOperation(ItemContext context)
+    : ItemOperation<BatchGetInput, BatchGetCall, BatchGetDone>("BatchGetItem", context)
 {
-    private static readonly ApiCodec<RequestBody, BatchGetInput, ResponseWriter, BatchGetDone> s_json =
+    protected override ApiCodec<RequestBody, BatchGetInput, ResponseWriter, BatchGetDone> Json { get; } =
         new(BatchGetItemWire.Read, BatchGetItemWire.Write);
 
     private readonly ItemSizes _sizes = new();
 
     public override bool IsRead => true;
 
-    public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-        => ExecuteAsync(s_json, body, response, token);
+    protected override IEnumerable<ItemUse> UsesOf(BatchGetCall call, RequestAccess access)
+        => call.Tables.Select(table => ItemUse.OfReads(
+            ItemActions.BatchGetItem, table.Schema,
+            table.Keys.Select(static key => (ReadOnlyMemory<byte>)key.StorageKey),
+            table.Projection, call.Capacity));
 
-    /// <inheritdoc cref="ExecuteAsync(RequestBody, ResponseWriter, CancellationToken)"/>
-    internal ValueTask<ApiError?> ExecuteAsync<TRequest, TTarget>(
-        ApiCodec<TRequest, BatchGetInput, TTarget, BatchGetDone> form, TRequest request, TTarget target,
+    protected override async ValueTask<ApiError?> ActAsync<TTarget>(
+        BatchGetCall call, AnswerWriter<TTarget, BatchGetDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
-    {
-        Outcome<BatchGetCall> call = Prepare(request, form.Read);
-        return call.Error is { } error ? new(error) : ActAsync(call.Value, form.Write, target, token);
-    }
-
-    private async ValueTask<ApiError?> ActAsync<TTarget>(
-        BatchGetCall call, AnswerWriter<TTarget, BatchGetDone> write, TTarget target, CancellationToken token)
     {
         long held = 0;
         foreach (BatchGetTable table in call.Tables)
@@ -44,13 +39,13 @@ internal sealed class BatchGetItemOperation(ItemContext context) : DynamoOperati
 
         if (held <= Limits.KeptBufferBytesMax)
         {
-            return await ReadAsync(call, write, target, token);
+            return await ReadAsync(call, write, target, access, token);
         }
 
         // As JSON they are a little longer; where they are much longer, the answer asks for more.
         int answer = (int)Math.Min(held, Limits.BatchGetBytesMax) / 8 * 9;
         held += answer;
-        if (!await context.Router.Memory.TakeInTurnAsync(held))
+        if (!await Context.Router.Memory.TakeInTurnAsync(held))
         {
             return ApiErrors.LargeBodies;
         }
@@ -63,16 +58,17 @@ internal sealed class BatchGetItemOperation(ItemContext context) : DynamoOperati
 
         try
         {
-            return await ReadAsync(call, write, target, token);
+            return await ReadAsync(call, write, target, access, token);
         }
         finally
         {
-            context.Router.Memory.Return(held);
+            Context.Router.Memory.Return(held);
         }
     }
 
     private async ValueTask<ApiError?> ReadAsync<TTarget>(
-        BatchGetCall call, AnswerWriter<TTarget, BatchGetDone> write, TTarget target, CancellationToken token)
+        BatchGetCall call, AnswerWriter<TTarget, BatchGetDone> write, TTarget target, RequestAccess access,
+        CancellationToken token)
     {
         var reads = new Task<Outcome<GetResponse>>[call.KeyCount];
         int next = 0;
@@ -80,7 +76,7 @@ internal sealed class BatchGetItemOperation(ItemContext context) : DynamoOperati
         {
             foreach (ItemKey key in table.Keys)
             {
-                reads[next++] = context.Router.Partitions.AskAsync(key.Hash, table.RequestFor(key), token).AsTask();
+                reads[next++] = Context.Router.Partitions.AskAsync(key.Hash, table.RequestFor(key), token).AsTask();
             }
         }
 
@@ -95,7 +91,7 @@ internal sealed class BatchGetItemOperation(ItemContext context) : DynamoOperati
         NoteSizes(call, outcomes);
         for (int i = 0; i < call.Tables.Count; i++)
         {
-            context.Meter.Read(call.Tables[i].Schema.Name, done.Value.UnitsOf(i).Total);
+            access.Charge(call.Tables[i].Schema, done.Value.UnitsOf(i).Total, isWrite: false);
         }
 
         return null;
@@ -160,29 +156,18 @@ internal sealed class BatchGetItemOperation(ItemContext context) : DynamoOperati
         return processed == 0 ? ApiErrors.WriteThrottled() : new BatchGetDone(call, answers);
     }
 
-    private Outcome<BatchGetCall> Prepare<TRequest>(
-        TRequest request, InputReader<TRequest, BatchGetInput> read)
+    protected override Outcome<BatchGetCall> Check(ref BatchGetInput input, ItemWriter scratch, RequestAccess access)
     {
-        ItemWriter scratch = context.Scratch.Get();
-        try
+        Constraints constraints = default;
+        if (TableNames.ConstraintOfKeys(input.Tables.Select(static table => table.Name)) is { } constraint)
         {
-            var input = new BatchGetInput();
-            read(request, scratch, ref input);
-            Constraints constraints = default;
-            if (TableNames.ConstraintOfKeys(input.Tables.Select(static table => table.Name)) is { } constraint)
-            {
-                constraints.Violated(BatchErrorText.Of(input.Json), "requestItems", constraint);
-            }
+            constraints.Violated(BatchErrorText.Of(input.Json), "requestItems", constraint);
+        }
 
-            CapacityMode capacity = WireWords.Capacity(input.ReturnConsumedCapacity, ref constraints);
-            constraints.Required(input.Given, "requestItems");
-            ApiError? error = CheckCounts(input, ref constraints);
-            return error is null ? Check(input, scratch, capacity) : error;
-        }
-        finally
-        {
-            context.Scratch.Return(scratch);
-        }
+        CapacityMode capacity = WireWords.Capacity(input.ReturnConsumedCapacity, ref constraints);
+        constraints.Required(input.Given, "requestItems");
+        ApiError? error = CheckCounts(input, ref constraints);
+        return error is null ? CheckTables(input, scratch, capacity, access) : error;
     }
 
     private static ApiError? CheckCounts(BatchGetInput input, ref Constraints constraints)
@@ -222,19 +207,20 @@ internal sealed class BatchGetItemOperation(ItemContext context) : DynamoOperati
     private static string PathOf(BatchGetTableInput table, string member)
         => $"RequestItems.{System.Text.Encoding.UTF8.GetString(table.Name.Span)}.member.{member}";
 
-    private Outcome<BatchGetCall> Check(BatchGetInput input, ItemWriter scratch, CapacityMode capacity)
+    private Outcome<BatchGetCall> CheckTables(
+        BatchGetInput input, ItemWriter scratch, CapacityMode capacity, RequestAccess access)
     {
         foreach (BatchGetTableInput table in input.Tables)
         {
             ApiError? error = CheckWithoutTable(table)
-                ?? StrictParameters.Check(context.Router.Options, in table.Expressions, in table.Legacy, scratch);
+                ?? StrictParameters.Check(Context.Router.Options, in table.Expressions, in table.Legacy, scratch);
             if (error is not null)
             {
                 return error;
             }
         }
 
-        if (context.Router.Options.IsStrict && input.Tables.Exists(static table => table.Legacy.Projects)
+        if (Context.Router.Options.IsStrict && input.Tables.Exists(static table => table.Legacy.Projects)
             && input.Tables.Exists(static table => table.Expressions.Projection is not null))
         {
             return ApiErrors.MixedParameters("AttributesToGet", "ProjectionExpression");
@@ -244,7 +230,7 @@ internal sealed class BatchGetItemOperation(ItemContext context) : DynamoOperati
         var keys = new List<ItemKey>();
         foreach (BatchGetTableInput given in input.Tables)
         {
-            Outcome<BatchGetTable> table = Resolve(given, scratch);
+            Outcome<BatchGetTable> table = Resolve(given, scratch, access);
             if (table.Error is { } error)
             {
                 return error;
@@ -271,12 +257,12 @@ internal sealed class BatchGetItemOperation(ItemContext context) : DynamoOperati
         return error;
     }
 
-    private Outcome<BatchGetTable> Resolve(BatchGetTableInput given, ItemWriter scratch)
+    private Outcome<BatchGetTable> Resolve(BatchGetTableInput given, ItemWriter scratch, RequestAccess access)
     {
-        TableLookup table = TableLookup.Find(context.Router, given.Name);
+        TableLookup table = Context.FindTable(access, ItemActions.BatchGetItem, given.Name);
         Outcome<ByteString> projection = table.NameError is { } nameError
             ? nameError
-            : ProjectionPlan.Of(context.Router.Expressions, in given.Expressions, in given.Legacy, scratch);
+            : ProjectionPlan.Of(Context.Router.Expressions, in given.Expressions, in given.Legacy, scratch);
         if ((projection.Error ?? table.Missing) is { } error)
         {
             return error;

@@ -11,9 +11,9 @@ using Google.Protobuf;
 namespace DynaCluster.Router.Batches;
 
 /// <summary>Validates a whole BatchWriteItem before any of it is written.</summary>
-internal sealed class BatchWriteChecks(RouterContext context)
+internal sealed class BatchWriteChecks(ItemContext context)
 {
-    public Outcome<BatchWriteCall> Check(BatchWriteInput input, ItemWriter scratch)
+    public Outcome<BatchWriteCall> Check(BatchWriteInput input, ItemWriter scratch, RequestAccess access)
     {
         Constraints constraints = default;
         CapacityMode capacity = WireWords.Capacity(input.ReturnConsumedCapacity, ref constraints);
@@ -34,7 +34,7 @@ internal sealed class BatchWriteChecks(RouterContext context)
         var keys = new List<ItemKey>();
         foreach (BatchWriteTableInput given in input.Tables)
         {
-            Outcome<BatchWriteTable> table = Resolve(given, scratch, metrics);
+            Outcome<BatchWriteTable> table = Resolve(given, scratch, metrics, access);
             if (table.Error is not null)
             {
                 return table.Error;
@@ -123,9 +123,10 @@ internal sealed class BatchWriteChecks(RouterContext context)
         return null;
     }
 
-    private Outcome<BatchWriteTable> Resolve(BatchWriteTableInput given, ItemWriter scratch, bool metrics)
+    private Outcome<BatchWriteTable> Resolve(
+        BatchWriteTableInput given, ItemWriter scratch, bool metrics, RequestAccess access)
     {
-        TableLookup table = TableLookup.Find(context, given.Name);
+        TableLookup table = context.FindTable(access, ItemActions.BatchWriteItem, given.Name);
         if ((table.NameError ?? table.Missing) is { } error)
         {
             return error;
@@ -161,7 +162,8 @@ internal sealed class BatchWriteChecks(RouterContext context)
     // In a batch the service says of a put with a wrong key what it says of a wrong key.
     private ApiError? CheckItem(TableSchema schema, MapView item)
     {
-        ApiError? error = KeyRules.CheckItem(schema, item) ?? StrictParameters.CheckItem(context.Options, schema, item);
+        ApiError? error = KeyRules.CheckItem(schema, item)
+            ?? StrictParameters.CheckItem(context.Router.Options, schema, item);
         return error is not null
             && (error.Message.Contains("Missing the key", StringComparison.Ordinal)
                 || error.Message.Contains("Type mismatch for key", StringComparison.Ordinal))

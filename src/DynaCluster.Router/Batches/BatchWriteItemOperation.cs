@@ -12,28 +12,26 @@ namespace DynaCluster.Router.Batches;
 /// BatchWriteItem: runs up to 25 puts and deletes concurrently, each atomic on its own, and returns the unprocessed
 /// ones.
 /// </summary>
-internal sealed class BatchWriteItemOperation(ItemContext context) : DynamoOperation("BatchWriteItem")
+internal sealed class BatchWriteItemOperation(ItemContext context)
+    : ItemOperation<BatchWriteInput, BatchWriteCall, BatchWriteDone>("BatchWriteItem", context)
 {
-    private static readonly ApiCodec<RequestBody, BatchWriteInput, ResponseWriter, BatchWriteDone> s_json =
+    protected override ApiCodec<RequestBody, BatchWriteInput, ResponseWriter, BatchWriteDone> Json { get; } =
         new(BatchWriteItemWire.Read, BatchWriteItemWire.Write);
 
-    private readonly BatchWriteChecks _checks = new(context.Router);
+    private readonly BatchWriteChecks _checks = new(context);
 
-    public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-        => ExecuteAsync(s_json, body, response, token);
+    protected override Outcome<BatchWriteCall> Check(
+        ref BatchWriteInput input, ItemWriter scratch, RequestAccess access)
+        => _checks.Check(input, scratch, access);
 
-    /// <inheritdoc cref="ExecuteAsync(RequestBody, ResponseWriter, CancellationToken)"/>
-    internal ValueTask<ApiError?> ExecuteAsync<TRequest, TTarget>(
-        ApiCodec<TRequest, BatchWriteInput, TTarget, BatchWriteDone> form, TRequest request, TTarget target,
+    protected override IEnumerable<ItemUse> UsesOf(BatchWriteCall call, RequestAccess access)
+        => call.Tables.Select(table => ItemUse.OfWrites(
+            ItemActions.BatchWriteItem, table.Schema, [.. table.Writes.Select(static one => one.Request)],
+            call.Capacity));
+
+    protected override async ValueTask<ApiError?> ActAsync<TTarget>(
+        BatchWriteCall call, AnswerWriter<TTarget, BatchWriteDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
-    {
-        Outcome<BatchWriteCall> call = Prepare(request, form.Read);
-        return call.Error is { } error ? new(error) : ActAsync(call.Value, form.Write, target, token);
-    }
-
-    private async ValueTask<ApiError?> ActAsync<TTarget>(
-        BatchWriteCall call, AnswerWriter<TTarget, BatchWriteDone> write, TTarget target, CancellationToken token)
     {
         Outcome<BatchWriteResult> result = Sort(call, await WriteAsync(call, token));
         if (result.Error is { } error)
@@ -43,7 +41,7 @@ internal sealed class BatchWriteItemOperation(ItemContext context) : DynamoOpera
 
         for (int i = 0; i < call.Tables.Count; i++)
         {
-            context.Meter.Write(call.Tables[i].Schema.Name, result.Value.Units[i].Total);
+            access.Charge(call.Tables[i].Schema, result.Value.Units[i].Total, isWrite: true);
         }
 
         write(target, new BatchWriteDone(call, result.Value));
@@ -67,7 +65,7 @@ internal sealed class BatchWriteItemOperation(ItemContext context) : DynamoOpera
                 }
 
                 bytes += request.Item.Length;
-                writes[next++] = context.Router.Partitions.AskAsync(key.Hash, request, token).AsTask();
+                writes[next++] = Context.Router.Partitions.AskAsync(key.Hash, request, token).AsTask();
             }
         }
 
@@ -101,21 +99,5 @@ internal sealed class BatchWriteItemOperation(ItemContext context) : DynamoOpera
         }
 
         return processed == 0 ? ApiErrors.WriteThrottled() : new BatchWriteResult(answers, units);
-    }
-
-    private Outcome<BatchWriteCall> Prepare<TRequest>(
-        TRequest request, InputReader<TRequest, BatchWriteInput> read)
-    {
-        ItemWriter scratch = context.Scratch.Get();
-        try
-        {
-            var input = new BatchWriteInput();
-            read(request, scratch, ref input);
-            return _checks.Check(input, scratch);
-        }
-        finally
-        {
-            context.Scratch.Return(scratch);
-        }
     }
 }

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
 
@@ -8,31 +9,32 @@ namespace DynaCluster.Router.GlobalTables;
 /// <summary>
 /// CreateGlobalTable: adds the first replicas to a table in this region. The replicas must not exist yet.
 /// </summary>
-internal sealed class CreateGlobalTableOperation(RouterContext context) : DynamoOperation("CreateGlobalTable")
+internal sealed class CreateGlobalTableOperation(RouterContext context)
+    : ControlOperation<GlobalTableWire, TableDefinition>("CreateGlobalTable")
 {
-    public override async ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-    {
-        Outcome<GlobalTableWire> wire = GlobalTableWire.ReadCreate(body);
-        if (wire.Error is not null)
-        {
-            return wire.Error;
-        }
+    protected override Outcome<GlobalTableWire> Read(RequestBody body) => GlobalTableWire.ReadCreate(body);
 
-        CatalogSnapshot catalog = context.Catalog.Current;
-        if (catalog.Regions.Count == 0)
+    protected override IEnumerable<Demand> DemandsOf(GlobalTableWire input) => input.DemandsOf(Name);
+
+    protected override void Write(TableDefinition result, ResponseWriter response)
+        => GlobalTableJson.WriteDescription(response.Json, result, context.Options);
+
+    protected override async ValueTask<Outcome<TableDefinition>> ActAsync(
+        GlobalTableWire input, RequestAccess access, CancellationToken token)
+    {
+        if (context.Catalog.Current.Regions.Count == 0)
         {
             return ApiErrors.GlobalTablesWithdrawn;
         }
 
-        if (catalog.Find(wire.Value.Name) is not { } table)
+        if (context.FindTable(access, input.Name) is not { } table)
         {
-            return ApiErrors.BackupTableNotFound(wire.Value.Name);
+            return ApiErrors.BackupTableNotFound(input.Name);
         }
 
-        wire.Value.Updates.RemoveAll(update => update.Create?.Region == context.Options.Region); // it has the table
-        return table.Definition.IsGlobal() ? ApiErrors.GlobalTableExists(wire.Value.Name)
-            : wire.Value.Updates.Count == 0 ? ApiErrors.GlobalTableAlone
-            : await GlobalTableChange.MakeAsync(context, wire.Value, response, token);
+        input.Updates.RemoveAll(update => update.Create?.Region == context.Options.Region); // it has the table
+        return table.Definition.IsGlobal() ? ApiErrors.GlobalTableExists(input.Name)
+            : input.Updates.Count == 0 ? ApiErrors.GlobalTableAlone
+            : await GlobalTableChange.MakeAsync(context, input, access, token);
     }
 }

@@ -6,23 +6,17 @@ using DynaCluster.Router.Requests;
 namespace DynaCluster.Router.GlobalTables;
 
 /// <summary>DescribeGlobalTable, from the node's copy of the catalog.</summary>
-internal sealed class DescribeGlobalTableOperation(RouterContext context) : DynamoOperation("DescribeGlobalTable")
+internal sealed class DescribeGlobalTableOperation(RouterContext context)
+    : ControlOperation<string, TableDefinition>("DescribeGlobalTable")
 {
-    public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-    {
-        Outcome<string> name = GlobalTableOperations.ReadName(body);
-        if (name.Error is not null)
-        {
-            return new(name.Error);
-        }
+    protected override Outcome<string> Read(RequestBody body) => GlobalTableOperations.ReadName(body);
 
-        if (context.FindGlobalTable(name.Value) is not { } table)
-        {
-            return new(ApiErrors.GlobalTableNotFound(name.Value));
-        }
+    protected override IEnumerable<Demand> DemandsOf(string input) => [new(Name, input)];
 
-        GlobalTableJson.WriteDescription(response.Json, table, context.Options);
-        return default;
-    }
+    protected override void Write(TableDefinition result, ResponseWriter response)
+        => GlobalTableJson.WriteDescription(response.Json, result, context.Options);
+
+    protected override ValueTask<Outcome<TableDefinition>> ActAsync(
+        string input, RequestAccess access, CancellationToken token)
+        => context.FindGlobalTable(access, input) is { } table ? new(table) : new(ApiErrors.GlobalTableNotFound(input));
 }

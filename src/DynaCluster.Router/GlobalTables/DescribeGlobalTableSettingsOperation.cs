@@ -7,23 +7,18 @@ namespace DynaCluster.Router.GlobalTables;
 
 /// <summary>DescribeGlobalTableSettings: the capacity settings of each replica.</summary>
 internal sealed class DescribeGlobalTableSettingsOperation(RouterContext context)
-    : DynamoOperation("DescribeGlobalTableSettings")
+    : ControlOperation<string, TableDefinition>("DescribeGlobalTableSettings")
 {
-    public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-    {
-        Outcome<string> name = GlobalTableOperations.ReadName(body);
-        if (name.Error is not null)
-        {
-            return new(name.Error);
-        }
+    protected override Outcome<string> Read(RequestBody body) => GlobalTableOperations.ReadName(body);
 
-        if (context.FindGlobalTable(name.Value) is not { } table)
-        {
-            return new(ApiErrors.GlobalTableSettingsNotFound(name.Value));
-        }
+    protected override IEnumerable<Demand> DemandsOf(string input) => [new(Name, input)];
 
-        GlobalTableJson.WriteSettings(response.Json, table);
-        return default;
-    }
+    protected override void Write(TableDefinition result, ResponseWriter response)
+        => GlobalTableJson.WriteSettings(response.Json, result);
+
+    protected override ValueTask<Outcome<TableDefinition>> ActAsync(
+        string input, RequestAccess access, CancellationToken token)
+        => context.FindGlobalTable(access, input) is { } table
+            ? new(table)
+            : new(ApiErrors.GlobalTableSettingsNotFound(input));
 }

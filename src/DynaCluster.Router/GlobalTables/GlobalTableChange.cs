@@ -1,6 +1,5 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
-using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
 using DynaCluster.Router.Tables;
 
@@ -9,8 +8,8 @@ namespace DynaCluster.Router.GlobalTables;
 /// <summary>Shared by CreateGlobalTable and UpdateGlobalTable: adds and removes replicas as UpdateTable does.</summary>
 internal static class GlobalTableChange
 {
-    public static async ValueTask<ApiError?> MakeAsync(
-        RouterContext context, GlobalTableWire wire, ResponseWriter response, CancellationToken token)
+    public static async ValueTask<Outcome<TableDefinition>> MakeAsync(
+        RouterContext context, GlobalTableWire wire, RequestAccess access, CancellationToken token)
     {
         UpdateTableChange change = new() { Name = wire.Name };
         if (ReplicaChanges.Add(wire.Updates, change) is { } error)
@@ -18,14 +17,13 @@ internal static class GlobalTableChange
             return error;
         }
 
-        Outcome<TableDefinition> changed = await context.Partitions.ChangeTableAsync(
-            wire.Name, new CatalogRequest { UpdateTable = change }, token);
-        if (changed.Error is not null)
+        Outcome<TableDefinition> changed =
+            await context.ChangeTableAsync(access, wire.Name, new CatalogRequest { UpdateTable = change }, token);
+        if (changed.Error is null)
         {
-            return changed.Error;
+            ReplicaChanges.WarnOfPolicy(context, change, changed.Value);
         }
 
-        GlobalTableJson.WriteDescription(response.Json, changed.Value, context.Options);
-        return null;
+        return changed;
     }
 }

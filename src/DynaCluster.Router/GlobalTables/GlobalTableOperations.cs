@@ -37,8 +37,8 @@ public static class GlobalTableOperations
     }
 
     /// <summary>Null: there is none that other regions have, too.</summary>
-    internal static TableDefinition? FindGlobalTable(this RouterContext context, string name)
-        => context.Catalog.Current.Find(name)?.Definition is { } table && table.IsGlobal() ? table : null;
+    internal static TableDefinition? FindGlobalTable(this RouterContext context, RequestAccess access, string name)
+        => context.FindTable(access, name)?.Definition is { } table && table.IsGlobal() ? table : null;
 
     internal static bool HasReplica(this TableDefinition table, string? region) => table.Global.Replicas.Any(
         replica => replica.Region == region && replica.Status != TableReplicaStatus.Removed);

@@ -13,6 +13,10 @@ namespace DynaCluster.Router.GlobalTables;
 /// <param name="Updates">For CreateGlobalTable, one Create action for each region of the ReplicationGroup.</param>
 internal sealed record GlobalTableWire(string Name, List<ReplicaUpdateMember> Updates)
 {
+    public IEnumerable<Demand> DemandsOf(string action) => ReplicaChanges.DemandsOf(
+        action, Name, Updates.Exists(static one => one.Create is not null),
+        Updates.Exists(static one => one.Delete is not null));
+
     public static Outcome<GlobalTableWire> ReadCreate(RequestBody body)
     {
         CreateGlobalTableInput request = new();

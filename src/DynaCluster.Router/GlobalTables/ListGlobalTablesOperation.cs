@@ -13,7 +13,7 @@ internal sealed class ListGlobalTablesOperation(RouterContext context) : DynamoO
     private const int LimitDefault = 100;
 
     public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
+        RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token)
     {
         (string? after, string? region, int? limit) = Read(body);
         Constraints constraints = default;

@@ -7,27 +7,28 @@ using DynaCluster.Router.Tables;
 namespace DynaCluster.Router.GlobalTables;
 
 /// <summary>UpdateGlobalTable: adds and removes replicas.</summary>
-internal sealed class UpdateGlobalTableOperation(RouterContext context) : DynamoOperation("UpdateGlobalTable")
+internal sealed class UpdateGlobalTableOperation(RouterContext context)
+    : ControlOperation<GlobalTableWire, TableDefinition>("UpdateGlobalTable")
 {
-    public override async ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-    {
-        Outcome<GlobalTableWire> wire = GlobalTableWire.ReadUpdate(body);
-        if (wire.Error is not null)
-        {
-            return wire.Error;
-        }
+    protected override Outcome<GlobalTableWire> Read(RequestBody body) => GlobalTableWire.ReadUpdate(body);
 
+    protected override IEnumerable<Demand> DemandsOf(GlobalTableWire input) => input.DemandsOf(Name);
+
+    protected override void Write(TableDefinition result, ResponseWriter response)
+        => GlobalTableJson.WriteDescription(response.Json, result, context.Options);
+
+    protected override async ValueTask<Outcome<TableDefinition>> ActAsync(
+        GlobalTableWire input, RequestAccess access, CancellationToken token)
+    {
         if (context.Catalog.Current.Regions.Count == 0
-            && wire.Value.Updates.Exists(update => update.Create is not null))
+            && input.Updates.Exists(update => update.Create is not null))
         {
             return ApiErrors.GlobalTablesWithdrawn;
         }
 
-        return context.FindGlobalTable(wire.Value.Name) is not { } table
-            ? ApiErrors.GlobalTableNotFound(wire.Value.Name)
-            : Check(table, wire.Value.Updates)
-                ?? await GlobalTableChange.MakeAsync(context, wire.Value, response, token);
+        return context.FindGlobalTable(access, input.Name) is not { } table ? ApiErrors.GlobalTableNotFound(input.Name)
+            : Check(table, input.Updates) is { } error ? error
+            : await GlobalTableChange.MakeAsync(context, input, access, token);
     }
 
     /// <summary>These errors have types of their own here; UpdateTable has none for them.</summary>

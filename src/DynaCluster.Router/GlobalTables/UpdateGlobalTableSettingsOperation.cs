@@ -7,37 +7,21 @@ namespace DynaCluster.Router.GlobalTables;
 
 /// <summary>UpdateGlobalTableSettings: sets the capacity of all or individual replicas, as UpdateTable does.</summary>
 internal sealed class UpdateGlobalTableSettingsOperation(RouterContext context)
-    : DynamoOperation("UpdateGlobalTableSettings")
+    : ControlOperation<UpdateTableChange, TableDefinition>("UpdateGlobalTableSettings")
 {
-    public override async ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-    {
-        Outcome<UpdateTableChange> change = GlobalTableSettingsWire.Read(body);
-        if (change.Error is not null)
-        {
-            return change.Error;
-        }
+    protected override Outcome<UpdateTableChange> Read(RequestBody body) => GlobalTableSettingsWire.Read(body);
 
-        if (context.FindGlobalTable(change.Value.Name) is not { } table)
-        {
-            return ApiErrors.GlobalTableSettingsNotFound(change.Value.Name);
-        }
+    protected override IEnumerable<Demand> DemandsOf(UpdateTableChange input) => [new(Name, input.Name)];
 
-        if (Check(table, change.Value) is { } error)
-        {
-            return error;
-        }
+    protected override void Write(TableDefinition result, ResponseWriter response)
+        => GlobalTableJson.WriteSettings(response.Json, result);
 
-        Outcome<TableDefinition> changed = await context.Partitions.ChangeTableAsync(
-            change.Value.Name, new CatalogRequest { UpdateTable = change.Value }, token);
-        if (changed.Error is not null)
-        {
-            return changed.Error;
-        }
-
-        GlobalTableJson.WriteSettings(response.Json, changed.Value);
-        return null;
-    }
+    protected override async ValueTask<Outcome<TableDefinition>> ActAsync(
+        UpdateTableChange input, RequestAccess access, CancellationToken token)
+        => context.FindGlobalTable(access, input.Name) is not { } table
+                ? ApiErrors.GlobalTableSettingsNotFound(input.Name)
+            : Check(table, input) is { } error ? error
+            : await context.ChangeTableAsync(access, input.Name, new CatalogRequest { UpdateTable = input }, token);
 
     /// <summary>These errors have types of their own here; UpdateTable has none for them.</summary>
     private static ApiError? Check(TableDefinition table, UpdateTableChange change)

@@ -62,13 +62,13 @@ public static class ErrorStatus
         "ValidationException" or "SerializationException" => StatusCode.InvalidArgument,
         "ConditionalCheckFailedException" or "ResourceInUseException" => StatusCode.FailedPrecondition,
         "ResourceNotFoundException" or "TableNotFoundException" or "BackupNotFoundException"
-            or "ExportNotFoundException" => StatusCode.NotFound,
+            or "ExportNotFoundException" or "PolicyNotFoundException" => StatusCode.NotFound,
         "ProvisionedThroughputExceededException" or "ThrottlingException" or "RequestLimitExceeded"
             or "LimitExceededException" or "ItemCollectionSizeLimitExceededException" => StatusCode.ResourceExhausted,
         "ServiceUnavailable" => StatusCode.Unavailable,
         "TransactionCanceledException" => StatusCode.Aborted,
         "MissingAuthenticationTokenException" or "IncompleteSignatureException" or "InvalidSignatureException"
-            or "UnrecognizedClientException" => StatusCode.Unauthenticated,
+            or "UnrecognizedClientException" or "ExpiredTokenException" => StatusCode.Unauthenticated,
         "AccessDeniedException" => StatusCode.PermissionDenied,
         _ => error.Status < 500 ? StatusCode.FailedPrecondition : StatusCode.Internal,
     };

@@ -2,6 +2,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Imports;
+using DynaCluster.Router.Requests;
 using DynaCluster.Router.Tables;
 using Grpc.Core;
 
@@ -11,33 +12,55 @@ namespace DynaCluster.Router.Grpc;
 public sealed partial class ItemsService
 {
     public override Task<LoadDescription> BeginLoad(BeginLoadRequest request, ServerCallContext context)
-        => DescribeAsync(nameof(BeginLoad), async (jobs, token) =>
+        => DescribeAsync(nameof(BeginLoad), context, async (jobs, access, token) =>
         {
-            Outcome<CreateTableWire> wire = CreateTableWire.Of(request.Table ?? new(), _context.Options);
+            CreateTableRequest table = request.Table ?? new();
+            ApiError? refusal = access.Authorize(
+                    Demand.ToCreate("ImportTable", table).Prepend(new Demand("dynacluster:BeginLoad", table.TableName)))
+                ?? (table.ResourcePolicy.Length > 0 ? ApiErrors.MemberNotSupported("ResourcePolicy") : null);
+            Outcome<CreateTableWire> wire = refusal is null ? CreateTableWire.Of(table, _context.Options) : refusal;
             Outcome<TableDefinition> draft = wire.Error is { } wrong ? wrong : TableDraft.Create(wire.Value);
             return draft.Error is { } error
                 ? error
-                : await jobs.BeginAsync(draft.Value, new ImportJob { Source = request.Source }, token);
+                : await jobs.BeginAsync(draft.Value, new ImportJob { Source = request.Source }, access, token);
         });
 
     public override Task<LoadResponse> Load(LoadRequest request, ServerCallContext context)
         => AnswerAsync<LoadResponse>(
-            nameof(Load), (answer, token) => new TableLoader(_context).LoadAsync(request, answer, token));
+            nameof(Load),
+            context,
+            (answer, access, token) => new TableLoader(_context).LoadAsync(request, answer, access, token));
 
     public override Task<LoadDescription> NoteLoad(NoteLoadRequest request, ServerCallContext context)
-        => DescribeAsync(nameof(NoteLoad), (jobs, token) => jobs.NoteAsync(request.Note ?? new(), token));
+        => DescribeAsync(nameof(NoteLoad), context, async (jobs, access, token) =>
+        {
+            ImportNote note = request.Note ?? new();
+            string table = access.Caller is null
+                ? ""
+                : (await jobs.ReadAsync(token)).FirstOrDefault(one => one.Id == note.Job)?.TableName ?? "*";
+            return access.Authorize([new Demand("dynacluster:NoteLoad", table), new Demand("ImportTable", table)])
+                is { } denial
+                ? denial
+                : await jobs.NoteAsync(note, token);
+        });
 
     public override Task<LoadDescription> DescribeLoad(DescribeLoadRequest request, ServerCallContext context)
-        => DescribeAsync(nameof(DescribeLoad), async (jobs, token) => (await jobs.ReadAsync(token)).FirstOrDefault(
-            one => request.Name == one.TableName || request.Name.Split('/')[^1] == ImportJobs.NameOf(one)) is { } job
-            ? job
-            : ApiErrors.ImportNotFound);
+        => DescribeAsync(nameof(DescribeLoad), context, async (jobs, access, token) =>
+        {
+            ImportJob? job = (await jobs.ReadAsync(token)).FirstOrDefault(
+                one => request.Name == one.TableName || request.Name.Split('/')[^1] == ImportJobs.NameOf(one));
+            return access.Authorize([new Demand("dynacluster:DescribeLoad", job?.TableName ?? request.Name)])
+                is { } denial ? denial
+                : job is null ? ApiErrors.ImportNotFound
+                : job;
+        });
 
     private Task<LoadDescription> DescribeAsync(
-        string operation, Func<ImportJobs, CancellationToken, Task<Outcome<ImportJob>>> act)
-        => AnswerAsync<LoadDescription>(operation, async (answer, token) =>
+        string operation, ServerCallContext context,
+        Func<ImportJobs, RequestAccess, CancellationToken, Task<Outcome<ImportJob>>> act)
+        => AnswerAsync<LoadDescription>(operation, context, async (answer, access, token) =>
         {
-            Outcome<ImportJob> job = await act(new ImportJobs(_context), token);
+            Outcome<ImportJob> job = await act(new ImportJobs(_context), access, token);
             answer.Job = job.Error is null ? job.Value : null;
             return job.Error;
         });

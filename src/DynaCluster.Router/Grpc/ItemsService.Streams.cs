@@ -9,24 +9,24 @@ namespace DynaCluster.Router.Grpc;
 public sealed partial class ItemsService
 {
     public override Task<ListStreamsResponse> ListStreams(ListStreamsRequest request, ServerCallContext context)
-        => AnswerAsync<ListStreamsResponse>(nameof(ListStreams), (answer, _) =>
+        => AnswerAsync<ListStreamsResponse>(nameof(ListStreams), context, async (answer, access, token) =>
         {
-            Outcome<StreamsPage> done = _operations.Served<ListStreamsOperation>()
-                .Act(StreamMessages.Read(request, _context.Options));
+            Outcome<StreamsPage> done = await _operations.Served<ListStreamsOperation>()
+                .RunAsync(StreamMessages.Read(request, _context.Options), access, token);
             if (done.Error is null)
             {
                 StreamMessages.Write(answer, done.Value, _context.Options);
             }
 
-            return new(done.Error);
+            return done.Error;
         });
 
     public override Task<DescribeStreamResponse> DescribeStream(
         DescribeStreamRequest request, ServerCallContext context)
-        => AnswerAsync<DescribeStreamResponse>(nameof(DescribeStream), async (answer, token) =>
+        => AnswerAsync<DescribeStreamResponse>(nameof(DescribeStream), context, async (answer, access, token) =>
         {
             Outcome<StreamAnswer> done = await _operations.Served<DescribeStreamOperation>()
-                .ActAsync(StreamMessages.Read(request), token);
+                .RunAsync(StreamMessages.Read(request), access, token);
             answer.StreamDescription =
                 done.Error is null ? StreamMessages.Describe(done.Value, _context.Options) : null;
             return done.Error;
@@ -34,19 +34,19 @@ public sealed partial class ItemsService
 
     public override Task<GetShardIteratorResponse> GetShardIterator(
         GetShardIteratorRequest request, ServerCallContext context)
-        => AnswerAsync<GetShardIteratorResponse>(nameof(GetShardIterator), async (answer, token) =>
+        => AnswerAsync<GetShardIteratorResponse>(nameof(GetShardIterator), context, async (answer, access, token) =>
         {
             Outcome<string> done = await _operations.Served<GetShardIteratorOperation>()
-                .ActAsync(StreamMessages.Read(request), token);
+                .RunAsync(StreamMessages.Read(request), access, token);
             answer.ShardIterator = done.Error is null ? done.Value : "";
             return done.Error;
         });
 
     public override Task<GetRecordsResponse> GetRecords(GetRecordsRequest request, ServerCallContext context)
-        => AnswerAsync<GetRecordsResponse>(nameof(GetRecords), async (answer, token) =>
+        => AnswerAsync<GetRecordsResponse>(nameof(GetRecords), context, async (answer, access, token) =>
         {
             Outcome<RecordsPage> done = await _operations.Served<GetRecordsOperation>()
-                .ActAsync(StreamMessages.Read(request), token);
+                .RunAsync(StreamMessages.Read(request), access, token);
             if (done.Error is null)
             {
                 StreamMessages.Write(answer, done.Value, _context.Options.Region);

@@ -1,11 +1,11 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Batches;
 using DynaCluster.Router.Codecs;
 using DynaCluster.Router.Http;
+using DynaCluster.Router.Identity;
 using DynaCluster.Router.Items;
 using DynaCluster.Router.PartiQl;
 using DynaCluster.Router.Ranges;
@@ -15,6 +15,7 @@ using DynaCluster.Router.TimeToLive;
 using DynaCluster.Router.Transactions;
 using Google.Protobuf;
 using Grpc.Core;
+using Microsoft.AspNetCore.Http.Features;
 
 namespace DynaCluster.Router.Grpc;
 
@@ -26,7 +27,7 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
 {
     private readonly RouterContext _context;
     private readonly OperationTable _operations;
-    private readonly OperationRunner _runner;
+    private readonly RequestPipeline _pipeline;
     private readonly RequestDeadlines _deadlines;
     private readonly GetItemOperation _get;
     private readonly WriteItemOperation _put;
@@ -40,7 +41,7 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
     {
         _context = context;
         _operations = operations;
-        _runner = new OperationRunner(context);
+        _pipeline = new RequestPipeline(context);
         LargeCalls = new LargeCalls(context.Memory);
         _deadlines = new RequestDeadlines(context.Time, context.Options.RequestDeadline);
         _get = operations.Served<GetItemOperation>();
@@ -51,99 +52,119 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
         _scan = operations.Served<ScanOperation>();
     }
 
+    /// <summary>The gatekeeper that admits every call first; null if nobody is asked who they are.</summary>
+    public Gatekeeper? Gate { get; init; }
+
     /// <summary>To be called around each call.</summary>
     public LargeCalls LargeCalls { get; }
 
     public override Task<GetItemResponse> GetItem(GetItemRequest request, ServerCallContext context)
         => AnswerAsync<GetItemResponse>(
-            nameof(GetItem), (answer, token) => _get.ExecuteAsync(ReadGrpcCodecs.Get, request, answer, token));
+            nameof(GetItem),
+            context,
+            (answer, access, token) => _get.ExecuteAsync(ReadGrpcCodecs.Get, request, answer, access, token));
 
     public override Task<PutItemResponse> PutItem(PutItemRequest request, ServerCallContext context)
         => AnswerAsync<PutItemResponse>(
-            nameof(PutItem), (answer, token) => _put.ExecuteAsync(WriteGrpcCodecs.Put, request, answer, token));
+            nameof(PutItem),
+            context,
+            (answer, access, token) => _put.ExecuteAsync(WriteGrpcCodecs.Put, request, answer, access, token));
 
     public override Task<UpdateItemResponse> UpdateItem(UpdateItemRequest request, ServerCallContext context)
         => AnswerAsync<UpdateItemResponse>(
             nameof(UpdateItem),
-            (answer, token) => _update.ExecuteAsync(WriteGrpcCodecs.Update, request, answer, token));
+            context,
+            (answer, access, token) => _update.ExecuteAsync(WriteGrpcCodecs.Update, request, answer, access, token));
 
     public override Task<DeleteItemResponse> DeleteItem(DeleteItemRequest request, ServerCallContext context)
         => AnswerAsync<DeleteItemResponse>(
             nameof(DeleteItem),
-            (answer, token) => _delete.ExecuteAsync(WriteGrpcCodecs.Delete, request, answer, token));
+            context,
+            (answer, access, token) => _delete.ExecuteAsync(WriteGrpcCodecs.Delete, request, answer, access, token));
 
     public override Task<BatchGetItemResponse> BatchGetItem(BatchGetItemRequest request, ServerCallContext context)
         => AnswerAsync<BatchGetItemResponse>(
             nameof(BatchGetItem),
-            (answer, token) => _operations.Served<BatchGetItemOperation>()
-                .ExecuteAsync(BatchGrpcCodecs.Get, request, (request, answer), token),
-            context);
+            context,
+            (answer, access, token) => _operations.Served<BatchGetItemOperation>()
+                .ExecuteAsync(BatchGrpcCodecs.Get, request, (request, answer), access, token),
+            mayBeLarge: true);
 
     public override Task<BatchWriteItemResponse> BatchWriteItem(
         BatchWriteItemRequest request, ServerCallContext context)
         => AnswerAsync<BatchWriteItemResponse>(
             nameof(BatchWriteItem),
-            (answer, token) => _operations.Served<BatchWriteItemOperation>()
-                .ExecuteAsync(BatchGrpcCodecs.Write, request, (request, answer), token));
+            context,
+            (answer, access, token) => _operations.Served<BatchWriteItemOperation>()
+                .ExecuteAsync(BatchGrpcCodecs.Write, request, (request, answer), access, token));
 
     public override Task<TransactGetItemsResponse> TransactGetItems(
         TransactGetItemsRequest request, ServerCallContext context)
         => AnswerAsync<TransactGetItemsResponse>(
             nameof(TransactGetItems),
-            (answer, token) => _operations.Served<TransactGetItemsOperation>()
-                .ExecuteAsync(TransactionGrpcCodecs.Get, request, answer, token),
-            context);
+            context,
+            (answer, access, token) => _operations.Served<TransactGetItemsOperation>()
+                .ExecuteAsync(TransactionGrpcCodecs.Get, request, answer, access, token),
+            mayBeLarge: true);
 
     public override Task<TransactWriteItemsResponse> TransactWriteItems(
         TransactWriteItemsRequest request, ServerCallContext context)
         => AnswerAsync<TransactWriteItemsResponse>(
             nameof(TransactWriteItems),
-            (answer, token) => _operations.Served<TransactWriteItemsOperation>()
-                .ExecuteAsync(TransactionGrpcCodecs.Write, request, answer, token));
+            context,
+            (answer, access, token) => _operations.Served<TransactWriteItemsOperation>()
+                .ExecuteAsync(TransactionGrpcCodecs.Write, request, answer, access, token));
 
     public override Task<ExecuteStatementResponse> ExecuteStatement(
         ExecuteStatementRequest request, ServerCallContext context)
         => AnswerAsync<ExecuteStatementResponse>(
             nameof(ExecuteStatement),
-            (answer, token) => _operations.Served<ExecuteStatementOperation>().ExecuteAsync(request, answer, token),
-            ExecuteStatementOperation.IsSelect(request.Statement) ? context : null);
+            context,
+            (answer, access, token) => _operations.Served<ExecuteStatementOperation>()
+                .ExecuteAsync(request, answer, access, token),
+            mayBeLarge: ExecuteStatementOperation.IsSelect(request.Statement));
 
     public override Task<QueryResponse> Query(QueryRequest request, ServerCallContext context)
         => AnswerAsync<QueryResponse>(
-            nameof(Query), (answer, token) => _query.ExecuteAsync(ReadGrpcCodecs.Query, request, answer, token),
-            context);
+            nameof(Query),
+            context,
+            (answer, access, token) => _query.ExecuteAsync(ReadGrpcCodecs.Query, request, answer, access, token),
+            mayBeLarge: true);
 
     public override Task<ScanResponse> Scan(ScanRequest request, ServerCallContext context)
         => AnswerAsync<ScanResponse>(
-            nameof(Scan), (answer, token) => _scan.ExecuteAsync(ReadGrpcCodecs.Scan, request, answer, token), context);
+            nameof(Scan),
+            context,
+            (answer, access, token) => _scan.ExecuteAsync(ReadGrpcCodecs.Scan, request, answer, access, token),
+            mayBeLarge: true);
 
     public override async Task<CreateTableResponse> CreateTable(CreateTableRequest request, ServerCallContext context)
     {
-        CreateTableOutput output = await ActAsync<CreateTableOutput>(request);
+        CreateTableOutput output = await ActAsync<CreateTableOutput>(request, context);
         return new() { TableDescription = TableMessages.Describe(output.TableDescription) };
     }
 
     public override async Task<UpdateTableResponse> UpdateTable(UpdateTableRequest request, ServerCallContext context)
     {
-        UpdateTableOutput output = await ActAsync<UpdateTableOutput>(TableMessages.InputOf(request));
+        UpdateTableOutput output = await ActAsync<UpdateTableOutput>(TableMessages.InputOf(request), context);
         return new() { TableDescription = TableMessages.Describe(output.TableDescription) };
     }
 
     public override async Task<DeleteTableResponse> DeleteTable(DeleteTableRequest request, ServerCallContext context)
     {
-        DeleteTableOutput output = await ActAsync<DeleteTableOutput>(request);
+        DeleteTableOutput output = await ActAsync<DeleteTableOutput>(request, context);
         return new() { TableDescription = TableMessages.Describe(output.TableDescription) };
     }
 
     public override async Task<DescribeTableResponse> DescribeTable(
         DescribeTableRequest request, ServerCallContext context)
     {
-        DescribeTableOutput output = await ActAsync<DescribeTableOutput>(request);
+        DescribeTableOutput output = await ActAsync<DescribeTableOutput>(request, context);
         return new() { Table = TableMessages.Describe(output.Table) };
     }
 
     public override Task<ListTablesResponse> ListTables(ListTablesRequest request, ServerCallContext context)
-        => AnswerAsync<ListTablesResponse>(nameof(ListTables), (answer, _) =>
+        => AnswerAsync<ListTablesResponse>(nameof(ListTables), context, (answer, _, _) =>
         {
             Outcome<ListTablesWire> wire = ListTablesWire.Of(
                 request.HasExclusiveStartTableName ? request.ExclusiveStartTableName : null,
@@ -162,44 +183,43 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
 
     public override Task<DescribeLimitsResponse> DescribeLimits(
         DescribeLimitsRequest request, ServerCallContext context)
-        => Task.FromResult(new DescribeLimitsResponse
+        => AnswerAsync<DescribeLimitsResponse>(nameof(DescribeLimits), context, static (answer, _, _) =>
         {
-            AccountMaxReadCapacityUnits = DescribeLimitsOperation.AccountUnitsMax,
-            AccountMaxWriteCapacityUnits = DescribeLimitsOperation.AccountUnitsMax,
-            TableMaxReadCapacityUnits = DescribeLimitsOperation.TableUnitsMax,
-            TableMaxWriteCapacityUnits = DescribeLimitsOperation.TableUnitsMax,
+            answer.AccountMaxReadCapacityUnits = DescribeLimitsOperation.AccountUnitsMax;
+            answer.AccountMaxWriteCapacityUnits = DescribeLimitsOperation.AccountUnitsMax;
+            answer.TableMaxReadCapacityUnits = DescribeLimitsOperation.TableUnitsMax;
+            answer.TableMaxWriteCapacityUnits = DescribeLimitsOperation.TableUnitsMax;
+            return default;
         });
 
     public override Task<DescribeEndpointsResponse> DescribeEndpoints(
         DescribeEndpointsRequest request, ServerCallContext context)
-        => Task.FromResult(new DescribeEndpointsResponse
+        => AnswerAsync<DescribeEndpointsResponse>(nameof(DescribeEndpoints), context, (answer, _, _) =>
         {
-            Endpoints =
+            answer.Endpoints.Add(new Endpoint
             {
-                new Endpoint
-                {
-                    Address = context.Host,
-                    CachePeriodInMinutes = DescribeEndpointsOperation.CachePeriodInMinutes,
-                },
-            },
+                Address = context.Host,
+                CachePeriodInMinutes = DescribeEndpointsOperation.CachePeriodInMinutes,
+            });
+            return default;
         });
 
     public override Task<DescribeTimeToLiveResponse> DescribeTimeToLive(
         DescribeTimeToLiveRequest request, ServerCallContext context)
-        => AnswerAsync<DescribeTimeToLiveResponse>(nameof(DescribeTimeToLive), (answer, _) =>
+        => AnswerAsync<DescribeTimeToLiveResponse>(nameof(DescribeTimeToLive), context, async (answer, access, token) =>
         {
-            Outcome<TimeToLiveState> found = _operations.Served<DescribeTimeToLiveOperation>()
-                .Find(NameOf(request.HasTableName, request.TableName));
+            Outcome<TimeToLiveState> found = await _operations.Served<DescribeTimeToLiveOperation>()
+                .RunAsync(NameOf(request.HasTableName, request.TableName), access, token);
             answer.TimeToLiveStatus = found.Error is null ? found.Value.Status : "";
             answer.AttributeName = found.Error is null ? found.Value.Attribute ?? "" : "";
-            return new(found.Error);
+            return found.Error;
         });
 
     public override async Task<DescribeContinuousBackupsResponse> DescribeContinuousBackups(
         DescribeContinuousBackupsRequest request, ServerCallContext context)
     {
         ContinuousBackupsDescription backups =
-            (await ActAsync<DescribeContinuousBackupsOutput>(request)).ContinuousBackupsDescription;
+            (await ActAsync<DescribeContinuousBackupsOutput>(request, context)).ContinuousBackupsDescription;
         PointInTimeRecoveryDescription recovery = backups.PointInTimeRecoveryDescription;
         return new()
         {
@@ -213,32 +233,34 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
 
     public override Task<DescribePartitionsResponse> DescribePartitions(
         DescribePartitionsRequest request, ServerCallContext context)
-        => Task.FromResult(PartitionMessages.Describe(request, _context));
+        => Task.FromResult(
+            PartitionMessages.Describe(request, _context, AccessOf(context, nameof(DescribePartitions))));
 
     private Outcome<string> NameOf(bool given, string name) => TableNameWire.Of(given ? name : null, _context.Options);
 
     /// <summary>Runs the operation that has this response in DynamoDB's shape.</summary>
-    private async Task<TOutput> ActAsync<TOutput>(IMessage input)
-        => (TOutput)await AnswerAsync(Find(typeof(TOutput))!, input); // all table operations are registered
+    private async Task<TOutput> ActAsync<TOutput>(IMessage input, ServerCallContext call)
+        => (TOutput)await AnswerAsync(Find(typeof(TOutput))!, input, call); // all table operations are registered
 
     /// <inheritdoc cref="OperationTable.Find(Type)"/>
-    internal MessageOperation? Find(Type response) => _operations.Find(response);
+    internal DynamoOperation? Find(Type response) => _operations.Find(response);
 
-    internal async Task<IMessage> AnswerAsync(MessageOperation operation, IMessage request)
+    internal async Task<IMessage> AnswerAsync(DynamoOperation operation, IMessage request, ServerCallContext call)
     {
-        MessageCall call = new(operation, request);
-        return await RunAsync(call) is { } error ? throw ErrorStatus.Of(error) : call.Answer!; // done
+        MessageCall message = new(operation, request);
+        return await RunAsync(message, call) is { } error ? throw ErrorStatus.Of(error) : message.Answer!; // done
     }
 
-    /// <param name="call">Given for what was only read, and may be much.</param>
+    /// <param name="mayBeLarge">The request changes nothing, and is rejected if its response does not fit in memory.
+    /// </param>
     private async Task<TAnswer> AnswerAsync<TAnswer>(
-        string operation, Func<TAnswer, CancellationToken, ValueTask<ApiError?>> execute,
-        ServerCallContext? call = null)
+        string operation, ServerCallContext call,
+        Func<TAnswer, RequestAccess, CancellationToken, ValueTask<ApiError?>> execute, bool mayBeLarge = false)
         where TAnswer : IMessage, new()
     {
         ItemsCall<TAnswer> items = new(operation, execute);
-        ApiError? error = await RunAsync(items);
-        if (error is null && call is not null)
+        ApiError? error = await RunAsync(items, call);
+        if (error is null && mayBeLarge)
         {
             error = LargeCalls.Hold(items.Answer, call);
         }
@@ -246,13 +268,17 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
         return error is null ? items.Answer : throw ErrorStatus.Of(error);
     }
 
-    private async ValueTask<ApiError?> RunAsync<TCall>(TCall call)
+    private RequestAccess AccessOf(ServerCallContext call, string operation) => Gate is null
+        ? RequestAccess.Unchecked(operation)
+        : call.GetHttpContext().Features.GetRequiredFeature<RequestAccess>();
+
+    private async ValueTask<ApiError?> RunAsync<TCall>(TCall call, ServerCallContext context)
         where TCall : IOperationCall
     {
         CancellationTokenSource deadline = _deadlines.Begin();
         try
         {
-            return await _runner.RunAsync(call, deadline.Token);
+            return await _pipeline.RunAsync(call, AccessOf(context, call.Operation), deadline.Token);
         }
         finally
         {

@@ -9,7 +9,8 @@ namespace DynaCluster.Router.Grpc;
 /// <summary>Reports partition locations from this node's copy of the catalog.</summary>
 internal static class PartitionMessages
 {
-    public static DescribePartitionsResponse Describe(DescribePartitionsRequest request, RouterContext context)
+    public static DescribePartitionsResponse Describe(
+        DescribePartitionsRequest request, RouterContext context, RequestAccess access)
     {
         CatalogSnapshot catalog = context.Catalog.Current;
         DescribePartitionsResponse answer = new() { Revision = catalog.Revision };
@@ -33,7 +34,7 @@ internal static class PartitionMessages
 
         foreach (string name in request.TableNames)
         {
-            if (catalog.Find(name) is { } table)
+            if (access.FindUsable(catalog, name) is { } table)
             {
                 answer.Tables.Add(new TablePartitionKey
                 {

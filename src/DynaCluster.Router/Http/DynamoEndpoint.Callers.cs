@@ -5,34 +5,23 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Json;
+using DynaCluster.Router.Requests;
+using DynaCluster.Telemetry.Audit;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace DynaCluster.Router.Http;
 
-/// <summary>Authentication, authorization and GetCallerIdentity, which SDKs send to the same endpoint.</summary>
+/// <summary>Authentication, and the Security Token Service, whose requests SDKs send to the same endpoint.</summary>
 public sealed partial class DynamoEndpoint
 {
     private const string FormType = "application/x-www-form-urlencoded";
 
-    /// <returns>Null: the call may go on.</returns>
-    private ApiError? Admit(HttpContext context, in SignatureClaim claim, HttpCall call, RequestBody body)
-    {
-        ApiError? error;
-        try
-        {
-            error = Gatekeeper.Verify(context.Request, claim, body)
-                ?? Gate!.Authorize(claim.Signer!.Caller, call.Operation, body); // it made the claim, which is proven
-        }
-        catch (Exception failure) when (call.RefusalOf(failure) is { } unreadable)
-        {
-            return unreadable;
-        }
+    private static Permit PermitOf(DynamoOperation? operation)
+        => Rights.Find(operation?.Name ?? "") ?? Permit.Unlisted(operation?.Name ?? "Unknown");
 
-        return error is null || Gate!.Refuse(context, error) is null ? null
-            : body.Length == 0 || JsonText.IsWellFormed(body.Span) ? error
-            : ApiErrors.MalformedJson;
-    }
+    private Outcome<RequestAccess> Admit(HttpContext context, Permit permit, in SignatureClaim? claim, RequestBody body)
+        => Gate?.Admit(context, permit, claim, body) ?? new RequestAccess(permit, context);
 
     /// <summary>A presigned one. A page whose own name leads here sends no Origin with a GET, but that name.</summary>
     private bool IsStsQuery(HttpRequest request)
@@ -41,37 +30,37 @@ public sealed partial class DynamoEndpoint
                 || IPAddress.TryParse(request.Host.Host, out _));
 
     /// <returns>Null: the request is not for the Security Token Service.</returns>
-    private static string? FindStsAction(HttpRequest request, RequestBody body)
+    private static IQueryCollection? FindStsFields(HttpRequest request, RequestBody body)
     {
         IQueryCollection fields = HttpMethods.IsPost(request.Method)
             && body.Length is > 0 and <= Limits.KeptBufferBytesMax
             && request.ContentType?.StartsWith(FormType, StringComparison.OrdinalIgnoreCase) == true
             ? new QueryCollection(QueryHelpers.ParseQuery(Encoding.UTF8.GetString(body.Span)))
             : request.Query;
-        return fields["Version"] == StsAnswer.Version ? fields["Action"].ToString() : null;
+        return fields["Version"] == StsAnswer.Version ? fields : null;
     }
 
-    /// <summary>Where no credentials are asked for, everybody is the account's root.</summary>
-    private Task AnswerStsAsync(HttpContext context, string action, RequestBody body)
+    private Task AnswerStsAsync(HttpContext context, IQueryCollection fields, RequestBody body)
     {
-        Caller caller = Caller.Root("", _options.Account);
-        ApiError? error = action == "GetCallerIdentity" ? null : ApiErrors.StsActionUnknown;
-        if (Gate is { Mode: not AuthMode.Off })
+        Permit? known = Rights.Find(Rights.StsPrefix + fields["Action"]);
+        Permit permit = known ?? new("sts", "Unknown", [], PermitScope.Open, AuditCategory.Read);
+        SignatureClaim? claim =
+            Gate is { Mode: not AuthMode.Off } ? Gate.InspectSts(context.Request) : default(SignatureClaim?);
+        Outcome<RequestAccess> access = Admit(context, permit, claim, body);
+        Outcome<string> result = access.Error is { } refusal ? refusal
+            : known is null ? ApiErrors.StsActionUnknown
+            : _tokens.Run(fields, access.Value);
+        if (access.Error is null)
         {
-            SignatureClaim claim = Gate.InspectSts(context.Request);
-            if (Gatekeeper.Verify(context.Request, claim, body) is { } unproven)
-            {
-                error = Gate.Refuse(context, unproven) ?? error;
-            }
-            else
-            {
-                caller = claim.Signer!.Caller; // it has signed
-            }
+            access.Value.Report(result.Error);
         }
 
         string id = context.Response.Headers["x-amzn-RequestId"].ToString();
-        (int status, string xml) = error is null ? StsAnswer.Of(caller, _options.Account, id) : StsAnswer.Of(error, id);
+        (int status, string xml) = result.Error is { } error
+            ? StsAnswer.Of(error, id)
+            : StsAnswer.Of(permit.Operation, result.Value, id);
         context.Response.ContentType = "text/xml";
+        context.Response.Headers.CacheControl = "no-store";
         return PlainAsync(context, status, xml);
     }
 }

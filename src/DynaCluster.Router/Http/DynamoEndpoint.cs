@@ -22,7 +22,8 @@ public sealed partial class DynamoEndpoint
     private const int ServiceNameLengthMax = 100;
 
     private readonly OperationTable _operations;
-    private readonly OperationRunner _runner;
+    private readonly RequestPipeline _pipeline;
+    private readonly TokenService _tokens;
     private readonly RouterOptions _options;
     private readonly RequestIds _requestIds;
     private readonly FailureEvents _failures;
@@ -37,7 +38,8 @@ public sealed partial class DynamoEndpoint
     {
         ArgumentNullException.ThrowIfNull(context);
         _operations = operations;
-        _runner = new OperationRunner(context);
+        _pipeline = new RequestPipeline(context);
+        _tokens = new TokenService(context.Options, context.Time);
         _options = context.Options;
         _requestIds = new RequestIds(context.Random);
         _failures = new FailureEvents(context.Log, context.Time);
@@ -118,7 +120,7 @@ public sealed partial class DynamoEndpoint
         ApiError? unread = mode == AuthMode.On && claim?.Error is { } stranger && !BodyReader.IsSmall(request)
             ? request.ContentLength > Limits.RequestBodyBytesMax
                 ? ApiErrors.BodyTooLarge
-                : Gate?.Refuse(context, stranger)
+                : Gate?.Refuse(context, PermitOf(_operations.Find(TargetOf(request))), stranger)
             : await BodyReader.ReadAsync(request, exchange, isSigned: claim is not null);
         if (unread is not null)
         {
@@ -127,9 +129,9 @@ public sealed partial class DynamoEndpoint
         }
 
         if ((type is null || !HttpMethods.IsPost(request.Method))
-            && FindStsAction(request, exchange.Body) is { } action)
+            && FindStsFields(request, exchange.Body) is { } fields)
         {
-            await AnswerStsAsync(context, action, exchange.Body);
+            await AnswerStsAsync(context, fields, exchange.Body);
             return;
         }
 
@@ -194,15 +196,17 @@ public sealed partial class DynamoEndpoint
             return new(isMalformed ? ApiErrors.MalformedJson : ApiErrors.UnknownTarget);
         }
 
-        HttpCall call = new(operation, exchange);
-        if (claim is { } signed && Admit(context, signed, call, exchange.Body) is { } refusal)
+        Outcome<RequestAccess> access = Admit(context, PermitOf(operation), claim, exchange.Body);
+        if (access.Error is not null)
         {
-            return new(refusal);
+            bool isMalformed = exchange.Body.Length > 0 && !JsonText.IsWellFormed(exchange.Body.Span);
+            return new(isMalformed ? ApiErrors.MalformedJson : access.Error);
         }
 
         exchange.Body.Host = context.Request.Host.Value ?? "";
         exchange.Response.MustAnswer = !operation.IsRead;
-        return _runner.RunAsync(call, exchange.Begin(_options.RequestDeadline));
+        return _pipeline.RunAsync(
+            new HttpCall(operation, exchange), access.Value, exchange.Begin(_options.RequestDeadline));
     }
 
     /// <summary>Presigners move it into the query, all of which is signed.</summary>

@@ -10,10 +10,10 @@ internal readonly struct HttpCall(DynamoOperation operation, Exchange exchange) 
 {
     public string Operation => operation.Name;
 
-    public ValueTask<ApiError?> ExecuteAsync(CancellationToken token)
+    public ValueTask<ApiError?> ExecuteAsync(RequestAccess access, CancellationToken token)
     {
         exchange.Response.Reset();
-        return operation.ExecuteAsync(exchange.Body, exchange.Response, token);
+        return operation.ExecuteAsync(exchange.Body, exchange.Response, access, token);
     }
 
     public ApiError? RefusalOf(Exception failure) => failure switch

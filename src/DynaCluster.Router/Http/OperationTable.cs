@@ -36,7 +36,7 @@ public sealed class OperationTable
 
     private readonly FrozenDictionary<string, DynamoOperation> _byTarget;
     private readonly Dictionary<Type, DynamoOperation> _byType = [];
-    private readonly FrozenDictionary<Type, MessageOperation> _byResponse;
+    private readonly FrozenDictionary<Type, DynamoOperation> _byResponse;
 
     public OperationTable(IEnumerable<DynamoOperation> served, OperatorBridge? operators = null)
     {
@@ -63,7 +63,8 @@ public sealed class OperationTable
         }
 
         _byTarget = byTarget.ToFrozenDictionary(StringComparer.Ordinal);
-        _byResponse = _byType.Values.OfType<MessageOperation>().ToFrozenDictionary(static one => one.Response);
+        _byResponse = _byType.Values.Where(static one => one.ResponseType is not null)
+            .ToFrozenDictionary(static one => one.ResponseType!); // selected above
     }
 
     internal IEnumerable<string> Targets => _byTarget.Keys;
@@ -81,12 +82,12 @@ public sealed class OperationTable
         => (TOperation)_byType[typeof(TOperation)];
 
     /// <summary>The operation that returns messages of this type; null if the method has a codec of its own.</summary>
-    internal MessageOperation? Find(Type response) => _byResponse.GetValueOrDefault(response);
+    internal DynamoOperation? Find(Type response) => _byResponse.GetValueOrDefault(response);
 
     private sealed class RefusedOperation(string name) : DynamoOperation(name)
     {
         public override ValueTask<ApiError?> ExecuteAsync(
-            RequestBody body, ResponseWriter response, CancellationToken token)
+            RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token)
             => throw new ApiException(ApiErrors.OperationNotSupported(Name)); // after the door has checked the JSON
     }
 }

@@ -55,7 +55,7 @@ public sealed class OperatorBridge : ServiceBinderBase
         : DynamoOperation(Rights.OperatorPrefix + method)
     {
         public override async ValueTask<ApiError?> ExecuteAsync(
-            RequestBody body, ResponseWriter response, CancellationToken token)
+            RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token)
         {
             if (body.Length > Limits.KeptBufferBytesMax)
             {
@@ -73,6 +73,13 @@ public sealed class OperatorBridge : ServiceBinderBase
             catch (IOException wrong) // of its JSON, or of its fields
             {
                 return ApiErrors.MalformedJson with { Message = wrong.Message };
+            }
+
+            access.AuditParameters = OperatorAuthorizer.ParametersOf(request);
+            if (request is VerifyTableRequest verify
+                && access.Authorize([new Demand("dynacluster:VerifyTable", verify.Table)]) is { } denial)
+            {
+                return denial;
             }
 
             JsonFormatter formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));

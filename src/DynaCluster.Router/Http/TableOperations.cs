@@ -1,6 +1,7 @@
 using DynaCluster.Router.Imports;
 using DynaCluster.Router.Recovery;
 using DynaCluster.Router.Requests;
+using DynaCluster.Router.ResourcePolicies;
 using DynaCluster.Router.Tables;
 using DynaCluster.Router.Tags;
 using DynaCluster.Router.TimeToLive;
@@ -34,13 +35,16 @@ public static class TableOperations
             new ListBackupsOperation(context, jobs),
             new DeleteBackupOperation(context, jobs),
             new RestoreTableFromBackupOperation(context, jobs),
-            new RestoreTableToPointInTimeOperation(context, jobs, windows),
+            new RestoreTableToPointInTimeOperation(jobs, windows),
             new ExportTableToPointInTimeOperation(context, jobs, windows),
             new DescribeExportOperation(context, jobs),
             new ListExportsOperation(context, jobs),
             new ListTagsOfResourceOperation(context),
             new TagResourceOperation(context),
             new UntagResourceOperation(context),
+            new PutResourcePolicyOperation(context),
+            new GetResourcePolicyOperation(context),
+            new DeleteResourcePolicyOperation(context),
             new ImportTableOperation(context),
             new DescribeImportOperation(context),
             new ListImportsOperation(context),

@@ -1,38 +1,45 @@
 using System.Collections.Concurrent;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
+using DynaCluster.Policies.Evaluation;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Router.Identity;
 
 /// <summary>
-/// The access keys that are valid at one revision of the identities, with their secrets decrypted. Thread-safe.
+/// The access keys and sessions that are valid at one revision of the identities and policies. Secrets are decrypted on
+/// first use. Thread-safe.
 /// </summary>
 internal sealed class AccessKeys
 {
-    private readonly Dictionary<string, AccessKey>.AlternateLookup<ReadOnlySpan<char>> _byId;
-    private readonly ulong _revision;
+    private readonly Dictionary<string, Lazy<AccessKey?>>.AlternateLookup<ReadOnlySpan<char>> _byId;
+    private readonly ConcurrentDictionary<string, AccessKey> _sessions = new(StringComparer.Ordinal);
+    private readonly CatalogSnapshot _catalog;
+    private readonly AccessDirectory _directory;
+    private readonly Keyring _keyring;
     private readonly int _sealingKeys;
 
-    public AccessKeys(AccessState state, string account)
+    public AccessKeys(AccessState state)
     {
-        Identities identities = state.Catalog.Current.Identities;
-        (_revision, _sealingKeys) = (identities.Revision, state.Keyring.Count);
-        _byId = new Dictionary<string, AccessKey>(StringComparer.Ordinal).GetAlternateLookup<ReadOnlySpan<char>>();
-        foreach (UserDefinition user in identities.Users)
+        (_catalog, _keyring, _sealingKeys) = (state.Catalog.Current, state.Keyring, state.Keyring.Count);
+        _directory = state.DirectoryOf(_catalog);
+        _byId = new Dictionary<string, Lazy<AccessKey?>>(StringComparer.Ordinal)
+            .GetAlternateLookup<ReadOnlySpan<char>>();
+        foreach (UserDefinition user in _catalog.Identities.Users)
         {
-            foreach (AccessKeyDefinition key in user.Keys)
+            foreach (AccessKeyDefinition key in user.Keys.Where(static key => !key.Disabled))
             {
-                if (!key.Disabled && state.Keyring.Open(key) is { } secret)
-                {
-                    string arn = $"arn:aws:iam::{account}:user/{user.Name}";
-                    _byId[key.Id] = new(new(key.Id, arn, user.Id, ManagedPolicies.RightOf(user.Policies)), secret);
-                }
+                _byId[key.Id] = new(() => _keyring.Open(key) is { } secret
+                    && _directory.FindUser(user.Name) is { } owner
+                    ? new AccessKey(new Caller(key.Id, owner, _directory), secret)
+                    : null);
             }
         }
 
-        _byId[state.Operator.KeyId] = new(Caller.Root(state.Operator.KeyId, account), state.Operator.Secret);
+        _byId[state.Operator.KeyId] =
+            new(new AccessKey(new Caller(state.Operator.KeyId, _directory.Root, _directory), state.Operator.Secret));
     }
 
     /// <summary>gRPC calls by their Authorization header: forgotten with the keys that verified them.</summary>
@@ -57,10 +64,38 @@ internal sealed class AccessKeys
         }
     }
 
-    public bool AreOf(AccessState state)
-        => _revision == state.Catalog.Current.Identities.Revision && _sealingKeys == state.Keyring.Count;
+    public bool AreOf(AccessState state) => _directory.IsOf(state.Catalog.Current) && _sealingKeys == _keyring.Count;
 
-    public AccessKey? Find(ReadOnlySpan<char> id) => _byId.TryGetValue(id, out AccessKey? key) ? key : null;
+    /// <param name="token">The request's session token; empty if it has none.</param>
+    /// <returns>A session that has expired is returned too.</returns>
+    public Outcome<AccessKey> Find(ReadOnlySpan<char> id, string token)
+    {
+        if (_byId.TryGetValue(id, out Lazy<AccessKey?>? stored) && stored.Value is { } key)
+        {
+            return key;
+        }
+
+        if (_sessions.TryGetValue(token, out AccessKey? known) && id.SequenceEqual(known.Caller.KeyId))
+        {
+            return known;
+        }
+
+        if (SessionTokens.Open(token, id, _keyring, _catalog) is not { } session)
+        {
+            return ApiErrors.UnknownKey;
+        }
+
+        Outcome<Principal> principal = _directory.PrincipalOf(session);
+        if (_sessions.Count >= Limits.RememberedHeadersMax)
+        {
+            _sessions.Clear();
+        }
+
+        return principal.Error is { } error
+            ? error
+            : _sessions[token] =
+                new(new Caller(session.KeyId, principal.Value, _directory, session), session.Secret, token);
+    }
 }
 
-internal sealed record VerifiedCall(string Path, Caller Caller, DateTimeOffset Ends);
+internal sealed record VerifiedCall(string Path, Caller Caller, string Token, DateTimeOffset Ends);

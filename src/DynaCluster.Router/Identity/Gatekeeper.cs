@@ -1,17 +1,18 @@
 using System.Text;
 using DynaCluster.Model.Errors;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
+using DynaCluster.Telemetry.Audit;
 using Microsoft.AspNetCore.Http;
 
 namespace DynaCluster.Router.Identity;
 
 /// <summary>
-/// Authenticates and authorizes requests for all of a node's endpoints, before any table is accessed. Thread-safe.
+/// The first stage of the request pipeline, for all of a node's endpoints. It authenticates a request, authorizes the
+/// operations that name no resource, and creates the <see cref="RequestAccess"/> for the later stages. Thread-safe.
 /// </summary>
 public sealed class Gatekeeper(AccessState state, RouterOptions options)
 {
@@ -22,35 +23,49 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
 
     public AuthMode Mode => state.Mode;
 
-    private AccessKeys Keys
-        => _keys is { } keys && keys.AreOf(state) ? keys : _keys = new AccessKeys(state, options.Account);
+    /// <summary>Null if the node has no audit log.</summary>
+    public AuditLog? Audit { get; init; }
 
-    /// <summary>Judges a gRPC call by its headers. A caller that may only read is left in the call's features.
+    private AccessKeys Keys => _keys is { } keys && keys.AreOf(state) ? keys : _keys = new AccessKeys(state);
+
+    /// <summary>Admits a gRPC call by its headers, and leaves its <see cref="RequestAccess"/> in the call's features.
     /// </summary>
     /// <param name="isConfidential">It came by TLS or over loopback.</param>
-    /// <returns>Null: it may go on.</returns>
+    /// <returns>Null if the call may continue.</returns>
     public ApiError? AdmitCall(HttpContext context, Permit permit, bool isConfidential)
     {
-        bool isGuarded = permit.IsAboutSecrets && !Loopback.Is(context.Connection.RemoteIpAddress);
-        if (permit.IsByCertificate || (Mode == AuthMode.Off && !isGuarded))
+        if (permit.IsByCertificate)
         {
             return null;
         }
 
-        Outcome<Caller> caller = isConfidential ? VerifyCall(context.Request) : ApiErrors.SignedInClearText;
-        ApiError? error = caller.Error ?? (caller.Value.Right < permit.Needs ? caller.Value.Deny(permit.Action) : null);
-        if (error is not null)
+        bool isGuarded = permit.IsAboutSecrets && !Loopback.Is(context.Connection.RemoteIpAddress);
+        Outcome<Caller>? caller = Mode == AuthMode.Off && !isGuarded ? default(Outcome<Caller>?)
+            : isConfidential ? VerifyCall(context.Request)
+            : (Outcome<Caller>)ApiErrors.SignedInClearText;
+        Outcome<RequestAccess> access = Admit(context, permit, caller, isGuarded || Mode == AuthMode.On);
+        if (access.Error is null)
         {
-            return Refuse(context, error) ?? (isGuarded ? error : null);
+            context.Features.Set(access.Value);
         }
 
-        if (caller.Value.Right < Right.Write)
-        {
-            context.Features.Set(caller.Value);
-        }
-
-        return null;
+        return access.Error;
     }
+
+    /// <summary>Admits an HTTP request whose body has been read.</summary>
+    /// <param name="claim">Null if authentication is off.</param>
+    internal Outcome<RequestAccess> Admit(
+        HttpContext context, Permit permit, in SignatureClaim? claim, RequestBody body)
+    {
+        Outcome<Caller>? caller = claim is not { } signed ? default(Outcome<Caller>?)
+            : Verify(context.Request, signed, body) is { } error ? error
+            : (Outcome<Caller>)signed.Signer!.Caller; // it has signed
+        return Admit(context, permit, caller, Mode == AuthMode.On);
+    }
+
+    /// <summary>Reports a request that is rejected before its body is read.</summary>
+    internal ApiError? Refuse(HttpContext context, Permit permit, ApiError error)
+        => Admit(context, permit, (Outcome<Caller>)error, Mode == AuthMode.On).Error;
 
     /// <summary>All that can be judged before the body is read.</summary>
     internal SignatureClaim Inspect(HttpRequest request, string target)
@@ -60,7 +75,7 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     internal SignatureClaim InspectSts(HttpRequest request) => _sts.Inspect(request, Keys);
 
     /// <summary>Null: the claim's key has signed this request with this body.</summary>
-    internal static ApiError? Verify(HttpRequest request, in SignatureClaim claim, RequestBody body)
+    private static ApiError? Verify(HttpRequest request, in SignatureClaim claim, RequestBody body)
     {
         if (claim.Signer is null || body.SentHash is not null)
         {
@@ -72,47 +87,44 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         return SigV4Verifier.Verify(request, claim, hash);
     }
 
-    /// <returns>Null: the caller may.</returns>
-    /// <exception cref="Exception">As the operation would for a body that it cannot read.</exception>
-    internal ApiError? Authorize(Caller caller, string operation, RequestBody body)
-        => Rights.Find(operation) is not { } permit ? caller.Deny("dynamodb:" + operation)
-            : caller.Right < permit.Needs ? caller.Deny(permit.Action, ResourceOf(NamedTable.Find(body.Span)))
-            : caller.Right < Right.Write ? AuthorizeReader(caller, StatementRights.Read(operation, body))
-            : null;
-
-    /// <summary>For a caller that may only read: null, unless the request has a statement that writes.</summary>
-    internal ApiError? AuthorizeReader(Caller caller, object? request)
-        => StatementRights.FindWrite(request) is var (action, table) ? caller.Deny(action, ResourceOf(table)) : null;
-
-    /// <summary>Notes it for the report.</summary>
-    /// <returns>Null: this node refuses nothing.</returns>
-    internal ApiError? Refuse(HttpContext context, ApiError error)
+    /// <param name="caller">Null if nobody is asked for credentials.</param>
+    private Outcome<RequestAccess> Admit(HttpContext context, Permit permit, Outcome<Caller>? caller, bool isEnforced)
     {
-        state.Refusals.Add(
-            context.Connection.RemoteIpAddress?.ToString() ?? "", SignatureFields.Of(context.Request).KeyId,
-            ReasonOf(error));
-        return Mode == AuthMode.On ? error : null;
+        RequestAccess Create(Caller? proven)
+            => new(permit, context) { State = state, Audit = Audit, Caller = proven, IsEnforced = isEnforced };
+        if (caller?.Error is { } unproven)
+        {
+            RequestAccess stranger = Create(null);
+            ApiError? refusal = stranger.Reject(unproven);
+            stranger.Report(refusal, SignatureFields.Of(context.Request).KeyId.ToString());
+            return refusal is null ? Create(null) : refusal;
+        }
+
+        RequestAccess access = Create(caller?.Value);
+        ApiError? error = permit switch
+        {
+            { Scope: PermitScope.Open or PermitScope.Resource } => null,
+            { Actions: [var action] } => access.Authorize(
+                [new Demand(action, permit.Scope == PermitScope.AllTables ? options.TableArn("*") : "*")]),
+            _ => caller is null ? null : access.Reject(ApiErrors.NotAuthorized(
+                caller.Value.Value.Principal.Arn, permit.Operation, "*", "because no policy can allow it")),
+        };
+        if (error is not null)
+        {
+            access.Report(error);
+            return error;
+        }
+
+        return access;
     }
-
-    private static string ReasonOf(ApiError error)
-        => error == ApiErrors.MissingSignature ? "not signed"
-            : error == ApiErrors.UnknownKey ? "unknown or disabled key"
-            : error == ApiErrors.WrongSignature ? "wrong secret, or request modified in transit"
-            : error == ApiErrors.SignedInClearText ? "gRPC without TLS"
-            : error.Type == ApiErrors.SignedInClearText.Type ? "not allowed by its policy"
-            : error.Message.StartsWith("Signature ", StringComparison.Ordinal) ? "signature expired or clock skew"
-            : error.Message.StartsWith("Credential should", StringComparison.Ordinal) ? "another region or service"
-            : "malformed signature";
-
-    private string ResourceOf(string? table)
-        => table is null ? "*" : table.StartsWith("arn:", StringComparison.Ordinal) ? table : options.TableArn(table);
 
     private Outcome<Caller> VerifyCall(HttpRequest request)
     {
         AccessKeys keys = Keys;
         string header = request.Headers.Authorization.ToString();
         if (keys.Verified.TryGetValue(header, out VerifiedCall? known) && known.Path == request.Path.Value
-            && state.Time.GetUtcNow() <= known.Ends)
+            && state.Time.GetUtcNow() <= known.Ends
+            && (known.Caller.Session is null || SigV4Verifier.TokenOf(request) == known.Token))
         {
             return known.Caller;
         }
@@ -124,7 +136,8 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         }
 
         Caller caller = claim.Signer!.Caller; // it has signed
-        AccessKeys.Remember(keys.Verified, header, new VerifiedCall(request.Path.Value ?? "", caller, claim.Ends));
+        AccessKeys.Remember(
+            keys.Verified, header, new VerifiedCall(request.Path.Value ?? "", caller, claim.Signer.Token, claim.Ends));
         return caller;
     }
 }

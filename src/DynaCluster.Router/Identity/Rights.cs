@@ -1,90 +1,135 @@
 using System.Collections.Frozen;
-using DynaCluster.Placement.Catalog;
+using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Router.Requests;
+using DynaCluster.Telemetry.Audit;
 
 namespace DynaCluster.Router.Identity;
 
-/// <summary>
-/// The permission that each operation and gRPC method requires. Anything not listed cannot be called.
-/// </summary>
+/// <summary>The permit of each operation and gRPC method. Anything that is not listed cannot be called.</summary>
 public static class Rights
 {
-    /// <summary>Before the name of an operator's method at the DynamoDB door.</summary>
+    /// <summary>Precedes the name of an operator's method in the HTTP API.</summary>
     internal const string OperatorPrefix = "DynaCluster.";
+
+    /// <summary>Precedes the name of an action of the Security Token Service.</summary>
+    internal const string StsPrefix = "sts:";
 
     private const string Package = "/dynacluster.v1.";
 
-    /// <summary>Statements that change something need more: <see cref="StatementRights"/>.</summary>
-    private static readonly string[] s_reads =
-    [
-        "BatchExecuteStatement", "BatchGetItem", "DescribeBackup", "DescribeContinuousBackups",
-        "DescribeContributorInsights", "DescribeEndpoints", "DescribeExport", "DescribeGlobalTable",
-        "DescribeGlobalTableSettings", "DescribeImport", "DescribeKinesisStreamingDestination", "DescribeLimits",
-        "DescribePartitions", "DescribeStream", "DescribeTable", "DescribeTableReplicaAutoScaling",
-        "DescribeTimeToLive", "ExecuteStatement", "ExecuteTransaction", "GetItem", "GetRecords", "GetResourcePolicy",
-        "GetShardIterator", "ListBackups", "ListContributorInsights", "ListExports", "ListGlobalTables", "ListImports",
-        "ListStreams", "ListTables", "ListTagsOfResource", "Query", "Scan", "TransactGetItems",
-    ];
+    private static readonly FrozenDictionary<string, Permit> s_all = DynamoDbPermits()
+        .SelectMany(static permit => Keys(permit, "", Package + "Items/"))
+        .Concat(OperatorPermits()).ToFrozenDictionary(StringComparer.Ordinal);
 
-    private static readonly string[] s_writes =
-    [
-        "BatchWriteItem", "CreateBackup", "CreateGlobalTable", "CreateTable", "DeleteBackup", "DeleteItem",
-        "DeleteResourcePolicy", "DeleteTable", "DisableKinesisStreamingDestination",
-        "EnableKinesisStreamingDestination", "ExportTableToPointInTime", "ImportTable", "PutItem", "PutResourcePolicy",
-        "RestoreTableFromBackup", "RestoreTableToPointInTime", "TagResource", "TransactWriteItems", "UntagResource",
-        "UpdateContinuousBackups", "UpdateContributorInsights", "UpdateGlobalTable", "UpdateGlobalTableSettings",
-        "UpdateItem", "UpdateKinesisStreamingDestination", "UpdateTable", "UpdateTableReplicaAutoScaling",
-        "UpdateTimeToLive",
-    ];
+    /// <summary>By the name of an operation, or the path of a gRPC method.</summary>
+    public static IReadOnlyDictionary<string, Permit> All => s_all;
 
-    private static readonly FrozenDictionary<string, Permit> s_all = new[]
-    {
-        Rows("", new("dynamodb:", Right.Read), s_reads),
-        Rows("", new("dynamodb:", Right.Write), s_writes),
-        Rows(Package + "Items/", new("dynamodb:", Right.Read), s_reads),
-        Rows(Package + "Items/", new("dynamodb:", Right.Write), s_writes),
-        Rows(Package + "Items/", Look, "DescribeLoad"),
-        Rows(Package + "Items/", Look with { Needs = Right.Write }, "BeginLoad", "Load", "NoteLoad"),
-        BothDoors("Admin/", Look, "ClusterStatus", "MetricHistory", "VerifyGroup", "ListTransactions"),
-        BothDoors("Admin/", Change, "RemoveNode", "TransferLeadership", "ReleaseTransaction"),
-        BothDoors("RegionAdmin/", Look, "RegionStatus", "VerifyTable"),
-        BothDoors("RegionAdmin/", Change, "AddRegion", "RemoveRegion"),
-        Rows(Package + "RegionAdmin/", Change with { IsAboutSecrets = true }, "InviteRegion", "AcceptInvitation"),
-        BothDoors("Backups/", Look, "ArchiveStatus", "ListJobs"),
-        Rows(
-            Package + "Backups/", Change, "CancelJob", "SetSchedule", "BeginVerify", "BeginRestore",
-            "ReplaceArchive", "ListLostClusters", "ReadArchive"),
-        Rows(
-            Package + "Access/", Change with { IsAboutSecrets = true }, "CreateKey", "DisableKey", "EnableKey",
-            "DeleteKey", "ListKeys", "RequireCredentials", "AuthReport"),
-        Rows(
-            Package + "Regions/", Change with { IsByCertificate = true }, "Hello", "Deliver", "Sync", "Digest",
-            "Versions"),
-        Rows("/grpc.reflection.v1.ServerReflection/", Look, "ServerReflectionInfo"),
-        Rows("/grpc.reflection.v1alpha.ServerReflection/", Look, "ServerReflectionInfo"),
-    }.SelectMany(static rows => rows).ToFrozenDictionary(StringComparer.Ordinal);
-
-    private static Permit Look => new("dynacluster:", Right.Read);
-
-    private static Permit Change => new("dynacluster:", Right.Administer);
-
-    /// <param name="name">Of an operation of the API, or the path of a gRPC method.</param>
+    /// <inheritdoc cref="All"/>
     public static Permit? Find(string name) => s_all.GetValueOrDefault(name);
 
-    private static IEnumerable<KeyValuePair<string, Permit>> BothDoors(
-        string service, Permit kind, params string[] names)
-        => Rows(Package + service, kind, names).Concat(Rows(OperatorPrefix, kind, names));
+    private static IEnumerable<Permit> DynamoDbPermits()
+    {
+        Permit read = new("dynamodb", "", [], PermitScope.Resource, AuditCategory.Read) { IsReadOnly = true };
+        Permit change = read with { Category = AuditCategory.Change, IsReadOnly = false };
+        Permit dataRead = read with { Category = AuditCategory.Data };
+        Permit dataWrite = dataRead with { IsReadOnly = false };
+        Permit statements = dataWrite with
+        {
+            Actions = Actions("PartiQLSelect PartiQLInsert PartiQLUpdate PartiQLDelete"),
+            IsOfStatements = true,
+        };
+        return
+        [
+            .. Named(read with { Scope = PermitScope.Cluster }, "DescribeEndpoints DescribeLimits ListGlobalTables"),
+            .. Named(read with { Scope = PermitScope.AllTables }, "ListTables"),
+            .. Named(read with { Scope = PermitScope.Open }, "DescribePartitions"),
+            .. Named(
+                read,
+                "DescribeBackup DescribeContinuousBackups DescribeContributorInsights DescribeExport "
+                + "DescribeGlobalTable DescribeGlobalTableSettings DescribeImport DescribeKinesisStreamingDestination "
+                + "DescribeStream DescribeTable DescribeTableReplicaAutoScaling DescribeTimeToLive GetResourcePolicy "
+                + "ListBackups ListContributorInsights ListExports ListImports ListStreams ListTagsOfResource"),
+            .. Named(
+                change,
+                "CreateBackup CreateGlobalTable CreateTable DeleteBackup DeleteResourcePolicy DeleteTable "
+                + "DisableKinesisStreamingDestination EnableKinesisStreamingDestination ExportTableToPointInTime "
+                + "ImportTable PutResourcePolicy RestoreTableFromBackup RestoreTableToPointInTime TagResource "
+                + "UntagResource UpdateContinuousBackups UpdateContributorInsights UpdateGlobalTable "
+                + "UpdateGlobalTableSettings UpdateKinesisStreamingDestination UpdateTable "
+                + "UpdateTableReplicaAutoScaling UpdateTimeToLive"),
+            .. Named(dataRead, "BatchGetItem GetItem GetRecords GetShardIterator Query Scan"),
+            .. Named(dataWrite, "BatchWriteItem DeleteItem PutItem UpdateItem"),
+            .. Named(dataRead with { Actions = Actions("GetItem"), IsTransaction = true }, "TransactGetItems"),
+            .. Named(
+                dataWrite with
+                {
+                    Actions = Actions("PutItem UpdateItem DeleteItem ConditionCheckItem"),
+                    IsTransaction = true,
+                },
+                "TransactWriteItems"),
+            .. Named(statements, "ExecuteStatement BatchExecuteStatement"),
+            .. Named(statements with { IsTransaction = true }, "ExecuteTransaction"),
+        ];
+    }
 
-    private static IEnumerable<KeyValuePair<string, Permit>> Rows(string prefix, Permit kind, params string[] names)
-        => names.Select(name => KeyValuePair.Create(prefix + name, kind with { Action = kind.Action + name }));
-}
+    private static IEnumerable<KeyValuePair<string, Permit>> OperatorPermits()
+    {
+        Permit read = new("dynacluster", "", [], PermitScope.Cluster, AuditCategory.Read) { IsReadOnly = true };
+        Permit change = read with { Category = AuditCategory.Change, IsReadOnly = false };
+        Permit export = read with { Category = AuditCategory.Notable };
+        Permit sts = new("sts", "", [], PermitScope.Open, AuditCategory.Notable);
+        static Permit OnTable(Permit kind) => kind with { Scope = PermitScope.Resource };
+        static Permit Secret(Permit kind) => kind with { IsAboutSecrets = true };
+        return
+        [
+            .. Grpc("Items", OnTable(read), "DescribeLoad"),
+            .. Grpc("Items", OnTable(change), "BeginLoad"),
+            .. Grpc("Items", OnTable(change) with { Category = AuditCategory.Data }, "Load NoteLoad"),
+            .. BothApis("Admin", read, "ClusterStatus MetricHistory VerifyGroup ListTransactions"),
+            .. BothApis("Admin", change, "RemoveNode TransferLeadership ReleaseTransaction"),
+            .. BothApis("RegionAdmin", read, "RegionStatus"),
+            .. BothApis("RegionAdmin", OnTable(read), "VerifyTable"),
+            .. BothApis("RegionAdmin", change, "AddRegion RemoveRegion"),
+            .. Grpc("RegionAdmin", Secret(change), "InviteRegion AcceptInvitation"),
+            .. BothApis("Backups", read, "ArchiveStatus ListJobs"),
+            .. Grpc("Backups", read, "ListLostClusters"),
+            .. Grpc("Backups", change, "CancelJob SetSchedule BeginVerify ReplaceArchive"),
+            .. Grpc("Backups", OnTable(change), "BeginRestore"),
+            .. Grpc("Backups", OnTable(export), "ReadArchive"),
+            .. Grpc("Access", Secret(read), "ListKeys AuthReport ListAccess CheckAccess"),
+            .. Grpc("Access", Secret(export), "ExportIdentities"),
+            .. Grpc(
+                "Access",
+                Secret(change),
+                "CreateKey DisableKey EnableKey DeleteKey RequireCredentials ChangeAccess ImportIdentities "
+                + "RotateKeyring"),
+            .. Grpc(
+                "Regions", read with { Scope = PermitScope.Open, IsByCertificate = true },
+                "Hello Deliver Sync Digest Versions"),
+            .. Named(read, "ServerReflectionInfo").SelectMany(static permit => Keys(
+                permit, "/grpc.reflection.v1.ServerReflection/", "/grpc.reflection.v1alpha.ServerReflection/")),
+            .. Named(OnTable(sts), "AssumeRole").Concat(Named(sts, "GetSessionToken"))
+                .Concat(Named(sts with { Category = AuditCategory.Read, IsReadOnly = true }, "GetCallerIdentity"))
+                .SelectMany(static permit => Keys(permit, StsPrefix)),
+        ];
+    }
 
-/// <param name="Action">The action name used in policies and error messages.</param>
-public sealed record Permit(string Action, Right Needs)
-{
-    /// <summary>Other machines need credentials for it even where none are asked for: a key that a stranger made then
-    /// would go on counting.</summary>
-    public bool IsAboutSecrets { get; init; }
+    private static PolicyAction[] Actions(string names) => [.. names.Split(' ').Select(PolicyAction.Of)];
 
-    /// <summary>No user's request: its service looks at the certificate of the region that asks.</summary>
-    public bool IsByCertificate { get; init; }
+    /// <summary>Unless the kind has actions or needs none, each operation gets the action of its own name.</summary>
+    private static IEnumerable<Permit> Named(Permit kind, string names) => names.Split(' ').Select(name => kind with
+    {
+        Operation = name,
+        Actions = kind.Actions.Count > 0 || kind.Scope == PermitScope.Open
+            ? kind.Actions
+            : Actions($"{kind.Service}:{name}"),
+    });
+
+    private static IEnumerable<KeyValuePair<string, Permit>> Grpc(string service, Permit kind, string names)
+        => Named(kind, names).SelectMany(permit => Keys(permit, $"{Package}{service}/"));
+
+    private static IEnumerable<KeyValuePair<string, Permit>> BothApis(string service, Permit kind, string names)
+        => Named(kind, names).SelectMany(permit => Keys(permit, $"{Package}{service}/", OperatorPrefix));
+
+    private static IEnumerable<KeyValuePair<string, Permit>> Keys(Permit permit, params string[] prefixes)
+        => prefixes.Select(prefix => KeyValuePair.Create(prefix + permit.Operation, permit));
 }

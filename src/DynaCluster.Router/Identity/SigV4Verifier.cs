@@ -35,7 +35,7 @@ internal sealed class SigV4Verifier(string region, string service, TimeProvider 
         return keys.Signers.TryGetValue(header.AsSpan(0, end), out Signer? known) && !request.QueryString.HasValue
             && CheckTime(said, Limits.SignatureSkewMax, out DateTimeOffset ends) is null
             && CheckScope(known.Scope, said) is null
-            ? new SignatureClaim(known, header.AsMemory(end), said, ends) { TimeHeader = SignatureFields.TimeName }
+            ? ClaimOf(new(known, header.AsMemory(end), said, ends) { TimeHeader = SignatureFields.TimeName })
             : InspectAnew(request, keys, header.AsSpan(0, end));
     }
 
@@ -57,12 +57,13 @@ internal sealed class SigV4Verifier(string region, string service, TimeProvider 
             return ApiErrors.WrongSignature;
         }
 
-        // No key is a temporary one.
-        return !string.IsNullOrEmpty(raw.Headers[TokenName])
-            || (raw.QueryString.Length > 0 && request.Query.ContainsKey(TokenName))
-            ? ApiErrors.UnknownKey
-            : null;
+        // The signer may have been remembered from a request with another token, or with none.
+        return TokenOf(request) == signer.Token ? null : ApiErrors.UnknownKey;
     }
+
+    /// <returns>Empty if the request has no session token.</returns>
+    public static string TokenOf(HttpRequest request) => (string?)request.Headers[TokenName]
+        ?? (request.QueryString.HasValue ? request.Query[TokenName].ToString() : "");
 
     private static bool Matches(
         IHttpRequestFeature raw, in SignatureClaim claim, ReadOnlySpan<byte> payload, ReadOnlySpan<byte> said)
@@ -111,20 +112,35 @@ internal sealed class SigV4Verifier(string region, string service, TimeProvider 
         DateTimeOffset ends = default;
         ApiError? error = said.Error ?? CheckTime(said.Time, said.AgeMax, out ends) ?? CheckHeaders(said, request)
             ?? CheckScope(said.Scope, said.Time);
-        if (error is not null || keys.Find(said.KeyId) is not { } key)
+        Outcome<AccessKey> key = error is null ? keys.Find(said.KeyId, TokenOf(request)) : error;
+        if (key.Error is not null)
         {
-            return error ?? ApiErrors.UnknownKey;
+            return key.Error;
         }
 
         // Only what follows from the start alone is remembered by it: else a stranger could spoil a client's entry.
-        Signer signer = new(key, said.Scope.ToString(), said.SignedHeaders.ToString());
+        Signer signer = new(key.Value, said.Scope.ToString(), said.SignedHeaders.ToString());
         if (said.TimeHeader == SignatureFields.TimeName && said.Signs(TargetName) && start.EndsWith("Signature=")
             && request.Headers.Authorization.ToString()[start.Length..].All(char.IsAsciiHexDigit))
         {
             AccessKeys.Remember(keys.Signers.Dictionary, start.ToString(), signer);
         }
 
-        return new SignatureClaim(signer, said.Signature, said.Time, ends) { TimeHeader = said.TimeHeader };
+        return ClaimOf(new(signer, said.Signature, said.Time, ends) { TimeHeader = said.TimeHeader });
+    }
+
+    /// <summary>The claim of a session ends with the session, and so does everything that is cached from it.</summary>
+    private SignatureClaim ClaimOf(in SignatureClaim claim)
+    {
+        if (claim.Signer?.Caller.Session is not { } session)
+        {
+            return claim;
+        }
+
+        DateTimeOffset ends = DateTimeOffset.FromUnixTimeMilliseconds(session.EndsAtMs);
+        return time.GetUtcNow() > ends
+            ? ApiErrors.SessionExpired
+            : claim with { Ends = ends < claim.Ends ? ends : claim.Ends };
     }
 
     private ApiError? CheckTime(string said, TimeSpan ageMax, out DateTimeOffset ends)

@@ -1,4 +1,5 @@
 using System.Text;
+using DynaCluster.Placement.Identity;
 
 namespace DynaCluster.Router.Identity;
 
@@ -12,6 +13,7 @@ internal sealed class Signer
     public Signer(AccessKey key, string scope, string signedHeaders)
     {
         (Caller, SigningKey, Scope) = (key.Caller, key.Derive(scope), scope);
+        Token = key.Token;
         BehindHeaders = Encoding.UTF8.GetBytes($"\n\n{signedHeaders}\n");
         BehindTime = Encoding.UTF8.GetBytes($"\n{scope}\n");
 
@@ -21,6 +23,9 @@ internal sealed class Signer
     }
 
     public Caller Caller { get; }
+
+    /// <inheritdoc cref="AccessKey.Token"/>
+    public string Token { get; }
 
     public ShortHash SigningKey { get; }
 

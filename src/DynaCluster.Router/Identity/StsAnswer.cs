@@ -10,19 +10,20 @@ internal static class StsAnswer
 
     private const string Namespace = $"xmlns=\"https://sts.amazonaws.com/doc/{Version}/\"";
 
-    public static (int Status, string Xml) Of(Caller caller, string account, string requestId) => (200, $"""
-        <GetCallerIdentityResponse {Namespace}>
-          <GetCallerIdentityResult>
-            <Arn>{Text(caller.Arn)}</Arn>
-            <UserId>{caller.UserId}</UserId>
-            <Account>{account}</Account>
-          </GetCallerIdentityResult>
+    /// <param name="result">The elements of the result, as XML.</param>
+    public static (int Status, string Xml) Of(string action, string result, string requestId) => (200, $"""
+        <{action}Response {Namespace}>
+          <{action}Result>
+            {result}
+          </{action}Result>
           <ResponseMetadata>
             <RequestId>{requestId}</RequestId>
           </ResponseMetadata>
-        </GetCallerIdentityResponse>
+        </{action}Response>
 
         """);
+
+    public static string Element(string name, string text) => $"<{name}>{Text(text)}</{name}>";
 
     public static (int Status, string Xml) Of(ApiError error, string requestId)
     {
@@ -32,12 +33,14 @@ internal static class StsAnswer
             "UnrecognizedClientException" => (403, "InvalidClientTokenId"),
             "InvalidSignatureException" => (403, "SignatureDoesNotMatch"),
             "IncompleteSignatureException" => (400, "IncompleteSignature"),
+            "ExpiredTokenException" => (403, "ExpiredToken"),
+            ApiErrors.AccessDeniedType => (403, "AccessDenied"),
             _ => (error.Status, error.Type),
         };
         return (status, $"""
             <ErrorResponse {Namespace}>
               <Error>
-                <Type>Sender</Type>
+                <Type>{(status >= 500 ? "Receiver" : "Sender")}</Type>
                 <Code>{code}</Code>
                 <Message>{Text(error.Message)}</Message>
               </Error>

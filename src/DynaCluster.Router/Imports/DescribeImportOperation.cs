@@ -9,8 +9,11 @@ internal sealed class DescribeImportOperation(RouterContext context)
 {
     private readonly ImportJobs _jobs = new(context);
 
-    public override async ValueTask<Outcome<DescribeImportOutput>> ActAsync(
-        DescribeImportInput request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(DescribeImportInput request)
+        => [new(Name, request.ImportArn)];
+
+    protected override async ValueTask<Outcome<DescribeImportOutput>> ActAsync(
+        DescribeImportInput request, RequestAccess access, CancellationToken token)
     {
         string? arn = request.HasImportArn ? request.ImportArn : null;
         Constraints rules = default;

@@ -22,22 +22,32 @@ internal sealed class ImportJobs(RouterContext context)
         return context.Catalog.Current.Imports.Reverse();
     }
 
-    public Task<Outcome<ImportJob>> BeginAsync(TableDefinition draft, ImportJob job, CancellationToken token)
+    /// <summary>Beginning an import again returns its table, so the guard applies here too.</summary>
+    public Task<Outcome<ImportJob>> BeginAsync(
+        TableDefinition draft, ImportJob job, RequestAccess access, CancellationToken token)
         => draft.Stream is not null || draft.DeletionProtection
             ? Task.FromResult<Outcome<ImportJob>>(ApiErrors.LoadMalformed)
-            : ChangeAsync(new CatalogRequest { BeginImport = new() { Draft = draft, Job = job } }, token);
+            : ChangeAsync(
+                new CatalogRequest
+                {
+                    BeginImport = new() { Draft = draft, Job = job },
+                    Guard = access.GuardOf(draft.Name),
+                    Origin = access.Origin,
+                },
+                token);
 
     public Task<Outcome<ImportJob>> NoteAsync(ImportNote note, CancellationToken token)
         => ChangeAsync(new CatalogRequest { NoteImport = note }, token);
 
     /// <summary>It has not ended before its table can be used, or is gone.</summary>
-    public string StatusOf(ImportJob job) => (job, context.Catalog.Current.Find(job.Table)?.Definition.Status) switch
-    {
-        ({ Cancelled: true }, null) => "CANCELLED",
-        ({ Cancelled: true }, _) => "CANCELLING",
-        ({ EndedAtMs: 0 }, _) or (_, TableStatus.Creating) => "IN_PROGRESS",
-        _ => job.FailureCode.Length > 0 ? "FAILED" : "COMPLETED",
-    };
+    public string StatusOf(ImportJob job)
+        => (job, context.Catalog.Current.Tables.Find(job.Table)?.Definition.Status) switch
+        {
+            ({ Cancelled: true }, null) => "CANCELLED",
+            ({ Cancelled: true }, _) => "CANCELLING",
+            ({ EndedAtMs: 0 }, _) or (_, TableStatus.Creating) => "IN_PROGRESS",
+            _ => job.FailureCode.Length > 0 ? "FAILED" : "COMPLETED",
+        };
 
     public ImportSummary Summarize(ImportJob job)
     {

@@ -19,8 +19,13 @@ internal sealed class ImportTableOperation(RouterContext context)
 
     private readonly ImportJobs _jobs = new(context);
 
-    public override async ValueTask<Outcome<ImportTableOutput>> ActAsync(
-        ImportTableInput request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(ImportTableInput request)
+        => Demand.ToCreate(Name, request.TableCreationParameters)
+            .Append(BucketDemands.ToList(
+                request.S3BucketSource?.S3Bucket ?? "", request.S3BucketSource?.S3KeyPrefix ?? ""));
+
+    protected override async ValueTask<Outcome<ImportTableOutput>> ActAsync(
+        ImportTableInput request, RequestAccess access, CancellationToken token)
     {
         Outcome<TableDefinition> draft = ImportTableWire.Check(request, context.Options);
         if (draft.Error is not null || context.Buckets is not { } buckets)
@@ -38,7 +43,7 @@ internal sealed class ImportTableOperation(RouterContext context)
         ImportJob? before = context.Catalog.Current.Imports.LastOrDefault(job => asked.ClientToken.Length > 0
             && job.Bucket?.ClientToken == asked.ClientToken && (job.EndedAtMs == 0 || job.EndedAtMs > oldest));
         asked.Node = before?.Bucket.Node ?? context.Node;
-        Outcome<ImportJob> begun = before is null ? await BeginAsync(buckets, asked, draft.Value, token)
+        Outcome<ImportJob> begun = before is null ? await BeginAsync(buckets, asked, draft.Value, access, token)
             : before.Bucket.Equals(asked) ? before
             : ApiErrors.ImportConflict;
         return begun.Error is { } error
@@ -50,17 +55,30 @@ internal sealed class ImportTableOperation(RouterContext context)
         => ImportTableWire.CheckMembers(request, context.Options).Error;
 
     private async Task<Outcome<ImportJob>> BeginAsync(
-        IBuckets buckets, BucketImport asked, TableDefinition table, CancellationToken token)
+        IBuckets buckets, BucketImport asked, TableDefinition table, RequestAccess access, CancellationToken token)
     {
+        // The job continues only with these files, because it compares their identity.
+        void Authorize(string key)
+        {
+            if (access.Authorize(BucketDemands.ToRead(asked.Bucket, key)) is { } denial)
+            {
+                throw new ApiException(denial);
+            }
+        }
+
         ImportJob job = new() { Bucket = asked };
         try
         {
             job.Source = await BucketImports.OnOwnThreadAsync(() =>
             {
-                using RowSource rows = BucketImports.Open(buckets, asked, table, null, token);
+                using RowSource rows = BucketImports.OpenChecked(buckets, asked, table, Authorize, token);
                 rows.Preview();
                 return rows.Identity;
             });
+        }
+        catch (ApiException denied) when (denied.Error.Type == ApiErrors.AccessDeniedType)
+        {
+            return denied.Error;
         }
         catch (Exception fault) when (BucketImports.IsTransient(buckets, fault))
         {
@@ -72,6 +90,6 @@ internal sealed class ImportTableOperation(RouterContext context)
             job.Progress = new() { ErrorCount = 1, Errors = { new ImportError { Message = message } } };
         }
 
-        return await _jobs.BeginAsync(table, job, token);
+        return await _jobs.BeginAsync(table, job, access, token);
     }
 }

@@ -32,7 +32,10 @@ internal static class ImportTableWire
             source.HasS3Bucket ? source.S3Bucket : null, source.HasS3BucketOwner ? source.S3BucketOwner : null,
             "s3BucketSource.", ref rules);
         BucketConstraints.CheckDelimiter(csv.HasDelimiter ? csv.Delimiter : null, ref rules);
-        return rules.Error is { } error ? error : CreateTableWire.Of(request.TableCreationParameters!, options);
+        return rules.Error is { } error ? error
+            : request.TableCreationParameters!.ResourcePolicy.Length > 0
+                ? ApiErrors.MemberNotSupported("ResourcePolicy")
+            : CreateTableWire.Of(request.TableCreationParameters, options);
     }
 
     /// <returns>The draft of the requested table.</returns>

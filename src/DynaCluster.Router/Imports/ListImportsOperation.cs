@@ -17,8 +17,11 @@ internal sealed class ListImportsOperation(RouterContext context)
 
     private readonly ImportJobs _jobs = new(context);
 
-    public override async ValueTask<Outcome<ListImportsOutput>> ActAsync(
-        ListImportsInput request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(ListImportsInput request)
+        => [new(Name, request.HasTableArn ? request.TableArn : context.Options.TableArn("*"))];
+
+    protected override async ValueTask<Outcome<ListImportsOutput>> ActAsync(
+        ListImportsInput request, RequestAccess access, CancellationToken token)
     {
         string? table = request.HasTableArn ? request.TableArn : null;
         string? next = request.HasNextToken ? request.NextToken : null;

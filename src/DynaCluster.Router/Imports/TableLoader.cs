@@ -10,6 +10,7 @@ using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
+using DynaCluster.Router.Metering;
 using DynaCluster.Router.Requests;
 using Google.Protobuf;
 
@@ -26,15 +27,25 @@ public sealed class TableLoader(RouterContext context)
     private const int WritesAtOnce = 128;
 
     /// <returns>An error: not all are stored, and all may be sent again.</returns>
-    public async ValueTask<ApiError?> LoadAsync(LoadRequest request, LoadResponse response, CancellationToken token)
+    public ValueTask<ApiError?> LoadAsync(LoadRequest request, LoadResponse response, CancellationToken token)
+        => LoadAsync(request, response, RequestAccess.Unchecked("Load"), token);
+
+    /// <summary>The same for a client, whose rows are authorized like those of BatchWriteItem.</summary>
+    internal async ValueTask<ApiError?> LoadAsync(
+        LoadRequest request, LoadResponse response, RequestAccess access, CancellationToken token)
     {
+        if (Authorize(request, access) is { } denial)
+        {
+            return denial;
+        }
+
         if (request.Rows.Count > Limits.LoadRowsMax || request.FirstRow < 0
             || (ulong)request.FirstRow > HybridTime.Of(StampMilliseconds - 1))
         {
             return ApiErrors.LoadMalformed;
         }
 
-        TableEntry? table = context.Catalog.Current.Find(request.TableName);
+        TableEntry? table = context.FindTable(access, request.TableName);
         if (request.Job == 0)
         {
             if (table is not { Definition.Status: TableStatus.Active or TableStatus.Updating })
@@ -43,7 +54,8 @@ public sealed class TableLoader(RouterContext context)
             }
 
             TableSchema rules = request.KeepsUnindexable ? RulesOf(table.Definition, request) : table.Schema;
-            return await WriteAsync(table.Schema, Check(request, rules, response), token);
+            List<Checked> written = Check(request, rules, response);
+            return Authorize(table.Schema, written, access) ?? await WriteAsync(table.Schema, written, token);
         }
 
         if (table is not { Definition: { Loading: true, Status: TableStatus.Creating } definition }
@@ -54,11 +66,39 @@ public sealed class TableLoader(RouterContext context)
 
         TableSchema whole = RulesOf(definition, request);
         ulong first = HybridTime.Of(definition.CreatedAtMs - StampMilliseconds) + (ulong)request.FirstRow;
-        Outcome<ReplicationResponse>[] answers = await Task.WhenAll(Check(request, whole, response)
+        List<Checked> loaded = Check(request, whole, response);
+        if (Authorize(table.Schema, loaded, access) is { } denied)
+        {
+            return denied;
+        }
+
+        Outcome<ReplicationResponse>[] answers = await Task.WhenAll(loaded
             .GroupBy(row => context.Partitions.Map!.GroupOf(KeyCodec.HashOf(row.Key))) // there is a table
             .Select(rows => context.Partitions.AskAsync(BatchOf(table.Schema, rows, first), token).AsTask()));
         return answers.Select(static answer => answer.Error).FirstOrDefault(static error => error is not null);
     }
+
+    private ApiError? Authorize(LoadRequest request, RequestAccess access)
+    {
+        Demand load = new("dynacluster:Load", request.TableName);
+        return access.Authorize(request.Job == 0 ? [load] : [load, new Demand("ImportTable", request.TableName)])
+            ?? (access.Caller is null
+                ? null
+                : access.AuthorizeByName(context.Catalog.Current, request.TableName, ItemActions.BatchWriteItem));
+    }
+
+    private static ApiError? Authorize(TableSchema table, List<Checked> rows, RequestAccess access)
+        => access.Caller is null ? null : access.Authorize(ItemUse.OfWrites(
+            ItemActions.BatchWriteItem,
+            table,
+            [
+                .. rows.Select(static row => new WriteRequest
+                {
+                    Key = UnsafeByteOperations.UnsafeWrap(row.Key),
+                    Item = row.Item,
+                }),
+            ],
+            CapacityMode.None));
 
     /// <summary>The schema that rows are checked against. That of a loading table has no global indexes.</summary>
     private static TableSchema RulesOf(TableDefinition table, LoadRequest request)

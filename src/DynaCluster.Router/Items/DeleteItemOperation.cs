@@ -10,7 +10,7 @@ namespace DynaCluster.Router.Items;
 /// <summary>Deletes the item with a key, if there is one.</summary>
 internal sealed class DeleteItemOperation(ItemContext context) : WriteItemOperation("DeleteItem", context)
 {
-    private protected override ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; } =
+    protected override ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; } =
         new(DeleteItemWire.Read, WriteItemAnswer.Write);
 
     private protected override WriteKind Kind => WriteKind.Delete;

@@ -1,7 +1,5 @@
-using DynaCluster.Expressions;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
-using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
@@ -14,36 +12,31 @@ namespace DynaCluster.Router.Items;
 /// <summary>A validated GetItem.</summary>
 /// <param name="TableName">The table name or ARN from the request, in UTF-8. Valid until the request ends.</param>
 internal readonly record struct GetItemCall(
-    ReadOnlyMemory<byte> TableName, TableSchema Table, ulong Hash, GetRequest Request, CapacityMode Capacity);
+    ReadOnlyMemory<byte> TableName, TableSchema Table, ulong Hash, GetRequest Request, CapacityMode Capacity)
+{
+    public ItemUse Use()
+        => ItemUse.OfReads(ItemActions.GetItem, Table, [Request.Key.Memory], Request.Projection, Capacity);
+}
 
 /// <summary>A completed GetItem. The item's memory is only borrowed while the response is written.</summary>
 internal readonly record struct GetItemDone(GetItemCall Call, GetResponse Answer, ConsumedUnits Units);
 
 /// <summary>GetItem: reads one item by key.</summary>
-internal sealed class GetItemOperation(ItemContext context) : DynamoOperation("GetItem")
+internal sealed class GetItemOperation(ItemContext context)
+    : ItemOperation<GetItemInput, GetItemCall, GetItemDone>("GetItem", context)
 {
-    private static readonly ApiCodec<RequestBody, GetItemInput, ResponseWriter, GetItemDone> s_json =
+    protected override ApiCodec<RequestBody, GetItemInput, ResponseWriter, GetItemDone> Json { get; } =
         new(GetItemWire.Read, GetItemWire.Write);
 
     public override bool IsRead => true;
 
-    public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-        => ExecuteAsync(s_json, body, response, token);
+    protected override IEnumerable<ItemUse> UsesOf(GetItemCall call, RequestAccess access) => [call.Use()];
 
-    /// <inheritdoc cref="ExecuteAsync(RequestBody, ResponseWriter, CancellationToken)"/>
-    internal ValueTask<ApiError?> ExecuteAsync<TRequest, TTarget>(
-        ApiCodec<TRequest, GetItemInput, TTarget, GetItemDone> form, TRequest request, TTarget target,
+    protected override async ValueTask<ApiError?> ActAsync<TTarget>(
+        GetItemCall call, AnswerWriter<TTarget, GetItemDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
-        Outcome<GetItemCall> call = Prepare(request, form.Read);
-        return call.Error is { } error ? new(error) : ActAsync(call.Value, form.Write, target, token);
-    }
-
-    private async ValueTask<ApiError?> ActAsync<TTarget>(
-        GetItemCall call, AnswerWriter<TTarget, GetItemDone> write, TTarget target, CancellationToken token)
-    {
-        Outcome<GetResponse> outcome = await context.Router.Partitions.AskAsync(call.Hash, call.Request, token);
+        Outcome<GetResponse> outcome = await Context.Router.Partitions.AskAsync(call.Hash, call.Request, token);
         if (outcome.Error is { } error)
         {
             return error;
@@ -52,38 +45,23 @@ internal sealed class GetItemOperation(ItemContext context) : DynamoOperation("G
         using GetResponse answer = outcome.Value;
         ConsumedUnits units = default;
         units.AddTable(CapacityUnits.OfRead(answer.Size, call.Request.Consistent));
-        context.Meter.Read(call.Table.Name, units.Total);
+        access.Charge(call.Table, units.Total, isWrite: false);
         write(target, new GetItemDone(call, answer, units));
         return null;
     }
 
-    private Outcome<GetItemCall> Prepare<TRequest>(TRequest request, InputReader<TRequest, GetItemInput> read)
-    {
-        ItemWriter scratch = context.Scratch.Get();
-        try
-        {
-            GetItemInput input = default;
-            read(request, scratch, ref input);
-            return Check(ref input, scratch);
-        }
-        finally
-        {
-            context.Scratch.Return(scratch);
-        }
-    }
-
-    private Outcome<GetItemCall> Check(ref GetItemInput input, ItemWriter scratch)
+    protected override Outcome<GetItemCall> Check(ref GetItemInput input, ItemWriter scratch, RequestAccess access)
     {
         Constraints constraints = default;
         CapacityMode capacity = WireWords.Capacity(input.ReturnConsumedCapacity, ref constraints);
         constraints.Required(input.TableName is not null, TableLookup.Member);
         constraints.Required(input.Key.Given, "key");
         input.Legacy.ConstrainNames(ref constraints);
-        TableLookup table = TableLookup.Find(context.Router, input.TableName);
+        TableLookup table = Context.FindTable(access, ItemActions.GetItem, input.TableName);
         ApiError? error = table.NameError
             ?? constraints.Error
             ?? input.Legacy.Check(in input.Expressions)
-            ?? StrictParameters.Check(context.Router.Options, in input.Expressions, in input.Legacy, scratch)
+            ?? StrictParameters.Check(Context.Router.Options, in input.Expressions, in input.Legacy, scratch)
             ?? input.Expressions.CheckPresence(GetItemWire.Expressions)
             ?? input.Key.Error;
         if (error is not null)
@@ -92,7 +70,7 @@ internal sealed class GetItemOperation(ItemContext context) : DynamoOperation("G
         }
 
         Outcome<ByteString> projection =
-            ProjectionPlan.Of(context.Router.Expressions, in input.Expressions, in input.Legacy, scratch);
+            ProjectionPlan.Of(Context.Router.Expressions, in input.Expressions, in input.Legacy, scratch);
         error = projection.Error ?? table.Missing;
         if (error is not null)
         {

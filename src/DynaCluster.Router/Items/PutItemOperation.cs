@@ -11,7 +11,7 @@ namespace DynaCluster.Router.Items;
 /// <summary>PutItem: stores a whole item, replacing any item with the same key.</summary>
 internal sealed class PutItemOperation(ItemContext context) : WriteItemOperation("PutItem", context)
 {
-    private protected override ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; } =
+    protected override ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; } =
         new(PutItemWire.Read, WriteItemAnswer.Write);
 
     private protected override WriteKind Kind => WriteKind.Put;

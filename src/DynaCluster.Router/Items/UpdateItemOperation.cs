@@ -10,7 +10,7 @@ namespace DynaCluster.Router.Items;
 /// <summary>UpdateItem: changes attributes of an item, or creates the item if it does not exist.</summary>
 internal sealed class UpdateItemOperation(ItemContext context) : WriteItemOperation("UpdateItem", context)
 {
-    private protected override ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; } =
+    protected override ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; } =
         new(UpdateItemWire.Read, WriteItemAnswer.Write);
 
     private protected override WriteKind Kind => WriteKind.Update;

@@ -12,14 +12,15 @@ internal abstract partial class WriteItemOperation
     /// <summary>Checks everything but the types of the item's keys, which a transaction reports in another way.
     /// </summary>
     /// <param name="asked">Has what the transaction asks of all actions; gets the plans of this one.</param>
-    internal Outcome<WriteItemCall> CheckAction(in WriteItemInput input, ItemWriter scratch, WriteRequest asked)
+    internal Outcome<WriteItemCall> CheckAction(
+        in WriteItemInput input, ItemWriter scratch, WriteRequest asked, RequestAccess access)
     {
         asked.Kind = Kind;
-        TableLookup table = TableLookup.Find(context.Router, input.TableName);
+        TableLookup table = Context.FindTable(access, ItemActions.Of(Kind), input.TableName);
         int size = 0;
         ApiError? error = table.NameError
             ?? input.Expressions.CheckPresence(Expressions)
-            ?? StrictParameters.Check(context.Router.Options, in input.Expressions, in input.Legacy, scratch)
+            ?? StrictParameters.Check(Context.Router.Options, in input.Expressions, in input.Legacy, scratch)
             ?? input.Item.Error
             ?? CheckItem(input.Item.MapIn(scratch), out size)
             ?? Compile(in input, scratch, table, asked)

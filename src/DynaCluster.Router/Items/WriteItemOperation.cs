@@ -3,7 +3,6 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
-using DynaCluster.Router.Json;
 using DynaCluster.Router.Metering;
 using DynaCluster.Router.Requests;
 using Google.Protobuf;
@@ -22,37 +21,18 @@ internal readonly record struct WriteItemCall(
 
     /// <summary>The update came as the legacy parameter AttributeUpdates, which has its own error text.</summary>
     public bool HasAttributeUpdates { get; init; }
+
+    public ItemUse Use() => ItemUse.OfWrites(ItemActions.Of(Request.Kind), Table, [Request], Capacity);
 }
 
 /// <summary>A completed single-item write.</summary>
 internal readonly record struct WriteItemDone(WriteItemCall Call, WriteResponse Answer, ConsumedUnits Units);
 
 /// <summary>Base class of PutItem, UpdateItem and DeleteItem.</summary>
-internal abstract partial class WriteItemOperation(string name, ItemContext context) : DynamoOperation(name)
+internal abstract partial class WriteItemOperation(string name, ItemContext context)
+    : ItemOperation<WriteItemInput, WriteItemCall, WriteItemDone>(name, context)
 {
-    public sealed override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-    {
-        Outcome<WriteItemCall> call = Prepare(body, Json.Read);
-        // Once it is decided its answer goes out, whatever that holds.
-        bool isRefused = response.IsBudgetUsedUp && call.Error is null
-            && call.Value.Request is { Returned: not ReturnedImage.None } or { OldItemOnFailedCondition: true };
-        ApiError? error = isRefused ? ApiErrors.LargeBodies : call.Error;
-        return error is null ? ActAsync(call.Value, Json.Write, response, token) : new(error);
-    }
-
-    /// <inheritdoc cref="ExecuteAsync(RequestBody, ResponseWriter, CancellationToken)"/>
-    internal ValueTask<ApiError?> ExecuteAsync<TRequest, TTarget>(
-        ApiCodec<TRequest, WriteItemInput, TTarget, WriteItemDone> form, TRequest request, TTarget target,
-        CancellationToken token)
-    {
-        Outcome<WriteItemCall> call = Prepare(request, form.Read);
-        return call.Error is { } error ? new(error) : ActAsync(call.Value, form.Write, target, token);
-    }
-
-    private protected abstract ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; }
-
-    private protected RouterOptions Options => context.Router.Options;
+    private protected RouterOptions Options => Context.Router.Options;
 
     private protected abstract WriteKind Kind { get; }
 
@@ -72,45 +52,41 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
 
     private protected abstract ApiError? CheckKeys(TableSchema table, MapView item);
 
-    private async ValueTask<ApiError?> ActAsync<TTarget>(
-        WriteItemCall call, AnswerWriter<TTarget, WriteItemDone> write, TTarget target, CancellationToken token)
+    protected sealed override IEnumerable<ItemUse> UsesOf(WriteItemCall call, RequestAccess access) => [call.Use()];
+
+    protected sealed override bool MustReturnItem(in WriteItemCall call)
+        => call.Request is { Returned: not ReturnedImage.None } or { OldItemOnFailedCondition: true };
+
+    protected sealed override async ValueTask<ApiError?> ActAsync<TTarget>(
+        WriteItemCall call, AnswerWriter<TTarget, WriteItemDone> write, TTarget target, RequestAccess access,
+        CancellationToken token)
     {
-        Outcome<WriteResponse> outcome = await context.Router.Partitions.AskAsync(call.Hash, call.Request, token);
+        Outcome<WriteResponse> outcome = await Context.Router.Partitions.AskAsync(call.Hash, call.Request, token);
         if (outcome.Error?.Type == "TransactionConflictException")
         {
-            outcome = await context.Transactions.WriteAgainAsync(call.Hash, call.Request, token);
+            outcome = await Context.Transactions.WriteAgainAsync(call.Hash, call.Request, token);
         }
 
         if (outcome.Error is { } error)
         {
-            context.Meter.Refused(call.Table.Name, error, call.SizeAfter);
+            if (error.Type == "ConditionalCheckFailedException") // the only rejection that is charged
+            {
+                access.Charge(call.Table, CapacityUnits.OfWrite(error.ItemBytes, call.SizeAfter), isWrite: true);
+            }
+
             return call.HasAttributeUpdates && error.Message == ApiErrors.UpdateOperandType().Message
                 ? ApiErrors.UpdateTypeMismatch
                 : error;
         }
 
         ConsumedUnits units = WriteUnits.Of(outcome.Value);
-        context.Meter.Write(call.Table.Name, units.Total);
+        access.Charge(call.Table, units.Total, isWrite: true);
         write(target, new WriteItemDone(call, outcome.Value, units));
         return null;
     }
 
-    private Outcome<WriteItemCall> Prepare<TRequest>(TRequest request, InputReader<TRequest, WriteItemInput> read)
-    {
-        ItemWriter scratch = context.Scratch.Get();
-        try
-        {
-            WriteItemInput input = default;
-            read(request, scratch, ref input);
-            return Check(ref input, scratch);
-        }
-        finally
-        {
-            context.Scratch.Return(scratch);
-        }
-    }
-
-    private Outcome<WriteItemCall> Check(ref WriteItemInput input, ItemWriter scratch)
+    protected sealed override Outcome<WriteItemCall> Check(
+        ref WriteItemInput input, ItemWriter scratch, RequestAccess access)
     {
         Constraints constraints = default;
         CapacityMode capacity = WireWords.Capacity(input.ReturnConsumedCapacity, ref constraints);
@@ -125,17 +101,17 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
                 WireWords.OldItemOnFailedCondition(input.ReturnValuesOnConditionCheckFailure, ref constraints),
         };
         input.Legacy.Constrain(ref constraints);
+        TableLookup table = Context.FindTable(access, ItemActions.Of(Kind), input.TableName, all: isUpdate);
         if (!input.Item.Given || input.DepthError is not null)
         {
             return ListAll(in input, request.Returned, ref constraints);
         }
 
         constraints.Required(input.TableName is not null, TableLookup.Member);
-        TableLookup table = TableLookup.Find(context.Router, input.TableName, all: isUpdate);
         ApiError? error = table.NameError
             ?? constraints.Error
             ?? input.Legacy.Check(in input.Expressions)
-            ?? StrictParameters.Check(context.Router.Options, in input.Expressions, in input.Legacy, scratch)
+            ?? StrictParameters.Check(Context.Router.Options, in input.Expressions, in input.Legacy, scratch)
             ?? input.Expressions.CheckPresence(Expressions)
             ?? input.Item.Error;
         if (error is not null)
@@ -189,7 +165,7 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
 
         if (expressions.Update is { } update)
         {
-            Outcome<byte[]> plan = context.Router.Expressions.CompileUpdate(
+            Outcome<byte[]> plan = Context.Router.Expressions.CompileUpdate(
                 update.Span, substitutions, table.SchemaOrNone);
             if (plan.Error is not null)
             {
@@ -201,7 +177,7 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
 
         if (expressions.Condition is { } condition)
         {
-            Outcome<byte[]> plan = context.Router.Expressions.CompileCondition(condition.Span, substitutions);
+            Outcome<byte[]> plan = Context.Router.Expressions.CompileCondition(condition.Span, substitutions);
             if (plan.Error is not null)
             {
                 return plan.Error;
@@ -235,7 +211,7 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
         request.Target = ItemKey.TargetOf(table);
         request.Key = UnsafeByteOperations.UnsafeWrap(key.StorageKey);
         request.Item = UnsafeByteOperations.UnsafeWrap(item.Encoded.ToArray());
-        request.Strict = context.Router.Options.IsStrict;
+        request.Strict = Context.Router.Options.IsStrict;
         request.CollectionMetrics &= table.LocalIndexes.Count > 0;
         return new WriteItemCall(table, key.Hash, request, capacity, size);
     }

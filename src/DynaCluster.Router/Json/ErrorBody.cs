@@ -79,7 +79,8 @@ internal static class ErrorBody
         "ValidationException" => Validate,
         "SerializationException" or "UnknownOperationException" or "AccessDeniedException"
             or "UnrecognizedClientException" or "MissingAuthenticationTokenException"
-            or "IncompleteSignatureException" or "InvalidSignatureException" or "ServiceUnavailable" => Service,
+            or "IncompleteSignatureException" or "InvalidSignatureException" or "ExpiredTokenException"
+            or "ServiceUnavailable" => Service,
         _ => Model,
     };
 

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using DynaCluster.Model.Errors;
 using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Router.Metering;
@@ -8,47 +7,23 @@ namespace DynaCluster.Router.Metering;
 /// Counts the capacity units that tables consume through this router, as DynamoDB would bill them. Includes writes
 /// whose condition failed, although their responses do not report capacity.
 /// </summary>
-public sealed class CapacityMeter : IDisposable
+public static class CapacityMeter
 {
     public const string MeterName = "DynaCluster.Router";
 
-    private const string TableTag = "table";
+    private static readonly Meter s_meter = new(MeterName);
+    private static readonly Counter<double> s_reads = s_meter.Counter<double>(MetricList.ReadUnits);
+    private static readonly Counter<double> s_writes = s_meter.Counter<double>(MetricList.WriteUnits);
 
-    private readonly Meter _meter = new(MeterName);
-    private readonly Counter<double> _reads;
-    private readonly Counter<double> _writes;
-
-    public CapacityMeter()
+    /// <param name="newest">The charges of one request.</param>
+    internal static void Book(Charge? newest)
     {
-        _reads = _meter.Counter<double>(MetricList.ReadUnits);
-        _writes = _meter.Counter<double>(MetricList.WriteUnits);
-    }
-
-    public void Read(string table, double units)
-    {
-        if (_reads.Enabled)
+        for (Charge? charge = newest; charge is not null; charge = charge.Previous)
         {
-            _reads.Add(units, new KeyValuePair<string, object?>(TableTag, table));
+            if ((charge.IsWrite ? s_writes : s_reads) is { Enabled: true } counter)
+            {
+                counter.Add(charge.Units, new KeyValuePair<string, object?>("table", charge.Table.Name));
+            }
         }
     }
-
-    public void Write(string table, double units)
-    {
-        if (_writes.Enabled)
-        {
-            _writes.Add(units, new KeyValuePair<string, object?>(TableTag, table));
-        }
-    }
-
-    /// <summary>A write that was refused: only a failed condition is charged, by the larger item.</summary>
-    /// <param name="sizeAfter">DynamoDB bytes of the item as it would have become, as far as they are known.</param>
-    public void Refused(string table, ApiError error, long sizeAfter)
-    {
-        if (error.Type == "ConditionalCheckFailedException")
-        {
-            Write(table, CapacityUnits.OfWrite(error.ItemBytes, sizeAfter));
-        }
-    }
-
-    public void Dispose() => _meter.Dispose();
 }

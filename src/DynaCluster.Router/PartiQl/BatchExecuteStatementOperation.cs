@@ -1,4 +1,5 @@
 using System.Globalization;
+using DynaCluster.Expressions.PartiQl;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
@@ -17,11 +18,14 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
 {
     private const int StatementsMax = 25;
 
-    private readonly StatementRunner _runner = new(context);
+    private readonly StatementOperations _operations = new(context);
     private readonly CatalogRefresh _refresh = new(context.Router);
 
-    public override async ValueTask<Outcome<BatchExecuteStatementResponse>> ActAsync(
-        BatchExecuteStatementRequest request, CancellationToken token)
+    /// <summary>Each statement is authorized when its table is looked up.</summary>
+    protected override IEnumerable<Demand> DemandsOf(BatchExecuteStatementRequest request) => [];
+
+    protected override async ValueTask<Outcome<BatchExecuteStatementResponse>> ActAsync(
+        BatchExecuteStatementRequest request, RequestAccess access, CancellationToken token)
     {
         Constraints constraints = default;
         StatementConstraints.CheckCount(request.Statements.Count, StatementsMax, "statements", ref constraints);
@@ -38,6 +42,12 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
         }
 
         (Statement? Parsed, ApiError? Error)[] parsed = [.. request.Statements.Select(Parse)];
+        StatementRunner runner = new(_operations, access);
+        if (runner.Authorize(parsed.Select(static one => one.Parsed).OfType<Statement>()) is { } denial)
+        {
+            return denial;
+        }
+
         bool[] kinds = [.. parsed.Select(static one => one.Parsed).OfType<Statement>()
             .Select(static one => one is SelectStatement).Distinct()];
         if (kinds.Length > 1)
@@ -46,20 +56,20 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
         }
 
         // Beforehand: a batch of which a part was done cannot be run again.
-        if (parsed.Any(one => one.Parsed is { } statement && _runner.LookUp(statement).Missing is not null)
+        if (parsed.Any(one => one.Parsed is { } statement && runner.LookUp(statement).Missing is not null)
             && !await _refresh.RefreshAsync())
         {
             return ApiErrors.CatalogUnconfirmed;
         }
 
         if (context.Router.Options.IsStrict
-            && BatchOutcome.HasDuplicates([.. parsed.Select(one => FindItem(one.Parsed)).OfType<ItemKey>()]))
+            && BatchOutcome.HasDuplicates([.. parsed.Select(one => FindItem(runner, one.Parsed)).OfType<ItemKey>()]))
         {
             return ApiErrors.DuplicateKeys;
         }
 
         (BatchStatementResponse Response, ConsumedCapacity? Capacity)[] done = await Task.WhenAll(
-            request.Statements.Select((one, i) => RunAsync(parsed[i], one, request, token)));
+            request.Statements.Select((one, i) => RunAsync(runner, parsed[i], one, request, token)));
         BatchExecuteStatementResponse response = new() { Responses = { done.Select(static one => one.Response) } };
         foreach (IGrouping<string, ConsumedCapacity> table in done.Select(static one => one.Capacity)
             .OfType<ConsumedCapacity>().GroupBy(static capacity => capacity.TableName))
@@ -76,7 +86,7 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
         try
         {
             StatementValues.Check(request.Parameters);
-            return (StatementParser.Parse(request.Statement, request.Parameters), null);
+            return (StatementValues.Parse(request.Statement, request.Parameters), null);
         }
         catch (ApiException e)
         {
@@ -104,9 +114,9 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
         return response;
     }
 
-    private async Task<(BatchStatementResponse Response, ConsumedCapacity? Capacity)> RunAsync(
-        (Statement? Parsed, ApiError? Error) statement, BatchStatementRequest one, BatchExecuteStatementRequest whole,
-        CancellationToken token)
+    private static async Task<(BatchStatementResponse Response, ConsumedCapacity? Capacity)> RunAsync(
+        StatementRunner runner, (Statement? Parsed, ApiError? Error) statement, BatchStatementRequest one,
+        BatchExecuteStatementRequest whole, CancellationToken token)
     {
         if (statement.Parsed is not { } parsed)
         {
@@ -116,7 +126,7 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
         try
         {
             if (parsed is SelectStatement { IsCondition: false } select
-                && !IsForOneItem(select))
+                && !IsForOneItem(runner, select))
             {
                 return (Fail(ApiErrors.StatementReadsByKey("BatchExecuteStatement"), null), null);
             }
@@ -132,7 +142,7 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
                 request.ReturnValuesOnConditionCheckFailure = one.ReturnValuesOnConditionCheckFailure;
             }
 
-            Outcome<StatementAnswer> done = await _runner.RunAsync(parsed, request, token);
+            Outcome<StatementAnswer> done = await runner.RunAsync(parsed, request, token);
             return done.Error is { } error
                 ? (Fail(error, parsed.Table), null)
                 : (new BatchStatementResponse { TableName = parsed.Table, Item = ItemOf(done.Value) },
@@ -145,9 +155,9 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
     }
 
     /// <returns>Null if the statement names no item; it fails by itself then.</returns>
-    private ItemKey? FindItem(Statement? statement)
+    private static ItemKey? FindItem(StatementRunner runner, Statement? statement)
     {
-        if (statement is null || _runner.LookUp(statement) is not { NameError: null, Missing: null } table)
+        if (statement is null || runner.LookUp(statement) is not { NameError: null, Missing: null } table)
         {
             return null;
         }
@@ -165,16 +175,16 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
     private static AttributeMap? ItemOf(StatementAnswer answer)
         => answer.Items.Count == 0 ? null : ItemMessageWriter.Map(new MapView(answer.Items[0].Span));
 
-    private bool IsForOneItem(SelectStatement select)
+    private static bool IsForOneItem(StatementRunner runner, SelectStatement select)
     {
         if (select.Index is not null)
         {
-            _ = _runner.PlanOf(select); // what is wrong with the index comes first
+            _ = runner.PlanOf(select); // what is wrong with the index comes first
             return false;
         }
 
         List<StatementNode> rest = [];
-        return StatementKeys.FindKey(_runner.FindTable(select).Schema, select.Where, rest) is not null
+        return StatementKeys.FindKey(runner.FindTable(select).Schema, select.Where, rest) is not null
             && rest.Count == 0;
     }
 }

@@ -13,18 +13,18 @@ namespace DynaCluster.Router.PartiQl;
 /// <summary>ExecuteStatement: runs one PartiQL statement.</summary>
 internal sealed class ExecuteStatementOperation(ItemContext context) : DynamoOperation("ExecuteStatement")
 {
-    private readonly StatementRunner _runner = new(context);
+    private readonly StatementOperations _operations = new(context);
 
     /// <summary>What begins otherwise may change something.</summary>
     public static bool IsSelect(string statement)
         => statement.AsSpan().TrimStart().StartsWith("SELECT", StringComparison.OrdinalIgnoreCase);
 
     public override async ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
+        RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token)
     {
         ExecuteStatementRequest request = new();
         MessageJson.Read(body, request);
-        Outcome<StatementAnswer> done = await ActAsync(request, token);
+        Outcome<StatementAnswer> done = await ActAsync(request, access, token);
         if (done.Error is null)
         {
             response.MustAnswer = !IsSelect(request.Statement);
@@ -36,15 +36,16 @@ internal sealed class ExecuteStatementOperation(ItemContext context) : DynamoOpe
 
     /// <summary>At the gRPC door.</summary>
     public async ValueTask<ApiError?> ExecuteAsync(
-        ExecuteStatementRequest request, ExecuteStatementResponse response, CancellationToken token)
+        ExecuteStatementRequest request, ExecuteStatementResponse response, RequestAccess access,
+        CancellationToken token)
     {
         if (request.Explain)
         {
-            response.Plan = Explain(request);
-            return null;
+            response.Plan = Explain(request, access);
+            return access.Authorize([]); // a statement that cannot be parsed names no table
         }
 
-        Outcome<StatementAnswer> done = await ActAsync(request, token);
+        Outcome<StatementAnswer> done = await ActAsync(request, access, token);
         if (done.Error is not null)
         {
             return done.Error;
@@ -105,7 +106,8 @@ internal sealed class ExecuteStatementOperation(ItemContext context) : DynamoOpe
         json.Flush();
     }
 
-    private async ValueTask<Outcome<StatementAnswer>> ActAsync(ExecuteStatementRequest request, CancellationToken token)
+    private async ValueTask<Outcome<StatementAnswer>> ActAsync(
+        ExecuteStatementRequest request, RequestAccess access, CancellationToken token)
     {
         if (Check(request) is { } error)
         {
@@ -113,7 +115,8 @@ internal sealed class ExecuteStatementOperation(ItemContext context) : DynamoOpe
         }
 
         StatementValues.Check(request.Parameters);
-        return await _runner.RunAsync(StatementParser.Parse(request.Statement, request.Parameters), request, token);
+        return await new StatementRunner(_operations, access)
+            .RunAsync(StatementValues.Parse(request.Statement, request.Parameters), request, token);
     }
 
     private static ApiError? Check(ExecuteStatementRequest request)
@@ -124,7 +127,7 @@ internal sealed class ExecuteStatementOperation(ItemContext context) : DynamoOpe
         return constraints.Error;
     }
 
-    private StatementPlan Explain(ExecuteStatementRequest request)
+    private StatementPlan Explain(ExecuteStatementRequest request, RequestAccess access)
     {
         try
         {
@@ -134,9 +137,10 @@ internal sealed class ExecuteStatementOperation(ItemContext context) : DynamoOpe
             }
 
             StatementValues.Check(request.Parameters);
-            return _runner.Explain(StatementParser.Parse(request.Statement, request.Parameters));
+            return new StatementRunner(_operations, access)
+                .Explain(StatementValues.Parse(request.Statement, request.Parameters));
         }
-        catch (ApiException e)
+        catch (ApiException e) when (e.Error.Type != ApiErrors.AccessDeniedType)
         {
             StatementPlan plan = new() { Mistake = StatementErrors.Reword(e.Error).Message };
             if (e.At is { } at)

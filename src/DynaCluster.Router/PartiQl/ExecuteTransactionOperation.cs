@@ -1,4 +1,5 @@
 using System.Globalization;
+using DynaCluster.Expressions.PartiQl;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Tables;
@@ -14,12 +15,15 @@ namespace DynaCluster.Router.PartiQl;
 internal sealed class ExecuteTransactionOperation(ItemContext context)
     : MessageOperation<ExecuteTransactionRequest, ExecuteTransactionResponse>("ExecuteTransaction")
 {
-    private readonly StatementRunner _runner = new(context);
+    private readonly StatementOperations _operations = new(context);
     private readonly TransactGetItemsOperation _get = new(context);
     private readonly TransactWriteItemsOperation _write = new(context);
 
-    public override async ValueTask<Outcome<ExecuteTransactionResponse>> ActAsync(
-        ExecuteTransactionRequest request, CancellationToken token)
+    /// <summary>Each statement is authorized when its table is looked up.</summary>
+    protected override IEnumerable<Demand> DemandsOf(ExecuteTransactionRequest request) => [];
+
+    protected override async ValueTask<Outcome<ExecuteTransactionResponse>> ActAsync(
+        ExecuteTransactionRequest request, RequestAccess access, CancellationToken token)
     {
         Constraints constraints = default;
         StatementConstraints.CheckCount(
@@ -38,18 +42,20 @@ internal sealed class ExecuteTransactionOperation(ItemContext context)
 
         StatementValues.Check(request.TransactStatements.SelectMany(static one => one.Parameters));
         Statement[] statements = [.. request.TransactStatements.Select(
-            static (one, at) => At(at, () => StatementParser.Parse(one.Statement, one.Parameters)))];
+            static (one, at) => At(at, () => StatementValues.Parse(one.Statement, one.Parameters)))];
         bool[] reads = [.. statements.Select(static one => one is SelectStatement { IsCondition: false })];
-        return reads.Distinct().Count() > 1 ? ApiErrors.StatementsMixed
-            : Cancel(statements) is { } cancelled ? cancelled
-            : reads[0] ? await ReadAsync(statements, request, token)
-            : await WriteAsync(statements, request, token);
+        StatementRunner runner = new(_operations, access);
+        return runner.Authorize(statements) is { } denial ? denial
+            : reads.Distinct().Count() > 1 ? ApiErrors.StatementsMixed
+            : Cancel(runner, statements) is { } cancelled ? cancelled
+            : reads[0] ? await ReadAsync(runner, statements, request, access, token)
+            : await WriteAsync(runner, statements, request, access, token);
     }
 
     /// <summary>A statement that does not fit its table cancels the transaction with a reason.</summary>
-    private ApiError? Cancel(Statement[] statements)
+    private static ApiError? Cancel(StatementRunner runner, Statement[] statements)
     {
-        ApiError?[] errors = [.. statements.Select(statement => _runner.LookUp(statement) switch
+        ApiError?[] errors = [.. statements.Select(statement => runner.LookUp(statement) switch
         {
             { NameError: not null } => null,
             { Missing: { } missing } => missing,
@@ -77,11 +83,13 @@ internal sealed class ExecuteTransactionOperation(ItemContext context)
     }
 
     private async ValueTask<Outcome<ExecuteTransactionResponse>> ReadAsync(
-        Statement[] statements, ExecuteTransactionRequest request, CancellationToken token)
+        StatementRunner runner, Statement[] statements, ExecuteTransactionRequest request, RequestAccess access,
+        CancellationToken token)
     {
         TransactGetItemsRequest get = new()
         {
-            TransactItems = { statements.Select((one, at) => At(at, () => GetOf((SelectStatement)one))) },
+            TransactItems =
+                { statements.Select((one, at) => At(at, () => GetOf(runner, (SelectStatement)one, access))) },
         };
         if (request.HasReturnConsumedCapacity)
         {
@@ -89,7 +97,7 @@ internal sealed class ExecuteTransactionOperation(ItemContext context)
         }
 
         TransactGetItemsResponse done = new();
-        if (await _get.ExecuteAsync(TransactionGrpcCodecs.Get, get, done, token) is { } error)
+        if (await _get.ExecuteAsync(TransactionGrpcCodecs.Get, get, done, access, token) is { } error)
         {
             return StatementErrors.Reword(error);
         }
@@ -109,7 +117,7 @@ internal sealed class ExecuteTransactionOperation(ItemContext context)
         };
     }
 
-    private GetItemRequest GetOf(SelectStatement select)
+    private static GetItemRequest GetOf(StatementRunner runner, SelectStatement select, RequestAccess access)
     {
         if (select.Index is not null)
         {
@@ -117,20 +125,29 @@ internal sealed class ExecuteTransactionOperation(ItemContext context)
         }
 
         List<StatementNode> rest = [];
-        AttributeMap? key = StatementKeys.FindKey(_runner.FindTable(select).Schema, select.Where, rest);
-        return key is not null && rest.Count == 0
+        AttributeMap? key = StatementKeys.FindKey(runner.FindTable(select).Schema, select.Where, rest);
+        GetItemRequest get = key is not null && rest.Count == 0
             ? new GetItemRequest { TableName = select.Table, Key = key }
             : throw new ApiException(ApiErrors.StatementReadsByKey("ExecuteTransaction"));
+        if (access.HasItemConditions && select.Paths.Count > 0) // policies see the attributes of a projection
+        {
+            ExpressionText text = new(get.ExpressionAttributeNames, []);
+            get.ProjectionExpression =
+                string.Join(", ", select.Paths.Select(static path => path.Top).Distinct().Select(text.Name));
+        }
+
+        return get;
     }
 
     private async ValueTask<Outcome<ExecuteTransactionResponse>> WriteAsync(
-        Statement[] statements, ExecuteTransactionRequest request, CancellationToken token)
+        StatementRunner runner, Statement[] statements, ExecuteTransactionRequest request, RequestAccess access,
+        CancellationToken token)
     {
         TransactWriteItemsRequest write = new()
         {
             TransactItems =
             {
-                statements.Select((one, at) => At(at, () => ActionOf(one, request.TransactStatements[at]))),
+                statements.Select((one, at) => At(at, () => ActionOf(runner, one, request.TransactStatements[at]))),
             },
         };
         if (request.HasReturnConsumedCapacity)
@@ -144,7 +161,7 @@ internal sealed class ExecuteTransactionOperation(ItemContext context)
         }
 
         TransactWriteItemsResponse done = new();
-        return await _write.ExecuteAsync(TransactionGrpcCodecs.Write, write, done, token) is { } error
+        return await _write.ExecuteAsync(TransactionGrpcCodecs.Write, write, done, access, token) is { } error
             ? Explain(error, statements)
             : new ExecuteTransactionResponse { ConsumedCapacity = { done.ConsumedCapacity } };
     }
@@ -158,14 +175,15 @@ internal sealed class ExecuteTransactionOperation(ItemContext context)
                     : reason)])
             : StatementErrors.Reword(error);
 
-    private TransactWriteItem ActionOf(Statement statement, ParameterizedStatement request)
+    private static TransactWriteItem ActionOf(
+        StatementRunner runner, Statement statement, ParameterizedStatement request)
     {
         if (statement.Returning.Length > 0)
         {
             throw new ApiException(ApiErrors.StatementReturnsAlone);
         }
 
-        TableSchema table = _runner.FindTable(statement).Schema;
+        TableSchema table = runner.FindTable(statement).Schema;
         TransactWriteItem action = statement switch
         {
             InsertStatement insert => new() { Put = StatementWrites.Insert(table, insert) },

@@ -1,4 +1,5 @@
 using System.Globalization;
+using DynaCluster.Expressions.PartiQl;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol.Api;
 using Google.Protobuf.Collections;

@@ -1,4 +1,5 @@
 using System.Text;
+using DynaCluster.Expressions.PartiQl;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol.Api;

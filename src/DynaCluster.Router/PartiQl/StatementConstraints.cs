@@ -1,3 +1,4 @@
+using DynaCluster.Expressions.PartiQl;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.PartiQl;
@@ -5,22 +6,16 @@ namespace DynaCluster.Router.PartiQl;
 internal static class StatementConstraints
 {
     private const int LengthMax = 8192;
-    private const int ExcerptLength = 100;
 
     public static void Check(string? statement, string path, ref Constraints constraints)
     {
         constraints.Required(statement is not null, path);
         if (statement is not null)
         {
-            constraints.Length(statement.Length, 1, LengthMax, Excerpt(statement), path);
+            constraints.Length(statement.Length, 1, LengthMax, StatementExcerpt.Of(statement), path);
         }
     }
 
     public static void CheckCount(int count, int max, string member, ref Constraints constraints)
         => constraints.Length(count, 1, max, count == 0 ? "[]" : $"[{count} statements]", member);
-
-    /// <summary>The beginning of a text, for an error message.</summary>
-    public static string Excerpt(string text) => text.Length <= ExcerptLength
-        ? text
-        : text[..(char.IsLowSurrogate(text[ExcerptLength]) ? ExcerptLength - 1 : ExcerptLength)] + "...";
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using DynaCluster.Expressions.PartiQl;
 using DynaCluster.Protocol.Api;
 
 namespace DynaCluster.Router.PartiQl;

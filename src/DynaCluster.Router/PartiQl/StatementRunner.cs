@@ -1,28 +1,37 @@
 using System.Text;
+using DynaCluster.Expressions.PartiQl;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Codecs;
-using DynaCluster.Router.Items;
 using DynaCluster.Router.Messages;
 using DynaCluster.Router.Ranges;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.PartiQl;
 
-/// <summary>Runs one statement through the equivalent item operation.</summary>
-internal sealed class StatementRunner(ItemContext context)
+/// <summary>Runs the statements of one request through the equivalent item operations, which authorize them with the
+/// PartiQL actions.</summary>
+internal sealed class StatementRunner(StatementOperations operations, RequestAccess access)
 {
-    private readonly QueryOperation _query = new(context);
-    private readonly ScanOperation _scan = new(context);
-    private readonly PutItemOperation _put = new(context);
-    private readonly UpdateItemOperation _update = new(context);
-    private readonly DeleteItemOperation _delete = new(context);
+    public TableLookup LookUp(Statement statement) => operations.Context.FindTable(
+        access,
+        statement switch
+        {
+            InsertStatement => ItemActions.PutItem,
+            UpdateStatement => ItemActions.UpdateItem,
+            DeleteStatement => ItemActions.DeleteItem,
+            _ => ItemActions.Query,
+        },
+        Encoding.UTF8.GetBytes(statement.Table),
+        (statement as SelectStatement)?.Index);
 
-    public TableLookup LookUp(Statement statement)
-        => TableLookup.Find(context.Router, Encoding.UTF8.GetBytes(statement.Table));
+    /// <returns>The denial of the first statement whose table the caller may not use in that way, or null.</returns>
+    public ApiError? Authorize(IEnumerable<Statement> statements) => statements
+        .Select(statement => LookUp(statement).Missing)
+        .FirstOrDefault(static error => error?.Type == ApiErrors.AccessDeniedType);
 
     /// <exception cref="ApiException">There is no such table.</exception>
     public TableLookup FindTable(Statement statement)
@@ -37,7 +46,7 @@ internal sealed class StatementRunner(ItemContext context)
         Outcome<RangeSource> source = RangeSource.Find(FindTable(select).Entry, select.Index);
         return source.Error is { } error
             ? throw new ApiException(StatementErrors.Reword(error))
-            : SelectPlan.Of(select, source.Value, context.Router.Options.IsStrict);
+            : SelectPlan.Of(select, source.Value, operations.Context.Router.Options.IsStrict);
     }
 
     /// <exception cref="ApiException">It could not be done.</exception>
@@ -124,6 +133,12 @@ internal sealed class StatementRunner(ItemContext context)
         CancellationToken token)
     {
         IReadOnlyList<KeyRange> ranges = plan.Ranges!; // it is not for a Scan
+        if (access.HasItemConditions && ranges.Count > 1) // never in a batch, whose statements share the request
+        {
+            AttributeType type = plan.Source.PartitionKey[0].Type;
+            access.StatementKeys = [.. ranges.Select(range => ItemUse.TextOf(type, range.Partition!.Bytes)).Distinct()];
+        }
+
         int itemsLeft = request.HasLimit ? request.Limit : int.MaxValue;
         int bytesLeft = Limits.PageBytesMax;
         for (int at = place.Range; at < ranges.Count; at++)
@@ -143,8 +158,8 @@ internal sealed class StatementRunner(ItemContext context)
             }
 
             StatementPage page = new();
-            ApiError? error = await _query.ExecuteAsync(
-                at == place.Range ? StatementCodecs.Query : StatementCodecs.NextQuery, query, page, token);
+            ApiError? error = await operations.Query.ExecuteAsync(
+                at == place.Range ? StatementCodecs.Query : StatementCodecs.NextQuery, query, page, access, token);
             if (error is not null)
             {
                 return error;
@@ -191,7 +206,7 @@ internal sealed class StatementRunner(ItemContext context)
         }
 
         StatementPage page = new();
-        if (await _scan.ExecuteAsync(StatementCodecs.Scan, scan, page, token) is { } error)
+        if (await operations.Scan.ExecuteAsync(StatementCodecs.Scan, scan, page, access, token) is { } error)
         {
             return error;
         }
@@ -212,7 +227,7 @@ internal sealed class StatementRunner(ItemContext context)
         }
 
         PutItemResponse done = new();
-        ApiError? error = await _put.ExecuteAsync(WriteGrpcCodecs.Put, put, done, token);
+        ApiError? error = await operations.Put.ExecuteAsync(WriteGrpcCodecs.Put, put, done, access, token);
         answer.Capacity = done.ConsumedCapacity;
         return error?.Type == "ConditionalCheckFailedException" ? ApiErrors.DuplicateItem : error;
     }
@@ -232,7 +247,7 @@ internal sealed class StatementRunner(ItemContext context)
         }
 
         UpdateItemResponse done = new();
-        ApiError? error = await _update.ExecuteAsync(WriteGrpcCodecs.Update, update, done, token);
+        ApiError? error = await operations.Update.ExecuteAsync(WriteGrpcCodecs.Update, update, done, access, token);
         Add(answer, done.Attributes, done.ConsumedCapacity);
         return error;
     }
@@ -252,7 +267,7 @@ internal sealed class StatementRunner(ItemContext context)
         }
 
         DeleteItemResponse done = new();
-        ApiError? error = await _delete.ExecuteAsync(WriteGrpcCodecs.Delete, delete, done, token);
+        ApiError? error = await operations.Delete.ExecuteAsync(WriteGrpcCodecs.Delete, delete, done, access, token);
         Add(answer, done.Attributes, done.ConsumedCapacity);
         return error;
     }

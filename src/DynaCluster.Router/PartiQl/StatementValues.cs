@@ -1,12 +1,11 @@
 using System.Globalization;
-using System.Text;
+using DynaCluster.Expressions.PartiQl;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Numbers;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Messages;
 using ValueCase = DynaCluster.Protocol.Api.AttributeValue.ValueOneofCase;
-using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.PartiQl;
 
@@ -36,11 +35,9 @@ internal static class StatementValues
         return view.Bytes.ToArray();
     }
 
-    public static NumberFault FaultOf(string number)
-    {
-        Span<byte> encoded = stackalloc byte[NumberCodec.EncodedLengthMax];
-        return NumberCodec.TryParse(Encoding.UTF8.GetBytes(number), encoded, out _);
-    }
+    /// <exception cref="ApiException">The statement is invalid.</exception>
+    public static Statement Parse(string statement, IReadOnlyList<AttributeValue> parameters)
+        => StatementParser.Parse(statement, parameters, static set => Check([set]));
 
     private static void Write(AttributeValue value, ItemWriter writer)
     {
@@ -49,8 +46,9 @@ internal static class StatementValues
             return;
         }
 
-        string? number = NumbersOf(value).FirstOrDefault(static one => FaultOf(one) != NumberFault.None);
-        bool isOfNumber = number is not null && ApiErrors.Number(FaultOf(number), number).Message == error.Message;
+        string? number = NumbersOf(value).FirstOrDefault(static one => NumberCodec.FaultOf(one) != NumberFault.None);
+        bool isOfNumber = number is not null
+            && ApiErrors.Number(NumberCodec.FaultOf(number), number).Message == error.Message;
         ApiError told = isOfNumber ? ApiErrors.Number(NarrowFaultOf(number!), number!) : error; // there is one
         throw new ApiException(told with { Current = null }); // statements still have the earlier words
     }
@@ -59,12 +57,12 @@ internal static class StatementValues
     private static NumberFault NarrowFaultOf(string number)
     {
         int at = number.AsSpan().IndexOfAny('e', 'E');
-        return at < 0 ? FaultOf(number)
+        return at < 0 ? NumberCodec.FaultOf(number)
             : !int.TryParse(
                 number.AsSpan(at + 1), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int exponent)
                 ? NumberFault.NotANumber
             : exponent == int.MaxValue ? NumberFault.Underflow
-            : FaultOf(number);
+            : NumberCodec.FaultOf(number);
     }
 
     private static IEnumerable<string> NumbersOf(AttributeValue value) => value.ValueCase switch

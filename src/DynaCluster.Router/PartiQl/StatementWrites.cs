@@ -1,3 +1,4 @@
+using DynaCluster.Expressions.PartiQl;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol.Api;

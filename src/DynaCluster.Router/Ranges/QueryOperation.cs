@@ -13,10 +13,10 @@ namespace DynaCluster.Router.Ranges;
 /// <summary>The items of one partition key, in the order of the sort key of the table or of an index.</summary>
 internal sealed class QueryOperation(ItemContext context) : RangeReadOperation("Query", context)
 {
-    private protected override ApiCodec<RequestBody, RangeReadInput, ResponseWriter, RangeReadDone> Json { get; } =
+    protected override ApiCodec<RequestBody, RangeReadInput, ResponseWriter, RangeReadDone> Json { get; } =
         new(QueryWire.Read, RangeReadAnswer.Write);
 
-    private protected override Outcome<RangeReadCall> Check(ref RangeReadInput input, ItemWriter scratch)
+    protected override Outcome<RangeReadCall> Check(ref RangeReadInput input, ItemWriter scratch, RequestAccess access)
     {
         Constraints constraints = default;
         CapacityMode capacity = CheckShared(in input, ref constraints, out RangeSelect select);
@@ -26,7 +26,7 @@ internal sealed class QueryOperation(ItemContext context) : RangeReadOperation("
         }
 
         input.Legacy.Constrain(ref constraints);
-        TableLookup table = TableLookup.Find(Context.Router, input.TableName);
+        TableLookup table = Context.FindTable(access, ItemActions.Query, input.TableName, input.IndexName);
         ApiError? error = table.NameError
             ?? constraints.Error
             ?? input.Legacy.Check(in input.Expressions)
@@ -78,6 +78,7 @@ internal sealed class QueryOperation(ItemContext context) : RangeReadOperation("
             Projection = plans.Value.Projection,
             Hashes = new HashInterval(range.Hash, range.Hash),
             Keys = range,
+            Selection = selection,
             ContinuesPage = input.ContinuesPage,
             After = start.Value.StorageKey,
         };

@@ -1,5 +1,7 @@
+using DynaCluster.Expressions;
 using DynaCluster.Model;
 using DynaCluster.Model.Items;
+using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
@@ -39,11 +41,29 @@ internal sealed class RangeReadCall
     /// <summary>A Query's storage keys [low, high); null: a Scan, whose hashes say it.</summary>
     public QueryRange? Keys { get; init; }
 
+    /// <summary>The key condition of a Query; null for a Scan.</summary>
+    public KeySelection? Selection { get; init; }
+
     /// <summary>Storage key behind which to begin; empty: at the edge.</summary>
     public required ByteString After { get; init; }
 
     /// <summary>An earlier Query of the same statement has already waited for the index.</summary>
     public bool ContinuesPage { get; init; }
+
+    /// <param name="statementKeys">All partition keys of the statement that the Query is a part of, or null.</param>
+    public ItemUse Use(IReadOnlyList<string>? statementKeys)
+    {
+        string[] keys = [.. Selection?.PartitionKeys.Select(static encoded
+            => ItemUse.TextOf(new AttributeView(encoded).Type, new AttributeView(encoded).Bytes)) ?? []];
+        return new ItemUse(Selection is null ? ItemActions.Scan : ItemActions.Query, Table, CollectAttributes)
+        {
+            Index = Source.Global?.Name ?? Source.Local?.Name,
+            LeadingKeys = statementKeys ?? [.. keys.Take(1)],
+            FurtherKeys = [.. keys.Skip(1)],
+            Select = Select,
+            Capacity = Capacity,
+        };
+    }
 
     /// <summary>Whether a page that stopped at this key needs no LastEvaluatedKey.</summary>
     public bool EndsAt(ByteString lastKey)
@@ -76,5 +96,17 @@ internal sealed class RangeReadCall
             Select = Select,
             ContinuesPage = ContinuesPage || !page.IsEmpty,
         };
+    }
+
+    private void CollectAttributes(List<string> names)
+    {
+        if (Selection is { } selection)
+        {
+            int sortKeys = selection.SortPrefix.Count + (selection.Sort.Comparison == SortComparison.All ? 0 : 1);
+            names.AddRange(Source.PartitionKey.Concat(Source.SortKey.Take(sortKeys)).Select(static key => key.Name));
+        }
+
+        PlanAttributes.Collect(Filter.Span, names);
+        PlanAttributes.Collect(Projection.Span, names);
     }
 }

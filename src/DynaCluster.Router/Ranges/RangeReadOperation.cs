@@ -1,8 +1,5 @@
 using DynaCluster.Model.Errors;
-using DynaCluster.Model.Items;
-using DynaCluster.Model.Topology;
 using DynaCluster.Protocol;
-using DynaCluster.Router.Json;
 using DynaCluster.Router.Metering;
 using DynaCluster.Router.Requests;
 
@@ -12,28 +9,10 @@ namespace DynaCluster.Router.Ranges;
 internal readonly record struct RangeReadDone(RangeReadCall Call, RangePage Page, ConsumedUnits Units);
 
 /// <summary>Base class of Query and Scan: visits the groups in ring order until the page is full.</summary>
-internal abstract class RangeReadOperation(string name, ItemContext context) : DynamoOperation(name)
+internal abstract class RangeReadOperation(string name, ItemContext context)
+    : ItemOperation<RangeReadInput, RangeReadCall, RangeReadDone>(name, context)
 {
-    private protected ItemContext Context { get; } = context;
-
     public sealed override bool IsRead => true;
-
-    public sealed override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-        => ExecuteAsync(Json, body, response, token);
-
-    /// <inheritdoc cref="ExecuteAsync(RequestBody, ResponseWriter, CancellationToken)"/>
-    internal ValueTask<ApiError?> ExecuteAsync<TRequest, TTarget>(
-        ApiCodec<TRequest, RangeReadInput, TTarget, RangeReadDone> form, TRequest request, TTarget target,
-        CancellationToken token)
-    {
-        Outcome<RangeReadCall> call = Prepare(request, form.Read);
-        return call.Error is { } error ? new(error) : ActAsync(call.Value, form.Write, target, token);
-    }
-
-    private protected abstract ApiCodec<RequestBody, RangeReadInput, ResponseWriter, RangeReadDone> Json { get; }
-
-    private protected abstract Outcome<RangeReadCall> Check(ref RangeReadInput input, ItemWriter scratch);
 
     /// <summary>Adds the violations of what both operations have.</summary>
     private protected static CapacityMode CheckShared(
@@ -60,8 +39,12 @@ internal abstract class RangeReadOperation(string name, ItemContext context) : D
             : found;
     }
 
-    private async ValueTask<ApiError?> ActAsync<TTarget>(
-        RangeReadCall call, AnswerWriter<TTarget, RangeReadDone> write, TTarget target, CancellationToken token)
+    protected sealed override IEnumerable<ItemUse> UsesOf(RangeReadCall call, RequestAccess access)
+        => [call.Use(access.StatementKeys)];
+
+    protected sealed override async ValueTask<ApiError?> ActAsync<TTarget>(
+        RangeReadCall call, AnswerWriter<TTarget, RangeReadDone> write, TTarget target, RequestAccess access,
+        CancellationToken token)
     {
         if (Context.Router.Partitions.Map is not { } map)
         {
@@ -91,23 +74,8 @@ internal abstract class RangeReadOperation(string name, ItemContext context) : D
         }
 
         ConsumedUnits units = page.Units(call.Source, call.Consistent);
-        Context.Meter.Read(call.Table.Name, units.Total);
+        access.Charge(call.Table, units.Total, isWrite: false);
         write(target, new RangeReadDone(call, page, units));
         return null;
-    }
-
-    private Outcome<RangeReadCall> Prepare<TRequest>(TRequest request, InputReader<TRequest, RangeReadInput> read)
-    {
-        ItemWriter scratch = Context.Scratch.Get();
-        try
-        {
-            RangeReadInput input = default;
-            read(request, scratch, ref input);
-            return Check(ref input, scratch);
-        }
-        finally
-        {
-            Context.Scratch.Return(scratch);
-        }
     }
 }

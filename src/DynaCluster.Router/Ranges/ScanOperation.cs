@@ -15,10 +15,10 @@ internal sealed class ScanOperation(ItemContext context) : RangeReadOperation("S
 
     private static readonly ApiError s_sizeError = ApiErrors.StartKeyRefused(ApiErrors.KeyMismatch.Message);
 
-    private protected override ApiCodec<RequestBody, RangeReadInput, ResponseWriter, RangeReadDone> Json { get; } =
+    protected override ApiCodec<RequestBody, RangeReadInput, ResponseWriter, RangeReadDone> Json { get; } =
         new(ScanWire.Read, RangeReadAnswer.Write);
 
-    private protected override Outcome<RangeReadCall> Check(ref RangeReadInput input, ItemWriter scratch)
+    protected override Outcome<RangeReadCall> Check(ref RangeReadInput input, ItemWriter scratch, RequestAccess access)
     {
         Constraints constraints = default;
         CapacityMode capacity = CheckShared(in input, ref constraints, out RangeSelect select);
@@ -26,7 +26,7 @@ internal sealed class ScanOperation(ItemContext context) : RangeReadOperation("S
         constraints.Range(input.Segment, 0, SegmentMax, "segment", "Segment");
         constraints.Range(input.Limit, 1, int.MaxValue, "limit", "Limit");
         input.Legacy.Constrain(ref constraints);
-        TableLookup table = TableLookup.Find(Context.Router, input.TableName);
+        TableLookup table = Context.FindTable(access, ItemActions.Scan, input.TableName, input.IndexName);
         ApiError? error = table.NameError
             ?? constraints.Error
             ?? input.Legacy.Check(in input.Expressions)

@@ -11,8 +11,11 @@ namespace DynaCluster.Router.Recovery;
 internal sealed class CreateBackupOperation(RouterContext context, JobCatalog jobs)
     : MessageOperation<CreateBackupRequest, CreateBackupResponse>("CreateBackup")
 {
-    public override async ValueTask<Outcome<CreateBackupResponse>> ActAsync(
-        CreateBackupRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(CreateBackupRequest request)
+        => [new(Name, request.TableName)];
+
+    protected override async ValueTask<Outcome<CreateBackupResponse>> ActAsync(
+        CreateBackupRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<string> name = jobs.ResolveTable(request.HasTableName ? request.TableName : null);
         Constraints rules = default;
@@ -22,14 +25,14 @@ internal sealed class CreateBackupOperation(RouterContext context, JobCatalog jo
             return invalid;
         }
 
-        if (context.Catalog.Current.Find(name.Value) is not
-            { Definition.Status: TableStatus.Active or TableStatus.Updating })
+        if (context.FindTable(access, name.Value) is not
+            { Definition.Status: TableStatus.Active or TableStatus.Updating } table)
         {
             return ApiErrors.BackupTableNotFound(name.Value);
         }
 
-        Job job = new() { Table = new() { Name = name.Value }, Backup = new() { Name = request.BackupName } };
-        Outcome<JobResponse> begun = await jobs.BeginAsync(JobKind.Backup, job, null, token);
+        Job job = new() { Table = JobCatalog.Identify(table.Definition), Backup = new() { Name = request.BackupName } };
+        Outcome<JobResponse> begun = await jobs.BeginAsync(JobKind.Backup, job, null, access, token);
         if (begun.Error is not null)
         {
             return begun.Error;

@@ -9,8 +9,11 @@ namespace DynaCluster.Router.Recovery;
 internal sealed class DeleteBackupOperation(RouterContext context, JobCatalog jobs)
     : MessageOperation<DeleteBackupRequest, DeleteBackupResponse>("DeleteBackup")
 {
-    public override async ValueTask<Outcome<DeleteBackupResponse>> ActAsync(
-        DeleteBackupRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(DeleteBackupRequest request)
+        => [new(Name, request.BackupArn)];
+
+    protected override async ValueTask<Outcome<DeleteBackupResponse>> ActAsync(
+        DeleteBackupRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<Job> backup = await jobs.FindAsync(
             JobKind.Backup, request.HasBackupArn ? request.BackupArn : null, context.Options, token);

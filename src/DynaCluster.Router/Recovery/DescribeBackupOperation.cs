@@ -9,8 +9,11 @@ namespace DynaCluster.Router.Recovery;
 internal sealed class DescribeBackupOperation(RouterContext context, JobCatalog jobs)
     : MessageOperation<DescribeBackupRequest, DescribeBackupResponse>("DescribeBackup")
 {
-    public override async ValueTask<Outcome<DescribeBackupResponse>> ActAsync(
-        DescribeBackupRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(DescribeBackupRequest request)
+        => [new(Name, request.BackupArn)];
+
+    protected override async ValueTask<Outcome<DescribeBackupResponse>> ActAsync(
+        DescribeBackupRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<Job> backup = await jobs.FindAsync(
             JobKind.Backup, request.HasBackupArn ? request.BackupArn : null, context.Options, token);

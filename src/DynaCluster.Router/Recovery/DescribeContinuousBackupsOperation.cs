@@ -9,8 +9,11 @@ namespace DynaCluster.Router.Recovery;
 internal sealed class DescribeContinuousBackupsOperation(RouterContext context, RecoveryWindows windows)
     : MessageOperation<DescribeContinuousBackupsRequest, DescribeContinuousBackupsOutput>("DescribeContinuousBackups")
 {
-    public override async ValueTask<Outcome<DescribeContinuousBackupsOutput>> ActAsync(
-        DescribeContinuousBackupsRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(DescribeContinuousBackupsRequest request)
+        => [new(Name, request.TableName)];
+
+    protected override async ValueTask<Outcome<DescribeContinuousBackupsOutput>> ActAsync(
+        DescribeContinuousBackupsRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<string> name = TableNameWire.Of(request.HasTableName ? request.TableName : null, context.Options);
         if (name.Error is not null)
@@ -18,7 +21,7 @@ internal sealed class DescribeContinuousBackupsOperation(RouterContext context, 
             return name.Error;
         }
 
-        return context.Catalog.Current.Find(name.Value)?.Definition is { } table
+        return context.FindTable(access, name.Value)?.Definition is { } table
             ? new DescribeContinuousBackupsOutput
             {
                 ContinuousBackupsDescription = await windows.DescribeAsync(table, token),

@@ -9,8 +9,11 @@ namespace DynaCluster.Router.Recovery;
 internal sealed class DescribeExportOperation(RouterContext context, JobCatalog jobs)
     : MessageOperation<DescribeExportRequest, DescribeExportResponse>("DescribeExport")
 {
-    public override async ValueTask<Outcome<DescribeExportResponse>> ActAsync(
-        DescribeExportRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(DescribeExportRequest request)
+        => [new(Name, request.ExportArn)];
+
+    protected override async ValueTask<Outcome<DescribeExportResponse>> ActAsync(
+        DescribeExportRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<Job> export = await jobs.FindAsync(
             JobKind.Export, request.HasExportArn ? request.ExportArn : null, context.Options, token);

@@ -2,6 +2,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
+using DynaCluster.Router.Imports;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Recovery;
@@ -20,8 +21,11 @@ internal sealed class ExportTableToPointInTimeOperation(RouterContext context, J
     private static readonly TimeSpan s_periodMin = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan s_periodMax = TimeSpan.FromHours(24);
 
-    public override async ValueTask<Outcome<ExportTableToPointInTimeResponse>> ActAsync(
-        ExportTableToPointInTimeRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(ExportTableToPointInTimeRequest request)
+        => [new(Name, request.TableArn), .. BucketDemands.ToExport(request.S3Bucket, request.S3Prefix)];
+
+    protected override async ValueTask<Outcome<ExportTableToPointInTimeResponse>> ActAsync(
+        ExportTableToPointInTimeRequest request, RequestAccess access, CancellationToken token)
     {
         if (ExportWire.Check(request) is { } invalid)
         {
@@ -31,7 +35,7 @@ internal sealed class ExportTableToPointInTimeOperation(RouterContext context, J
         ExportJob export = ExportWire.JobOf(request, context.Buckets?.IsLocal == true);
         Outcome<Job?> earlier = await FindEarlierAsync(export.ClientToken, token);
         Outcome<Job> job = earlier.Error is { } failure ? failure
-            : earlier.Value is not { } same ? await BeginAsync(request, export, token)
+            : earlier.Value is not { } same ? await BeginAsync(request, export, access, token)
             : same.Export.RequestDigest == export.RequestDigest ? same
             : ApiErrors.ExportConflict;
         return job.Error is { } error ? error : new ExportTableToPointInTimeResponse
@@ -59,9 +63,9 @@ internal sealed class ExportTableToPointInTimeOperation(RouterContext context, J
     }
 
     private async Task<Outcome<Job>> BeginAsync(
-        ExportTableToPointInTimeRequest request, ExportJob export, CancellationToken token)
+        ExportTableToPointInTimeRequest request, ExportJob export, RequestAccess access, CancellationToken token)
     {
-        Outcome<TableDefinition> table = await windows.FindSourceAsync(request.TableArn, token);
+        Outcome<TableDefinition> table = await windows.FindSourceAsync(request.TableArn, access, token);
         Job job = new() { Source = new JobSource(), Export = export };
         ApiError? unfit = table.Error ?? await SetTimesAsync(job, request, table.Value, token) ?? CheckBuckets(request);
         if (unfit is not null)
@@ -69,9 +73,9 @@ internal sealed class ExportTableToPointInTimeOperation(RouterContext context, J
             return unfit;
         }
 
-        job.Table = new TableDefinition { Name = table.Value.Name };
+        job.Table = JobCatalog.Identify(table.Value);
         job.Node = context.Buckets is { IsLocal: true } ? context.Node : 0;
-        Outcome<JobResponse> begun = await jobs.BeginAsync(JobKind.Export, job, null, token);
+        Outcome<JobResponse> begun = await jobs.BeginAsync(JobKind.Export, job, null, access, token);
         return begun.Error is { } error ? error : begun.Value.Job;
     }
 

@@ -18,7 +18,13 @@ internal sealed class JobCatalog(RouterContext context)
     private readonly Lock _gate = new();
     private readonly Random _random = new(context.Random.Next());
 
+    public RouterContext Context => context;
+
     public bool IsSupported => RecoveryFacts.AreJobsSupported(context.Catalog.Current.Nodes.Values);
+
+    /// <summary>Names a job's source by its id too, so that the job cannot begin for a later table of that name.
+    /// </summary>
+    public static TableDefinition Identify(TableDefinition table) => new() { Name = table.Name, Id = table.Id };
 
     /// <summary>Resolves a table's name or ARN. These operations have their own error for a missing table.</summary>
     public Outcome<string> ResolveTable(string? given)
@@ -75,7 +81,7 @@ internal sealed class JobCatalog(RouterContext context)
     /// unknown outcome is repeated.</summary>
     /// <param name="target">The draft of a restore's new table.</param>
     public async Task<Outcome<JobResponse>> BeginAsync(
-        JobKind kind, Job job, TableDefinition? target, CancellationToken token)
+        JobKind kind, Job job, TableDefinition? target, RequestAccess access, CancellationToken token)
     {
         if (await CheckArchiveAsync(token) is { } unavailable)
         {
@@ -87,6 +93,7 @@ internal sealed class JobCatalog(RouterContext context)
             job.Id = JobId.Create(kind, context.Time.GetUtcNow(), _random);
         }
 
+        job.Origin = access.Origin;
         JobRequest request = new() { Begin = new BeginJob { Job = job, Target = target } };
         Outcome<JobResponse> begun = await context.Partitions.AskJobsAsync(request, token);
         for (int attempt = 1; attempt < BeginAttemptsMax && begun.Error == ApiErrors.InternalFailure; attempt++)

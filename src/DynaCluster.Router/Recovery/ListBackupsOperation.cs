@@ -11,8 +11,11 @@ internal sealed class ListBackupsOperation(RouterContext context, JobCatalog job
 {
     private const int PageMax = 100;
 
-    public override async ValueTask<Outcome<ListBackupsResponse>> ActAsync(
-        ListBackupsRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(ListBackupsRequest request)
+        => [new(Name, (request.HasTableName ? request.TableName : "*") + "/backup/*")];
+
+    protected override async ValueTask<Outcome<ListBackupsResponse>> ActAsync(
+        ListBackupsRequest request, RequestAccess access, CancellationToken token)
     {
         if (Check(request) is { } invalid)
         {

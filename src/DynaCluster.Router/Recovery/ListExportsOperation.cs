@@ -12,8 +12,11 @@ internal sealed class ListExportsOperation(RouterContext context, JobCatalog job
 {
     private const int PageMax = 25;
 
-    public override async ValueTask<Outcome<ListExportsResponse>> ActAsync(
-        ListExportsRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(ListExportsRequest request)
+        => [new(Name, request.HasTableArn ? request.TableArn : context.Options.TableArn("*"))];
+
+    protected override async ValueTask<Outcome<ListExportsResponse>> ActAsync(
+        ListExportsRequest request, RequestAccess access, CancellationToken token)
     {
         Constraints rules = default;
         rules.Length(request.TableArn.Length, request.HasTableArn ? 1 : 0, 1024, request.TableArn, "tableArn");
@@ -36,7 +39,7 @@ internal sealed class ListExportsOperation(RouterContext context, JobCatalog job
         Outcome<List<Job>> found = await jobs.ListAsync(
             after,
             table.Value,
-            job => !request.HasTableArn || context.Catalog.Current.Find(table.Value)?.Definition.Id == job.Table.Id,
+            job => !request.HasTableArn || context.FindTable(access, table.Value)?.Definition.Id == job.Table.Id,
             size + 1,
             token);
         return found.Error is { } error ? error : new ListExportsResponse

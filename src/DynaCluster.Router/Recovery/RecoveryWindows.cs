@@ -39,8 +39,7 @@ internal sealed class RecoveryWindows(RouterContext context, JobCatalog jobs)
     /// <returns>The table's newest definition, or the given one if the table is gone.</returns>
     public async Task<TableDefinition> WaitForStartAsync(TableDefinition table, CancellationToken token)
     {
-        TableDefinition? Find(CatalogSnapshot catalog)
-            => catalog.Find(table.Name)?.Definition is { } newest && newest.Id == table.Id ? newest : null;
+        TableDefinition? Find(CatalogSnapshot catalog) => catalog.Tables.Find(table.Id)?.Definition;
 
         await jobs.WaitAsync(
             catalog => Find(catalog) is not { RecoveryPeriodDays: > 0, RecoveryWindow: null or { Since: 0 } },
@@ -51,7 +50,8 @@ internal sealed class RecoveryWindows(RouterContext context, JobCatalog jobs)
 
     /// <summary>Finds the source of a restore or an export, which must have point-in-time recovery.</summary>
     /// <param name="given">The table's name or ARN.</param>
-    public async Task<Outcome<TableDefinition>> FindSourceAsync(string given, CancellationToken token)
+    public async Task<Outcome<TableDefinition>> FindSourceAsync(
+        string given, RequestAccess access, CancellationToken token)
     {
         // The setting may just have been enabled through another node.
         Outcome<string> name = jobs.ResolveTable(given);
@@ -60,7 +60,7 @@ internal sealed class RecoveryWindows(RouterContext context, JobCatalog jobs)
             return name.Error ?? ApiErrors.CatalogUnconfirmed;
         }
 
-        if (context.Catalog.Current.Find(name.Value)?.Definition is not { Status: not TableStatus.Deleting } table)
+        if (context.FindTable(access, name.Value)?.Definition is not { Status: not TableStatus.Deleting } table)
         {
             return ApiErrors.BackupTableNotFound(given);
         }

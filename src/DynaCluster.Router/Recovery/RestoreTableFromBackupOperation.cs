@@ -9,8 +9,11 @@ namespace DynaCluster.Router.Recovery;
 internal sealed class RestoreTableFromBackupOperation(RouterContext context, JobCatalog jobs)
     : MessageOperation<RestoreTableFromBackupRequest, RestoreTableFromBackupResponse>("RestoreTableFromBackup")
 {
-    public override async ValueTask<Outcome<RestoreTableFromBackupResponse>> ActAsync(
-        RestoreTableFromBackupRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(RestoreTableFromBackupRequest request)
+        => Demand.ToRestore(Name, request.BackupArn, request.TargetTableName);
+
+    protected override async ValueTask<Outcome<RestoreTableFromBackupResponse>> ActAsync(
+        RestoreTableFromBackupRequest request, RequestAccess access, CancellationToken token)
     {
         if (CheckMembers(request) is { } invalid)
         {
@@ -25,7 +28,7 @@ internal sealed class RestoreTableFromBackupOperation(RouterContext context, Job
 
         Job job = new() { Source = new JobSource { Backup = backup.Value.Id } };
         Outcome<TableDetails> table =
-            await RestoreTarget.Of(request).BeginAsync(context, jobs, job, backup.Value.Table, token);
+            await RestoreTarget.Of(request).BeginAsync(jobs, job, backup.Value.Table, access, token);
         return table.Error is { } error ? error : new RestoreTableFromBackupResponse { TableDescription = table.Value };
     }
 

@@ -8,12 +8,16 @@ namespace DynaCluster.Router.Recovery;
 
 /// <summary>RestoreTableToPointInTime. Checks run in DynamoDB's order: the request's form, the source, its
 /// point-in-time recovery, the time, the target.</summary>
-internal sealed class RestoreTableToPointInTimeOperation(
-    RouterContext context, JobCatalog jobs, RecoveryWindows windows)
+internal sealed class RestoreTableToPointInTimeOperation(JobCatalog jobs, RecoveryWindows windows)
     : MessageOperation<RestoreTableToPointInTimeRequest, RestoreTableToPointInTimeResponse>("RestoreTableToPointInTime")
 {
-    public override async ValueTask<Outcome<RestoreTableToPointInTimeResponse>> ActAsync(
-        RestoreTableToPointInTimeRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(RestoreTableToPointInTimeRequest request)
+        => Demand.ToRestore(
+            Name, request.HasSourceTableArn ? request.SourceTableArn : request.SourceTableName,
+            request.TargetTableName);
+
+    protected override async ValueTask<Outcome<RestoreTableToPointInTimeResponse>> ActAsync(
+        RestoreTableToPointInTimeRequest request, RequestAccess access, CancellationToken token)
     {
         if (CheckMembers(request) is { } invalid)
         {
@@ -21,7 +25,7 @@ internal sealed class RestoreTableToPointInTimeOperation(
         }
 
         Outcome<TableDefinition> source = await windows.FindSourceAsync(
-            request.HasSourceTableArn ? request.SourceTableArn : request.SourceTableName, token);
+            request.HasSourceTableArn ? request.SourceTableArn : request.SourceTableName, access, token);
         long? requestedMs = request.HasRestoreDateTimeMs ? request.RestoreDateTimeMs : null;
         Outcome<long> time = source.Error is { } unavailable
             ? unavailable
@@ -33,7 +37,7 @@ internal sealed class RestoreTableToPointInTimeOperation(
 
         Job job = new() { Source = new JobSource(), Time = requestedMs is null ? 0 : HybridTime.Of(time.Value) };
         Outcome<TableDetails> table =
-            await RestoreTarget.Of(request).BeginAsync(context, jobs, job, source.Value, token);
+            await RestoreTarget.Of(request).BeginAsync(jobs, job, source.Value, access, token);
         return table.Error is { } error
             ? error
             : new RestoreTableToPointInTimeResponse { TableDescription = table.Value };

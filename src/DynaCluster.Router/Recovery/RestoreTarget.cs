@@ -68,7 +68,7 @@ internal sealed class RestoreTarget
     /// <param name="job">The job with its source and time.</param>
     /// <param name="source">The table whose settings the new table gets unless they are overridden.</param>
     public async Task<Outcome<TableDetails>> BeginAsync(
-        RouterContext context, JobCatalog jobs, Job job, TableDefinition source, CancellationToken token)
+        JobCatalog jobs, Job job, TableDefinition source, RequestAccess access, CancellationToken token)
     {
         TableDefinition draft = RecoveryFacts.DraftOf(source, Name!); // required by Check
         if ((OverrideBilling(draft) ?? OverrideLocalIndexes(draft) ?? OverrideGlobalIndexes(draft)
@@ -77,17 +77,18 @@ internal sealed class RestoreTarget
             return invalid;
         }
 
-        job.Table = new TableDefinition { Name = source.Name };
+        job.Table = JobCatalog.Identify(source);
         job.Restore = new RestoreJob { TargetName = draft.Name };
-        Outcome<JobResponse> begun = await jobs.BeginAsync(JobKind.Restore, job, draft, token);
+        Outcome<JobResponse> begun = await jobs.BeginAsync(JobKind.Restore, job, draft, access, token);
         if (begun.Error is not null)
         {
             return begun.Error;
         }
 
         // The response to a repeated request has only the job.
-        TableDefinition? table = begun.Value.Table ?? context.Catalog.Current.Find(draft.Name)?.Definition;
-        return table?.Id == begun.Value.Job.Restore.Target
+        RouterContext context = jobs.Context;
+        return (begun.Value.Table ?? context.Catalog.Current.Tables.Find(begun.Value.Job.Restore.Target)?.Definition)
+            is { } table
             ? new TableDescriber(context.Options).Describe(table, new TableCounts())
             : ApiErrors.JobNotStarted("restore", begun.Value.Job.FailureMessage);
     }

@@ -13,8 +13,11 @@ internal sealed partial class UpdateContinuousBackupsOperation(
     RouterContext context, JobCatalog jobs, RecoveryWindows windows)
     : MessageOperation<UpdateContinuousBackupsRequest, UpdateContinuousBackupsResponse>("UpdateContinuousBackups")
 {
-    public override async ValueTask<Outcome<UpdateContinuousBackupsResponse>> ActAsync(
-        UpdateContinuousBackupsRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(UpdateContinuousBackupsRequest request)
+        => [new(Name, request.TableName)];
+
+    protected override async ValueTask<Outcome<UpdateContinuousBackupsResponse>> ActAsync(
+        UpdateContinuousBackupsRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<string> name = TableNameWire.Of(request.HasTableName ? request.TableName : null, context.Options);
         if ((name.Error ?? Check(request.PointInTimeRecoverySpecification)) is { } invalid)
@@ -30,8 +33,8 @@ internal sealed partial class UpdateContinuousBackupsOperation(
 
         int period = wanted.HasRecoveryPeriodInDays ? wanted.RecoveryPeriodInDays : Limits.RecoveryPeriodDaysMax;
         Outcome<TableDefinition> changed = await (wanted.PointInTimeRecoveryEnabled
-            ? EnableAsync(name.Value, period, token)
-            : ChangeAsync(name.Value, 0, token));
+            ? EnableAsync(name.Value, period, access, token)
+            : ChangeAsync(name.Value, 0, access, token));
         if (changed.Error is not null)
         {
             return changed.Error;
@@ -56,24 +59,26 @@ internal sealed partial class UpdateContinuousBackupsOperation(
             + "DISABLED. Run this version on all nodes, and start all storage nodes with the same --archive")]
     private static partial void RecoveryHasNoEffect(ILogger log, string table);
 
-    private async Task<Outcome<TableDefinition>> EnableAsync(string name, int period, CancellationToken token)
+    private async Task<Outcome<TableDefinition>> EnableAsync(
+        string name, int period, RequestAccess access, CancellationToken token)
     {
-        ApiError? unavailable = context.Catalog.Current.Find(name) is null ? null : await jobs.CheckArchiveAsync(token);
-        if (context.Catalog.Current.Find(name)?.Definition is not { } table)
+        ApiError? unavailable = context.FindTable(access, name) is null ? null : await jobs.CheckArchiveAsync(token);
+        if (context.FindTable(access, name)?.Definition is not { } table)
         {
             return ApiErrors.BackupTableNotFound(name);
         }
 
         // An older leader of the catalog would store the setting without checking for an archive.
-        return jobs.IsSupported ? await ChangeAsync(name, period, token)
+        return jobs.IsSupported ? await ChangeAsync(name, period, access, token)
             : table.RecoveryPeriodDays == period ? table
             : unavailable ?? ApiErrors.NodesKnowNoBackups;
     }
 
-    private Task<Outcome<TableDefinition>> ChangeAsync(string name, int period, CancellationToken token)
+    private Task<Outcome<TableDefinition>> ChangeAsync(
+        string name, int period, RequestAccess access, CancellationToken token)
     {
         ProtectTableChange change = new() { Table = name, RecoveryPeriodDays = period };
-        return context.Partitions.ChangeTableAsync(name, new CatalogRequest { ProtectTable = change }, token).AsTask();
+        return context.ChangeTableAsync(access, name, new CatalogRequest { ProtectTable = change }, token).AsTask();
     }
 
     private static ApiError? Check(PointInTimeRecoverySpecification? wanted)

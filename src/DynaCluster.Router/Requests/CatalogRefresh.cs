@@ -20,7 +20,7 @@ internal sealed class CatalogRefresh(RouterContext context)
     public static bool IsDenial([NotNullWhen(true)] ApiError? error)
         => error is { IsOfAbsentIndex: true } || error?.Type is "ResourceNotFoundException" or "TableNotFoundException"
             or "GlobalTableNotFoundException" or "ImportNotFoundException" or "BackupNotFoundException"
-            or "ExportNotFoundException"
+            or "ExportNotFoundException" or "PolicyNotFoundException" or ApiErrors.AccessDeniedType
             || error?.Reasons?.Any(static reason => reason.Code == "ResourceNotFound") == true;
 
     /// <returns>False: it could not be brought up to date in time. Never faults.</returns>

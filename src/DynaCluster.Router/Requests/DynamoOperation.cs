@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Router.Json;
+using Google.Protobuf;
 
 namespace DynaCluster.Router.Requests;
 
@@ -16,6 +17,9 @@ public abstract class DynamoOperation(string name)
     /// refused.</summary>
     public virtual bool IsRead => false;
 
+    /// <summary>The message that it returns, which no other operation has; null if it has its own codecs.</summary>
+    internal virtual Type? ResponseType => null;
+
     /// <summary>
     /// Reads the whole body, acts, and writes the answer. Returns null when the answer was written, else the error that
     /// the door writes in its place (what was written before is dropped).
@@ -24,5 +28,10 @@ public abstract class DynamoOperation(string name)
     /// <param name="response">The answer's JSON; empty means <c>{}</c>.</param>
     /// <param name="token">Ends at the request's deadline.</param>
     public abstract ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token);
+        RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token);
+
+    /// <summary>Runs the operation for the gRPC method that has its <see cref="ResponseType"/>.</summary>
+    internal virtual ValueTask<Outcome<IMessage>> AnswerAsync(
+        IMessage request, RequestAccess access, CancellationToken token)
+        => throw new NotSupportedException();
 }

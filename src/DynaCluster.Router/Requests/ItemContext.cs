@@ -1,5 +1,9 @@
+using System.Text;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
-using DynaCluster.Router.Metering;
+using DynaCluster.Model.Tables;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Routing.Transactions;
 using Microsoft.Extensions.ObjectPool;
 
@@ -10,14 +14,36 @@ internal sealed class ItemContext(RouterContext router)
 {
     public RouterContext Router { get; } = router;
 
-    public CapacityMeter Meter { get; } = new();
-
     public TransactionClient Transactions { get; } =
         new(router.Partitions, new Random(router.Random.Next()));
 
     /// <summary>Writers for the encoded maps of a request; a request holds one while it is read and checked.</summary>
     public ObjectPool<ItemWriter> Scratch { get; } =
         new DefaultObjectPool<ItemWriter>(new ScratchPolicy(), Model.Limits.KeptExchangesMax);
+
+    /// <summary>The only way from an item operation to a table. A table that the caller may not use is missing.
+    /// </summary>
+    /// <param name="name">UTF-8: a name or an ARN. Null: not given, which is for the caller to report.</param>
+    /// <param name="all">Report all faults of the name, not only the first one.</param>
+    public TableLookup FindTable(
+        RequestAccess access, PolicyAction action, ReadOnlyMemory<byte>? name, string? index = null, bool all = false)
+    {
+        CatalogSnapshot catalog = Router.Catalog.Current;
+        TableLookup found = TableLookup.Find(catalog, Router.Options, name, all);
+        if (!access.ExaminesTables || name is not { } given || found.NameError is not null)
+        {
+            return found;
+        }
+
+        ApiError? denial = found.Missing is null && (index is null || HasIndex(found.Schema, index))
+            ? access.AuthorizeTable(catalog, found.Entry, action, index)
+            : access.AuthorizeByName(
+                catalog, Encoding.UTF8.GetString(given.Span) + (index is null ? "" : $"/index/{index}"), action);
+        return denial is null ? found : TableLookup.Denied(denial);
+    }
+
+    private static bool HasIndex(TableSchema table, string name)
+        => table.LocalIndexes.Any(index => index.Name == name) || table.GlobalIndexes.Any(index => index.Name == name);
 
     private sealed class ScratchPolicy : PooledObjectPolicy<ItemWriter>
     {

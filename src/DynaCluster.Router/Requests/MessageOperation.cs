@@ -6,57 +6,43 @@ namespace DynaCluster.Router.Requests;
 
 /// <summary>
 /// An operation whose request and response are protobuf messages in DynamoDB's shapes. JSON is mapped onto them, so
-/// registering the operation adds it to the HTTP API, and to the gRPC method that returns the same response type. Item
-/// operations do not use it; they have custom parsers for speed.
+/// registering the operation adds it to the HTTP API, and to the gRPC method that returns the same response type. Only
+/// the types of the request's members are checked before it runs. Item operations have custom parsers for speed.
 /// </summary>
-public abstract class MessageOperation(string name) : DynamoOperation(name)
-{
-    /// <summary>The type of the response message, which no other operation has.</summary>
-    internal abstract Type Response { get; }
-
-    /// <returns>Either is null.</returns>
-    internal abstract ValueTask<(IMessage? Answer, ApiError? Error)> AnswerAsync(
-        IMessage request, CancellationToken token);
-}
-
-/// <inheritdoc/>
-public abstract class MessageOperation<TRequest, TAnswer>(string name) : MessageOperation(name)
+public abstract class MessageOperation<TRequest, TAnswer>(string name) : ControlOperation<TRequest, TAnswer>(name)
     where TRequest : class, IMessage, new()
     where TAnswer : class, IMessage
 {
-    internal sealed override Type Response => typeof(TAnswer);
+    internal sealed override Type ResponseType => typeof(TAnswer);
 
-    public sealed override async ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
+    internal sealed override async ValueTask<Outcome<IMessage>> AnswerAsync(
+        IMessage request, RequestAccess access, CancellationToken token)
     {
-        TRequest request = new();
-        if (MessageJson.Read(body, request) is { } unsupported)
+        Outcome<TAnswer> done = await RunAsync((TRequest)request, access, token);
+        if (done.Error is not null)
         {
-            return CheckMembers(request) ?? ApiErrors.MemberNotSupported(unsupported);
+            return done.Error;
         }
 
-        Outcome<TAnswer> done = await ActAsync(request, token);
-        if (done.Error is null && done.Value.Descriptor.Fields.InDeclarationOrder().Count == 0)
-        {
-            response.HasNoBody = true;
-        }
-        else if (done.Error is null)
-        {
-            PrepareForHttp(done.Value);
-            MessageJson.Write(done.Value, response.Json);
-        }
-
-        return done.Error;
+        return done.Value;
     }
 
-    /// <param name="request">As it came: nothing is checked yet but the types of its members.</param>
-    public abstract ValueTask<Outcome<TAnswer>> ActAsync(TRequest request, CancellationToken token);
-
-    internal sealed override async ValueTask<(IMessage? Answer, ApiError? Error)> AnswerAsync(
-        IMessage request, CancellationToken token)
+    protected sealed override Outcome<TRequest> Read(RequestBody body)
     {
-        Outcome<TAnswer> done = await ActAsync((TRequest)request, token);
-        return done.Error is { } error ? (null, error) : (done.Value, null);
+        TRequest request = new();
+        return MessageJson.Read(body, request) is { } unsupported
+            ? CheckMembers(request) ?? ApiErrors.MemberNotSupported(unsupported)
+            : request;
+    }
+
+    protected sealed override void Write(TAnswer result, ResponseWriter response)
+    {
+        response.HasNoBody = result.Descriptor.Fields.InDeclarationOrder().Count == 0;
+        if (!response.HasNoBody)
+        {
+            PrepareForHttp(result);
+            MessageJson.Write(result, response.Json);
+        }
     }
 
     /// <summary>Finds the errors that are reported in preference to an unsupported member.</summary>

@@ -1,7 +1,9 @@
 using DynaCluster.Archive.Stores;
 using DynaCluster.Expressions;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -40,6 +42,23 @@ public sealed class RouterContext
 
     /// <summary>This node is a storage node or has --archive.</summary>
     public bool HasArchive { get; init; } = true;
+
+    /// <summary>The way from a control operation to a table. It finds only what the request was authorized for.
+    /// </summary>
+    internal TableEntry? FindTable(RequestAccess access, string name)
+        => Catalog.Current.Find(name) is { } table && access.Covers(table.Definition) ? table : null;
+
+    /// <inheritdoc cref="FindTable"/>
+    internal StreamDefinition? FindStream(RequestAccess access, string table, string label)
+        => Catalog.Current.FindStream(table, label) is { } stream && access.Covers(stream) ? stream : null;
+
+    /// <summary>Changes a table, unless it is no longer the one that the request was authorized for.</summary>
+    internal ValueTask<Outcome<TableDefinition>> ChangeTableAsync(
+        RequestAccess access, string name, CatalogRequest change, CancellationToken token)
+    {
+        (change.Guard, change.Origin) = (change.CreateTable is null ? access.GuardOf(name) : null, access.Origin);
+        return Partitions.ChangeTableAsync(name, change, token);
+    }
 
     /// <summary>While a restore creates a table, DynamoDB hides it from UpdateTable and from tag and TTL operations.
     /// </summary>

@@ -48,29 +48,29 @@ internal readonly struct TableLookup
 
     public ApiError? NameError { get; }
 
-    /// <summary>There is no such table, or not yet, or no more.</summary>
+    /// <summary>There is no such table, it is not active, or the caller may not use it.</summary>
     public ApiError? Missing { get; }
 
     public TableSchema SchemaOrNone => _entry?.Schema ?? s_none;
 
-    /// <param name="name">UTF-8: a name or an ARN. Null: not given, which is for the caller to report.</param>
-    /// <param name="all">Tell all that is wrong with the name, not the first fault only.</param>
-    public static TableLookup Find(RouterContext context, ReadOnlyMemory<byte>? name, bool all = false)
+    public static TableLookup Denied(ApiError denial) => new(null, null, denial);
+
+    /// <summary>Does not authorize anything. Operations use <see cref="ItemContext.FindTable"/>.</summary>
+    public static TableLookup Find(CatalogSnapshot catalog, RouterOptions options, ReadOnlyMemory<byte>? name, bool all)
     {
         if (name is { Length: >= TableNames.LengthMin and <= TableNames.LengthMax } given)
         {
             Span<char> text = stackalloc char[TableNames.LengthMax];
             if (Encoding.ASCII.TryGetChars(given.Span, text, out int length) && TableNames.IsName(text[..length]))
             {
-                return Of(context.Catalog.Current.Find(text[..length]));
+                return Of(catalog.Find(text[..length]));
             }
         }
 
-        return name is { } other ? FindSlowly(context, Encoding.UTF8.GetString(other.Span), all) : Of(null);
+        return name is { } other ? FindSlowly(catalog, options, Encoding.UTF8.GetString(other.Span), all) : Of(null);
     }
 
     /// <summary>Adds what is wrong with the name that a request gives.</summary>
-    /// <inheritdoc cref="Find"/>
     public static void Constrain(ReadOnlyMemory<byte>? name, bool all, ref Constraints constraints)
     {
         if (name is not { } given)
@@ -83,7 +83,7 @@ internal readonly struct TableLookup
         }
     }
 
-    private static TableLookup FindSlowly(RouterContext context, string name, bool all)
+    private static TableLookup FindSlowly(CatalogSnapshot catalog, RouterOptions options, string name, bool all)
     {
         Constraints constraints = default;
         if (!name.StartsWith("arn:", StringComparison.Ordinal))
@@ -96,10 +96,10 @@ internal readonly struct TableLookup
             return new TableLookup(null, broken, null);
         }
 
-        Outcome<string> resolved = TableNames.Resolve(name, context.Options);
+        Outcome<string> resolved = TableNames.Resolve(name, options);
         return resolved.Error switch
         {
-            null => Of(context.Catalog.Current.Find(resolved.Value)),
+            null => Of(catalog.Find(resolved.Value)),
             { Type: "ResourceNotFoundException" } => new TableLookup(null, null, ApiErrors.ResourceMissing()),
             { } wrong => new TableLookup(null, wrong, null),
         };

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
@@ -9,33 +8,22 @@ using DynaCluster.Router.Requests;
 namespace DynaCluster.Router.Streams;
 
 /// <summary>DescribeStream: the stream and its shards from all groups, sorted by shard id.</summary>
-internal sealed class DescribeStreamOperation(RouterContext context) : DynamoOperation("DescribeStream")
+internal sealed class DescribeStreamOperation(RouterContext context)
+    : ControlOperation<DescribeStreamWire, StreamAnswer>("DescribeStream")
 {
     public override bool IsOfStreams => true;
 
-    public override async ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
+    protected override Outcome<DescribeStreamWire> Read(RequestBody body) => DescribeStreamWire.Read(body);
+
+    protected override IEnumerable<Demand> DemandsOf(DescribeStreamWire input) => [new(Name, input.StreamArn ?? "")];
+
+    protected override void Write(StreamAnswer result, ResponseWriter response)
+        => StreamDescriptionJson.Write(response.Json, result, context.Options);
+
+    protected override async ValueTask<Outcome<StreamAnswer>> ActAsync(
+        DescribeStreamWire input, RequestAccess access, CancellationToken token)
     {
-        Outcome<StreamAnswer> done = await ActAsync(DescribeStreamWire.Read(body), token);
-        if (done.Error is not null)
-        {
-            return done.Error;
-        }
-
-        StreamDescriptionJson.Write(response.Json, done.Value, context.Options);
-        return null;
-    }
-
-    /// <param name="wire">The request as a door has read it.</param>
-    internal async ValueTask<Outcome<StreamAnswer>> ActAsync(
-        Outcome<DescribeStreamWire> wire, CancellationToken token)
-    {
-        if (wire.Error is not null)
-        {
-            return wire.Error;
-        }
-
-        Outcome<StreamDefinition> stream = StreamArns.Find(context, wire.Value.StreamArn!); // required by the reader
+        Outcome<StreamDefinition> stream = StreamArns.Find(context, access, input.StreamArn!); // required by the reader
         if (stream.Error is not null)
         {
             return stream.Error;
@@ -50,11 +38,11 @@ internal sealed class DescribeStreamOperation(RouterContext context) : DynamoOpe
         StreamShard[] behind =
         [
             .. all.Value
-                .Where(shard => wire.Value.FilterShardId is null || shard.ParentId == wire.Value.FilterShardId)
-                .Where(shard => string.CompareOrdinal(shard.Id, wire.Value.AfterShardId) > 0)
+                .Where(shard => input.FilterShardId is null || shard.ParentId == input.FilterShardId)
+                .Where(shard => string.CompareOrdinal(shard.Id, input.AfterShardId) > 0)
                 .OrderBy(shard => shard.Id, StringComparer.Ordinal),
         ];
-        int limit = wire.Value.Limit ?? Limits.ShardsPageMax;
+        int limit = input.Limit ?? Limits.ShardsPageMax;
         StreamShard[] page = behind.Length > limit ? behind[..limit] : behind;
         return new StreamAnswer(stream.Value, page, behind.Length > limit ? page[^1].Id : null);
     }

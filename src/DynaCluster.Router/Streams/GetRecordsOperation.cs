@@ -8,7 +8,8 @@ using DynaCluster.Router.Requests;
 namespace DynaCluster.Router.Streams;
 
 /// <summary>GetRecords: returns the changes from an iterator's position on, and the next iterator.</summary>
-internal sealed class GetRecordsOperation(RouterContext context) : DynamoOperation("GetRecords")
+internal sealed class GetRecordsOperation(RouterContext context)
+    : ControlOperation<GetRecordsWire, RecordsPage>("GetRecords")
 {
     private readonly StreamLag _lag = new();
 
@@ -16,30 +17,23 @@ internal sealed class GetRecordsOperation(RouterContext context) : DynamoOperati
 
     public override bool IsRead => true;
 
-    public override async ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
+    protected override Outcome<GetRecordsWire> Read(RequestBody body) => GetRecordsWire.Read(body);
+
+    /// <summary>An iterator proves nothing, so every call is authorized. An invalid one is reported as such.</summary>
+    protected override IEnumerable<Demand> DemandsOf(GetRecordsWire input)
+        => ShardIterator.Decode(input.ShardIterator, context.Catalog.Current.Cluster.ClusterId) is { } iterator
+            ? [new(Name, iterator.Arn)]
+            : [];
+
+    protected override void Write(RecordsPage result, ResponseWriter response)
+        => RecordsJson.Write(response, result, context.Options.Region);
+
+    protected override async ValueTask<Outcome<RecordsPage>> ActAsync(
+        GetRecordsWire input, RequestAccess access, CancellationToken token)
     {
-        Outcome<RecordsPage> done = await ActAsync(GetRecordsWire.Read(body), token);
-        if (done.Error is not null)
-        {
-            return done.Error;
-        }
-
-        RecordsJson.Write(response, done.Value, context.Options.Region);
-        return null;
-    }
-
-    /// <param name="wire">The request as a door has read it.</param>
-    internal async ValueTask<Outcome<RecordsPage>> ActAsync(Outcome<GetRecordsWire> wire, CancellationToken token)
-    {
-        if (wire.Error is not null)
-        {
-            return wire.Error;
-        }
-
         string cluster = context.Catalog.Current.Cluster.ClusterId;
         DateTimeOffset now = context.Time.GetUtcNow();
-        if (ShardIterator.Decode(wire.Value.ShardIterator, cluster) is not { } iterator)
+        if (ShardIterator.Decode(input.ShardIterator, cluster) is not { } iterator)
         {
             return ApiErrors.InvalidShardIterator;
         }
@@ -49,13 +43,13 @@ internal sealed class GetRecordsOperation(RouterContext context) : DynamoOperati
             return ApiErrors.ExpiredIterator;
         }
 
-        Outcome<StreamDefinition> stream = StreamArns.Find(context, iterator.Arn);
+        Outcome<StreamDefinition> stream = StreamArns.Find(context, access, iterator.Arn);
         if (stream.Error is not null)
         {
             return stream.Error;
         }
 
-        Outcome<ChangesResponse> read = await ReadAsync(stream.Value, iterator, wire.Value.Limit, token);
+        Outcome<ChangesResponse> read = await ReadAsync(stream.Value, iterator, input.Limit, token);
         if (read.Error is not null)
         {
             return read.Error;

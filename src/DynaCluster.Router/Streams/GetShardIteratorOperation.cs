@@ -8,59 +8,51 @@ using DynaCluster.Router.Requests;
 namespace DynaCluster.Router.Streams;
 
 /// <summary>GetShardIterator: returns a reader's starting position.</summary>
-internal sealed class GetShardIteratorOperation(RouterContext context) : DynamoOperation("GetShardIterator")
+internal sealed class GetShardIteratorOperation(RouterContext context)
+    : ControlOperation<GetShardIteratorWire, string>("GetShardIterator")
 {
     public override bool IsOfStreams => true;
 
-    public override async ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-    {
-        Outcome<string> done = await ActAsync(GetShardIteratorWire.Read(body), token);
-        if (done.Error is not null)
-        {
-            return done.Error;
-        }
+    protected override Outcome<GetShardIteratorWire> Read(RequestBody body) => GetShardIteratorWire.Read(body);
 
+    protected override IEnumerable<Demand> DemandsOf(GetShardIteratorWire input) => [new(Name, input.StreamArn ?? "")];
+
+    protected override void Write(string result, ResponseWriter response)
+    {
         Utf8JsonWriter json = response.Json;
         json.WriteStartObject();
-        json.WriteString("ShardIterator"u8, done.Value);
+        json.WriteString("ShardIterator"u8, result);
         json.WriteEndObject();
-        return null;
     }
 
-    /// <param name="wire">The request as a door has read it.</param>
-    internal async ValueTask<Outcome<string>> ActAsync(Outcome<GetShardIteratorWire> wire, CancellationToken token)
+    protected override async ValueTask<Outcome<string>> ActAsync(
+        GetShardIteratorWire input, RequestAccess access, CancellationToken token)
     {
-        if (wire.Error is not null)
-        {
-            return wire.Error;
-        }
-
-        if (context.Options.IsStrict && wire.Value is { NeedsNumber: false, SequenceNumber: not null })
+        if (context.Options.IsStrict && input is { NeedsNumber: false, SequenceNumber: not null })
         {
             return ApiErrors.SequenceNumberNotExpected;
         }
 
-        Outcome<StreamDefinition> stream = StreamArns.Find(context, wire.Value.StreamArn!); // required by the reader
+        Outcome<StreamDefinition> stream = StreamArns.Find(context, access, input.StreamArn!); // required by the reader
         if (stream.Error is not null)
         {
             return stream.Error == ApiErrors.InvalidStreamArn ? stream.Error : ApiErrors.StreamMissing;
         }
 
-        Outcome<(ShardIds Id, Shard Shard)> shard = await FindShardAsync(stream.Value, wire.Value.ShardId!, token);
+        Outcome<(ShardIds Id, Shard Shard)> shard = await FindShardAsync(stream.Value, input.ShardId!, token);
         if (shard.Error is not null)
         {
             return shard.Error;
         }
 
-        Outcome<ChangeOffset> place = await PlaceAsync(stream.Value, wire.Value, shard.Value, token);
+        Outcome<ChangeOffset> place = await PlaceAsync(stream.Value, input, shard.Value, token);
         return place.Error is not null
             ? place.Error
             : new ShardIterator(
-                wire.Value.StreamArn!,
+                input.StreamArn!,
                 shard.Value.Id,
                 place.Value,
-                wire.Value.Type == "TRIM_HORIZON",
+                input.Type == "TRIM_HORIZON",
                 context.Time.GetUtcNow().ToUnixTimeMilliseconds())
             .Encode(context.Catalog.Current.Cluster.ClusterId);
     }

@@ -9,23 +9,22 @@ namespace DynaCluster.Router.Streams;
 /// <summary>
 /// ListStreams: the readable streams, including those of deleted tables, sorted by table and then newest first.
 /// </summary>
-internal sealed class ListStreamsOperation(RouterContext context) : DynamoOperation("ListStreams")
+internal sealed class ListStreamsOperation(RouterContext context)
+    : ControlOperation<ListStreamsWire, StreamsPage>("ListStreams")
 {
     public override bool IsOfStreams => true;
 
-    public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-    {
-        Outcome<StreamsPage> done = Act(ListStreamsWire.Read(body, context.Options));
-        if (done.Error is not null)
-        {
-            return new(done.Error);
-        }
+    protected override Outcome<ListStreamsWire> Read(RequestBody body) => ListStreamsWire.Read(body, context.Options);
 
+    protected override IEnumerable<Demand> DemandsOf(ListStreamsWire input)
+        => [new(Name, $"{input.TableName ?? "*"}/stream/*")];
+
+    protected override void Write(StreamsPage result, ResponseWriter response)
+    {
         Utf8JsonWriter json = response.Json;
         json.WriteStartObject();
         json.WriteStartArray("Streams"u8);
-        foreach (StreamDefinition stream in done.Value.Streams)
+        foreach (StreamDefinition stream in result.Streams)
         {
             json.WriteStartObject();
             json.WriteString("StreamArn"u8, StreamArns.Of(stream, context.Options));
@@ -35,32 +34,29 @@ internal sealed class ListStreamsOperation(RouterContext context) : DynamoOperat
         }
 
         json.WriteEndArray();
-        if (done.Value.LastArn is { } last)
+        if (result.LastArn is { } last)
         {
             json.WriteString("LastEvaluatedStreamArn"u8, last);
         }
 
         json.WriteEndObject();
-        return default;
     }
 
-    /// <param name="wire">The request as a door has read it.</param>
-    internal Outcome<StreamsPage> Act(Outcome<ListStreamsWire> wire)
-    {
-        if (wire.Error is not null)
-        {
-            return wire.Error;
-        }
+    protected override ValueTask<Outcome<StreamsPage>> ActAsync(
+        ListStreamsWire input, RequestAccess access, CancellationToken token)
+        => new(List(input));
 
+    private Outcome<StreamsPage> List(ListStreamsWire input)
+    {
         (string Table, string Label) after = default;
-        if (wire.Value.AfterArn is { } arn)
+        if (input.AfterArn is { } arn)
         {
             if (StreamArns.Split(arn, context.Options) is not { } parts)
             {
                 return ApiErrors.InvalidStreamArn;
             }
 
-            if (wire.Value.TableName is { } table && table != parts.Table)
+            if (input.TableName is { } table && table != parts.Table)
             {
                 return ApiErrors.StartStreamOfOtherTable(arn);
             }
@@ -71,13 +67,13 @@ internal sealed class ListStreamsOperation(RouterContext context) : DynamoOperat
         StreamDefinition[] page =
         [
             .. context.Catalog.Current.Streams
-                .Where(stream => wire.Value.TableName is null || stream.TableName == wire.Value.TableName)
-                .Where(stream => wire.Value.AfterArn is null || IsBehind(stream, after))
+                .Where(stream => input.TableName is null || stream.TableName == input.TableName)
+                .Where(stream => input.AfterArn is null || IsBehind(stream, after))
                 .OrderBy(static stream => stream.TableName, StringComparer.Ordinal)
                 .ThenByDescending(static stream => stream.Label, StringComparer.Ordinal)
-                .Take(wire.Value.Limit),
+                .Take(input.Limit),
         ];
-        return new StreamsPage(page, page.Length == wire.Value.Limit ? StreamArns.Of(page[^1], context.Options) : null);
+        return new StreamsPage(page, page.Length == input.Limit ? StreamArns.Of(page[^1], context.Options) : null);
     }
 
     private static bool IsBehind(StreamDefinition stream, (string Table, string Label) place)

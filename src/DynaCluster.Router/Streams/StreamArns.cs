@@ -16,14 +16,14 @@ internal static class StreamArns
         => options.StreamArn(stream.TableName, stream.Label);
 
     /// <summary>The stream that can be read under an ARN.</summary>
-    public static Outcome<StreamDefinition> Find(RouterContext context, string arn)
+    public static Outcome<StreamDefinition> Find(RouterContext context, RequestAccess access, string arn)
     {
         if (Split(arn, context.Options) is not var (table, label))
         {
             return ApiErrors.InvalidStreamArn;
         }
 
-        return context.Catalog.Current.FindStream(table, label) is { } stream
+        return context.FindStream(access, table, label) is { } stream
             ? stream
             : ApiErrors.StreamNotFound(arn);
     }

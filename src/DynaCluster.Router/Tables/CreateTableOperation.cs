@@ -3,6 +3,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Requests;
+using DynaCluster.Router.ResourcePolicies;
 
 namespace DynaCluster.Router.Tables;
 
@@ -12,8 +13,11 @@ internal sealed class CreateTableOperation(RouterContext context)
 {
     private readonly TableDescriber _describer = new(context.Options);
 
-    public override async ValueTask<Outcome<CreateTableOutput>> ActAsync(
-        CreateTableRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(CreateTableRequest request)
+        => Demand.ToCreate(Name, request);
+
+    protected override async ValueTask<Outcome<CreateTableOutput>> ActAsync(
+        CreateTableRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<CreateTableWire> wire = CreateTableWire.Of(request, context.Options);
         if (wire.Error is not null)
@@ -27,8 +31,18 @@ internal sealed class CreateTableOperation(RouterContext context)
             return invalid;
         }
 
-        CatalogRequest change = new() { CreateTable = new CreateTableChange { Draft = draft.Value } };
-        Outcome<TableDefinition> made = await context.Partitions.ChangeTableAsync(draft.Value.Name, change, token);
+        if (request.ResourcePolicy.Length > 0
+            && ResourcePolicyChecks.Check(request.ResourcePolicy, context.Options.TableArn(draft.Value.Name), context)
+                .Error is { } unfit)
+        {
+            return unfit;
+        }
+
+        CatalogRequest change = new()
+        {
+            CreateTable = new CreateTableChange { Draft = draft.Value, ResourcePolicy = request.ResourcePolicy },
+        };
+        Outcome<TableDefinition> made = await context.ChangeTableAsync(access, draft.Value.Name, change, token);
         return made.Error is { } error
             ? error
             : new CreateTableOutput { TableDescription = _describer.Describe(made.Value, new TableCounts()) };

@@ -12,8 +12,11 @@ internal sealed class DeleteTableOperation(RouterContext context)
 {
     private readonly TableDescriber _describer = new(context.Options);
 
-    public override async ValueTask<Outcome<DeleteTableOutput>> ActAsync(
-        DeleteTableRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(DeleteTableRequest request)
+        => [new(Name, request.TableName)];
+
+    protected override async ValueTask<Outcome<DeleteTableOutput>> ActAsync(
+        DeleteTableRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<string> name = TableNameWire.Of(request.HasTableName ? request.TableName : null, context.Options);
         if (name.Error is not null)
@@ -22,7 +25,7 @@ internal sealed class DeleteTableOperation(RouterContext context)
         }
 
         CatalogRequest change = new() { DeleteTable = new DeleteTableChange { Name = name.Value } };
-        Outcome<TableDefinition> deleted = await context.Partitions.ChangeTableAsync(name.Value, change, token);
+        Outcome<TableDefinition> deleted = await context.ChangeTableAsync(access, name.Value, change, token);
         return deleted.Error is { } error
             ? error
             : new DeleteTableOutput { TableDescription = _describer.Describe(deleted.Value, new TableCounts()) };

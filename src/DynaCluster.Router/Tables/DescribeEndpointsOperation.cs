@@ -11,7 +11,7 @@ internal sealed class DescribeEndpointsOperation(RouterContext context) : Dynamo
     internal const int CachePeriodInMinutes = 1440;
 
     public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
+        RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token)
     {
         EmptyWire.Read(body);
         Utf8JsonWriter json = response.Json;

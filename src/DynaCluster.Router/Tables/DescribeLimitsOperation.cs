@@ -12,7 +12,7 @@ internal sealed class DescribeLimitsOperation() : DynamoOperation("DescribeLimit
     internal const int TableUnitsMax = 40_000;
 
     public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
+        RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token)
     {
         EmptyWire.Read(body);
         Utf8JsonWriter json = response.Json;

@@ -11,8 +11,11 @@ internal sealed class DescribeTableOperation(RouterContext context, TableStatist
 {
     private readonly TableDescriber _describer = new(context.Options);
 
-    public override async ValueTask<Outcome<DescribeTableOutput>> ActAsync(
-        DescribeTableRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(DescribeTableRequest request)
+        => [new(Name, request.TableName)];
+
+    protected override async ValueTask<Outcome<DescribeTableOutput>> ActAsync(
+        DescribeTableRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<string> name = TableNameWire.Of(request.HasTableName ? request.TableName : null, context.Options);
         if (name.Error is not null)
@@ -20,7 +23,7 @@ internal sealed class DescribeTableOperation(RouterContext context, TableStatist
             return name.Error;
         }
 
-        return context.Catalog.Current.Find(name.Value)?.Definition is { } table
+        return context.FindTable(access, name.Value)?.Definition is { } table
             ? new DescribeTableOutput { Table = _describer.Describe(table, await statistics.CountAsync(table, token)) }
             : ApiErrors.TableNotFound(name.Value);
     }

@@ -10,7 +10,7 @@ namespace DynaCluster.Router.Tables;
 internal sealed class ListTablesOperation(RouterContext context) : DynamoOperation("ListTables")
 {
     public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
+        RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token)
     {
         Outcome<ListTablesWire> wire = ListTablesWire.Read(body);
         if (wire.Error is not null)

@@ -1,11 +1,33 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Router.Requests;
+using DynaCluster.Router.ResourcePolicies;
 
 namespace DynaCluster.Router.Tables;
 
 /// <summary>Converts ReplicaUpdates into catalog changes.</summary>
 internal static class ReplicaChanges
 {
+    /// <summary>A new replica copies all items to a region that has its own policies, so it needs Scan.</summary>
+    public static IEnumerable<Demand> DemandsOf(string action, string table, bool creates, bool deletes)
+    {
+        string?[] actions =
+            [action, creates ? "CreateTableReplica" : null, creates ? "Scan" : null,
+                deletes ? "DeleteTableReplica" : null];
+        return actions.OfType<string>().Select(one => new Demand(one, table));
+    }
+
+    /// <summary>Warns if a change has given a replica to a table whose resource policy stays in this region.</summary>
+    public static void WarnOfPolicy(RouterContext context, UpdateTableChange change, TableDefinition table)
+    {
+        if (change.Replicas.FirstOrDefault(static one => one.Action == ReplicaAction.Create) is { } created
+            && context.Catalog.Current.Access.Find(AccessKind.TablePolicy, AccessRecords.NameOf(table.Id)) is not null)
+        {
+            context.Log.ReplicaWithoutPolicy(table.Name, created.Replica.Region);
+        }
+    }
+
     /// <summary>Adds the changes of an UpdateTable, or says what is wrong with them in themselves.</summary>
     public static ApiError? Add(UpdateTableWire wire, UpdateTableChange change)
     {

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
-using DynaCluster.Model.Topology;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Requests;
 
@@ -59,7 +58,7 @@ internal sealed class TableStatistics(RouterContext context)
     {
         foreach ((uint Table, uint Group) key in _lastAnswers.Keys)
         {
-            if (context.Catalog.Current.Find(key.Table) is null)
+            if (context.Catalog.Current.Tables.Find(key.Table) is null)
             {
                 _lastAnswers.TryRemove(key, out _);
             }

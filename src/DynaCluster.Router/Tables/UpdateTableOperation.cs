@@ -12,8 +12,13 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
 {
     private readonly TableDescriber _describer = new(context.Options);
 
-    public override async ValueTask<Outcome<UpdateTableOutput>> ActAsync(
-        UpdateTableInput request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(UpdateTableInput request)
+        => ReplicaChanges.DemandsOf(
+            Name, request.TableName, request.ReplicaUpdates.Any(static one => one.Create is not null),
+            request.ReplicaUpdates.Any(static one => one.Delete is not null));
+
+    protected override async ValueTask<Outcome<UpdateTableOutput>> ActAsync(
+        UpdateTableInput request, RequestAccess access, CancellationToken token)
     {
         Outcome<UpdateTableWire> wire = UpdateTableWire.Of(request, context.Options);
         if (wire.Error is not null || wire.Value.MultiRegionConsistency == "STRONG")
@@ -22,20 +27,21 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
         }
 
         Outcome<UpdateTableChange> change = ToChange(wire.Value);
-        TableDefinition? known = context.Catalog.Current.Find(wire.Value.Name)?.Definition;
+        TableDefinition? known = context.FindTable(access, wire.Value.Name)?.Definition;
         ApiError? error = change.Error ?? (context.Options.IsStrict ? StrictTableRules.Check(wire.Value, known) : null);
         if (error is not null || context.IsBeingRestored(wire.Value.Name))
         {
             return error ?? ApiErrors.TableNotFound(wire.Value.Name);
         }
 
-        Outcome<TableDefinition> updated = await context.Partitions.ChangeTableAsync(
-            wire.Value.Name, new CatalogRequest { UpdateTable = change.Value }, token);
+        Outcome<TableDefinition> updated = await context.ChangeTableAsync(
+            access, wire.Value.Name, new CatalogRequest { UpdateTable = change.Value }, token);
         if (updated.Error is not null)
         {
             return updated.Error;
         }
 
+        ReplicaChanges.WarnOfPolicy(context, change.Value, updated.Value);
         TableCounts counts = await statistics.CountAsync(updated.Value, token);
         return new UpdateTableOutput { TableDescription = _describer.Describe(updated.Value, counts) };
     }

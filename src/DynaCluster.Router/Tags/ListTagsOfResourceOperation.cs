@@ -7,11 +7,14 @@ namespace DynaCluster.Router.Tags;
 internal sealed class ListTagsOfResourceOperation(RouterContext context)
     : MessageOperation<ListTagsOfResourceRequest, ListTagsOfResourceResponse>("ListTagsOfResource")
 {
-    public override ValueTask<Outcome<ListTagsOfResourceResponse>> ActAsync(
-        ListTagsOfResourceRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(ListTagsOfResourceRequest request)
+        => [new(Name, request.ResourceArn)];
+
+    protected override ValueTask<Outcome<ListTagsOfResourceResponse>> ActAsync(
+        ListTagsOfResourceRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<TaggedResource> resource =
-            TaggedResource.Find(request.HasResourceArn ? request.ResourceArn : null, context);
+            TaggedResource.Find(request.HasResourceArn ? request.ResourceArn : null, context, access);
         if (resource.Error is { } refusal)
         {
             return new(refusal);

@@ -8,13 +8,16 @@ namespace DynaCluster.Router.Tags;
 internal sealed class TagResourceOperation(RouterContext context)
     : MessageOperation<TagResourceRequest, TagResourceResponse>("TagResource")
 {
-    public override async ValueTask<Outcome<TagResourceResponse>> ActAsync(
-        TagResourceRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(TagResourceRequest request)
+        => [new(Name, request.ResourceArn) { Details = Demand.Of(request.Tags) }];
+
+    protected override async ValueTask<Outcome<TagResourceResponse>> ActAsync(
+        TagResourceRequest request, RequestAccess access, CancellationToken token)
     {
         Constraints constraints = default;
         TagConstraints.Check(request.Tags, ref constraints);
         Outcome<TaggedResource> resource =
-            TaggedResource.Find(request.HasResourceArn ? request.ResourceArn : null, context);
+            TaggedResource.Find(request.HasResourceArn ? request.ResourceArn : null, context, access);
         ApiError? refusal = constraints.Error
             ?? (request.Tags.Count == 0 ? ApiErrors.TagsMissing : null)
             ?? TagConstraints.CheckKeys(request.Tags)
@@ -26,7 +29,7 @@ internal sealed class TagResourceOperation(RouterContext context)
         }
 
         TagTableChange change = new() { Tags = { TagConstraints.ToDefinitions(request.Tags) } };
-        return await resource.Value.ChangeAsync(context, change, token) is { } error
+        return await resource.Value.ChangeAsync(context, change, access, token) is { } error
             ? error
             : new TagResourceResponse();
     }

@@ -11,7 +11,7 @@ internal sealed record TaggedResource(string Table, string? StreamLabel, IReadOn
     private const int ArnLengthMax = 1283;
 
     /// <param name="arn">Null if the request has none.</param>
-    public static Outcome<TaggedResource> Find(string? arn, RouterContext context)
+    public static Outcome<TaggedResource> Find(string? arn, RouterContext context, RequestAccess access)
     {
         Constraints constraints = default;
         constraints.Required(arn is not null, "resourceArn");
@@ -47,21 +47,22 @@ internal sealed record TaggedResource(string Table, string? StreamLabel, IReadOn
 
         string? label = path.ElementAtOrDefault(3);
         IReadOnlyList<TableTag>? tags = label is null
-            ? context.Catalog.Current.Find(name.Value)?.Definition.Tags
-            : context.Catalog.Current.FindStream(name.Value, label)?.Tags;
+            ? context.FindTable(access, name.Value)?.Definition.Tags
+            : context.FindStream(access, name.Value, label)?.Tags;
         return tags is null || (label is null && context.IsBeingRestored(name.Value))
             ? ApiErrors.TaggedResourceNotFound(arn)
             : new TaggedResource(name.Value, label, tags);
     }
 
     /// <param name="change">The tags to set and to remove.</param>
-    public async ValueTask<ApiError?> ChangeAsync(RouterContext context, TagTableChange change, CancellationToken token)
+    public async ValueTask<ApiError?> ChangeAsync(
+        RouterContext context, TagTableChange change, RequestAccess access, CancellationToken token)
     {
-        CatalogRequest request = new() { TagTable = change };
+        CatalogRequest request = new() { TagTable = change, Origin = access.Origin };
         if (StreamLabel is null)
         {
             change.Table = Table;
-            return (await context.Partitions.ChangeTableAsync(Table, request, token)).Error;
+            return (await context.ChangeTableAsync(access, Table, request, token)).Error;
         }
 
         change.StreamTable = Table;

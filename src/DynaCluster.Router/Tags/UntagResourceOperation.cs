@@ -1,4 +1,6 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Identity;
+using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Requests;
@@ -9,11 +11,20 @@ namespace DynaCluster.Router.Tags;
 internal sealed class UntagResourceOperation(RouterContext context)
     : MessageOperation<UntagResourceRequest, UntagResourceResponse>("UntagResource")
 {
-    public override async ValueTask<Outcome<UntagResourceResponse>> ActAsync(
-        UntagResourceRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(UntagResourceRequest request)
+        => [
+            new(Name, request.ResourceArn)
+            {
+                Details = request.TagKeys.Aggregate(
+                    new GivenValues(), static (values, key) => values.With(ConditionName.TagKeys, key)),
+            },
+        ];
+
+    protected override async ValueTask<Outcome<UntagResourceResponse>> ActAsync(
+        UntagResourceRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<TaggedResource> resource =
-            TaggedResource.Find(request.HasResourceArn ? request.ResourceArn : null, context);
+            TaggedResource.Find(request.HasResourceArn ? request.ResourceArn : null, context, access);
         if ((request.TagKeys.Count == 0 ? ApiErrors.TagKeysMissing : resource.Error) is { } refusal)
         {
             return refusal;
@@ -27,7 +38,7 @@ internal sealed class UntagResourceOperation(RouterContext context)
         }
 
         TagTableChange change = new() { Removed = { request.TagKeys } };
-        return await resource.Value.ChangeAsync(context, change, token) is { } error
+        return await resource.Value.ChangeAsync(context, change, access, token) is { } error
             ? error
             : new UntagResourceResponse();
     }

@@ -1,7 +1,6 @@
 using System.Text.Json;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
@@ -9,42 +8,37 @@ using DynaCluster.Router.Requests;
 namespace DynaCluster.Router.TimeToLive;
 
 /// <summary>DescribeTimeToLive, from the node's copy of the catalog.</summary>
-internal sealed class DescribeTimeToLiveOperation(RouterContext context) : DynamoOperation("DescribeTimeToLive")
+internal sealed class DescribeTimeToLiveOperation(RouterContext context)
+    : ControlOperation<string, TimeToLiveState>("DescribeTimeToLive")
 {
-    public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-    {
-        Outcome<TimeToLiveState> found = Find(TableNameWire.Read(body, context.Options));
-        if (found.Error is not null)
-        {
-            return new(found.Error);
-        }
+    protected override Outcome<string> Read(RequestBody body) => TableNameWire.Read(body, context.Options);
 
+    protected override IEnumerable<Demand> DemandsOf(string input) => [new(Name, input)];
+
+    protected override void Write(TimeToLiveState result, ResponseWriter response)
+    {
         Utf8JsonWriter json = response.Json;
         json.WriteStartObject();
         json.WriteStartObject("TimeToLiveDescription"u8);
-        json.WriteString("TimeToLiveStatus"u8, found.Value.Status);
-        if (found.Value.Attribute is { } attribute)
+        json.WriteString("TimeToLiveStatus"u8, result.Status);
+        if (result.Attribute is { } attribute)
         {
             json.WriteString("AttributeName"u8, attribute);
         }
 
         json.WriteEndObject();
         json.WriteEndObject();
-        return default;
     }
 
-    /// <param name="name">The table as a door has read it.</param>
-    internal Outcome<TimeToLiveState> Find(Outcome<string> name)
-    {
-        if (name.Error is not null)
-        {
-            return name.Error;
-        }
+    protected override ValueTask<Outcome<TimeToLiveState>> ActAsync(
+        string input, RequestAccess access, CancellationToken token)
+        => new(Find(input, access));
 
-        if (context.Catalog.Current.Find(name.Value) is not { } table || context.IsBeingRestored(name.Value))
+    private Outcome<TimeToLiveState> Find(string name, RequestAccess access)
+    {
+        if (context.FindTable(access, name) is not { } table || context.IsBeingRestored(name))
         {
-            return ApiErrors.TableNotFound(name.Value);
+            return ApiErrors.TableNotFound(name);
         }
 
         TableTtl? ttl = table.Definition.Ttl;

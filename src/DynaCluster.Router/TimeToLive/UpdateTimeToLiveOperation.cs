@@ -10,8 +10,11 @@ namespace DynaCluster.Router.TimeToLive;
 internal sealed class UpdateTimeToLiveOperation(RouterContext context)
     : MessageOperation<UpdateTimeToLiveRequest, UpdateTimeToLiveResponse>("UpdateTimeToLive")
 {
-    public override async ValueTask<Outcome<UpdateTimeToLiveResponse>> ActAsync(
-        UpdateTimeToLiveRequest request, CancellationToken token)
+    protected override IEnumerable<Demand> DemandsOf(UpdateTimeToLiveRequest request)
+        => [new(Name, request.TableName)];
+
+    protected override async ValueTask<Outcome<UpdateTimeToLiveResponse>> ActAsync(
+        UpdateTimeToLiveRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<string> name = TableNameWire.Of(request.HasTableName ? request.TableName : null, context.Options);
         if ((name.Error ?? Check(request.TimeToLiveSpecification)) is { } refusal)
@@ -31,8 +34,8 @@ internal sealed class UpdateTimeToLiveOperation(RouterContext context)
             Attribute = wanted.AttributeName,
             Enabled = wanted.Enabled,
         };
-        Outcome<TableDefinition> updated = await context.Partitions.ChangeTableAsync(
-            name.Value, new CatalogRequest { UpdateTtl = change }, token);
+        Outcome<TableDefinition> updated = await context.ChangeTableAsync(
+            access, name.Value, new CatalogRequest { UpdateTtl = change }, token);
         return updated.Error is { } error ? error : new UpdateTimeToLiveResponse { TimeToLiveSpecification = wanted };
     }
 

@@ -14,7 +14,7 @@ namespace DynaCluster.Router.Transactions;
 /// </summary>
 internal sealed class ConditionCheckAction(ItemContext context) : WriteItemOperation("ConditionCheck", context)
 {
-    private protected override ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; } =
+    protected override ApiCodec<RequestBody, WriteItemInput, ResponseWriter, WriteItemDone> Json { get; } =
         new(DeleteItemWire.Read, WriteItemAnswer.Write);
 
     private protected override WriteKind Kind => WriteKind.Check;

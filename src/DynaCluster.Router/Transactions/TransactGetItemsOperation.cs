@@ -13,32 +13,24 @@ using Google.Protobuf;
 namespace DynaCluster.Router.Transactions;
 
 /// <summary>TransactGetItems: reads up to 100 items at a single point in time.</summary>
-internal sealed class TransactGetItemsOperation(ItemContext context) : DynamoOperation("TransactGetItems")
+internal sealed class TransactGetItemsOperation(ItemContext context)
+    : ItemOperation<TransactGetInput, TransactGetCall, TransactGetDone>("TransactGetItems", context)
 {
-    private static readonly ApiCodec<RequestBody, TransactGetInput, ResponseWriter, TransactGetDone> s_json =
+    protected override ApiCodec<RequestBody, TransactGetInput, ResponseWriter, TransactGetDone> Json { get; } =
         new(TransactGetItemsWire.Read, TransactGetItemsWire.Write);
 
     private readonly TransactionSlots _places = new(context.Router);
 
     public override bool IsRead => true;
 
-    public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-        => ExecuteAsync(s_json, body, response, token);
+    protected override IEnumerable<ItemUse> UsesOf(TransactGetCall call, RequestAccess access)
+        => call.Items.Select(item => (item with { Capacity = call.Capacity }).Use());
 
-    /// <inheritdoc cref="ExecuteAsync(RequestBody, ResponseWriter, CancellationToken)"/>
-    internal async ValueTask<ApiError?> ExecuteAsync<TRequest, TTarget>(
-        ApiCodec<TRequest, TransactGetInput, TTarget, TransactGetDone> form, TRequest request, TTarget target,
+    protected override async ValueTask<ApiError?> ActAsync<TTarget>(
+        TransactGetCall call, AnswerWriter<TTarget, TransactGetDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
-        Outcome<TransactGetCall> prepared = Prepare(request, form.Read);
-        if (prepared.Error is not null)
-        {
-            return prepared.Error;
-        }
-
-        TransactGetCall call = prepared.Value;
-        Outcome<IReadOnlyList<GetResponse>> outcome = await context.Transactions.ReadAsync(
+        Outcome<IReadOnlyList<GetResponse>> outcome = await Context.Transactions.ReadAsync(
             [.. call.Items.Select(static item => item.Request)], [.. call.Items.Select(static item => item.Hash)],
             token);
         if (outcome.Error is not null)
@@ -46,7 +38,7 @@ internal sealed class TransactGetItemsOperation(ItemContext context) : DynamoOpe
             return outcome.Error;
         }
 
-        if (context.Router.Options.IsStrict
+        if (Context.Router.Options.IsStrict
             && outcome.Value.Sum(static item => (long)item.Size) > Limits.TransactionBytesMax)
         {
             return ApiErrors.TransactionReadsTooMuch; // without the option, only each group checks its part
@@ -58,29 +50,15 @@ internal sealed class TransactGetItemsOperation(ItemContext context) : DynamoOpe
             ConsumedUnits own = new() { AreWrites = false };
             own.AddTable(2 * CapacityUnits.OfRead(outcome.Value[i].Size, consistent: true));
             TableUnits.Add(units, call.Items[i].TableName, call.Items[i].Table, own);
-            context.Meter.Read(call.Items[i].Table.Name, own.Total);
+            access.Charge(call.Items[i].Table, own.Total, isWrite: false);
         }
 
-        form.Write(target, new TransactGetDone(call, outcome.Value, units));
+        write(target, new TransactGetDone(call, outcome.Value, units));
         return null;
     }
 
-    private Outcome<TransactGetCall> Prepare<TRequest>(TRequest request, InputReader<TRequest, TransactGetInput> read)
-    {
-        ItemWriter scratch = context.Scratch.Get();
-        try
-        {
-            TransactGetInput input = new();
-            read(request, scratch, ref input);
-            return Check(input, scratch);
-        }
-        finally
-        {
-            context.Scratch.Return(scratch);
-        }
-    }
-
-    private Outcome<TransactGetCall> Check(TransactGetInput input, ItemWriter scratch)
+    protected override Outcome<TransactGetCall> Check(
+        ref TransactGetInput input, ItemWriter scratch, RequestAccess access)
     {
         Constraints constraints = default;
         CapacityMode capacity = WireWords.Capacity(input.ReturnConsumedCapacity, ref constraints);
@@ -103,7 +81,7 @@ internal sealed class TransactGetItemsOperation(ItemContext context) : DynamoOpe
         ApiError? missing = null;
         for (int i = 0; i < calls.Length; i++)
         {
-            Outcome<GetItemCall> call = Check(in input.Items[i].Input, scratch);
+            Outcome<GetItemCall> call = CheckGet(in input.Items[i].Input, scratch, access);
             if (call.Error is null)
             {
                 calls[i] = call.Value;
@@ -146,12 +124,12 @@ internal sealed class TransactGetItemsOperation(ItemContext context) : DynamoOpe
     }
 
     /// <summary>All but its key.</summary>
-    private Outcome<GetItemCall> Check(in GetItemInput input, ItemWriter scratch)
+    private Outcome<GetItemCall> CheckGet(in GetItemInput input, ItemWriter scratch, RequestAccess access)
     {
-        TableLookup table = TableLookup.Find(context.Router, input.TableName);
+        TableLookup table = Context.FindTable(access, ItemActions.GetItem, input.TableName);
         ApiError? error = table.NameError
             ?? input.Expressions.CheckPresence(GetItemWire.Expressions)
-            ?? StrictParameters.Check(context.Router.Options, in input.Expressions, in input.Legacy, scratch)
+            ?? StrictParameters.Check(Context.Router.Options, in input.Expressions, in input.Legacy, scratch)
             ?? input.Key.Error;
         if (error is not null)
         {
@@ -159,7 +137,7 @@ internal sealed class TransactGetItemsOperation(ItemContext context) : DynamoOpe
         }
 
         Outcome<ByteString> projection =
-            ProjectionPlan.Of(context.Router.Expressions, in input.Expressions, default, scratch);
+            ProjectionPlan.Of(Context.Router.Expressions, in input.Expressions, default, scratch);
         if ((projection.Error ?? table.Missing) is { } wrong)
         {
             return wrong;

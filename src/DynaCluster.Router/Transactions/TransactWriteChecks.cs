@@ -22,7 +22,7 @@ internal sealed class TransactWriteChecks(ItemContext context)
     private readonly ConditionCheckAction _check = new(context);
     private readonly TransactionSlots _places = new(context.Router);
 
-    public Outcome<TransactWriteCall> Check(TransactWriteInput input, ItemWriter scratch)
+    public Outcome<TransactWriteCall> Check(TransactWriteInput input, ItemWriter scratch, RequestAccess access)
     {
         Constraints constraints = default;
         CapacityMode capacity = WireWords.Capacity(input.ReturnConsumedCapacity, ref constraints);
@@ -50,7 +50,7 @@ internal sealed class TransactWriteChecks(ItemContext context)
                 return ApiErrors.TransactionActionAmbiguous;
             }
 
-            Outcome<WriteItemCall> call = Of(action.Kind).CheckAction(in action.Input, scratch, requests[i]);
+            Outcome<WriteItemCall> call = Of(action.Kind).CheckAction(in action.Input, scratch, requests[i], access);
             if (call.Error is null)
             {
                 calls[i] = call.Value;

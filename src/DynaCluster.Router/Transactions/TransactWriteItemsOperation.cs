@@ -1,7 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Protocol;
-using DynaCluster.Router.Items;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Metering;
 using DynaCluster.Router.Requests;
@@ -9,36 +8,32 @@ using DynaCluster.Router.Requests;
 namespace DynaCluster.Router.Transactions;
 
 /// <summary>TransactWriteItems: applies up to 100 writes and condition checks atomically.</summary>
-internal sealed class TransactWriteItemsOperation(ItemContext context) : DynamoOperation("TransactWriteItems")
+internal sealed class TransactWriteItemsOperation(ItemContext context)
+    : ItemOperation<TransactWriteInput, TransactWriteCall, TransactWriteDone>("TransactWriteItems", context)
 {
-    private static readonly ApiCodec<RequestBody, TransactWriteInput, ResponseWriter, TransactWriteDone> s_json =
+    protected override ApiCodec<RequestBody, TransactWriteInput, ResponseWriter, TransactWriteDone> Json { get; } =
         new(TransactWriteItemsWire.Read, TransactWriteItemsWire.Write);
 
     private readonly TransactWriteChecks _checks = new(context);
     private readonly AnsweredTokens _answered = new(context.Router.Time);
 
-    public override ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
-        => ExecuteAsync(s_json, body, response, token);
+    protected override Outcome<TransactWriteCall> Check(
+        ref TransactWriteInput input, ItemWriter scratch, RequestAccess access)
+        => _checks.Check(input, scratch, access);
 
-    /// <inheritdoc cref="ExecuteAsync(RequestBody, ResponseWriter, CancellationToken)"/>
-    internal async ValueTask<ApiError?> ExecuteAsync<TRequest, TTarget>(
-        ApiCodec<TRequest, TransactWriteInput, TTarget, TransactWriteDone> form, TRequest request, TTarget target,
+    protected override IEnumerable<ItemUse> UsesOf(TransactWriteCall call, RequestAccess access)
+        => call.Actions.Select(action => (action with { Capacity = call.Capacity }).Use());
+
+    protected override async ValueTask<ApiError?> ActAsync<TTarget>(
+        TransactWriteCall call, AnswerWriter<TTarget, TransactWriteDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
-        Outcome<TransactWriteCall> prepared = Prepare(request, form.Read);
-        if (prepared.Error is not null)
-        {
-            return prepared.Error;
-        }
-
-        TransactWriteCall call = prepared.Value;
         if (_answered.IsTaken(call.Request.Token, call.Request.Digest))
         {
             return ApiErrors.TokenMismatch;
         }
 
-        Outcome<TransactResponse> outcome = await context.Transactions.WriteAsync(
+        Outcome<TransactResponse> outcome = await Context.Transactions.WriteAsync(
             call.Request, [.. call.Actions.Select(static action => action.Hash)], token);
         if (outcome.Error is not null)
         {
@@ -57,7 +52,7 @@ internal sealed class TransactWriteItemsOperation(ItemContext context) : DynamoO
                     : ApiErrors.TransactionCancelled([.. answer.Actions.Select(ReasonOf)]);
             default:
                 _answered.Add(call.Request.Token, call.Request.Digest);
-                form.Write(target, new TransactWriteDone(call, answer, Count(call, answer)));
+                write(target, new TransactWriteDone(call, answer, Count(call, answer, access)));
                 return null;
         }
     }
@@ -69,7 +64,7 @@ internal sealed class TransactWriteItemsOperation(ItemContext context) : DynamoO
 
     /// <summary>A transaction costs twice what its writes cost alone, but for their indexes; a repetition reads.
     /// </summary>
-    private List<TableUnits> Count(TransactWriteCall call, TransactResponse answer)
+    private static List<TableUnits> Count(TransactWriteCall call, TransactResponse answer, RequestAccess access)
     {
         bool isRepeated = answer.Verdict == TransactVerdict.Repeated;
         List<TableUnits> all = [];
@@ -89,32 +84,9 @@ internal sealed class TransactWriteItemsOperation(ItemContext context) : DynamoO
             }
 
             TableUnits.Add(all, call.Actions[i].TableName, call.Actions[i].Table, units);
-            if (isRepeated)
-            {
-                context.Meter.Read(call.Actions[i].Table.Name, units.Total);
-            }
-            else
-            {
-                context.Meter.Write(call.Actions[i].Table.Name, units.Total);
-            }
+            access.Charge(call.Actions[i].Table, units.Total, isWrite: !isRepeated);
         }
 
         return all;
-    }
-
-    private Outcome<TransactWriteCall> Prepare<TRequest>(
-        TRequest request, InputReader<TRequest, TransactWriteInput> read)
-    {
-        ItemWriter scratch = context.Scratch.Get();
-        try
-        {
-            TransactWriteInput input = new();
-            read(request, scratch, ref input);
-            return _checks.Check(input, scratch);
-        }
-        finally
-        {
-            context.Scratch.Return(scratch);
-        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
 using DynaCluster.Consensus;
@@ -20,8 +21,10 @@ using DynaCluster.Routing;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
+using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Folders;
 using DynaCluster.Storage.Partitions;
+using DynaCluster.Telemetry.Audit;
 using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Server.Composition;
@@ -102,6 +105,23 @@ public static class Roles
         AccessState state = new(node.Host.Catalog, secrets.Keyring, options.Auth, TimeProvider.System);
         secrets.Meter.Observe(MetricList.AuthRefusals, () => state.Refusals.Total);
         return new KeyEditor(node.Identity, state, CreateClient(node, random), ChannelTls.BetweenNodes(secrets.Node));
+    }
+
+    internal static AuditLog CreateAudit(
+        ServerOptions options, ClusterNode node, AccessState state, Meter meter, Random random)
+    {
+        AuditSettings settings = new(
+            () => options.Security.Audit ?? (state.Mode == Protocol.AuthMode.On ? AuditMode.Changes : AuditMode.Off),
+            Path.Combine(options.Data, "audit"), options.Region, options.Account)
+        {
+            Node = node.Identity.Node,
+            FileBytes = Math.Min(
+                AuditSettings.FileBytesMax, new DiskShares(DiskSpace.Of(options.Data).Total).AuditFileBytes),
+        };
+        AuditLog audit = new(settings, TimeProvider.System, new Random(random.Next()));
+        meter.Observe(MetricList.AuditWritten, () => audit.Written);
+        meter.Observe(MetricList.AuditDropped, () => audit.Dropped);
+        return audit;
     }
 
     public static RouterOptions RouterOptionsOf(ServerOptions options) => new()

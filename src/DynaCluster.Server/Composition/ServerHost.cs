@@ -9,7 +9,6 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Keys;
 using DynaCluster.Protocol;
-using DynaCluster.Protocol.Api;
 using DynaCluster.Protocol.Channels;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Replication;
@@ -23,6 +22,7 @@ using DynaCluster.Server.Listeners;
 using DynaCluster.Server.Logging;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
+using DynaCluster.Telemetry.Audit;
 using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Server.Composition;
@@ -44,6 +44,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     private DataFolder? _folder;
     private ArchiveStores? _stores;
     private ClusterNode? _node;
+    private AuditLog? _audit;
     private JobRole? _jobs;
     private RegionReplicator? _replicator;
     private WebApplication? _admin;
@@ -113,6 +114,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             await node.DisposeAsync();
         }
 
+        Interlocked.Exchange(ref _audit, null)?.Dispose();
         await StopDoorAsync(Interlocked.Exchange(ref _admin, null));
         Interlocked.Exchange(ref _folder, null)?.Dispose();
         await (Interlocked.Exchange(ref _secrets, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
@@ -126,8 +128,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         ArchiveStores stores = _stores = new ArchiveStores(options);
         _folder = DataFolder.Open(options);
         PortCheck.Run(options);
-        _meter.Observe(MetricList.Ready, () => WhyNotReady() is null ? 1 : 0);
-        _meter.Observe(MetricList.HeapLimit, static () => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        ObserveProcess();
         _admin = AdminListener.Build(options, logging, secrets, WhyNotReady);
         string admin = await HttpHost.StartAsync(
             _admin, new IPEndPoint(options.AdminBind, options.AdminPort), OptionTable.AdminPort.Name,
@@ -138,6 +139,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         _node = await Roles.OpenNodeAsync(
             options, new NodeSetup(_folder, _grpcPort.EndPoint.Port, secrets.Node), logging, random, token);
         KeyEditor keys = Roles.CreateKeys(options, _node, secrets, random);
+        _node.Host.Audit = _audit = Roles.CreateAudit(options, _node, keys.State, _meter, random);
         await Roles.StartNodeAsync(_node, keys, _folder, token);
         RouterContext router = Roles.CreateRouter(options, _node, stores, logging, random);
         _jobs = new JobRole(options, _node, router, new JobSetup(_folder, stores, logging, random), Fail);
@@ -149,12 +151,13 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         Array.ForEach(_duties, static duty => duty.Start());
         await keeper.Settled.WaitAsync(token);
         WriteOperatorFile(keys.State.Operator, _grpcPort.EndPoint);
-        Gatekeeper gate = new(keys.State, Roles.RouterOptionsOf(options));
+        Gatekeeper gate = new(keys.State, Roles.RouterOptionsOf(options)) { Audit = _audit };
         List<GrpcListenerService> services =
         [
             new([Admin.Descriptor], _node.AdminService.Add, _node.AdminService.Map),
             new([Access.Descriptor], keys.ForOperators.Add, keys.ForOperators.Map),
             _jobs.GrpcService,
+            GrpcListenerService.Of(new OperatorInterceptor(router)),
         ];
         if (options.IsReplicator)
         {
@@ -190,6 +193,12 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
     }
 
+    private void ObserveProcess()
+    {
+        _meter.Observe(MetricList.Ready, () => WhyNotReady() is null ? 1 : 0);
+        _meter.Observe(MetricList.HeapLimit, static () => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+    }
+
     /// <param name="services">What the gRPC door is to have.</param>
     /// <returns>Where it listens.</returns>
     private async Task<string> OpenDoorAsync(
@@ -198,8 +207,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     {
         OperationTable operations = OperationTable.Of(
             router, options.HasConsole ? new OperatorBridge(node.Admin, _replicator?.Admin, _jobs?.Service) : null);
-        ItemsService items = new(router, operations);
-        services.Add(GrpcListenerService.Of(items, gate));
+        ItemsService items = new(router, operations) { Gate = gate };
+        services.Add(GrpcListenerService.Of(items));
         GrpcLocation grpc = new(
             _grpcPort!.EndPoint.Port, // reserved before the node started
             GrpcLocation.FingerprintOf(router.Catalog.Current.Cluster.ClusterId));

@@ -99,13 +99,12 @@ public sealed class DataFolder : IDisposable
         }
     }
 
-    /// <summary>Keeps programs from the folder that check no credentials.</summary>
-    public void RequireCredentials()
+    /// <summary>Makes the versions before a format reject the directory.</summary>
+    public void RequireReader(int reader)
     {
-        if (Read(Path) is { MinimumReader: < FolderManifest.CredentialsReader } before)
+        if (Read(Path) is var before && before.MinimumReader < reader)
         {
-            FolderManifest manifest = new(
-                Math.Max(before.Format, FolderManifest.FormatNow), FolderManifest.CredentialsReader, before.Groups);
+            FolderManifest manifest = new(Math.Max(before.Format, FolderManifest.FormatNow), reader, before.Groups);
             DurableFile.Replace(System.IO.Path.Combine(Path, FolderManifest.FileName), manifest.ToJson());
         }
     }

@@ -4,6 +4,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
 using DynaCluster.Router.Http;
+using DynaCluster.Router.Requests;
 using DynaCluster.Server.Browser;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
@@ -48,6 +49,8 @@ public static class DynamoListener
         {
             door.Use((context, next) =>
             {
+                context.Features.Set(
+                    IsProxy(proxies, context.Connection.RemoteIpAddress) ? TrustedProxy.Instance : null);
                 context.Connection.RemoteIpAddress = SourceOf(context, proxies); // Kestrel sets it for each request
                 return next(context);
             });

@@ -1,6 +1,5 @@
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Grpc;
-using DynaCluster.Router.Identity;
 using ServiceDescriptor = Google.Protobuf.Reflection.ServiceDescriptor;
 
 namespace DynaCluster.Server.Listeners;
@@ -12,12 +11,19 @@ namespace DynaCluster.Server.Listeners;
 public sealed record GrpcListenerService(
     IReadOnlyList<ServiceDescriptor> Descriptors, Action<IServiceCollection> Add, Action<IEndpointRouteBuilder> Map)
 {
+    /// <summary>Has no methods, but authorizes and audits those of the operator services.</summary>
+    public static GrpcListenerService Of(OperatorInterceptor interceptor) => new(
+        [],
+        services => services.AddSingleton(interceptor)
+            .AddGrpc(static options => options.Interceptors.Add<OperatorInterceptor>()),
+        static _ => { });
+
     /// <summary>The operations of applications.</summary>
-    public static GrpcListenerService Of(ItemsService items, Gatekeeper gate) => new(
+    public static GrpcListenerService Of(ItemsService items) => new(
         [Items.Descriptor],
         services =>
         {
-            services.AddSingleton(items).AddSingleton(new MessageInterceptor(items, gate));
+            services.AddSingleton(items).AddSingleton(new MessageInterceptor(items));
             services.AddGrpc().AddServiceOptions<ItemsService>(
                 static options => options.Interceptors.Add<MessageInterceptor>());
         },

@@ -95,6 +95,7 @@ public static class ConfigPrinter
         (OptionDefinition, string?)[] texts =
         [
             (OptionTable.Auth, security.Auth?.ToString().ToLowerInvariant()), (OptionTable.FirstKey, security.FirstKey),
+            (OptionTable.Audit, security.Audit?.ToString().ToLowerInvariant()),
             (OptionTable.Keyring, security.Keyring), (OptionTable.Certs, security.Certs),
             (OptionTable.PublicCerts, security.PublicCerts), (OptionTable.Proxies, string.Join(',', security.Proxies)),
             (OptionTable.MetricsToken, security.MetricsToken), (OptionTable.Archive, backups.Archive),

@@ -27,6 +27,11 @@ public static class OptionTable
             + "nothing, and off checks nothing. Default: off with --insecure, or on loopback without --proxies; "
             + "otherwise on.");
 
+    public static readonly OptionDefinition Audit =
+        new("audit", "MODE", "What the audit log in the data directory records: changes records changes, denials and "
+            + "new sessions, all also records reads and item requests, and off records nothing. Default: changes if "
+            + "authentication is on, otherwise off.");
+
     public static readonly OptionDefinition FirstKey =
         new("first-key", "FILE", "An AWS credentials file with the first administrator's access key. It is used only "
             + "if the cluster has no key.");
@@ -195,7 +200,10 @@ public static class OptionTable
         new("Network", [Bind, Advertise, Port, GrpcPort, NodePort, AdminPort, AdminBind, Console]),
         new(
             "Security",
-            [Auth, Insecure, Certs, PublicCerts, ClearNodePort, Proxies, Origins, FirstKey, Keyring, MetricsToken]),
+            [
+                Auth, Audit, Insecure, Certs, PublicCerts, ClearNodePort, Proxies, Origins, FirstKey, Keyring,
+                MetricsToken,
+            ]),
         new("Cluster", [Zone, Roles, Join, Bootstrap, ClockOffsetMax, HoldLevel]),
         new("Region and account", [Region, Account, RegionBacklog]),
         new("Time to live (TTL)", [TtlSweepInterval, TtlChangeInterval]),

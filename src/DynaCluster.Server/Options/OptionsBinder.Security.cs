@@ -1,5 +1,6 @@
 using System.Net;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry.Audit;
 
 namespace DynaCluster.Server.Options;
 
@@ -8,6 +9,7 @@ public sealed partial class OptionsBinder
     private SecurityOptions Security(string workingFolder) => new()
     {
         Auth = Auth(),
+        Audit = Audit(),
         Certs = PathOf(OptionTable.Certs, workingFolder),
         PublicCerts = PathOf(OptionTable.PublicCerts, workingFolder),
         ClearNodePort = Flag(OptionTable.ClearNodePort),
@@ -64,6 +66,24 @@ public sealed partial class OptionsBinder
                 return AuthMode.On;
             default:
                 Fault(OptionTable.Auth, "must be off, observe or on");
+                return null;
+        }
+    }
+
+    private AuditMode? Audit()
+    {
+        switch (values.Find(OptionTable.Audit)?.ToLowerInvariant())
+        {
+            case null:
+                return null;
+            case "off" or "false":
+                return AuditMode.Off;
+            case "changes":
+                return AuditMode.Changes;
+            case "all":
+                return AuditMode.All;
+            default:
+                Fault(OptionTable.Audit, "must be off, changes or all");
                 return null;
         }
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry.Audit;
 
 namespace DynaCluster.Server.Options;
 
@@ -8,6 +9,9 @@ public sealed record SecurityOptions
 {
     /// <summary>Null: by who reaches the server.</summary>
     public AuthMode? Auth { get; init; }
+
+    /// <summary>Null for the default, which depends on the authentication mode.</summary>
+    public AuditMode? Audit { get; init; }
 
     public string? Certs { get; init; }
 

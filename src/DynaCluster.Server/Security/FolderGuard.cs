@@ -5,20 +5,26 @@ using DynaCluster.Server.Folders;
 namespace DynaCluster.Server.Security;
 
 /// <summary>
-/// Makes older versions reject the data directory as soon as this node learns that its cluster requires authentication.
+/// Makes older versions reject the data directory as soon as this node learns that its cluster requires
+/// authentication or has policies.
 /// </summary>
 internal sealed class FolderGuard(CatalogView catalog, DataFolder folder, Action<Exception> failed)
     : BackgroundTask(failed)
 {
-    private bool _isClosed;
+    private int _reader;
 
     protected override Task ActAsync()
     {
         Task replaced = catalog.Replaced;
-        if (!_isClosed && catalog.Current.Identities.CredentialsRequired)
+        int reader = catalog.Current.Identities switch
         {
-            folder.RequireCredentials();
-            _isClosed = true;
+            { HasPolicies: true } => FolderManifest.PoliciesReader,
+            { CredentialsRequired: true } => FolderManifest.CredentialsReader,
+            _ => 0,
+        };
+        if (reader > _reader)
+        {
+            folder.RequireReader(_reader = reader);
         }
 
         return replaced.WaitAsync(Stopping);

@@ -25,6 +25,9 @@ public sealed record DiskShares(long Room)
     /// <summary>A file of the log. About ten of them exist.</summary>
     public int LogSegmentBytes => (int)Math.Max(Share(Limits.LogSegmentBytes), Mebibyte);
 
+    /// <summary>The most that one of the 16 files of the audit log may take.</summary>
+    public long AuditFileBytes => Math.Max(Room / 512, Step / 4);
+
     /// <summary>The space that all running compactions together may take.</summary>
     public long CompactionSpace => Room / 8;
 

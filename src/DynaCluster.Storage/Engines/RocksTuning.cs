@@ -92,7 +92,7 @@ internal static class RocksTuning
         rocksdb_options_set_level0_slowdown_writes_trigger(options, Level0FilesBeforeSlowdown);
         rocksdb_options_set_level0_stop_writes_trigger(options, Level0FilesBeforeStop);
 
-        // Otherwise the blocks of compacted files fill the cache, and each new block costs page faults until it is full.
+        // Otherwise the blocks of compacted files fill the cache, and new blocks cost page faults until it is full.
         rocksdb_options_set_uncache_aggressiveness(options, UncacheAggressiveness);
 
         // A compaction needs the room of what it merges a second time: smaller steps on a small disk.

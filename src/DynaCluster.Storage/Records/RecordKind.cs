@@ -51,6 +51,9 @@ public enum RecordKind : uint
 /// <summary>Properties derived from a record's kind.</summary>
 public static class RecordKinds
 {
+    /// <summary>The first byte of the catalog's keys for identities and policies.</summary>
+    public const byte AccessRecordMark = 13;
+
     private const int MarkAt = sizeof(uint);
 
     public static ColumnFamily Family(this RecordKind kind) => (ColumnFamily)((uint)kind >> 16);
@@ -80,6 +83,11 @@ public static class RecordKinds
         RecordKind.JournalState or RecordKind.Recording => 4,
         _ => 1,
     };
+
+    /// <summary>The same for one record. An older reader would ignore the policies among the catalog's records.
+    /// </summary>
+    public static byte ReaderNeeded(this RecordKind kind, ReadOnlySpan<byte> key)
+        => kind == RecordKind.Catalog && key[0] == AccessRecordMark ? (byte)5 : kind.ReaderNeeded();
 
     /// <summary>Whether background work is told of each record that was put, as soon as it is applied.</summary>
     public static bool IsWatched(this RecordKind kind) => kind == RecordKind.ExpiryEntry;

@@ -284,6 +284,13 @@ public static class MetricList
         "Requests without a valid signature or the required permission. With `--auth observe`, they are counted "
             + "but still served."));
 
+    public static MetricDefinition AuditWritten { get; } = AddObserved(new(
+        Counter, "dynacluster.audit.written", "{line}", "Lines written to the audit log."));
+
+    public static MetricDefinition AuditDropped { get; } = AddObserved(new(
+        Counter, "dynacluster.audit.dropped", "{line}",
+        "Lines of the audit log that were lost, because the disk was too slow or could not be written."));
+
     public static MetricDefinition CertificateExpires { get; } = Add(new(
         Gauge, "dynacluster.certificate.expires", "s", "Time until the certificate in use expires.", "certificate"));
 

@@ -4,6 +4,7 @@ using Amazon.DynamoDBv2;
 using Amazon.Runtime;
 using DynaCluster.Cluster.Tests.Server.Security;
 using DynaCluster.Processes;
+using DynaCluster.Protocol.Security;
 
 namespace DynaCluster.Cluster.Tests.Fixtures;
 
@@ -28,8 +29,12 @@ internal static class TrioClients
         });
 
     /// <summary>The same by TLS, with the site's first key.</summary>
-    public static AmazonDynamoDBClient CreateClient(this SecureSite site, params IEnumerable<Uri> doors) => new(
-        new BasicAWSCredentials(site.Key.KeyId, site.Key.Secret),
+    public static AmazonDynamoDBClient CreateClient(this SecureSite site, params IEnumerable<Uri> doors)
+        => site.CreateClient(site.Key, doors);
+
+    public static AmazonDynamoDBClient CreateClient(
+        this SecureSite site, AccessCredentials key, IEnumerable<Uri> doors) => new(
+        new BasicAWSCredentials(key.KeyId, key.Secret),
         new AmazonDynamoDBConfig
         {
             ServiceURL = "https://localhost",

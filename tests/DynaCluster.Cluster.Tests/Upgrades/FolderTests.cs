@@ -2,6 +2,7 @@ using System.IO.Compression;
 using Amazon.DynamoDBv2;
 using DynaCluster.Client;
 using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Cluster.Tests.Policies;
 using DynaCluster.Cluster.Tests.Replication;
 using DynaCluster.Processes;
 
@@ -33,6 +34,22 @@ public sealed class FolderTests
         using AmazonDynamoDBClient owner = new("EXAMPLE", "of-this-test-folder", (AmazonDynamoDBConfig)stranger.Config);
         await Assert.ThrowsAsync<AmazonDynamoDBException>(() => RegionPair.ReadAsync(stranger, "a"));
         Assert.Equal("kept", await RegionPair.ReadAsync(owner, "a"));
+    }
+
+    [Fact]
+    public async Task A_folder_of_format_3_enforces_its_policies()
+    {
+        string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-3.zip");
+        using TemporaryFolder folder = new();
+        await ZipFile.ExtractToDirectoryAsync(archive, folder.Path, Token);
+        await using ServerProcess server = await ServerProcess.StartAsync(folder.Path, ["--disk-reserve", "0"]);
+        PolicyCaller user = new(server, new("EXAMPLE", "of-this-test-folder"));
+        PolicyCaller session = new(server, await StsClient.AssumeRoleAsync(server.Endpoint, user.Key, "job"));
+        const string item = "{`TableName`:`orders`,`Key`:{`pk`:{`S`:`a`}}}";
+        Assert.Equal("kept", (string?)(await user.AllowedAsync("GetItem", item))["Item"]!["v"]!["S"]);
+        Assert.Contains("identity-based", await user.DeniedAsync("Scan", item));
+        await session.AllowedAsync("Scan", item);
+        Assert.Contains("resource-based", await session.DeniedAsync("DeleteItem", item));
     }
 
     /// <summary>The folder stays as an archive beside the former build.</summary>

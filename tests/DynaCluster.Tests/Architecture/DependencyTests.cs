@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using System.Xml.Linq;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
 
@@ -12,22 +13,27 @@ public sealed class DependencyTests
         ["Model"] = [],
         ["Protocol"] = [],
         ["Telemetry"] = [],
-        ["Expressions"] = ["Model"],
+        ["Policies"] = ["Model"],
+        ["Expressions"] = ["Model", "Protocol"],
         ["Consensus"] = ["Model", "Protocol"],
         ["Storage"] = ["Model"],
         ["Routing"] = ["Model", "Protocol", "Telemetry"],
         ["Client"] = ["Model", "Protocol"],
         ["Files"] = ["Model", "Protocol"],
-        ["Placement"] = ["Model", "Protocol", "Consensus", "Storage"],
+        ["Placement"] = ["Model", "Protocol", "Policies", "Consensus", "Storage"],
         ["Archive"] = ["Model", "Protocol", "Files"],
-        ["Node"] = ["Model", "Protocol", "Telemetry", "Storage", "Expressions", "Consensus", "Placement", "Routing"],
-        ["Router"] = ["Model", "Protocol", "Telemetry", "Expressions", "Files", "Routing", "Placement", "Archive"],
+        ["Node"] =
+        [
+            "Model", "Protocol", "Telemetry", "Policies", "Storage", "Expressions", "Consensus", "Placement", "Routing",
+        ],
+        ["Router"] =
+            ["Model", "Protocol", "Telemetry", "Policies", "Expressions", "Files", "Routing", "Placement", "Archive"],
         ["Replication"] = ["Model", "Protocol", "Telemetry", "Routing", "Placement"],
         ["Jobs"] = ["Model", "Protocol", "Telemetry", "Files", "Routing", "Placement", "Archive"],
         ["Server"] =
         [
             "Model", "Protocol", "Expressions", "Consensus", "Storage", "Routing", "Placement", "Node", "Router",
-            "Replication", "Telemetry", "Archive", "Jobs",
+            "Replication", "Telemetry", "Archive", "Jobs", "Policies",
         ],
         ["Cli"] = ["Model", "Protocol", "Client", "Files"],
         ["Testing"] = [],
@@ -112,6 +118,21 @@ public sealed class DependencyTests
             where name.Identifier.Text is "ForAddress" or "GrpcChannelOptions"
             select file.At(name),
             "Channels that GrpcChannels does not open");
+
+    /// <summary>An operation that found a table by its name could forget to authorize the request.</summary>
+    [Fact]
+    public void The_router_looks_up_and_changes_tables_only_where_requests_are_authorized()
+        => Repository.AssertNone(
+            from file in Repository.Instance.Product
+            where file.Path.StartsWith("src/DynaCluster.Router/", StringComparison.Ordinal)
+                && !file.Path.StartsWith("src/DynaCluster.Router/Requests/", StringComparison.Ordinal)
+            from call in file.Unit.DescendantNodes().OfType<InvocationExpressionSyntax>()
+            where Regex.IsMatch(
+                    $"{call.Expression}",
+                    @"(Current|[cC]atalog|Tables|TableLookup)\.Find$|Partitions\.ChangeTableAsync$")
+                && !Regex.IsMatch($"{call.ArgumentList}", @"^\([\w.]+\.(Id|Table|Target)\)$") // by its id
+            select file.At(call),
+            "Tables that are used without authorization");
 
     private static IEnumerable<string> References(string project, string kind)
         => XDocument.Load(project).Descendants(kind).Select(e => (string?)e.Attribute("Include") ?? "");

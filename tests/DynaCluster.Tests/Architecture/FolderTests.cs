@@ -20,8 +20,9 @@ public sealed class FolderTests
             "Topology", Root,
         ],
         ["DynaCluster.Protocol"] = ["Api", "Security", "Channels", Root, "Safety"],
-        ["DynaCluster.Telemetry"] = ["Metrics", "Graphs", "Alerts", "Traces", Root],
-        ["DynaCluster.Expressions"] = ["Syntax", "Plans", "Evaluation", "Binding", Root, "Legacy"],
+        ["DynaCluster.Telemetry"] = ["Metrics", "Graphs", "Alerts", "Traces", "Audit", Root],
+        ["DynaCluster.Policies"] = ["Vocabulary", "Patterns", "Conditions", "Documents", "Evaluation"],
+        ["DynaCluster.Expressions"] = ["Syntax", "Plans", "Evaluation", "Binding", Root, "Legacy", "PartiQl"],
         ["DynaCluster.Consensus"] =
             ["Faults", "Links", "Frames", "Logs", "Replication", "Snapshots", "Engine", "Ports", Root],
         ["DynaCluster.Storage"] = ["Folders", "Disks", "Engines", "Records", "Entries", "Partitions", Root],
@@ -39,8 +40,8 @@ public sealed class FolderTests
         ["DynaCluster.Router"] =
         [
             "Metering", "Messages", "Json", "Requests", "Items", "Ranges", "Batches", "Transactions", "Codecs",
-            "PartiQl", "Tags", "Tables", "TimeToLive", "GlobalTables", "Streams", "Imports", "Recovery", "Identity",
-            "Http", "Grpc", Root,
+            "PartiQl", "Tags", "ResourcePolicies", "Tables", "TimeToLive", "GlobalTables", "Streams", "Imports",
+            "Recovery", "Identity", "Http", "Grpc", Root,
         ],
         ["DynaCluster.Replication"] =
             ["Telemetry", "Links", "Receiving", "Comparing", "Sync", "Shipping", "Services", Root],

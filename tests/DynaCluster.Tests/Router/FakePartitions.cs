@@ -89,6 +89,22 @@ internal sealed class FakePartitions : IPartitionChannel
         Commit(edit);
     }
 
+    /// <summary>Applies a rule to the catalog, unless it returns an error.</summary>
+    public ApiError? Apply(Func<CatalogEdit, ApiError?> rule)
+    {
+        CatalogEdit edit = new(Find);
+        ApiError? error = rule(edit);
+        if (error is null)
+        {
+            Commit(edit);
+        }
+
+        return error;
+    }
+
+    /// <summary>Called before a change of a table or its policy is evaluated.</summary>
+    public Action OnChanging { get; set; } = static () => { };
+
     /// <summary>Moves an open job to a later phase.</summary>
     public void Advance(Job job, JobPhase phase)
     {
@@ -130,8 +146,26 @@ internal sealed class FakePartitions : IPartitionChannel
             return new CatalogResponse { Revision = _revision };
         }
 
+        OnChanging();
         var edit = new CatalogEdit(Find) { RequestId = request.RequestId };
         DateTimeOffset now = _time.GetUtcNow();
+        if (CatalogChanges.CheckGuard(edit, request.Guard) is { } stale)
+        {
+            return Refusal(stale);
+        }
+
+        if (request.ResourcePolicy is { } policy)
+        {
+            Outcome<string> revision = new AccessRules(edit, now, _random).ChangeResourcePolicy(policy);
+            if (revision.Error is { } invalid)
+            {
+                return Refusal(invalid);
+            }
+
+            Commit(edit);
+            return new CatalogResponse { PolicyRevision = revision.Value };
+        }
+
         Outcome<TableDefinition> answer = request.ChangeCase switch
         {
             CatalogRequest.ChangeOneofCase.CreateTable
@@ -147,8 +181,7 @@ internal sealed class FakePartitions : IPartitionChannel
         };
         if (answer.Error is { } error)
         {
-            return CatalogResponse.Failed(
-                new RequestError { Fate = RequestFate.Refused, Type = error.Type, Message = error.Message });
+            return Refusal(error);
         }
 
         TableDefinition table = answer.Value.Clone();
@@ -156,6 +189,9 @@ internal sealed class FakePartitions : IPartitionChannel
         Settle(table);
         return OnTableChanged(new CatalogResponse { Table = table });
     }
+
+    private static CatalogResponse Refusal(ApiError error) => CatalogResponse.Failed(
+        new RequestError { Fate = RequestFate.Refused, Type = error.Type, Message = error.Message });
 
     /// <summary>The recovery window starts at once, as if the first base copy had.</summary>
     private Outcome<TableDefinition> Protect(CatalogEdit edit, ProtectTableChange change)
@@ -260,6 +296,11 @@ internal sealed class FakePartitions : IPartitionChannel
             Map = new PartitionMap(cluster.Groups.Select(range => (range.Group, range.LowHash))),
             Tables = CatalogTables.Empty.With([], tables),
             Regions = edit.ReadRegions(),
+            Identities = edit.ReadIdentities(),
+            Access = AccessRecords.Empty.With([], [.. _state
+                .Where(entry => entry.Key.StartsWith(
+                    Convert.ToHexString([(byte)CatalogRecord.Access]), StringComparison.Ordinal))
+                .Select(entry => AccessRecord.Parser.ParseFrom(entry.Value))]),
             Nodes = System.Collections.Frozen.FrozenDictionary.ToFrozenDictionary(edit.ReadNodes(), node => node.Id),
             Recovery = edit.ReadRecovery(),
             Jobs = [.. edit.ReadRecovery().OpenJobs.Select(edit.FindJob).OfType<Job>()],

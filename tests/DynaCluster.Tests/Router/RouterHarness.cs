@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Text;
 using DynaCluster.Expressions;
 using DynaCluster.Model.Errors;
@@ -85,7 +84,8 @@ internal sealed class RouterHarness
         try
         {
             ApiError? error = await served.ExecuteAsync(
-                new RequestBody(Encoding.UTF8.GetBytes(json)), response, CancellationToken.None);
+                new RequestBody(Encoding.UTF8.GetBytes(json)), response, RequestAccess.Unchecked(operation),
+                CancellationToken.None);
             return (error, Encoding.UTF8.GetString(response.Written.Span));
         }
         catch (ApiException refused)

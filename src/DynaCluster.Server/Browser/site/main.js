@@ -27,9 +27,11 @@ async function signOut() {
 }
 
 function SignIn({ done }) {
-  async function signIn({ id, secret }) {
-    session.key = await makeKey(id.trim(), secret.trim())
-    await dynamo('ListTables', { Limit: 1 })
+  async function signIn({ id, secret, token }) {
+    session.key = await makeKey(id.trim(), secret.trim(), token.trim())
+    await dynamo('ListTables', { Limit: 1 }).catch((error) => {
+      if (error.name !== 'AccessDeniedException') throw error // a denial proves that the key is valid
+    })
     await keepKey(session.key)
     done(session.key)
   }
@@ -44,6 +46,7 @@ function SignIn({ done }) {
       <${Field} label="Access key ID" name="id" autocomplete="username" size="26" required />
       <${Field} label="Secret access key" name="secret" type="password" autocomplete="current-password" size="42"
         required />
+      <${Field} label="Session token (optional)" name="token" type="password" autocomplete="off" size="20" />
       <button class="primary">Sign in</button>
     </div><//>
     <p class="quiet">This browser stores the secret until you sign out.

@@ -5,8 +5,8 @@ const hash = async (text) => hex(await crypto.subtle.digest('SHA-256', utf8(text
 const hmac = (key, text) => crypto.subtle.sign('HMAC', key, utf8(text))
 const importKey = (bytes) => crypto.subtle.importKey('raw', bytes, { name: 'HMAC', hash: 'SHA-256' }, false, ['sign'])
 
-/** @type {(id: string, secret: string) => Promise<AccessKey>} */
-export const makeKey = async (id, secret) => ({ id, secret: await importKey(utf8('AWS4' + secret)) })
+/** @type {(id: string, secret: string, token?: string) => Promise<AccessKey>} */
+export const makeKey = async (id, secret, token) => ({ id, token, secret: await importKey(utf8('AWS4' + secret)) })
 
 /**
  * The headers that sign a POST to this page's host.
@@ -16,14 +16,17 @@ export const makeKey = async (id, secret) => ({ id, secret: await importKey(utf8
 export async function sign(key, { region, service, target, body }) {
   const date = new Date().toISOString().replace(/[-:]|\.\d+/g, '')
   const scope = [date.slice(0, 8), region, service, 'aws4_request']
-  const names = 'host;x-amz-date;x-amz-target'
-  const headers = `host:${location.host}\nx-amz-date:${date}\nx-amz-target:${target}\n`
+  const session = key.token ? { 'x-amz-security-token': key.token } : {}
+  const signed = { host: location.host, 'x-amz-date': date, ...session, 'x-amz-target': target }
+  const names = Object.keys(signed).join(';')
+  const headers = Object.entries(signed).map(([name, value]) => `${name}:${value}\n`).join('')
   const canonical = await hash(['POST', '/', '', headers, names, await hash(body)].join('\n'))
   let derived = key.secret
   for (const part of scope) derived = await importKey(await hmac(derived, part))
   const signature = hex(await hmac(derived, ['AWS4-HMAC-SHA256', date, scope.join('/'), canonical].join('\n')))
   const credential = [key.id, ...scope].join('/')
   return {
+    ...session,
     'X-Amz-Date': date,
     Authorization: `AWS4-HMAC-SHA256 Credential=${credential}, SignedHeaders=${names}, Signature=${signature}`,
   }

@@ -2,4 +2,4 @@
 type Value = Record<string, any>
 type Item = Record<string, Value>
 type KeyAttribute = { name: string, type: string, isSort: boolean }
-type AccessKey = { id: string, secret: CryptoKey }
+type AccessKey = { id: string, secret: CryptoKey, token?: string }

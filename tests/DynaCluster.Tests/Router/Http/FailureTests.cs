@@ -94,7 +94,7 @@ public sealed class FailureTests
     private sealed class FailingOperation(Func<ApiError?> end, bool writesFirst = false) : DynamoOperation("Fail")
     {
         public override ValueTask<ApiError?> ExecuteAsync(
-            RequestBody body, ResponseWriter response, CancellationToken token)
+            RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token)
         {
             if (writesFirst)
             {
@@ -110,7 +110,7 @@ public sealed class FailureTests
     private sealed class WaitingOperation() : DynamoOperation("Wait")
     {
         public override async ValueTask<ApiError?> ExecuteAsync(
-            RequestBody body, ResponseWriter response, CancellationToken token)
+            RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token)
         {
             var never = new TaskCompletionSource();
             await never.Task.WaitAsync(token);

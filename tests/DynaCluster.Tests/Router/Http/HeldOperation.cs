@@ -22,7 +22,7 @@ internal sealed class HeldOperation(string name = "Hold", bool isRead = false) :
     }
 
     public override async ValueTask<ApiError?> ExecuteAsync(
-        RequestBody body, ResponseWriter response, CancellationToken token)
+        RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token)
     {
         const int pieceBytes = 1_000;
         byte[] piece = Encoding.ASCII.GetBytes(new string('b', pieceBytes));

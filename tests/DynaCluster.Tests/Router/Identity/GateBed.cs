@@ -21,21 +21,14 @@ namespace DynaCluster.Tests.Router.Identity;
 internal sealed class GateBed : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
-    private readonly Dictionary<string, byte[]> _records = [];
     private readonly DynamoEndpoint _door;
     private readonly Random _random = new(1);
 
     public GateBed(AuthMode mode = AuthMode.On)
     {
-        State = new AccessState(new CatalogView(), new Keyring(KeyringFile), mode, Time);
+        State = new AccessState(Router.Partitions.View, new Keyring(KeyringFile), mode, Time);
         Gate = new Gatekeeper(State, Router.Context.Options);
         _door = new DynamoEndpoint(Router.Context) { Gate = Gate };
-        Apply(edit =>
-        {
-            CatalogChanges.DefineCluster(
-                edit, ClusterDefinitions.Create(Guid.Empty, "us-east-1", "000000000000", 1, Time.GetUtcNow()), null);
-            return null;
-        });
         Writer = Add("writer", ManagedPolicies.FullAccess);
         Reader = Add("reader", ManagedPolicies.ReadOnly);
     }
@@ -69,32 +62,12 @@ internal sealed class GateBed : IDisposable
     });
 
     public ApiError? Change(IdentityChange change)
-        => Apply(edit => CatalogChanges.ChangeIdentities(edit, change, Time.GetUtcNow(), _random));
+        => Apply(edit => new AccessRules(edit, Time.GetUtcNow(), _random).Apply(change));
 
     public ApiError? Register(byte node, uint level) => Apply(edit => CatalogChanges.RegisterNode(
         edit, new() { Node = new NodeDefinition(CatalogBed.Node(node, "a")) { Level = level } }, default).Error);
 
-    public ApiError? Apply(Func<CatalogEdit, ApiError?> rule)
-    {
-        CatalogEdit edit = new(key => _records.GetValueOrDefault(Convert.ToHexString(key))?.AsMemory());
-        if (rule(edit) is { } error)
-        {
-            return error;
-        }
-
-        foreach (CatalogMutation mutation in edit.Mutations)
-        {
-            _records[Convert.ToHexString(mutation.Key)] = mutation.Value!; // these rules delete nothing
-        }
-
-        State.Catalog.Advance(new CatalogSnapshot
-        {
-            Revision = State.Catalog.Current.Revision + 1,
-            Cluster = edit.FindCluster()!, // defined first
-            Identities = edit.ReadIdentities(),
-        });
-        return null;
-    }
+    public ApiError? Apply(Func<CatalogEdit, ApiError?> rule) => Router.Partitions.Apply(rule);
 
     /// <param name="key">Null: it is not signed.</param>
     public HttpRequest Request(
@@ -136,6 +109,7 @@ internal sealed class GateBed : IDisposable
         DefaultHttpContext context = new() { Connection = { RemoteIpAddress = IPAddress.Parse("192.0.2.7") } };
         context.Request.Method = "POST";
         context.Request.Path = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget = path;
+        more = key?.SessionToken is { } token ? [("x-amz-security-token", token), .. more] : more;
         (string, string)[] headers = [("host", "db.example"), ("x-amz-date", SigV4.TimeOf(Time.GetUtcNow())), .. more];
         Array.ForEach(headers, header => context.Request.Headers[header.Item1] = header.Item2);
         context.Request.Headers.Authorization = key is null ? "" : SigV4.Authorize(key, scope, path, headers, payload);

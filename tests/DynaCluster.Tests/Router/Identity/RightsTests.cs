@@ -22,10 +22,11 @@ public sealed class RightsTests : IDisposable
         foreach (string target in OperationTable.Of(_bed.Router.Context).Targets)
         {
             string name = target.Split('.')[1];
-            bool reads = new[] { "Get", "Describe", "List", "Query", "Scan", "Execute" }.Any(name.Contains);
-            Assert.Equal((name, reads ? Right.Read : Right.Write), (name, Rights.Find(name)?.Needs));
+            bool reads = new[] { "Get", "Describe", "List", "Query", "Scan" }.Any(name.Contains);
+            Assert.Equal((name, reads), (name, Rights.Find(name)?.IsReadOnly));
             Assert.Equal(Unsigned, (await _bed.SendAsync(_bed.Request(null, target))).Error);
-            Assert.Equal(!reads, (await _bed.SendAsync(_bed.Request(_bed.Reader, target))).Text.Contains(Denied));
+            DoorAnswer answer = await _bed.SendAsync(_bed.Request(_bed.Reader, target));
+            Assert.Equal((name, !reads && !name.Contains("Execute")), (name, answer.Text.Contains(Denied)));
         }
     }
 

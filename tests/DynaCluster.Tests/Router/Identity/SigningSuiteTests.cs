@@ -67,7 +67,7 @@ public sealed class SigningSuiteTests
 
         SigV4Verifier verifier = new(
             "us-east-1", "service", new FakeTimeProvider(new(2015, 8, 30, 12, 36, 0, default)));
-        SignatureClaim claim = verifier.Inspect(request, new AccessKeys(bed.State, ""));
+        SignatureClaim claim = verifier.Inspect(request, new AccessKeys(bed.State));
         Assert.Null(claim.Error);
         byte[] payload = new byte[CanonicalRequest.HexLength];
         CanonicalRequest.Hash(Encoding.UTF8.GetBytes(parts[1]), payload);

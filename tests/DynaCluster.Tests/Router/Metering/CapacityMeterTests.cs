@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using DynaCluster.Model.Errors;
+using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
-using Xunit;
 
 namespace DynaCluster.Tests.Router.Metering;
 
@@ -10,22 +10,30 @@ public sealed class CapacityMeterTests
     private const string Table = "metered";
 
     [Fact]
-    public void FailedConditionIsChargedByTheLargerItem() => Assert.Equal(
-        3, Charged(meter => meter.Refused(Table, Failed(2049), 1025)));
+    public async Task FailedConditionIsChargedByTheLargerItem()
+        => Assert.Equal(3, await ChargedAsync(ApiErrors.ConditionalCheckFailed(default), 2049, 1025));
 
     [Fact]
-    public void FailedConditionOnAMissingItemIsChargedOneUnit() => Assert.Equal(
-        1, Charged(meter => meter.Refused(Table, Failed(0), 0)));
+    public async Task FailedConditionOnAMissingItemIsChargedOneUnit()
+        => Assert.Equal(1, await ChargedAsync(ApiErrors.ConditionalCheckFailed(default), 0, 0));
 
     [Fact]
-    public void OtherRefusalsAreFree() => Assert.Equal(
-        0, Charged(meter => meter.Refused(Table, ApiErrors.WriteThrottled(), 5000)));
+    public async Task OtherRefusalsAreFree()
+        => Assert.Equal(0, await ChargedAsync(ApiErrors.UpdateOperandType(), 0, 5000));
 
-    private static ApiError Failed(uint bytes) => ApiErrors.ConditionalCheckFailed(default) with { ItemBytes = bytes };
-
-    private static double Charged(Action<CapacityMeter> act)
+    private static async Task<double> ChargedAsync(ApiError refusal, uint storedBytes, int sentBytes)
     {
-        using var meter = new CapacityMeter();
+        RouterHost host = new();
+        await host.CallAsync("CreateTable", $$"""
+            {"TableName":"{{Table}}","BillingMode":"PAY_PER_REQUEST",
+             "KeySchema":[{"AttributeName":"k","KeyType":"HASH"}],
+             "AttributeDefinitions":[{"AttributeName":"k","AttributeType":"S"}]}
+            """);
+        host.Partitions.OnWrite = _ => new WriteResponse
+        {
+            Error = new() { Fate = RequestFate.Refused, Type = refusal.Type, Message = refusal.Message },
+            SizeBefore = storedBytes,
+        };
         double units = 0;
         using var listener = new MeterListener
         {
@@ -45,7 +53,10 @@ public sealed class CapacityMeterTests
             }
         });
         listener.Start();
-        act(meter);
+        DoorAnswer answer = await host.CallAsync("PutItem", $$$"""
+            {"TableName":"{{{Table}}}","Item":{"k":{"S":"a"},"v":{"S":"{{{new string('v', sentBytes)}}}"} } }
+            """);
+        Assert.Equal(refusal.Type, answer.Error);
         return units;
     }
 }

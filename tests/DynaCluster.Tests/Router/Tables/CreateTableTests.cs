@@ -214,7 +214,6 @@ public sealed class CreateTableTests
     [InlineData(
         "SSESpecification", "{\"Enabled\":true}",
         ". Omit it or set Enabled to false, and keep the data directory on an encrypted volume")]
-    [InlineData("ResourcePolicy", "\"{}\"", "")]
     public async Task A_member_of_a_later_version_is_refused_by_name(string member, string value, string advice)
     {
         DoorAnswer answer = await CreateAsync($"{Simple},{OnDemand},\"{member}\":{value}");

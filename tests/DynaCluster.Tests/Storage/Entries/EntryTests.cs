@@ -1,6 +1,6 @@
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
-using Xunit;
+using DynaCluster.Storage.Records;
 
 namespace DynaCluster.Tests.Storage.Entries;
 
@@ -113,10 +113,14 @@ public sealed class EntryTests
     public void Hazard18_an_entry_for_newer_readers_is_refused()
     {
         byte[] entry = Barrier();
-        entry[2] = 5;
+        entry[2] = 6;
         Assert.Contains("Start the newer version",
             Assert.Throws<UnreadableEntryException>(() => new EntryReader(entry)).Message);
     }
+
+    [Fact]
+    public void HazardS02_Storage_recognizes_the_catalog_records_that_need_a_newer_reader()
+        => Assert.Equal(RecordKinds.AccessRecordMark, (byte)DynaCluster.Placement.Catalog.CatalogRecord.Access);
 
     [Fact]
     public void Hazard18_a_newer_format_that_this_reader_may_read_is_read()

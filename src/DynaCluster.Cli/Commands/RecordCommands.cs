@@ -1,0 +1,63 @@
+using System.CommandLine;
+using DynaCluster.Cli.Views;
+using DynaCluster.Client.Admin;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Cli.Commands;
+
+/// <summary>The commands that users, groups, roles, policies and networks share.</summary>
+internal sealed class RecordCommands(CliContext context, AccessKind kind)
+{
+    public AccessRunner Run { get; } = new(context);
+
+    public string Word { get; } = kind.ToString().ToLowerInvariant();
+
+    public Argument<string> Name { get; } = new("NAME")
+    {
+        Description = $"Name of the {kind.ToString().ToLowerInvariant()}.",
+    };
+
+    public Command List(string description) => Run.Bind(
+        new("list", description) { Run.Json },
+        async (client, _, parsed, token) =>
+        {
+            ListAccessResponse all = await client.ListAccessAsync(kind, null, token);
+            Run.Show(parsed, all, IdentityView.Of(kind, all.Records));
+        });
+
+    public Command Show(string description) => Run.Bind(
+        new("show", description) { Name, Run.Json },
+        async (client, status, parsed, token) =>
+        {
+            AccessRecord record = await FindAsync(client, parsed, token) ?? throw new CliException(
+                $"There is no {Word} {NameOf(parsed)}. Run the list command to see the names.");
+            context.WriteLine(parsed.GetValue(Run.Json)
+                ? AccessRunner.JsonOf(record)
+                : Terminal.PlainLines(IdentityView.Describe(record, status.Account)));
+        });
+
+    public Command Delete(string description) => Run.Bind(
+        new("delete", description) { Name },
+        (client, _, parsed, token) => ChangeAsync(client, parsed, new() { Action = AccessAction.Delete }, token));
+
+    public async Task<AccessRecord?> FindAsync(AdminClient client, ParseResult parsed, CancellationToken token)
+        => (await client.ListAccessAsync(kind, NameOf(parsed), token)).Records.SingleOrDefault();
+
+    /// <summary>Fills in the record's kind and name, applies the change and reports it.</summary>
+    public async Task ChangeAsync(AdminClient client, ParseResult parsed, AccessChange change, CancellationToken token)
+    {
+        change.Record ??= new AccessRecord();
+        (change.Record.Kind, change.Record.Name) = (kind, NameOf(parsed));
+        Run.Report(await client.ChangeAccessAsync(change, token), change.Action switch
+        {
+            AccessAction.Create => $"Created the {Word} {NameOf(parsed)}.",
+            AccessAction.Update => $"Updated the {Word} {NameOf(parsed)}.",
+            AccessAction.Delete => $"Deleted the {Word} {NameOf(parsed)}.",
+            _ => $"Revoked all current sessions of the {Word} {NameOf(parsed)}.",
+        });
+    }
+
+    private string NameOf(ParseResult parsed) => kind == AccessKind.Policy
+        ? RecordOptions.PolicyName(parsed.GetRequiredValue(Name))
+        : parsed.GetRequiredValue(Name);
+}

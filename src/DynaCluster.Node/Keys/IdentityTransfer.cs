@@ -1,0 +1,115 @@
+using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using DynaCluster.Protocol.Security;
+using Google.Protobuf;
+
+namespace DynaCluster.Node.Keys;
+
+/// <summary>Exports all identities with their ids and keys, and imports them into another cluster.</summary>
+internal sealed class IdentityTransfer(KeyEditor editor)
+{
+    private const uint Format = 1;
+
+    /// <summary>An import is stored in several log entries of about this size.</summary>
+    private const int BatchBytes = 256 * 1024;
+
+    /// <summary>Each kind refers only to earlier ones.</summary>
+    private static readonly AccessKind[] s_order =
+        [AccessKind.Network, AccessKind.Policy, AccessKind.Group, AccessKind.User, AccessKind.Role];
+
+    public IdentityExport Export()
+    {
+        CatalogSnapshot catalog = editor.State.Catalog.Current;
+        return new IdentityExport
+        {
+            Format = Format,
+            Records =
+            {
+                s_order.SelectMany(kind
+                    => kind == AccessKind.User ? editor.State.DirectoryOf(catalog).All(kind) : catalog.Access.Of(kind)),
+            },
+            Keys =
+            {
+                catalog.Identities.Users.SelectMany(static user => user.Keys, (user, key) => new ExportedKey
+                {
+                    User = user.Name,
+                    KeyId = key.Id,
+                    Secret = editor.State.Keyring.Open(key) ?? "",
+                    Disabled = key.Disabled,
+                    CreatedAtMs = key.CreatedAtMs,
+                }),
+            },
+        };
+    }
+
+    public async Task<ApiError?> ImportAsync(IdentityExport export, RequestOrigin? origin, CancellationToken token)
+    {
+        ExportedKey[] keys = [.. export.Keys.Where(static key => key.Secret.Length > 0)];
+        Outcome<ulong> sealing = Check(export, keys) is { } invalid ? invalid : await editor.SealingKeyAsync(token);
+        if (sealing.Error is not null)
+        {
+            return sealing.Error;
+        }
+
+        ILookup<string, AccessKeyDefinition> sealedKeys = keys.ToLookup(static key => key.User, key
+            => new AccessKeyDefinition(editor.State.Keyring.Seal(new(key.KeyId, key.Secret), sealing.Value))
+            {
+                Disabled = key.Disabled,
+                CreatedAtMs = key.CreatedAtMs,
+            });
+        AccessChange[] changes = [.. export.Records.OrderBy(static record => Array.IndexOf(s_order, record.Kind))
+            .Select(record => new AccessChange
+            {
+                Action = AccessAction.Import,
+                Record = record,
+                Keys = { record.Kind == AccessKind.User ? sealedKeys[record.Name] : [] },
+            })];
+        ApiError? error = TryOut(changes);
+        foreach (AccessChanges batch in Batches(changes))
+        {
+            error ??= await editor.ChangeAsync(new IdentityChange { Access = batch }, origin, token);
+        }
+
+        return error;
+    }
+
+    private static IEnumerable<AccessChanges> Batches(AccessChange[] changes)
+    {
+        int bytes = 0;
+        return changes.GroupBy(change => (bytes += change.CalculateSize()) / BatchBytes)
+            .Select(static batch => new AccessChanges { Changes = { batch } });
+    }
+
+    private ApiError? Check(IdentityExport export, ExportedKey[] keys)
+    {
+        HashSet<string> users =
+            [.. export.Records.Where(static one => one.Kind == AccessKind.User).Select(static one => one.Name)];
+        return export.Format != Format
+                ? ApiErrors.Validation(
+                    $"The file has format {export.Format}, but this version reads format {Format}. Use a file from "
+                    + "`dyna users export`, and the version that wrote it or a later one.")
+            : Array.Find(keys, key => !users.Contains(key.User)) is { } stray
+                ? ApiErrors.Validation($"The file has a key of the user {stray.User}, but not that user.")
+            : keys.Select(key => editor.CheckKey(new AccessCredentials(key.KeyId, key.Secret)))
+                .FirstOrDefault(static error => error is not null);
+    }
+
+    /// <summary>Applies the rules to this node's copy of the catalog, without storing anything.</summary>
+    private ApiError? TryOut(AccessChange[] changes)
+    {
+        CatalogSnapshot catalog = editor.State.Catalog.Current;
+        long bytes = Enum.GetValues<AccessKind>().SelectMany(catalog.Access.Of).Sum(static one => one.CalculateSize());
+        CatalogEdit edit = new(key => ((CatalogRecord)key[0] switch
+        {
+            CatalogRecord.Cluster => catalog.Cluster,
+            CatalogRecord.Counters => new CatalogCounters { AccessBytes = bytes },
+            CatalogRecord.Identities => catalog.Identities,
+            CatalogRecord.Access
+                => catalog.Access.Find((AccessKind)key[1], System.Text.Encoding.UTF8.GetString(key[2..])),
+            _ => (IMessage?)null,
+        })?.ToByteArray().AsMemory());
+        return new AccessRules(edit, editor.State.Time.GetUtcNow(), new Random(0))
+            .Apply(new IdentityChange { Access = new AccessChanges { Changes = { changes } } });
+    }
+}

@@ -1,0 +1,93 @@
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Policies.Evaluation;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Placement.Identity;
+
+/// <summary>A resource that a request names, as found in one snapshot of the catalog.</summary>
+/// <param name="Arn">What policies are matched against.</param>
+public sealed record AccessResource(string Arn)
+{
+    private const int ArnLengthMax = 1283;
+
+    /// <summary>The table that the resource is, or belongs to; null for other resources.</summary>
+    public string? TableName { get; private init; }
+
+    /// <summary>The table with that name; null if there is none.</summary>
+    public TableEntry? Table { get; private init; }
+
+    /// <summary>Null unless the resource is a stream that exists.</summary>
+    public StreamDefinition? Stream { get; private init; }
+
+    /// <summary>Null unless the resource is a role that exists.</summary>
+    public AccessRecord? Role { get; private init; }
+
+    /// <summary>The resource policy or trust policy that applies.</summary>
+    public AttachedPolicy? Policy { get; private init; }
+
+    public IReadOnlyList<TableTag> Tags { get; private init; } = [];
+
+    /// <summary>Operations accept several spellings of a table's ARN, so this reduces them to one.</summary>
+    /// <param name="text">An ARN, a table's name, or *.</param>
+    /// <returns>Null if no resource can have that name.</returns>
+    public static AccessResource? Find(string text, CatalogSnapshot catalog, AccessDirectory directory)
+    {
+        if (text.Length is 0 or > ArnLengthMax)
+        {
+            return null;
+        }
+
+        if (!text.StartsWith("arn:", StringComparison.Ordinal))
+        {
+            return text == "*" ? new AccessResource(text) : OfTable(text.Split('/', 3), catalog, directory);
+        }
+
+        return text.Split(':', 6) switch
+        {
+            [_, _, "dynamodb", var region, var account, var path] when region == directory.Region
+                && account == directory.Account && path.Split('/', 4) is ["table", _, ..] parts
+                => OfTable(parts[1..], catalog, directory),
+            [_, "aws", "iam", "", var account, var path] when account == directory.Account
+                && path.Split('/') is ["role", .., var name]
+                => OfRole(name, directory),
+            _ => new AccessResource(text),
+        };
+    }
+
+    /// <param name="path">The table's name, and optionally a type and a name below it.</param>
+    private static AccessResource OfTable(string[] path, CatalogSnapshot catalog, AccessDirectory directory)
+    {
+        TableEntry? table = catalog.Find(path[0]);
+        AccessResource resource =
+            new(directory.TableArn(string.Join('/', path))) { TableName = path[0], Table = table };
+        return path switch
+        {
+            [_] or [_, "index", _] when table is not null => resource with
+            {
+                Policy = directory.PolicyOf(AccessKind.TablePolicy, table.Definition.Id),
+                Tags = table.Definition.Tags,
+            },
+            [_, "stream", var label] when catalog.FindStream(path[0], label) is { } stream => resource with
+            {
+                Stream = stream,
+                Policy = directory.PolicyOf(AccessKind.StreamPolicy, stream.Id),
+                Tags = stream.Tags,
+            },
+            _ => resource,
+        };
+    }
+
+    /// <summary>A role that does not exist trusts nobody.</summary>
+    private static AccessResource OfRole(string name, AccessDirectory directory)
+    {
+        AccessRecord? role = directory.Find(AccessKind.Role, name);
+        return new AccessResource($"arn:aws:iam::{directory.Account}:role/{name}")
+        {
+            Role = role,
+            Policy = role is null
+                ? new AttachedPolicy("missing role", PolicyLayer.Trust, Policies.Documents.PolicyDocument.Empty)
+                : AccessDirectory.TrustOf(role),
+            Tags = [.. role?.Tags.Select(static tag => new TableTag { Key = tag.Key, Value = tag.Value }) ?? []],
+        };
+    }
+}

@@ -1,0 +1,239 @@
+using System.Collections.Frozen;
+using System.Text.Json;
+using DynaCluster.Policies.Conditions;
+using DynaCluster.Policies.Patterns;
+using DynaCluster.Policies.Vocabulary;
+
+namespace DynaCluster.Policies.Documents;
+
+/// <summary>Validates and compiles one policy document. Every fault is a <see cref="PolicyException"/>.</summary>
+internal sealed class PolicyParser(PolicyKind kind)
+{
+    public const string DefaultVersion = "2008-10-17";
+
+    private const string VersionWithVariables = "2012-10-17";
+
+    /// <summary>Bounds the work for each character that a pattern is matched against.</summary>
+    private const int InnerSegmentLengthMax = 128;
+
+    /// <summary>Operations that have no action of their own, which policies often list all the same.</summary>
+    private static readonly string[] s_compositeOperations =
+    [
+        "dynamodb:TransactWriteItems", "dynamodb:TransactGetItems", "dynamodb:ExecuteStatement",
+        "dynamodb:BatchExecuteStatement", "dynamodb:ExecuteTransaction", "dynamodb:ConditionCheck",
+    ];
+
+    private readonly List<string> _warnings = [];
+    private bool _hasVariables;
+
+    public PolicyDocument Parse(PolicyNode root)
+    {
+        root.AsObject("Version", "Id", "Statement")["Id"]?.AsString();
+        _hasVariables = (root["Version"]?.AsString() ?? DefaultVersion) switch
+        {
+            VersionWithVariables => true,
+            DefaultVersion => false,
+            _ => throw root["Version"]!.Fault($"The version must be {VersionWithVariables} or {DefaultVersion}"),
+        };
+        HashSet<string> ids = [];
+        List<PolicyStatement> statements = [];
+        foreach (PolicyNode node in Required(root, "Statement").AsList())
+        {
+            statements.Add(ParseStatement(node, statements.Count + 1));
+            if (node["Sid"] is { Text.Length: > 0 } id && !ids.Add(id.Text))
+            {
+                throw id.Fault("The Statement Ids in the policy are not unique");
+            }
+
+            _warnings.AddRange(PolicyAdvice.Of(statements[^1], node["NotAction"] is not null)
+                .Select(advice => $"Statement {statements[^1].Label}: {advice}"));
+        }
+
+        return new PolicyDocument(statements) { Warnings = _warnings };
+    }
+
+    private static PolicyNode Required(PolicyNode owner, string name)
+        => owner[name] ?? throw owner.Fault($"Missing required field {name}");
+
+    /// <summary>Finds an element or its negation, such as Action or NotAction.</summary>
+    private static PolicyNode Either(PolicyNode owner, string name) => owner["Not" + name] is not { } negated
+        ? Required(owner, name)
+        : owner[name] is null ? negated : throw negated.Fault($"A statement cannot have both {name} and Not{name}");
+
+    private static T Compile<T>(PolicyNode node, Func<T> compile)
+    {
+        try
+        {
+            return compile();
+        }
+        catch (FormatException e)
+        {
+            throw node.Fault(e.Message.TrimEnd('.'));
+        }
+    }
+
+    private static List<PrincipalName> ParsePrincipals(PolicyNode node)
+    {
+        if (node.Kind == JsonTokenType.StartObject && node.Children.Find(static one => one.Name != "AWS") is { } other)
+        {
+            throw new PolicyException(
+                $"{other.Name} principals are not supported. Name users and roles under AWS", other.Position)
+            {
+                IsOfPrincipal = true,
+            };
+        }
+
+        IReadOnlyList<PolicyNode> names = node.Text == "*" ? [node] : Required(node.AsObject(), "AWS").AsList();
+        return [.. names.Select(static name => PrincipalName.Parse(name.AsString()) is { } parsed
+            ? parsed with { Position = name.Position }
+            : throw new PolicyException(
+                "A principal must be *, the account, or the ARN of a user, role or role session", name.Position)
+            {
+                IsOfPrincipal = true,
+            })];
+    }
+
+    private PolicyStatement ParseStatement(PolicyNode node, int number)
+    {
+        node.AsObject(
+            "Sid", "Effect", "Principal", "NotPrincipal", "Action", "NotAction", "Resource", "NotResource",
+            "Condition");
+        if (node["NotPrincipal"] is { } excluded)
+        {
+            throw excluded.Fault(
+                "NotPrincipal is not supported. Use the principal * with the condition ArnNotEquals on "
+                + "aws:PrincipalArn");
+        }
+
+        PolicyNode? prohibited = kind == PolicyKind.Identity ? node["Principal"]
+            : kind == PolicyKind.Trust ? node["Resource"] ?? node["NotResource"]
+            : null;
+        if (prohibited is not null)
+        {
+            throw prohibited.Fault($"{kind} policies cannot have the field {prohibited.Name}");
+        }
+
+        PolicyNode effect = Required(node, "Effect");
+        FrozenSet<PolicyAction> actions = ParseActions(Either(node, "Action"));
+        return new PolicyStatement
+        {
+            Label = node["Sid"]?.AsString() is { Length: > 0 } id ? id : $"{number}",
+            IsDenial = effect.AsString() is "Allow" or "Deny"
+                ? effect.Text == "Deny"
+                : throw effect.Fault("The effect must be Allow or Deny"),
+            Actions = actions,
+            Principals = kind == PolicyKind.Identity ? [] : ParsePrincipals(Required(node, "Principal")),
+            Resources = kind == PolicyKind.Trust ? [] : [.. Either(node, "Resource").AsList().Select(ParseResource)],
+            IsNotResource = node["NotResource"] is not null,
+            Conditions = [.. node["Condition"]?.AsObject().Children.SelectMany(
+                block => ParseConditions(block, actions)) ?? []],
+        };
+    }
+
+    private FrozenSet<PolicyAction> ParseActions(PolicyNode element)
+    {
+        HashSet<PolicyAction> listed = [];
+        foreach (PolicyNode node in element.AsList())
+        {
+            string text = node.AsString();
+            string service = text.Split(':')[0].ToLowerInvariant();
+            if (text != "*" && (text.Split(':') is not [{ Length: > 0 }, { Length: > 0 }]
+                || !service.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')))
+            {
+                throw node.Fault("An action must be * or have the form service:Name");
+            }
+
+            PolicyAction[] found = Expand(text);
+            listed.UnionWith(found);
+            if (found.Length > 0 || service is not ("dynamodb" or "dynacluster"))
+            {
+                continue;
+            }
+
+            Glob pattern = Glob.Of([(text.ToUpperInvariant(), false)]);
+            _warnings.Add(s_compositeOperations.Any(name => pattern.Matches(name.ToUpperInvariant()))
+                ? $"{text} has no effect, as in DynamoDB. Transactions and PartiQL statements need the actions of "
+                    + $"their parts, such as dynamodb:PutItem or dynamodb:PartiQLSelect ({node.Position})."
+                : throw node.Fault($"There is no action {text}"));
+        }
+
+        return (element.Name == "Action" ? listed : PolicyAction.All.Except(listed)).ToFrozenSet();
+    }
+
+    private static PolicyAction[] Expand(string text)
+    {
+        Glob pattern = Glob.Of([(text.ToUpperInvariant(), false)]);
+        return pattern.HasWildcard ? [.. PolicyAction.All.Where(one => pattern.Matches(one.Name.ToUpperInvariant()))]
+            : PolicyAction.Find(text) is { } action ? [action]
+            : [];
+    }
+
+    private ArnPattern ParseResource(PolicyNode node)
+    {
+        ArnPattern pattern = new(Compile(node, () => ParseTemplate(node.AsString())));
+        return node.Text == "*" || (node.Text.StartsWith("arn:", StringComparison.Ordinal)
+            && (pattern.Fields.Length == ArnPattern.FieldCount || node.Text.EndsWith('*')))
+            ? pattern
+            : throw node.Fault("A resource must be * or an ARN, such as arn:aws:dynamodb:*:*:table/NAME");
+    }
+
+    private Template ParseTemplate(string text)
+    {
+        if (!_hasVariables && text.Contains("${", StringComparison.Ordinal))
+        {
+            throw new FormatException($"Policy variables need \"Version\": \"{VersionWithVariables}\"");
+        }
+
+        Template template = Template.Parse(text);
+        return template.Outline.InnerLengthMax <= InnerSegmentLengthMax ? template : throw new FormatException(
+            $"A pattern can have at most {InnerSegmentLengthMax} characters between two wildcards or variables");
+    }
+
+    private IEnumerable<Condition> ParseConditions(PolicyNode block, FrozenSet<PolicyAction> actions)
+    {
+        ConditionOperator comparison = ConditionOperator.Find(block.Name!) // it is a member
+            ?? throw block.Fault($"There is no condition operator {block.Name}");
+        foreach (PolicyNode node in block.AsObject().Children)
+        {
+            ConditionKey key = ParseKey(node, actions);
+            if (!comparison.Fits(key))
+            {
+                throw node.Fault($"{comparison.Text} cannot be used with {key.Text}, whose values have another type");
+            }
+
+            IReadOnlyList<PolicyNode> values = node.AsList();
+            yield return new Condition(comparison, key, [.. values.Select(static value => value.Text)],
+            [
+                .. values.Select(value => value.Kind
+                    is JsonTokenType.String or JsonTokenType.Number or JsonTokenType.True or JsonTokenType.False
+                    ? Compile(value, () => comparison.Compile(value.Text, ParseTemplate))
+                    : throw value.Fault("A string, number or boolean is expected")),
+            ]);
+        }
+    }
+
+    /// <summary>A misspelled key must not pass as absent, because ForAllValues and IfExists would then hold.</summary>
+    private ConditionKey ParseKey(PolicyNode node, FrozenSet<PolicyAction> actions)
+    {
+        string text = node.Name!; // it is a member
+        if (ConditionKey.Find(text) is { } key)
+        {
+            return key;
+        }
+
+        if (actions.Any(static action => action.Service != "s3"))
+        {
+            throw node.Fault($"The condition key {text} is not supported" + (
+                text.Equals("aws:SourceVpc", StringComparison.OrdinalIgnoreCase)
+                    ? ". Use aws:SourceVpce with the name of a network"
+                    : ""));
+        }
+
+        if (actions.Count > 0)
+        {
+            _warnings.Add($"No import or export has the condition key {text} ({node.Position}).");
+        }
+
+        return new ConditionKey(ConditionName.Foreign, text);
+    }
+}

@@ -1,0 +1,43 @@
+using DynaCluster.Policies.Conditions;
+using DynaCluster.Policies.Vocabulary;
+
+namespace DynaCluster.Policies.Documents;
+
+/// <summary>Examines whom and what a policy can apply to, without a request.</summary>
+public static class PolicyScope
+{
+    /// <summary>Finds an Allow for everyone that no condition limits to certain callers or networks.</summary>
+    public static PolicyStatement? FindPublic(PolicyDocument document) => document.Statements.FirstOrDefault(
+        static statement => !statement.IsDenial && !statement.Conditions.Any(LimitsCallers)
+            && statement.Principals.Any(static principal => principal.Kind == PrincipalKind.Everyone));
+
+    /// <summary>Finds a statement that applies neither to a resource nor to anything below it.</summary>
+    public static PolicyStatement? FindUnrelated(PolicyDocument document, string arn)
+        => document.Statements.FirstOrDefault(statement
+            => !statement.IsNotResource && !statement.Resources.Any(pattern => pattern.MayCover(arn)));
+
+    /// <summary>Finds the statements that name DynamoDB resources of another region or account.</summary>
+    public static IEnumerable<PolicyStatement> FindForeign(PolicyDocument document, string region, string account)
+        => document.Statements.Where(statement => statement.Resources.Any(pattern
+            => pattern.Fields is [_, _, { Outline.Prefix: "dynamodb" }, var ofRegion, var ofAccount, var rest]
+                && !rest.Outline.Prefix.StartsWith("global-table", StringComparison.Ordinal)
+                && !(ofRegion.Outline.Matches(region) && ofAccount.Outline.Matches(account))));
+
+    /// <summary>The networks that conditions on aws:SourceVpce name literally.</summary>
+    public static IEnumerable<string> NetworksOf(PolicyDocument document) => document.Statements
+        .SelectMany(static statement => statement.Conditions)
+        .Where(static one => one is { Key.Name: ConditionName.SourceVpce, Operator.Kind: OperandKind.String })
+        .SelectMany(static one => one.Values).Where(static name => !name.AsSpan().ContainsAny("*?$")).Distinct();
+
+    private static bool LimitsCallers(Condition condition) => condition.Operator.RequiresMatch
+        && condition.Key.Name is ConditionName.PrincipalArn or ConditionName.PrincipalAccount or ConditionName.UserId
+            or ConditionName.UserName or ConditionName.PrincipalTag or ConditionName.SourceVpce
+            or ConditionName.SourceIp or ConditionName.VpcSourceIp
+        && condition.Values.All(value => condition.Operator.Kind == OperandKind.IpAddress
+            ? AddressRange.Parse(value)?.PrefixLength > 0
+            : IsSpecific(value, condition.Key.Name == ConditionName.PrincipalArn));
+
+    /// <summary>An ARN must have its account, and any other value must begin with literal text.</summary>
+    private static bool IsSpecific(string value, bool isArn)
+        => (isArn ? value.Split(':').ElementAtOrDefault(4) : value) is [not ('*' or '?' or '$'), ..];
+}

@@ -1,0 +1,56 @@
+using DynaCluster.Policies.Conditions;
+using DynaCluster.Policies.Patterns;
+using DynaCluster.Policies.Vocabulary;
+
+namespace DynaCluster.Policies.Documents;
+
+/// <summary>A compiled statement of a policy. Immutable.</summary>
+public sealed class PolicyStatement
+{
+    /// <summary>The statement's Sid, or else its number from 1.</summary>
+    public required string Label { get; init; }
+
+    public required bool IsDenial { get; init; }
+
+    /// <summary>The actions that the statement applies to, with NotAction resolved.</summary>
+    public required IReadOnlySet<PolicyAction> Actions { get; init; }
+
+    /// <summary>Empty in a policy that is attached to an identity.</summary>
+    public IReadOnlyList<PrincipalName> Principals { get; init; } = [];
+
+    /// <summary>Empty in a trust policy, which applies to its role.</summary>
+    internal ArnPattern[] Resources { get; init; } = [];
+
+    internal bool IsNotResource { get; init; }
+
+    internal Condition[] Conditions { get; init; } = [];
+
+    internal bool HasResourceVariables => Array.Exists(Resources, static pattern => pattern.HasVariables);
+
+    internal bool Covers(string resource, ConditionContext context)
+    {
+        foreach (ArnPattern pattern in Resources)
+        {
+            if (pattern.Matches(resource, context))
+            {
+                return !IsNotResource;
+            }
+        }
+
+        return IsNotResource || Resources.Length == 0;
+    }
+
+    /// <returns>Null if all conditions hold.</returns>
+    internal Condition? FindUnmet(ConditionContext context)
+    {
+        foreach (Condition condition in Conditions)
+        {
+            if (!condition.Holds(context, IsDenial))
+            {
+                return condition;
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,70 @@
+using DynaCluster.Policies.Documents;
+
+namespace DynaCluster.Policies.Evaluation;
+
+/// <summary>The part that a policy plays in a decision.</summary>
+public enum PolicyLayer
+{
+    Identity,
+    Boundary,
+    Session,
+    Resource,
+    Trust,
+}
+
+/// <summary>A policy together with the way in which it applies.</summary>
+/// <param name="Name">Identifies the policy in an explanation.</param>
+public sealed record AttachedPolicy(string Name, PolicyLayer Layer, PolicyDocument Document)
+{
+    /// <summary>The id that each user or role of the Principal elements had when the policy was stored, by ARN.
+    /// </summary>
+    public IReadOnlyDictionary<string, string>? PrincipalIds { get; init; }
+}
+
+/// <summary>The root, a user or a role session, with the policies that are attached to it. Immutable.</summary>
+public sealed class Principal
+{
+    /// <summary>Account for the root, User, or Session.</summary>
+    public required PrincipalKind Kind { get; init; }
+
+    public required string Account { get; init; }
+
+    /// <summary>The name of the user or role.</summary>
+    public string Name { get; init; } = "";
+
+    /// <summary>The id of the user or role, which is never reused.</summary>
+    public string Id { get; init; } = "";
+
+    /// <summary>Empty unless the principal is a role session.</summary>
+    public string SessionName { get; init; } = "";
+
+    /// <summary>When its temporary credentials were issued; null for an access key.</summary>
+    public DateTimeOffset? IssuedAt { get; init; }
+
+    /// <summary>If a key appears twice, the first one applies.</summary>
+    public IReadOnlyList<KeyValuePair<string, string>> Tags { get; init; } = [];
+
+    public IReadOnlyList<AttachedPolicy> Policies { get; init; } = [];
+
+    public string Arn => field ??= Kind == PrincipalKind.Session
+        ? $"arn:aws:sts::{Account}:assumed-role/{Name}/{SessionName}"
+        : IdentityArn;
+
+    /// <summary>The value of aws:PrincipalArn, which for a session is the ARN of its role.</summary>
+    public string IdentityArn => field ??= $"arn:aws:iam::{Account}:" + Kind switch
+    {
+        PrincipalKind.Account => "root",
+        PrincipalKind.User => $"user/{Name}",
+        _ => $"role/{Name}",
+    };
+
+    /// <summary>The value of aws:userid.</summary>
+    public string UserId => field ??= Kind switch
+    {
+        PrincipalKind.Account => Account,
+        PrincipalKind.User => Id,
+        _ => $"{Id}:{SessionName}",
+    };
+
+    public static Principal Root(string account) => new() { Kind = PrincipalKind.Account, Account = account };
+}

@@ -1,0 +1,33 @@
+using DynaCluster.Policies.Conditions;
+using DynaCluster.Policies.Documents;
+using DynaCluster.Policies.Vocabulary;
+
+namespace DynaCluster.Policies.Evaluation;
+
+/// <summary>Explains what one statement contributes to a decision.</summary>
+/// <param name="Mismatch">Why the statement does not apply; null if it does.</param>
+public sealed record StatementResult(AttachedPolicy Policy, PolicyStatement Statement, string? Mismatch)
+{
+    /// <summary>Examines every statement that has the action.</summary>
+    public static IEnumerable<StatementResult> AllOf(
+        Principal principal, PolicyAction action, string resource, AttachedPolicy? resourcePolicy,
+        ConditionContext context)
+        => from policy in resourcePolicy is null ? principal.Policies : principal.Policies.Append(resourcePolicy)
+           from statement in policy.Document.Statements
+           where statement.Actions.Contains(action)
+           let grants = PolicyEvaluator.GrantsOf(principal, policy, statement)
+           select new StatementResult(
+               policy,
+               statement,
+               grants == 0 ? "it names other principals"
+                   : !statement.Covers(resource, context) ? "it names other resources"
+                   : statement.FindUnmet(context) is { } unmet ? Describe(unmet, context.ValuesOf(unmet.Key))
+                   : grants == PolicyEvaluator.Grants.Account && !statement.IsDenial
+                       && policy.Layer == PolicyLayer.Resource
+                       ? "it names the account, which leaves the decision to identity-based policies"
+                   : null);
+
+    private static string Describe(Condition condition, IReadOnlyList<string> values)
+        => $"{condition.Operator.Text} {condition.Key.Text} [{string.Join(", ", condition.Values)}] is false for "
+            + (values.Count == 0 ? "a request without that key" : $"[{string.Join(", ", values)}]");
+}

@@ -1,0 +1,103 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Policies.Documents;
+using Microsoft.AspNetCore.Http;
+
+namespace DynaCluster.Router.Identity;
+
+/// <summary>The validated parameters of AssumeRole or GetSessionToken. Absent ones are null.</summary>
+internal sealed partial record SessionRequest(IQueryCollection Fields)
+{
+    private const int ArnLengthMax = 2048;
+    private const int SessionNameLengthMax = 64;
+    private const int ExternalIdLengthMax = 1224;
+
+    public string? RoleArn => Fields["RoleArn"];
+
+    public string SessionName => Fields["RoleSessionName"].ToString();
+
+    public string? ExternalId => Fields["ExternalId"];
+
+    public string? Policy => Fields["Policy"];
+
+    public int? DurationSeconds { get; private init; }
+
+    /// <summary>The names in PolicyArns.</summary>
+    public string[] Policies { get; private init; } = [];
+
+    public KeyValuePair<string, string>[] Tags { get; private init; } = [];
+
+    /// <summary>The parameters of the protocol and of a presigned URL, and empty lists.</summary>
+    [GeneratedRegex(@"\A(Action|Version|DurationSeconds|X-Amz-.*)\z")]
+    private static partial Regex CommonParameter { get; }
+
+    [GeneratedRegex(@"\A(RoleArn|RoleSessionName|ExternalId|Policy|PolicyArns(\.member\.\d+\.arn)?"
+        + @"|Tags(\.member\.\d+\.(Key|Value))?|TransitiveTagKeys)\z")]
+    private static partial Regex RoleParameter { get; }
+
+    public static Outcome<SessionRequest> Of(IQueryCollection fields, bool isOfRole)
+    {
+        if (fields.FirstOrDefault(field => field.Value.Count > 1
+            || !(CommonParameter.IsMatch(field.Key) || (isOfRole && RoleParameter.IsMatch(field.Key))))
+            is { Key: { } unknown })
+        {
+            return ApiErrors.StsInvalid(
+                $"The parameter {unknown[..Math.Min(unknown.Length, SessionNameLengthMax)]} is repeated or not "
+                + "supported. Remove it from the request.");
+        }
+
+        IEnumerable<string> Members(string start, string end) => fields.Keys.Where(key
+            => key.StartsWith(start, StringComparison.Ordinal) && key.EndsWith(end, StringComparison.Ordinal));
+        SessionRequest request = new(fields)
+        {
+            DurationSeconds = (string?)fields["DurationSeconds"] is not { } text ? null
+                : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int seconds) ? seconds
+                : 0,
+            Policies = [.. Members("PolicyArns.", ".arn").Select(key => fields[key].ToString().Split('/')[^1])],
+            Tags =
+            [
+                .. Members("Tags.", ".Key").Select(key
+                    => KeyValuePair.Create(fields[key].ToString(), fields[key[..^"Key".Length] + "Value"].ToString())),
+            ],
+        };
+        return request.DurationSeconds is < Limits.SessionSecondsMin or > Limits.SessionSecondsMax
+                ? ApiErrors.StsInvalid(
+                    $"DurationSeconds must be from {Limits.SessionSecondsMin} to {Limits.SessionSecondsMax}.")
+            : isOfRole && request.CheckRole() is { } reason ? ApiErrors.StsInvalid(reason)
+            : request.CheckPolicy() is { } invalid ? invalid
+            : request;
+    }
+
+    private string? CheckRole()
+        => RoleArn is not { Length: <= ArnLengthMax } || PrincipalName.Parse(RoleArn)?.Kind != PrincipalKind.Role
+                ? "RoleArn must have the form arn:aws:iam::ACCOUNT:role/NAME."
+            : SessionName.Length < 2 || !AccessRecordChecks.IsName(SessionName, SessionNameLengthMax)
+                ? $"RoleSessionName must have 2 to {SessionNameLengthMax} characters, each a letter, a digit or one of "
+                    + "+=,.@_-"
+            : ExternalId?.Length is < 2 or > ExternalIdLengthMax
+                ? $"ExternalId must have 2 to {ExternalIdLengthMax} characters."
+            : Policies.Length > Limits.SessionPoliciesMax
+                ? $"PolicyArns can have at most {Limits.SessionPoliciesMax} policies."
+            : AccessRecordChecks.CheckTags(Tags);
+
+    private ApiError? CheckPolicy()
+    {
+        if (Policy is null || PolicyDocument.SizeOf(Policy) > Limits.SessionPolicySizeMax)
+        {
+            return Policy is null ? null : ApiErrors.SessionTooLarge;
+        }
+
+        try
+        {
+            PolicyDocument.Parse(Policy, PolicyKind.Identity);
+            return null;
+        }
+        catch (PolicyException e)
+        {
+            return ApiErrors.SessionPolicyInvalid(e.Message);
+        }
+    }
+}

@@ -1,0 +1,155 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Identity;
+using DynaCluster.Policies.Documents;
+using DynaCluster.Policies.Evaluation;
+using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Protocol;
+using DynaCluster.Protocol.Security;
+using DynaCluster.Router.Requests;
+using Microsoft.AspNetCore.Http;
+
+namespace DynaCluster.Router.Identity;
+
+/// <summary>
+/// The operations of the Security Token Service. A request that is not authenticated, or that would be denied if
+/// authentication were on, gets credentials that are valid nowhere, so that a profile with a role works on a laptop.
+/// </summary>
+internal sealed class TokenService(RouterOptions options, TimeProvider time)
+{
+    private const string PlaceholderToken = "authentication-is-off";
+
+    /// <returns>The elements of the result, as XML.</returns>
+    public Outcome<string> Run(IQueryCollection fields, RequestAccess access)
+    {
+        if (access.Permit.Operation == "GetCallerIdentity")
+        {
+            Principal principal = access.Caller?.Principal ?? Principal.Root(options.Account);
+            return StsAnswer.Element("Arn", principal.Arn) + StsAnswer.Element("UserId", principal.UserId)
+                + StsAnswer.Element("Account", options.Account);
+        }
+
+        bool isOfRole = access.Permit.Operation == "AssumeRole";
+        Outcome<SessionRequest> request = SessionRequest.Of(fields, isOfRole);
+        return request.Error is { } invalid ? invalid
+            : isOfRole ? AssumeRole(request.Value, access)
+            : GetSessionToken(request.Value, access);
+    }
+
+    private static ApiError? AuthorizeRole(SessionRequest request, RequestAccess access)
+    {
+        if (access.Caller?.Principal.Kind == PrincipalKind.Account)
+        {
+            return access.Reject(ApiErrors.SessionNotAllowed("Roles may not be assumed by root accounts."));
+        }
+
+        GivenValues details = GivenValues.OfTags(request.Tags).With(ConditionName.ExternalId, request.ExternalId)
+            .With(ConditionName.RoleSessionName, request.SessionName);
+        string[] actions = request.Tags.Length > 0 ? ["sts:AssumeRole", "sts:TagSession"] : ["sts:AssumeRole"];
+        return access.Authorize(actions.Select(action => new Demand(action, request.RoleArn!) { Details = details }));
+    }
+
+    private static ApiError? CheckRole(SessionRequest request, AccessRecord role, Caller caller)
+        => request.DurationSeconds > Limits.SessionSecondsDefault && caller.Principal.Kind == PrincipalKind.Session
+                ? ApiErrors.StsInvalid(
+                    "The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role "
+                    + "chaining.")
+            : request.DurationSeconds > role.MaxSessionSeconds ? ApiErrors.StsInvalid(
+                "The requested DurationSeconds exceeds the MaxSessionDuration set for this role.")
+            : Array.Find(request.Policies, name => caller.Directory.Find(AccessKind.Policy, name) is null)
+                is { } missing
+                ? ApiErrors.SessionPolicyInvalid($"There is no policy {missing}.")
+            : null;
+
+    private Outcome<string> AssumeRole(SessionRequest request, RequestAccess access)
+    {
+        PrincipalName name = PrincipalName.Parse(request.RoleArn!)!; // the request has checked it
+        access.AuditParameters =
+            new JsonObject { ["roleArn"] = name.Arn, ["roleSessionName"] = request.SessionName }.ToJsonString();
+        if (AuthorizeRole(request, access) is { } denial)
+        {
+            return denial;
+        }
+
+        // The role must be the one whose trust policy was evaluated.
+        AccessRecord? role = access.Caller is null || access.WasDenied ? null : access.AuthorizedRole;
+        if (role is null && access is { Caller: not null, WasDenied: false })
+        {
+            Decision untrusted = new(Verdict.ImplicitDeny, PolicyLayer.Trust);
+            denial = access.Reject(access.Caller.Deny(access.Permit.Actions[0], name.Arn, untrusted));
+            if (denial is not null)
+            {
+                return denial;
+            }
+        }
+
+        SessionToken session = new()
+        {
+            SessionName = request.SessionName,
+            Policy = request.Policy is null ? "" : PolicyText.Normalize(request.Policy),
+            Policies = { request.Policies },
+            Tags = { request.Tags.ToDictionary() },
+        };
+        Outcome<string> credentials = role is not null && CheckRole(request, role, access.Caller!) is { } unfit
+            ? unfit
+            : Issue(role, session, request.DurationSeconds ?? Limits.SessionSecondsDefault, access);
+        return credentials.Error is { } error ? error : credentials.Value + "<AssumedRoleUser>"
+            + StsAnswer.Element("AssumedRoleId", $"{role?.Id ?? "AROA"}:{request.SessionName}")
+            + StsAnswer.Element("Arn", $"arn:aws:sts::{name.Account}:assumed-role/{name.Name}/{request.SessionName}")
+            + "</AssumedRoleUser>";
+    }
+
+    private Outcome<string> GetSessionToken(SessionRequest request, RequestAccess access)
+    {
+        string? reason = access.Caller switch
+        {
+            { Session: not null } => "Cannot call GetSessionToken with session credentials",
+            { Principal.Kind: PrincipalKind.Account } => "The root key is valid on one node only. Use a user's key.",
+            _ => null,
+        };
+        if (reason is not null && access.Reject(ApiErrors.SessionNotAllowed(reason)) is { } denial)
+        {
+            return denial;
+        }
+
+        AccessRecord? user = reason is null
+            ? access.Caller?.Directory.Find(AccessKind.User, access.Caller.Principal.Name)
+            : null;
+        return Issue(user, new SessionToken(), request.DurationSeconds ?? Limits.SessionSecondsMax, access);
+    }
+
+    /// <param name="owner">The user or role; null for credentials that are valid nowhere.</param>
+    private Outcome<string> Issue(AccessRecord? owner, SessionToken session, int seconds, RequestAccess access)
+    {
+        AccessCredentials key = AccessCredentials.CreateTemporary();
+        DateTimeOffset now = time.GetUtcNow();
+        DateTimeOffset ends = now.AddSeconds(seconds);
+        string token = PlaceholderToken;
+        if (owner is not null && access.State is { } state)
+        {
+            CatalogSnapshot catalog = state.Catalog.Current;
+            if ((AccessRules.CheckLevel(catalog.Nodes.Values)
+                ?? (state.Keyring.Has(catalog.Identities.SealingKey) ? null : ApiErrors.KeysChangedMeanwhile))
+                is { } error)
+            {
+                return error;
+            }
+
+            (session.ClusterId, session.KeyId, session.Secret) = (catalog.Cluster.ClusterId, key.KeyId, key.Secret);
+            (session.Kind, session.Name, session.Id, session.Generation) =
+                (owner.Kind, owner.Name, owner.Id, owner.SessionGeneration);
+            (session.IssuedAtMs, session.EndsAtMs) = (now.ToUnixTimeMilliseconds(), ends.ToUnixTimeMilliseconds());
+            token = SessionTokens.Seal(session, state.Keyring, catalog);
+        }
+
+        return token.Length > Limits.SessionTokenLengthMax ? ApiErrors.SessionTooLarge : "<Credentials>"
+            + StsAnswer.Element("AccessKeyId", key.KeyId) + StsAnswer.Element("SecretAccessKey", key.Secret)
+            + StsAnswer.Element("SessionToken", token)
+            + StsAnswer.Element(
+                "Expiration", ends.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture))
+            + "</Credentials>";
+    }
+}

@@ -1,0 +1,56 @@
+using DynaCluster.Placement.Identity;
+using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Protocol.Api;
+
+namespace DynaCluster.Router.Requests;
+
+/// <summary>An action on a resource that a request needs permission for.</summary>
+/// <param name="Resource">An ARN, a table's name with an optional path below it, or *.</param>
+public sealed record Demand(PolicyAction Action, string Resource)
+{
+    private static readonly string[] s_restoreWrites =
+        ["BatchWriteItem", "DeleteItem", "GetItem", "PutItem", "Query", "Scan", "UpdateItem"];
+
+    public Demand(string action, string resource)
+        : this(PolicyAction.Of(action), resource)
+    {
+    }
+
+    /// <summary>The values of the condition keys that the request states, such as its tags.</summary>
+    public ConditionContext? Details { get; init; }
+
+    /// <summary>The request needs no Allow for this, but an explicit Deny rejects it.</summary>
+    public bool NeedsNoAllow { get; init; }
+
+    /// <summary>The demands of an operation that creates a table, which may come with tags and a policy.</summary>
+    public static IEnumerable<Demand> ToCreate(string action, CreateTableRequest? table)
+    {
+        table ??= new CreateTableRequest();
+        string?[] actions =
+        [
+            action, table.Tags.Count > 0 ? "TagResource" : null,
+            table.ResourcePolicy.Length > 0 ? "PutResourcePolicy" : null,
+        ];
+        return actions.OfType<string>().Select(one => new Demand(one, table.TableName) { Details = Of(table.Tags) });
+    }
+
+    /// <summary>A restore needs the actions that read and write the new table's items.</summary>
+    public static IEnumerable<Demand> ToRestore(string action, string source, string target)
+        => ToCopy(action, source).Concat(s_restoreWrites.Select(write => new Demand(write, target)));
+
+    /// <summary>For a request that reads all items of a table or backup from the archive. A backup has an ARN of its
+    /// own, but a Deny of the action or of Scan on its table protects it too.</summary>
+    public static IEnumerable<Demand> ToCopy(string action, string source)
+    {
+        string table = source.LastIndexOf("/backup/", StringComparison.Ordinal) is > 0 and var at
+            ? source[..at]
+            : source;
+        return
+        [
+            new(action, source), new(action, table) { NeedsNoAllow = true }, new("Scan", table) { NeedsNoAllow = true },
+        ];
+    }
+
+    public static GivenValues Of(IEnumerable<Tag> tags)
+        => GivenValues.OfTags(tags.Select(static tag => KeyValuePair.Create(tag.Key, tag.Value)));
+}

@@ -1,0 +1,43 @@
+using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Router.Requests;
+
+/// <summary>The actions on items.</summary>
+internal static class ItemActions
+{
+    public static readonly PolicyAction GetItem = PolicyAction.Of("GetItem");
+    public static readonly PolicyAction PutItem = PolicyAction.Of("PutItem");
+    public static readonly PolicyAction UpdateItem = PolicyAction.Of("UpdateItem");
+    public static readonly PolicyAction DeleteItem = PolicyAction.Of("DeleteItem");
+    public static readonly PolicyAction ConditionCheckItem = PolicyAction.Of("ConditionCheckItem");
+    public static readonly PolicyAction BatchGetItem = PolicyAction.Of("BatchGetItem");
+    public static readonly PolicyAction BatchWriteItem = PolicyAction.Of("BatchWriteItem");
+    public static readonly PolicyAction Query = PolicyAction.Of("Query");
+    public static readonly PolicyAction Scan = PolicyAction.Of("Scan");
+    public static readonly PolicyAction PartiQlSelect = PolicyAction.Of("PartiQLSelect");
+    public static readonly PolicyAction PartiQlInsert = PolicyAction.Of("PartiQLInsert");
+    public static readonly PolicyAction PartiQlUpdate = PolicyAction.Of("PartiQLUpdate");
+    public static readonly PolicyAction PartiQlDelete = PolicyAction.Of("PartiQLDelete");
+
+    public static IReadOnlyList<PolicyAction> All { get; } =
+    [
+        GetItem, PutItem, UpdateItem, DeleteItem, ConditionCheckItem, BatchGetItem, BatchWriteItem, Query, Scan,
+        PartiQlSelect, PartiQlInsert, PartiQlUpdate, PartiQlDelete,
+    ];
+
+    public static PolicyAction Of(WriteKind kind) => kind switch
+    {
+        WriteKind.Put => PutItem,
+        WriteKind.Update => UpdateItem,
+        WriteKind.Delete => DeleteItem,
+        _ => ConditionCheckItem,
+    };
+
+    /// <summary>The action of the statement that is executed as an item operation.</summary>
+    public static PolicyAction InStatement(PolicyAction action)
+        => action == PutItem ? PartiQlInsert
+            : action == UpdateItem ? PartiQlUpdate
+            : action == DeleteItem ? PartiQlDelete
+            : PartiQlSelect;
+}

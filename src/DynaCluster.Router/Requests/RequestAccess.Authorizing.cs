@@ -1,0 +1,255 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Identity;
+using DynaCluster.Policies.Documents;
+using DynaCluster.Policies.Evaluation;
+using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Protocol;
+using DynaCluster.Telemetry.Audit;
+
+namespace DynaCluster.Router.Requests;
+
+/// <summary>Authorization. Each method returns null if the request may continue.</summary>
+public sealed partial class RequestAccess
+{
+    private static readonly PolicyAction[] s_rootMayAlways =
+        [PolicyAction.Of("GetResourcePolicy"), PolicyAction.Of("PutResourcePolicy"),
+            PolicyAction.Of("DeleteResourcePolicy")];
+
+    private List<AccessResource>? _resources;
+    private (ApiError Error, PolicyAction? Action)? _denial;
+    private bool _hasAuthorized;
+
+    /// <summary>A decision about a table has been left open until the keys and attributes are known.</summary>
+    internal bool HasItemConditions { get; private set; }
+
+    /// <summary>Also true if the denial is only reported.</summary>
+    internal bool WasDenied => _denial is not null;
+
+    /// <summary>The role whose trust policy has been evaluated, or null.</summary>
+    internal AccessRecord? AuthorizedRole => _resources?.Find(static one => one.Role is not null)?.Role;
+
+    /// <summary>Whether the tables of an item operation must be authorized or noted for the audit log.</summary>
+    internal bool ExaminesTables => Caller is not null || Audit?.Records(AuditCategory.Data) == true;
+
+    /// <summary>Stops at the first demand that is denied.</summary>
+    /// <param name="demands">Not enumerated if nothing is checked or audited.</param>
+    public ApiError? Authorize(IEnumerable<Demand> demands)
+    {
+        _hasAuthorized = true;
+        if (State is null || (Caller is null && Audit?.Records(permit.Category) != true))
+        {
+            return null;
+        }
+
+        CatalogSnapshot catalog = State.Catalog.Current;
+        return demands.Select(demand => Authorize(demand, catalog, isPreliminary: false))
+            .FirstOrDefault(static error => error is not null);
+    }
+
+    /// <summary>Authorizes an item operation as far as that is possible before its keys and attributes are parsed.
+    /// </summary>
+    /// <param name="table">A table of the snapshot.</param>
+    /// <param name="index">Null, or an index that the table has.</param>
+    internal ApiError? AuthorizeTable(CatalogSnapshot catalog, TableEntry table, PolicyAction action, string? index)
+    {
+        _hasAuthorized = true;
+        AccessDirectory directory = State!.DirectoryOf(catalog); // tables are examined only behind a gatekeeper
+        if (Audit?.Records(AuditCategory.Data) == true)
+        {
+            Note(new AccessResource(directory.TableArn(table.Schema.Name, index)));
+        }
+
+        return Decide(directory, table.Definition, ActionFor(action), index, null);
+    }
+
+    /// <summary>The same for a table or index that may not exist, so that a denial does not reveal whether it does.
+    /// </summary>
+    internal ApiError? AuthorizeByName(CatalogSnapshot catalog, string resource, PolicyAction action)
+    {
+        _hasAuthorized = true;
+        return Authorize(new Demand(ActionFor(action), resource), catalog, isPreliminary: true);
+    }
+
+    /// <summary>Decides the conditions on keys and attributes.</summary>
+    internal ApiError? Authorize(ItemUse use)
+    {
+        if (Caller is null)
+        {
+            return null;
+        }
+
+        CatalogSnapshot catalog = State!.Catalog.Current; // a caller comes from a gatekeeper
+        if (catalog.Tables.Find(use.Table.Id)?.Definition is not { } table)
+        {
+            return ApiErrors.ResourceMissing();
+        }
+
+        use.IsOfStatement = permit.IsOfStatements;
+        ApiError? error = Decide(State.DirectoryOf(catalog), table, ActionFor(use.Action), use.Index, use);
+        if (error is not null || !use.ReturnsOldItemOnFailure)
+        {
+            return error;
+        }
+
+        use.Returned = ReturnedImage.AllOld;
+        return Decide(State.DirectoryOf(catalog), table, ActionFor(use.Action), use.Index, use);
+    }
+
+    /// <summary>Finds a table if some request for its items could be allowed. It records no denial.</summary>
+    internal TableEntry? FindUsable(CatalogSnapshot catalog, string name)
+        => catalog.Find(name) is { } table && (Caller is null || !IsEnforced
+            || (State!.DirectoryOf(catalog) is var directory && Caller.In(directory) is { } principal
+                && ItemActions.All.Any(action => directory.EvaluatorOf(principal, action, table.Definition, null)
+                    .Decide(FactsOf(principal, directory, table.Definition.Tags, null, isPreliminary: true))
+                    .IsAllowed)))
+            ? table
+            : null;
+
+    /// <summary>Whether a new resource policy would keep the caller from replacing it. If nobody is authenticated, the
+    /// caller counts as the root.</summary>
+    internal bool IsLockedOutBy(PolicyDocument document, AccessResource resource, AccessDirectory directory)
+    {
+        Principal principal = Caller?.In(directory) ?? directory.Root;
+        AttachedPolicy policy = new("new policy", PolicyLayer.Resource, document)
+        {
+            PrincipalIds = document.Principals.Where(one => one.Name == principal.Name
+                    && (one.Kind == PrincipalKind.User) == (principal.Kind == PrincipalKind.User))
+                .DistinctBy(static one => one.Arn).ToDictionary(static one => one.Arn, _ => principal.Id),
+        };
+        return new PolicyEvaluator(principal, PolicyAction.Of("PutResourcePolicy"), resource.Arn, policy)
+            .Decide(FactsOf(principal, directory, resource.Tags, null, isPreliminary: false))
+            is { Verdict: Verdict.ExplicitDeny, Layer: PolicyLayer.Resource };
+    }
+
+    /// <summary>Whether the request was authorized for this very table, or nothing is checked.</summary>
+    internal bool Covers(TableDefinition table)
+        => Caller is null || _resources?.Exists(one => one.Table?.Definition.Id == table.Id) == true;
+
+    /// <inheritdoc cref="Covers(TableDefinition)"/>
+    internal bool Covers(StreamDefinition stream)
+        => Caller is null || _resources?.Exists(one => one.Stream?.Id == stream.Id) == true;
+
+    /// <summary>Lets the catalog reject a change if the table is no longer the one that was authorized.</summary>
+    internal TableGuard? GuardOf(string table) => Caller is null ? null
+        : _resources?.Find(one => one.TableName == table) is { } resource
+            ? new TableGuard { Name = table, Id = resource.Table?.Definition.Id ?? 0 }
+        : throw new InvariantBrokenException("a table is authorized before it is changed");
+
+    /// <summary>Forgets the decisions of an attempt, so that the next one is authorized from the start.</summary>
+    internal void Restart()
+        => (_resources, _denial, _hasAuthorized, HasItemConditions, StatementKeys) = (null, null, false, false, null);
+
+    /// <summary>The result that the caller gets for an attempt. A denial replaces any other client error, because that
+    /// error might reveal something about the table.</summary>
+    internal ApiError? Settle(ApiError? error)
+    {
+        if (Caller is null || permit.Scope != PermitScope.Resource || error?.Status >= 500
+            || ReferenceEquals(error, ApiErrors.MalformedJson))
+        {
+            return error;
+        }
+
+        Invariant.That(_hasAuthorized || error is not null);
+        return error is null ? null
+            : (_hasAuthorized ? null : AuthorizeAnywhere(permit.Actions))
+                ?? (IsEnforced ? _denial?.Error : null) ?? error;
+    }
+
+    /// <summary>Records a denial that did not come from a policy.</summary>
+    internal ApiError? Reject(ApiError error, PolicyAction? action = null)
+    {
+        _denial ??= (error, action);
+        return IsEnforced ? error : null;
+    }
+
+    private PolicyAction ActionFor(PolicyAction action)
+        => permit.IsOfStatements ? ItemActions.InStatement(action) : action;
+
+    /// <param name="use">Null before the items are known.</param>
+    private ApiError? Decide(
+        AccessDirectory directory, TableDefinition table, PolicyAction action, string? index, ItemUse? use)
+    {
+        if (Caller is null)
+        {
+            return null;
+        }
+
+        Decision decision = default;
+        if (Caller.In(directory) is { } principal)
+        {
+            PolicyEvaluator evaluator = directory.EvaluatorOf(principal, action, table, index);
+            HasItemConditions |= evaluator.DependsOnItems;
+            decision = evaluator.Constant
+                ?? evaluator.Decide(FactsOf(principal, directory, table.Tags, use, use is null));
+        }
+
+        return decision.IsAllowed ? null : Deny(action, new(directory.TableArn(table.Name, index)), decision);
+    }
+
+    private ApiError? Authorize(Demand demand, CatalogSnapshot catalog, bool isPreliminary)
+    {
+        AccessDirectory directory = State!.DirectoryOf(catalog); // the callers have checked it
+        if (AccessResource.Find(demand.Resource, catalog, directory) is not { } resource)
+        {
+            return AuthorizeAnywhere([demand.Action]); // the operation will reject the name
+        }
+
+        if (demand.Action.Service != "s3")
+        {
+            Note(resource);
+        }
+
+        if (Caller is null
+            || (Caller.Principal.Kind == PrincipalKind.Account && s_rootMayAlways.Contains(demand.Action)))
+        {
+            return null;
+        }
+
+        Decision decision = Caller.In(directory) is { } principal
+            ? new PolicyEvaluator(principal, demand.Action, resource.Arn, resource.Policy)
+                .Decide(FactsOf(principal, directory, resource.Tags, demand.Details, isPreliminary))
+            : default;
+        return decision.IsAllowed || (demand.NeedsNoAllow && decision.Verdict == Verdict.ImplicitDeny)
+            ? null
+            : Deny(demand.Action, resource, decision);
+    }
+
+    /// <summary>For a request that names no valid resource: denies it unless one of the actions is allowed somewhere.
+    /// </summary>
+    private ApiError? AuthorizeAnywhere(IReadOnlyList<PolicyAction> actions)
+        => Caller is null || Caller.Principal.Kind == PrincipalKind.Account
+            || Caller.Principal.Policies.Where(static policy => policy.Layer == PolicyLayer.Identity)
+                .SelectMany(static policy => policy.Document.Statements)
+                .Any(statement => !statement.IsDenial && statement.Actions.Overlaps(actions))
+            ? null
+            : Reject(Caller.Deny(actions[0], "*"), actions[0]);
+
+    private ApiError? Deny(PolicyAction action, AccessResource resource, Decision decision)
+    {
+        Note(resource);
+        return Reject(Caller!.Deny(action, resource.Arn, decision), action); // only a caller is denied
+    }
+
+    private void Note(AccessResource resource)
+    {
+        if (!(_resources ??= []).Exists(one => one.Arn == resource.Arn && one.Table == resource.Table))
+        {
+            _resources.Add(resource);
+        }
+    }
+
+    private RequestFacts FactsOf(
+        Principal principal, AccessDirectory directory, IReadOnlyList<TableTag> tags, ConditionContext? details,
+        bool isPreliminary)
+        => new(principal, directory, State?.Time ?? TimeProvider.System)
+        {
+            Source = Source,
+            IsSecure = IsSecure,
+            EnclosingOperation = permit.IsTransaction ? permit.Operation : null,
+            ResourceTags = tags,
+            Details = details,
+            IsPreliminary = isPreliminary,
+        };
+}

@@ -1,0 +1,101 @@
+using System.Text.Json.Nodes;
+using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Policies.Documents;
+using DynaCluster.Policies.Evaluation;
+using DynaCluster.Telemetry.Audit;
+
+namespace DynaCluster.Router.Requests;
+
+/// <summary>Reports the end of a request to the audit log and to the node's tally of rejected callers.</summary>
+public sealed partial class RequestAccess
+{
+    /// <summary>A JSON object for the audit log, without items or secrets. By default it names the table.</summary>
+    internal string? AuditParameters { get; set; }
+
+    /// <param name="claimedKeyId">The key that a request with an invalid signature names.</param>
+    internal void Report(ApiError? error, string? claimedKeyId = null)
+    {
+        if (_denial is var (denial, action))
+        {
+            State?.Refusals.Add(
+                Source?.ToString() ?? "", claimedKeyId ?? Caller?.KeyId,
+                action is null ? ReasonOf(denial) : $"not allowed by its policy ({action})");
+        }
+
+        bool isDenied = _denial is not null && IsEnforced;
+        if (isDenied)
+        {
+            Write(AuditCategory.Denial, _denial?.Error, claimedKeyId);
+        }
+
+        // A batch of statements succeeds although one of them was denied.
+        if (Audit is not null && claimedKeyId is null && (!isDenied || error is null))
+        {
+            Write(
+                permit.Category == AuditCategory.Change && error?.Status < 500
+                    ? AuditCategory.Notable
+                    : permit.Category,
+                error, null);
+        }
+    }
+
+    private static string ReasonOf(ApiError error)
+        => error == ApiErrors.MissingSignature ? "not signed"
+            : error == ApiErrors.UnknownKey ? "unknown or disabled key"
+            : error == ApiErrors.WrongSignature ? "wrong secret, or request modified in transit"
+            : error == ApiErrors.SignedInClearText ? "gRPC without TLS"
+            : error == ApiErrors.SessionExpired ? "session expired"
+            : error == ApiErrors.SessionRevoked ? "session revoked"
+            : error.Type == ApiErrors.AccessDeniedType ? "not allowed by its policy"
+            : error.Message.StartsWith("Signature ", StringComparison.Ordinal) ? "signature expired or clock skew"
+            : error.Message.StartsWith("Credential should", StringComparison.Ordinal) ? "another region or service"
+            : "malformed signature";
+
+    private static AuditIdentity IdentityOf(Principal principal) => new(principal.Kind switch
+    {
+        PrincipalKind.Account => "Root",
+        PrincipalKind.User => "IAMUser",
+        _ => "AssumedRole",
+    })
+    {
+        Arn = principal.Arn,
+        PrincipalId = principal.UserId,
+        UserName = principal.Kind == PrincipalKind.User ? principal.Name : null,
+        IssuerArn = principal.Kind == PrincipalKind.Session ? principal.IdentityArn : null,
+    };
+
+    private static string? Shorten(string? text)
+        => text?.Length > 2 * Limits.KeyTextLengthMax ? text[..(2 * Limits.KeyTextLengthMax)] : text;
+
+    private void Write(AuditCategory category, ApiError? error, string? claimedKeyId)
+    {
+        if (Audit?.Records(category) != true)
+        {
+            return;
+        }
+
+        AuditIdentity identity = Caller is null ? new AuditIdentity("Unknown") : IdentityOf(Caller.Principal);
+        string[] resources =
+            [.. _resources?.Select(static one => one.Arn).Where(static arn => arn != "*").Distinct() ?? []];
+        Audit.Add(new AuditEvent(
+            category, identity with { AccessKeyId = Caller?.KeyId ?? Shorten(claimedKeyId) }, permit.Service,
+            permit.Operation)
+        {
+            IsReadOnly = permit.IsReadOnly,
+            SourceAddress = Source?.ToString(),
+            Network = State?.DirectoryOf(State.Catalog.Current).NetworkOf(Source),
+            UserAgent = Shorten(http?.Request.Headers.UserAgent),
+            RequestId = RequestId,
+            ErrorCode = error?.Type == ApiErrors.AccessDeniedType ? "AccessDenied" : error?.Type,
+
+            // Other messages can quote items, or the headers of a signature.
+            ErrorMessage = error?.Type == ApiErrors.AccessDeniedType ? error.Message : null,
+            Resources = resources,
+            Parameters = AuditParameters ?? (resources.FirstOrDefault()?.Split('/') is [var type, var table, ..]
+                && type.EndsWith(":table", StringComparison.Ordinal) && table != "*"
+                    ? new JsonObject { ["tableName"] = table }.ToJsonString()
+                    : null),
+        });
+    }
+}

@@ -1,0 +1,75 @@
+using System.Net;
+using DynaCluster.Model.Tables;
+using DynaCluster.Placement.Identity;
+using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Protocol;
+using DynaCluster.Router.Metering;
+using DynaCluster.Telemetry.Audit;
+using Microsoft.AspNetCore.Connections.Features;
+using Microsoft.AspNetCore.Http;
+
+namespace DynaCluster.Router.Requests;
+
+/// <summary>
+/// One request on its way through the pipeline: who sent it and from where, what it has been authorized for, and what
+/// it has consumed. It is never pooled, and must not be used after the request has ended.
+/// </summary>
+/// <param name="http">Null for work that the cluster does itself.</param>
+public sealed partial class RequestAccess(Permit permit, HttpContext? http = null)
+{
+    private Charge? _charges;
+
+    public Permit Permit => permit;
+
+    /// <summary>Null if no gatekeeper has admitted the request, and so nothing is checked or audited.</summary>
+    public AccessState? State { get; init; }
+
+    public AuditLog? Audit { get; init; }
+
+    /// <summary>Null if authentication is off, or only observed and the request has no valid signature.</summary>
+    public Caller? Caller { get; init; }
+
+    /// <summary>If false, a denial is only reported.</summary>
+    public bool IsEnforced { get; init; }
+
+    /// <summary>Null if it is unknown.</summary>
+    public IPAddress? Source => AddressRange.Normalize(http?.Connection.RemoteIpAddress);
+
+    public bool IsSecure => http is not null
+        && (http.Features.Get<ITlsHandshakeFeature>() is not null || http.Features.Get<TrustedProxy>() is not null);
+
+    /// <summary>Identifies the request in the catalog's audit line and in the jobs that it starts.</summary>
+    public RequestOrigin? Origin => State is null ? null : new RequestOrigin
+    {
+        Arn = Caller?.Principal.Arn ?? "",
+        KeyId = Caller?.KeyId ?? "",
+        SourceAddress = Source?.ToString() ?? "",
+        Operation = permit.Operation,
+        RequestId = RequestId,
+    };
+
+    /// <summary>The partition keys of a statement that is executed as several queries.</summary>
+    internal IReadOnlyList<string>? StatementKeys { get; set; }
+
+    /// <summary>The newest charge, which links to the earlier ones.</summary>
+    internal Charge? Charges => _charges;
+
+    private string RequestId => (string?)http?.Response.Headers["x-amzn-RequestId"] ?? http?.TraceIdentifier ?? "";
+
+    /// <summary>For work that no user has requested.</summary>
+    public static RequestAccess Unchecked(string operation) => new(Permit.Unlisted(operation));
+
+    /// <summary>Notes consumed capacity, which the pipeline books when the request ends. Thread-safe, because the
+    /// statements of a batch run concurrently.</summary>
+    internal void Charge(TableSchema table, double units, bool isWrite)
+    {
+        Charge charge = new(table, units, isWrite);
+        charge.Previous = Interlocked.Exchange(ref _charges, charge);
+    }
+}
+
+/// <summary>A feature of the requests that came through one of the --proxies, which terminate TLS.</summary>
+public sealed class TrustedProxy
+{
+    public static TrustedProxy Instance { get; } = new();
+}

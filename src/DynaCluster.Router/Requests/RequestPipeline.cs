@@ -1,0 +1,116 @@
+using System.Diagnostics;
+using System.Runtime.CompilerServices;
+using DynaCluster.Model.Errors;
+using DynaCluster.Router.Metering;
+using DynaCluster.Telemetry.Traces;
+
+namespace DynaCluster.Router.Requests;
+
+/// <summary>One request for an operation, received over HTTP or gRPC.</summary>
+internal interface IOperationCall
+{
+    /// <summary>DynamoDB's name of the operation.</summary>
+    string Operation { get; }
+
+    /// <summary>Reads the request, acts, and writes the answer: from the beginning each time.</summary>
+    ValueTask<ApiError?> ExecuteAsync(RequestAccess access, CancellationToken token);
+
+    /// <summary>What the door says of a request that cannot be read; null: something else failed.</summary>
+    ApiError? RefusalOf(Exception failure) => (failure as ApiException)?.Error;
+}
+
+/// <summary>
+/// Runs every authenticated request of the HTTP and gRPC APIs. The operation parses the request, and its base class
+/// (<see cref="ItemOperation{TInput, TCall, TDone}"/> or <see cref="ControlOperation{TInput, TResult}"/>) authorizes,
+/// admits and executes it. The pipeline then confirms a denial against the newest catalog, books the consumed capacity,
+/// and writes the audit line and the metrics. It is the only place where errors are caught. Thread-safe.
+/// </summary>
+internal sealed class RequestPipeline(RouterContext context)
+{
+    private readonly CatalogRefresh _refresh = new(context);
+    private readonly FailureEvents _failures = new(context.Log, context.Time);
+    private readonly SlowRequestLog _slow = new(context.Log, context.Time, context.Options.SlowRequestTime);
+
+    /// <param name="token">Ends at the request's deadline.</param>
+    /// <returns>Null: the answer was written.</returns>
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
+    public async ValueTask<ApiError?> RunAsync<TCall>(TCall call, RequestAccess access, CancellationToken token)
+        where TCall : IOperationCall
+    {
+        using Activity? span = Spans.StartRequest(call.Operation);
+        long begun = context.Time.GetTimestamp();
+        long revision = context.Catalog.Current.Revision;
+        ApiError? error;
+        try
+        {
+            error = access.Settle(await call.ExecuteAsync(access, token));
+        }
+        catch (Exception failure)
+        {
+            error = access.Settle(ErrorOf(call, failure));
+        }
+
+        if (CatalogRefresh.IsDenial(error))
+        {
+            error = await ConfirmAsync(call, access, error, revision, token);
+        }
+
+        CapacityMeter.Book(access.Charges);
+        access.Report(error);
+        if (error is not null)
+        {
+            span?.NoteError(error.Type, isFailure: error.Status >= 500);
+        }
+
+        TimeSpan duration = context.Time.GetElapsedTime(begun);
+        RequestMeter.Record(call.Operation, error, duration);
+        _slow.Note(call.Operation, error, duration);
+        return InStyle(error);
+    }
+
+    /// <summary>No SDK asks again after a denial, so none is passed on that the newest catalog does not bear out.
+    /// </summary>
+    /// <param name="revision">Of the copy that the request was looked at with.</param>
+    private async ValueTask<ApiError?> ConfirmAsync<TCall>(
+        TCall call, RequestAccess access, ApiError denial, long revision, CancellationToken token)
+        where TCall : IOperationCall
+    {
+        try
+        {
+            bool isConfirmed = await _refresh.RefreshAsync();
+            if (isConfirmed && context.Catalog.Current.Revision == revision)
+            {
+                return denial;
+            }
+
+            access.Restart();
+            return isConfirmed ? access.Settle(await call.ExecuteAsync(access, token)) : ApiErrors.CatalogUnconfirmed;
+        }
+        catch (Exception failure)
+        {
+            return access.Settle(ErrorOf(call, failure));
+        }
+    }
+
+    private ApiError ErrorOf<TCall>(TCall call, Exception failure)
+        where TCall : IOperationCall
+    {
+        if (failure is OperationCanceledException)
+        {
+            return ApiErrors.InternalFailure; // the deadline: what happened is not known
+        }
+
+        if (call.RefusalOf(failure) is { } refusal)
+        {
+            return refusal;
+        }
+
+        _failures.Add(call.Operation, failure);
+        return ApiErrors.InternalFailure;
+    }
+
+    private ApiError? InStyle(ApiError? error)
+        => error is { Current: { } current } && context.Options.ErrorStyle == ErrorStyle.Current
+            ? error with { Message = current }
+            : error;
+}
