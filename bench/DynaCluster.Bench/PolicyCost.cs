@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using DynaCluster.Expressions;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Placement.Catalog;
@@ -22,7 +23,7 @@ internal static class PolicyCost
         , "Condition": {
           "ForAllValues:StringEquals": {"dynamodb:LeadingKeys": "${aws:username}", "dynamodb:Attributes": ["pk", "v"]},
           "Null": {"dynamodb:LeadingKeys": "false"},
-          "StringEqualsIfExists": {"dynamodb:ReturnValues": ["NONE", "UPDATED_OLD", "UPDATED_NEW"]}}
+          "StringEqualsIfExists": {"dynamodb:Select": "SPECIFIC_ATTRIBUTES", "dynamodb:ReturnValues": "NONE"}}
         """;
 
     /// <returns>The median, in microseconds.</returns>
@@ -59,6 +60,8 @@ internal static class PolicyCost
         using ItemWriter value = new();
         value.String(Encoding.UTF8.GetBytes(user.Name));
         ReadOnlyMemory<byte>[] keys = [KeyCodec.BasePrefix(definition.Id, new AttributeView(value.Written))];
+        ByteString projection = ByteString.CopyFrom(
+            new ExpressionCompiler().CompileProjection("pk, v"u8, new(default, default)).Value);
         double Round()
         {
             long begun = Stopwatch.GetTimestamp();
@@ -68,7 +71,7 @@ internal static class PolicyCost
                 if ((access.AuthorizeTable(view.Current, table, ItemActions.GetItem, null)
                     ?? (access.HasItemConditions
                         ? access.Authorize(
-                            ItemUse.OfReads(ItemActions.GetItem, table.Schema, keys, ByteString.Empty, default))
+                            ItemUse.OfReads(ItemActions.GetItem, table.Schema, keys, projection, default))
                         : null)) is { } denial)
                 {
                     throw new InvalidOperationException(denial.Message);

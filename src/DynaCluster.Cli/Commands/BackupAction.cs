@@ -31,14 +31,14 @@ internal sealed class BackupAction(CliContext context, bool isDestructive = fals
         "--yes", "Skip the confirmation prompt. Required without a terminal.");
 
     public static async Task<BackupSession> OpenAsync(
-        CliContext context, ClusterConnector connector, ParseResult parsed, CancellationToken token)
+        CliContext context, ClusterConnector connector, ParseResult parsed, bool needsStatus, CancellationToken token)
     {
-        (AdminClient admin, ClusterStatusResponse status) = await connector.OpenAsync(parsed, token);
+        (AdminClient admin, ClusterStatusResponse status) = await connector.OpenAsync(parsed, token, needsStatus);
         DynaClient client = connector.CreatePatientClient(parsed);
         return new BackupSession(admin, client, new ProgressLine(context.Errors, context.Time))
         {
             Cluster = status,
-            Reconnect = async again => (await connector.OpenAsync(parsed, again)).Client,
+            Reconnect = async again => (await connector.OpenAsync(parsed, again, needsStatus)).Client,
         };
     }
 
@@ -47,7 +47,7 @@ internal sealed class BackupAction(CliContext context, bool isDestructive = fals
         Connector.AddTo(command);
         command.SetAction(async (parsed, token) =>
         {
-            await using BackupSession session = await OpenAsync(context, Connector, parsed, token);
+            await using BackupSession session = await OpenAsync(context, Connector, parsed, needsStatus: true, token);
             return await run(parsed, session, token);
         });
         return command;

@@ -106,16 +106,7 @@ internal sealed partial class ClusterConnector
     /// <summary>Checks that a node responds and accepts the credentials, which need no permission for that.</summary>
     /// <exception cref="AdminException">None does.</exception>
     public async Task ReachAsync(ParseResult parsed, CancellationToken token)
-    {
-        try
-        {
-            (await OpenAsync(parsed, token)).Client.Dispose();
-        }
-        catch (AdminException e) when (e.GetBaseException() is RpcException { StatusCode: StatusCode.PermissionDenied })
-        {
-            // The caller may use tables without being allowed to see the cluster's status.
-        }
-    }
+        => (await OpenAsync(parsed, token, needsStatus: false)).Client.Dispose();
 
     /// <summary>A client that waits out a restart. Call it after <see cref="OpenAsync"/>.</summary>
     public DynaClient CreatePatientClient(ParseResult parsed)
@@ -154,9 +145,10 @@ internal sealed partial class ClusterConnector
     }
 
     /// <summary>The client is the caller's; the status is what it answered first.</summary>
+    /// <param name="needsStatus">If false, a caller who may not see the status gets an empty one.</param>
     /// <exception cref="AdminException">Nobody answers.</exception>
     public async Task<(AdminClient Client, ClusterStatusResponse Status)> OpenAsync(
-        ParseResult parsed, CancellationToken token)
+        ParseResult parsed, CancellationToken token, bool needsStatus = true)
     {
         ServerAddress[] addresses = await ResolveAsync(parsed, token);
         AdminException? last = null;
@@ -172,7 +164,11 @@ internal sealed partial class ClusterConnector
                     : throw new CliException($"The HTTP and gRPC ports of {address} belong to different clusters. "
                         + $"If the ports are mapped, specify the mapped gRPC port: --endpoint {Endpoint.Form}");
             }
-            catch (AdminException e)
+            catch (AdminException e) when (!needsStatus && IsDeniedByPolicy(e))
+            {
+                return (client, new ClusterStatusResponse());
+            }
+            catch (AdminException e) when (!IsDeniedByPolicy(e))
             {
                 client.Dispose();
                 last = e;
@@ -228,6 +224,10 @@ internal sealed partial class ClusterConnector
             : throw new CliException(
                 "No reachable node of the cluster has the replicator role. Start a node with that role and retry.");
     }
+
+    private static bool IsDeniedByPolicy(AdminException failure)
+        => failure.InnerException is RpcException { StatusCode: StatusCode.PermissionDenied } denied
+            && denied.Status.Detail.Contains("is not authorized to perform", StringComparison.Ordinal);
 
     private ClientSecurity SecurityOf(ParseResult parsed)
     {

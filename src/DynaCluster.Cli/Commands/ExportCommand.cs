@@ -67,7 +67,8 @@ internal sealed class ExportCommand(CliContext context)
         {
             string? path = parsed.GetValue(_file) is not "-" and var said ? said : null;
             FileFormat format = FormatOf(parsed, path);
-            await using BackupSession session = await BackupAction.OpenAsync(context, connector, parsed, token);
+            await using BackupSession session =
+                await BackupAction.OpenAsync(context, connector, parsed, needsStatus: false, token);
             ProgressLine progress = session.Progress;
             await using IAsyncEnumerator<ArchivePage> pages =
                 (await ReadAsync(parsed, session, token)).GetAsyncEnumerator(token);

@@ -97,8 +97,17 @@ internal sealed class FileImport(TargetTable table, ProgressLine progress)
     /// all values are strings.</summary>
     private async Task<Dictionary<string, string>> SampleTypesAsync(CancellationToken token)
     {
-        ScanResponse page = await table.Client.ScanPageAsync(
-            new ScanRequest { TableName = table.Name, Limit = SampleItems, ConsistentRead = true }, token);
+        ScanResponse page;
+        try
+        {
+            page = await table.Client.ScanPageAsync(
+                new ScanRequest { TableName = table.Name, Limit = SampleItems, ConsistentRead = true }, token);
+        }
+        catch (DynaException e) when (e.Name == "AccessDeniedException")
+        {
+            return []; // as for an empty table
+        }
+
         return page.Items.SelectMany(static item => item.Values)
             .GroupBy(static one => one.Key, static one => CsvFileWriter.ColumnTypeOf(one.Value))
             .ToDictionary(static name => name.Key, static name => name.Except(["S"]).ToArray() switch

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Audit;
@@ -21,14 +22,18 @@ internal sealed class CatalogAudit(CatalogView view)
             AuditIdentity replicator = new("AWSService") { InvokedBy = $"replication from {region}" };
             Log?.Add(EventOf(replicator, "dynamodb", "ReplicateSettings", table.Name));
         }
+        else if (request.Identity is { } change)
+        {
+            Note(request.Origin, "dynacluster", null, ParametersOf(change));
+        }
         else
         {
-            Note(request.Origin, request.Identity is null ? "dynamodb" : "dynacluster", response.Table?.Name
+            Note(request.Origin, "dynamodb", response.Table?.Name
                 ?? request.ResourcePolicy?.Table ?? request.TagTable?.StreamTable);
         }
     }
 
-    public void Note(RequestOrigin? origin, string service, string? table)
+    public void Note(RequestOrigin? origin, string service, string? table, string? parameters = null)
     {
         if (origin is null)
         {
@@ -48,8 +53,24 @@ internal sealed class CatalogAudit(CatalogView view)
         {
             SourceAddress = origin.SourceAddress,
             RequestId = origin.RequestId,
+            Parameters = parameters,
         });
     }
+
+    /// <summary>Names what has changed, without documents or secrets.</summary>
+    private static string? ParametersOf(IdentityChange change) => (change switch
+    {
+        { AddKey: { } added } => new JsonObject { ["user"] = added.User, ["keyId"] = added.Key?.Id },
+        { Access.Changes: [{ Record: { } record } only] } => new JsonObject
+        {
+            ["action"] = only.Action.ToString(),
+            ["kind"] = record.Kind.ToString(),
+            ["name"] = record.Name,
+        },
+        _ when change.DisableKey + change.EnableKey + change.DeleteKey is { Length: > 0 } key
+            => new JsonObject { ["keyId"] = key },
+        _ => null,
+    })?.ToJsonString();
 
     private AuditEvent EventOf(AuditIdentity identity, string service, string name, string? table)
     {

@@ -69,6 +69,10 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
         {
             response.Warnings.Add(PolicyWarnings.Of(request.Record, Directory));
         }
+        else if (response.Refusal.Length == 0 && request.Record.Kind == AccessKind.Network)
+        {
+            response.Warnings.Add(PolicyWarnings.OfDeletedNetwork(request.Record.Name, desk.State.Catalog.Current));
+        }
 
         return response;
     }

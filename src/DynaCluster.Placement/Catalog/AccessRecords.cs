@@ -16,6 +16,9 @@ public sealed class AccessRecords
 
     public int Count => _records.Count;
 
+    public bool HasResourcePolicies
+        => _records.Values.Any(static one => one.Kind is AccessKind.TablePolicy or AccessKind.StreamPolicy);
+
     /// <summary>The name of the record that holds the policy of a table or stream.</summary>
     public static string NameOf(uint id) => id.ToString(CultureInfo.InvariantCulture);
 

@@ -12,6 +12,16 @@ public static class PolicyWarnings
         => AccessRecordChecks.DocumentsOf(record).SelectMany(one
             => Of(PolicyDocument.Parse(one.Text, one.Kind), directory).Select(warning => $"{one.Name}: {warning}"));
 
+    public static IEnumerable<string> OfDeletedNetwork(string name, CatalogSnapshot catalog)
+    {
+        int count = Enum.GetValues<AccessKind>().SelectMany(catalog.Access.Of).Count(record => record.InlinePolicies
+            .Values.Append(record.Document).Any(text => text.Contains($"\"{name}\"", StringComparison.Ordinal)
+                && text.Contains("SourceVpce", StringComparison.OrdinalIgnoreCase)));
+        return count == 0
+            ? []
+            : [$"{count} stored policies still name the network {name}. No request comes from it any more."];
+    }
+
     public static IEnumerable<string> Of(PolicyDocument document, AccessDirectory directory) => document.Warnings
         .Concat(PolicyScope.FindForeign(document, directory.Region, directory.Account).Select(statement
             => $"Statement {statement.Label} names a resource of another region or account. ARNs here begin with "

@@ -145,8 +145,18 @@ internal sealed class PolicyParser(PolicyKind kind)
 
             PolicyAction[] found = Expand(text);
             listed.UnionWith(found);
-            if (found.Length > 0 || service is not ("dynamodb" or "dynacluster"))
+            if (found.Length > 0)
             {
+                continue;
+            }
+
+            if (service is not ("dynamodb" or "dynacluster"))
+            {
+                if (service.StartsWith("dyn", StringComparison.Ordinal) || (service == "sts" && !IsOfSts(text)))
+                {
+                    _warnings.Add($"{text} matches no action here. Check its spelling ({node.Position}).");
+                }
+
                 continue;
             }
 
@@ -160,6 +170,11 @@ internal sealed class PolicyParser(PolicyKind kind)
         return (element.Name == "Action" ? listed : PolicyAction.All.Except(listed)).ToFrozenSet();
     }
 
+    /// <summary>Whether it begins like an action of AWS's STS that needs no permission here, or does not exist here.
+    /// </summary>
+    private static bool IsOfSts(string action) => ((string[])["Get", "Set", "Decode", "AssumeRoleWith", "AssumeRoot"])
+        .Any(start => action.StartsWith("sts:" + start, StringComparison.OrdinalIgnoreCase));
+
     private static PolicyAction[] Expand(string text)
     {
         Glob pattern = Glob.Of([(text.ToUpperInvariant(), false)]);
@@ -171,6 +186,12 @@ internal sealed class PolicyParser(PolicyKind kind)
     private ArnPattern ParseResource(PolicyNode node)
     {
         ArnPattern pattern = new(Compile(node, () => ParseTemplate(node.AsString())));
+        if (node.Text.Split(':', 6) is [_, _, "dynamodb", _, _, var path] && path.Split('/')[0] is var type
+            && type is not ("table" or "global-table") && !type.AsSpan().ContainsAny("*?$"))
+        {
+            _warnings.Add($"{node.Text} matches no resource, because it does not name table/ ({node.Position}).");
+        }
+
         return node.Text == "*" || (node.Text.StartsWith("arn:", StringComparison.Ordinal)
             && (pattern.Fields.Length == ArnPattern.FieldCount || node.Text.EndsWith('*')))
             ? pattern

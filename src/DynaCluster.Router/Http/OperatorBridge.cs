@@ -77,7 +77,7 @@ public sealed class OperatorBridge : ServiceBinderBase
 
             access.AuditParameters = OperatorAuthorizer.ParametersOf(request);
             if (request is VerifyTableRequest verify
-                && access.Authorize([new Demand("dynacluster:VerifyTable", verify.Table)]) is { } denial)
+                && access.Authorize(Demand.ToCopy("dynacluster:VerifyTable", verify.Table)) is { } denial)
             {
                 return denial;
             }

@@ -16,6 +16,8 @@ namespace DynaCluster.Router.Identity;
 /// </summary>
 public sealed class Gatekeeper(AccessState state, RouterOptions options)
 {
+    private const int UsualKeyIdLength = 20;
+
     private readonly SigV4Verifier _dynamo = new(options.Region, "dynamodb", state.Time);
     private readonly SigV4Verifier _sts = new(options.Region, "sts", state.Time);
     private readonly SigV4Verifier _calls = new(options.Region, SigV4.CallService, state.Time);
@@ -96,7 +98,7 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         {
             RequestAccess stranger = Create(null);
             ApiError? refusal = stranger.Reject(unproven);
-            stranger.Report(refusal, SignatureFields.Of(context.Request).KeyId.ToString());
+            stranger.Report(refusal, ClaimedKeyOf(context.Request));
             return refusal is null ? Create(null) : refusal;
         }
 
@@ -116,6 +118,17 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         }
 
         return access;
+    }
+
+    /// <summary>A client may have swapped its key id and secret, so a long, unknown id is never reported in full.
+    /// </summary>
+    private string ClaimedKeyOf(HttpRequest request)
+    {
+        string id = SignatureFields.Of(request).KeyId.ToString();
+        return id.Length <= UsualKeyIdLength
+            || state.Catalog.Current.Identities.Users.Any(user => user.Keys.Any(key => key.Id == id))
+            ? id
+            : id[..4] + "...";
     }
 
     private Outcome<Caller> VerifyCall(HttpRequest request)

@@ -1,4 +1,5 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Recovery;
 using DynaCluster.Router.Requests;
@@ -39,31 +40,44 @@ internal sealed class OperatorAuthorizer(RouterContext context)
         }
 
         string action = access.Permit.Actions[0].Name;
-        Outcome<string> source = request switch
+        Outcome<Demand[]> source = request switch
         {
-            VerifyTableRequest verify => verify.Table,
-            BeginRestoreRequest restore => await ResourceOfAsync(restore.Source, access, token),
-            _ => await ResourceOfAsync((ArchiveSelection)request, access, token),
+            VerifyTableRequest verify => Demand.ToCopy(action, verify.Table).ToArray(),
+            BeginRestoreRequest restore => await DemandsOfAsync(action, restore.Source ?? new(), token),
+            _ => await DemandsOfAsync(action, (ArchiveSelection)request, token),
         };
         return source.Error ?? access.Authorize(request is BeginRestoreRequest { TargetName: var target }
-            ? Demand.ToRestore(action, source.Value, target)
-            : Demand.ToCopy(action, source.Value));
+            ? source.Value.Concat(Demand.ToFill(target))
+            : source.Value);
     }
 
-    /// <summary>The tables of another cluster have no ARN here, so they need a permission on all resources.</summary>
-    private async Task<Outcome<string>> ResourceOfAsync(
-        ArchiveSelection? selection, RequestAccess access, CancellationToken token)
+    /// <summary>A selection with a timeline has no ARN here, so it needs a permission on all resources. It may still
+    /// name the items of a table of this cluster, so a Deny on that table applies too.</summary>
+    private async Task<Outcome<Demand[]>> DemandsOfAsync(
+        string action, ArchiveSelection selection, CancellationToken token)
     {
-        if (selection is null || selection.Timeline.Length > 0
-            || (selection.Backup is not null && access.Caller is null))
+        CatalogSnapshot catalog = context.Catalog.Current;
+        bool hasTimeline = selection.Timeline.Length > 0;
+        bool isOwn = !hasTimeline || selection.Timeline.Split('/')[0] == catalog.Recovery.Timeline.Split('/')[0];
+        Outcome<Job?> backup = await _jobs.FindAsync(isOwn ? selection.Backup : null, token);
+        if (backup.Error is not null)
         {
-            return "*";
+            return backup.Error;
         }
 
-        Outcome<Job?> backup = await _jobs.FindAsync(selection.Backup, token);
-        return backup.Error is { } error ? error
-            : backup.Value is { } job ? context.Options.BackupArn(job.Table.Name, job.Id.Name)
+        string? named = backup.Value is { } job ? context.Options.BackupArn(job.Table.Name, job.Id.Name)
             : selection is { Backup: null, TableName: { Length: > 0 } table } ? table
-            : "*";
+            : null;
+        if (!hasTimeline)
+        {
+            return Demand.ToCopy(action, named ?? "*").ToArray();
+        }
+
+        // A backup that the catalog no longer lists could belong to any table.
+        IEnumerable<string> sources = named is not null ? [named]
+            : isOwn ? catalog.Tables.Select(static table => table.Definition.Name)
+            : [];
+        return sources.SelectMany(one => Demand.ToCopy(action, one))
+            .Select(static demand => demand with { NeedsNoAllow = true }).Prepend(new Demand(action, "*")).ToArray();
     }
 }

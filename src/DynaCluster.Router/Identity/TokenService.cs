@@ -143,6 +143,7 @@ internal sealed class TokenService(RouterOptions options, TimeProvider time)
                 (owner.Kind, owner.Name, owner.Id, owner.SessionGeneration);
             (session.IssuedAtMs, session.EndsAtMs) = (now.ToUnixTimeMilliseconds(), ends.ToUnixTimeMilliseconds());
             token = SessionTokens.Seal(session, state.Keyring, catalog);
+            access.IssuedKeyId = key.KeyId;
         }
 
         return token.Length > Limits.SessionTokenLengthMax ? ApiErrors.SessionTooLarge : "<Credentials>"

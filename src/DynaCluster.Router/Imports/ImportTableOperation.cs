@@ -44,6 +44,7 @@ internal sealed class ImportTableOperation(RouterContext context)
             && job.Bucket?.ClientToken == asked.ClientToken && (job.EndedAtMs == 0 || job.EndedAtMs > oldest));
         asked.Node = before?.Bucket.Node ?? context.Node;
         Outcome<ImportJob> begun = before is null ? await BeginAsync(buckets, asked, draft.Value, access, token)
+            : access.Authorize([new Demand(Name, before.TableName)]) is { } denial ? denial
             : before.Bucket.Equals(asked) ? before
             : ApiErrors.ImportConflict;
         return begun.Error is { } error

@@ -68,8 +68,18 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
             return ApiErrors.DuplicateKeys;
         }
 
+        long revision = context.Router.Catalog.Current.Revision;
         (BatchStatementResponse Response, ConsumedCapacity? Capacity)[] done = await Task.WhenAll(
             request.Statements.Select((one, i) => RunAsync(runner, parsed[i], one, request, token)));
+
+        // A denied statement has done nothing, so it can run again if a newer policy has arrived.
+        if (access.WasDenied && await _refresh.RefreshAsync() && context.Router.Catalog.Current.Revision != revision)
+        {
+            done = await Task.WhenAll(done.Select((one, i) => one.Response.Error?.Code == "AccessDenied"
+                ? RunAsync(runner, parsed[i], request.Statements[i], request, token)
+                : Task.FromResult(one)));
+        }
+
         BatchExecuteStatementResponse response = new() { Responses = { done.Select(static one => one.Response) } };
         foreach (IGrouping<string, ConsumedCapacity> table in done.Select(static one => one.Capacity)
             .OfType<ConsumedCapacity>().GroupBy(static capacity => capacity.TableName))

@@ -34,9 +34,11 @@ public sealed record Demand(PolicyAction Action, string Resource)
         return actions.OfType<string>().Select(one => new Demand(one, table.TableName) { Details = Of(table.Tags) });
     }
 
-    /// <summary>A restore needs the actions that read and write the new table's items.</summary>
     public static IEnumerable<Demand> ToRestore(string action, string source, string target)
-        => ToCopy(action, source).Concat(s_restoreWrites.Select(write => new Demand(write, target)));
+        => ToCopy(action, source).Concat(ToFill(target));
+
+    /// <summary>A restore needs the actions that read and write the new table's items.</summary>
+    public static IEnumerable<Demand> ToFill(string target) => s_restoreWrites.Select(one => new Demand(one, target));
 
     /// <summary>For a request that reads all items of a table or backup from the archive. A backup has an ARN of its
     /// own, but a Deny of the action or of Scan on its table protects it too.</summary>

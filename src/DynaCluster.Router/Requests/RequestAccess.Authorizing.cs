@@ -223,6 +223,7 @@ public sealed partial class RequestAccess
             || Caller.Principal.Policies.Where(static policy => policy.Layer == PolicyLayer.Identity)
                 .SelectMany(static policy => policy.Document.Statements)
                 .Any(statement => !statement.IsDenial && statement.Actions.Overlaps(actions))
+            || State!.Catalog.Current.Access.HasResourcePolicies // one of them may allow it
             ? null
             : Reject(Caller.Deny(actions[0], "*"), actions[0]);
 

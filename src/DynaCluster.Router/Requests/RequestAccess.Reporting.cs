@@ -13,6 +13,9 @@ public sealed partial class RequestAccess
     /// <summary>A JSON object for the audit log, without items or secrets. By default it names the table.</summary>
     internal string? AuditParameters { get; set; }
 
+    /// <summary>The key id of the temporary credentials that the request was given, for the audit log.</summary>
+    internal string? IssuedKeyId { get; set; }
+
     /// <param name="claimedKeyId">The key that a request with an invalid signature names.</param>
     internal void Report(ApiError? error, string? claimedKeyId = null)
     {
@@ -92,6 +95,7 @@ public sealed partial class RequestAccess
             // Other messages can quote items, or the headers of a signature.
             ErrorMessage = error?.Type == ApiErrors.AccessDeniedType ? error.Message : null,
             Resources = resources,
+            IssuedKeyId = error is null ? IssuedKeyId : null,
             Parameters = AuditParameters ?? (resources.FirstOrDefault()?.Split('/') is [var type, var table, ..]
                 && type.EndsWith(":table", StringComparison.Ordinal) && table != "*"
                     ? new JsonObject { ["tableName"] = table }.ToJsonString()

@@ -77,14 +77,21 @@ internal sealed class RequestPipeline(RouterContext context)
     {
         try
         {
-            bool isConfirmed = await _refresh.RefreshAsync();
-            if (isConfirmed && context.Catalog.Current.Revision == revision)
+            if (!await _refresh.RefreshAsync())
+            {
+                // Without stored policies, permissions change only with keys, whose changes reach all nodes first.
+                return denial.Type == ApiErrors.AccessDeniedType && !context.Catalog.Current.Identities.HasPolicies
+                    ? denial
+                    : ApiErrors.CatalogUnconfirmed;
+            }
+
+            if (context.Catalog.Current.Revision == revision)
             {
                 return denial;
             }
 
             access.Restart();
-            return isConfirmed ? access.Settle(await call.ExecuteAsync(access, token)) : ApiErrors.CatalogUnconfirmed;
+            return access.Settle(await call.ExecuteAsync(access, token));
         }
         catch (Exception failure)
         {

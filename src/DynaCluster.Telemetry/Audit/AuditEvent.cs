@@ -64,4 +64,7 @@ public sealed record AuditEvent(AuditCategory Category, AuditIdentity Identity, 
 
     /// <summary>A JSON object, or null.</summary>
     public string? Parameters { get; init; }
+
+    /// <summary>The key id of the temporary credentials that the request was given, or null.</summary>
+    public string? IssuedKeyId { get; init; }
 }

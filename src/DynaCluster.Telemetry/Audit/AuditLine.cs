@@ -30,6 +30,15 @@ internal sealed class AuditLine(AuditEvent entry, DateTimeOffset time)
         Write(json, "errorMessage", entry.ErrorMessage);
         json.WritePropertyName("requestParameters");
         json.WriteRawValue(entry.Parameters ?? "null");
+        if (entry.IssuedKeyId is { } issued)
+        {
+            json.WriteStartObject("responseElements");
+            json.WriteStartObject("credentials");
+            json.WriteString("accessKeyId", issued);
+            json.WriteEndObject();
+            json.WriteEndObject();
+        }
+
         Write(json, "requestID", entry.RequestId);
         json.WriteString("eventID", id);
         json.WriteBoolean("readOnly", entry.IsReadOnly);

@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
+using DynaCluster.Cluster.Tests.Cli.Lab;
 using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Processes;
 using DynaCluster.Protocol.Security;
 using static DynaCluster.Cluster.Tests.Policies.PolicyServer;
 
@@ -32,7 +34,8 @@ public sealed class OperatorTests
         AccessCredentials session = (await server.AssumeAsync(ann, "job")).Key;
         await ann.AllowedAsync("GetItem", get);
         await ann.DeniedAsync("DeleteItem", get);
-        await CheckAuditAsync(server, key);
+        await new PolicyCaller(server.Process, new(key.Secret.Replace('/', 'x'), key.KeyId)).HttpAsync("Scan", get);
+        await CheckAuditAsync(server, key, session);
         using (HttpClient http = new())
         {
             string[] metrics = (await http.GetStringAsync(server.Process.Admin + "/metrics", Token)).Split('\n');
@@ -102,6 +105,9 @@ public sealed class OperatorTests
         await server.InitializeAsync();
         await File.WriteAllTextAsync(server.At("p"), Policy(Allow("GetItem", "*")), Token);
         await File.WriteAllTextAsync(server.At("bad"), Policy(Allow("GetItem", "*", "`Equals`:{}")), Token);
+        await File.WriteAllTextAsync(server.At("typos"), Policy(Deny(
+            "sts:AsumeRole GetItem", "arn:aws:dynamodb:*:*:tables/a",
+            "`StringEquals`:{`aws:SourceVpce`:`lan`}")), Token);
         foreach ((string command, int code, string expected) in new[]
         {
             ("policies create p bad", 1, "line 1, column"), ("policies create p p", 0, "Created the policy p"),
@@ -113,7 +119,9 @@ public sealed class OperatorTests
             ("policies delete p", 0, "Deleted"), ("networks add lan 10.0.0.0/33", 1, "CIDR"),
             ("networks add lan 10.0.0.0/8", 0, "Created"), ("networks add lan fd00::/8", 0, "Updated"),
             ("networks remove lan 10.0.0.0/8", 0, "Updated"), ("networks list", 0, "fd00::/8"),
-            ("networks remove lan", 0, "Deleted"), ("users import p", 1, "not an export"),
+            ("policies create n typos", 0, "sts:AsumeRole matches no action"),
+            ("policies update n typos", 0, "tables/a matches no resource"), ("networks remove lan", 0, "still name"),
+            ("users import p", 1, "not an export"),
             ("policies check --action GetItem --resource abc", 2, "--user or --role"),
         })
         {
@@ -121,12 +129,34 @@ public sealed class OperatorTests
         }
     }
 
-    private static async Task CheckAuditAsync(PolicyServer server, AccessCredentials key)
+    [Fact(Explicit = true)]
+    public async Task Data_commands_need_only_the_permissions_for_their_table()
+    {
+        await using PolicyServer server = new();
+        await server.InitializeAsync();
+        await server.CreateTableAsync("orders", "", "a");
+        async Task RunAsync(string actions, string command)
+        {
+            AccessCredentials key = (await server.CreateUserAsync(Allow(actions, "orders"))).Key;
+            await Shell.MustAsync($"cd '{server.At("")}' && AWS_ACCESS_KEY_ID={key.KeyId} AWS_REGION=us-east-1 "
+                + $"AWS_SECRET_ACCESS_KEY={key.Secret} AWS_EC2_METADATA_DISABLED=true '{LabCli.Executable}' "
+                + $"{command} --endpoint {server.Process.Endpoint}");
+        }
+
+        await RunAsync("DescribeTable Scan", "export orders >items.jsonl");
+        await File.WriteAllTextAsync(
+            server.At("b.jsonl"), File.ReadAllText(server.At("items.jsonl")).Replace("\"a\"", "\"b\""), Token);
+        await RunAsync("DescribeTable BatchWriteItem dynacluster:Load", "import b.jsonl --table orders");
+        Assert.Equal(2, (int?)(await server.Admin.AllowedAsync("Scan", "{`TableName`:`orders`}"))["Count"]);
+    }
+
+    private static async Task CheckAuditAsync(PolicyServer server, AccessCredentials key, AccessCredentials session)
     {
         string[] Lines(string prefix) => [.. Directory.EnumerateFiles(server.At("data/audit"), $"{prefix}*")
             .SelectMany(File.ReadAllLines)];
         await Eventually.IsSoAsync(
-            "the denial is written", () => Task.FromResult(Lines("").Any(static line => line.Contains("DeleteItem"))));
+            "the denials are written",
+            () => Task.FromResult(Lines("").Count(static line => line.Contains("errorCode")) >= 2));
         JsonNode denial = JsonNode.Parse(Assert.Single(Lines(""), static line => line.Contains("DeleteItem")))!;
         Assert.Equal(
             ("DeleteItem", "AccessDenied", "ann", key.KeyId, "127.0.0.1", ArnOf("orders")),
@@ -136,6 +166,11 @@ public sealed class OperatorTests
         Assert.Contains(Lines(""), static line => line.Contains("\"eventName\":\"GetItem\""));
         Assert.Equal(2, Lines("changes").Count(
             static line => line.Contains("\"eventName\":\"CreateTable\"") && line.Contains("user/admin")));
-        Assert.DoesNotContain(Lines(""), line => line.Contains(key.Secret) || line.Contains("hidden"));
+        Assert.Contains(Lines(""), line => line.Contains("AssumeRole") && line.Contains(session.KeyId));
+        Assert.Equal(2, Lines("changes").Count(static line => line.Contains("\"name\":\"job\"")
+            || line.Contains("\"name\": \"job\"")));
+        Assert.DoesNotContain(Lines(""), line => line.Contains("hidden")
+            || JsonNode.Parse(line)!["userIdentity"]!["accessKeyId"]?.ToString().Length > key.KeyId.Length);
+        Assert.DoesNotContain(Lines(""), line => line.Contains(key.Secret));
     }
 }

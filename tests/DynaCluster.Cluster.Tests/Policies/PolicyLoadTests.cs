@@ -62,6 +62,8 @@ public sealed class PolicyLoadTests
                 await trio.WaitUntilWholeAsync(Token);
             }
 
+            AccessRecord sessions = new() { Kind = AccessKind.User, Name = "service" };
+            await admin.ChangeAccessAsync(new() { Action = AccessAction.RevokeSessions, Record = sessions }, Token);
             Assert.Empty((await admin.RotateKeyringAsync(Token)).UnawareNodes);
             int before = load.Requests;
             await Eventually.IsSoAsync("the load continues", () => Task.FromResult(load.Requests > before + 100));

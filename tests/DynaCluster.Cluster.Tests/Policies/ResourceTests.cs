@@ -25,6 +25,7 @@ public sealed class ResourceTests(PolicyServer server)
         string first = $"{{{arn},{policy},`ExpectedRevisionId`:`NO_POLICY`}}";
         string? revision = (string?)(await server.Admin.AllowedAsync("PutResourcePolicy", first))["RevisionId"];
         await user.AllowedAsync("GetItem", Get(table));
+        Assert.Contains("ValidationException", (await user.HttpAsync("GetItem", "{}")).Text);
         await user.DeniedAsync("GetResourcePolicy", $"{{{arn}}}");
         Assert.Contains("PolicyNotFound", (await server.Admin.HttpAsync("PutResourcePolicy", first)).Text);
         JsonNode stored = (await server.Admin.GrpcAsync("GetResourcePolicy", $"{{{arn}}}")).Json;
@@ -143,6 +144,24 @@ public sealed class ResourceTests(PolicyServer server)
 
         await server.Admin.AllowedAsync("DeleteResourcePolicy", $"{{`ResourceArn`:`{ArnOf(table)}`}}");
         await user.AllowedAsync("RestoreTableFromBackup", restore);
+    }
+
+    [Fact]
+    public async Task HazardS17_Naming_the_timeline_of_the_archive_does_not_bypass_a_deny()
+    {
+        string table = await server.CreateTableAsync(keys: "a");
+        await server.BackUpAsync(table);
+        CancellationToken token = TestContext.Current.CancellationToken;
+        Job backup = Assert.Single(await server.Operator.ListJobsAsync(JobKind.Backup, table, token));
+        string timeline = $"`timeline`:`{backup.Directory.Split("/backups/")[0]}`";
+        string ofBackup = $"{{{timeline},`backup`:{backup.Id}}}";
+        Assert.True((await (await server.CreateUserAsync(Allow("*", "*"))).GrpcAsync("ReadArchive", ofBackup)).IsOk);
+        PolicyCaller user = await server.CreateUserAsync(Allow("*", "*"), Deny("*", table));
+        foreach (string source in (string[])[ofBackup, $"{{{timeline},`tableName`:`{table}`}}"])
+        {
+            Assert.True((await user.GrpcAsync("ReadArchive", source)).IsDenied, source);
+            Assert.True((await user.GrpcAsync("BeginRestore", $"{{`source`:{source},`targetName`:`copy`}}")).IsDenied);
+        }
     }
 
     [Fact]

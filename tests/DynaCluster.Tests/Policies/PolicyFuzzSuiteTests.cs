@@ -10,4 +10,8 @@ public sealed class PolicyFuzzSuiteTests
 
     [Fact(Explicit = true)]
     public void A_million_random_or_changed_session_tokens_are_rejected() => PolicyFuzzTests.FuzzTokens(Inputs);
+
+    [Fact(Explicit = true)]
+    public void Random_documents_and_tokens_get_client_errors_from_the_http_api()
+        => PolicyFuzzTests.FuzzRequests(Inputs / 20);
 }

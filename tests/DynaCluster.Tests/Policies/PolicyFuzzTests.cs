@@ -1,4 +1,6 @@
 using System.Buffers.Text;
+using System.Net;
+using System.Text.Json;
 using CsCheck;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
@@ -6,7 +8,10 @@ using DynaCluster.Policies.Documents;
 using DynaCluster.Policies.Evaluation;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Security;
+using DynaCluster.Tests.Router.Identity;
 using DynaCluster.Tests.Storage;
+using Microsoft.AspNetCore.Http;
 using static DynaCluster.Tests.Policies.PolicyBed;
 
 namespace DynaCluster.Tests.Policies;
@@ -60,6 +65,29 @@ public sealed class PolicyFuzzTests
 
     [Fact]
     public void A_random_or_changed_session_token_is_rejected() => FuzzTokens(FuzzInputs.Count / 5);
+
+    [Fact]
+    public void Random_documents_and_tokens_get_client_errors_from_the_http_api()
+        => FuzzRequests(FuzzInputs.Count / 20);
+
+    internal static void FuzzRequests(long count)
+    {
+        using GateBed bed = new();
+        Gen.Select(s_document, s_noise).Sample(
+            (document, token) =>
+            {
+                string form = $"Action=AssumeRole&Version=2011-06-15&RoleSessionName=ab&RoleArn={Iam}role/r&Policy=";
+                HttpRequest sts = bed.Request(bed.Writer, "", form + WebUtility.UrlEncode(document), "us-east-1/sts");
+                sts.ContentType = "application/x-www-form-urlencoded";
+                HttpRequest put = bed.Request(bed.Writer, "PutResourcePolicy", JsonSerializer.Serialize(
+                    new { ResourceArn = Tables + "abc", Policy = document }));
+                HttpRequest session = bed.Request(AccessCredentials.CreateTemporary().WithSession(token));
+                Assert.All(
+                    [sts, put, session], request => Assert.InRange(bed.SendAsync(request).Result.Status, 400, 499));
+            },
+            iter: count,
+            threads: 1);
+    }
 
     internal static void FuzzDocuments(long count)
     {

@@ -48,6 +48,24 @@ public sealed class AuthorizationRaceTests : IDisposable
     }
 
     [Fact]
+    public async Task A_denied_statement_of_a_batch_runs_again_under_a_newer_policy()
+    {
+        await CreateAsync("me");
+        AccessCredentials user = AddUser("""{"StringEqualsIfExists":{"dynamodb:LeadingKeys":"a"}}""");
+        int writes = 0;
+        _bed.Router.Partitions.OnWrite = _ => new WriteResponse { SizeAfter = (uint)++writes };
+        AccessRecord wider = new() { Kind = AccessKind.User, Name = "ann", Policies = { ManagedPolicies.FullAccess } };
+        _bed.Router.Partitions.OnRefresh = () => _bed.Change(new IdentityChange
+        {
+            Access = new() { Changes = { new AccessChange { Action = AccessAction.Update, Record = wider } } },
+        });
+        DoorAnswer answer = await _bed.SendAsync(_bed.Request(user, "BatchExecuteStatement", """
+            {"Statements":[{"Statement":"DELETE FROM abc WHERE k='a'"},{"Statement":"DELETE FROM abc WHERE k='b'"}]}
+            """));
+        Assert.Equal((200, false, 2), (answer.Status, answer.Text.Contains("Error"), writes));
+    }
+
+    [Fact]
     public async Task HazardS25_A_decision_about_address_and_time_is_not_cached()
     {
         await CreateAsync("me");
