@@ -145,14 +145,12 @@ public sealed partial class GroupLog
         {
             long cut = 0;
             long flushed = Math.Min(_state.FlushedIndex, _applied); // the entries of a turn are still in use
-            if (_held.Count > 0 && _appendedBytes - _truncatedBytes <= Limits.GroupLogHeldBytesMax)
-            {
-                flushed = Math.Min(flushed, _held.First().Key - 1);
-            }
-
+            long unneeded = _held.Count > 0 && _appendedBytes - _truncatedBytes <= Limits.GroupLogHeldBytesMax
+                ? Math.Min(flushed, _held.First().Key - 1)
+                : flushed;
             long common = Members.Voters.Count == 1 ? long.MaxValue
                 : _replicatingTerm != 0 && _replicatingTerm == _ballot.Term ? CommonIndex : _floor;
-            while (_cuts.TryPeek(out (long Index, long Bytes) next) && next.Index <= flushed
+            while (_cuts.TryPeek(out (long Index, long Bytes) next) && next.Index <= unneeded
                 && (next.Index <= common || _appendedBytes - next.Bytes >= Limits.GroupLogTailBytesMax))
             {
                 _cuts.Dequeue();

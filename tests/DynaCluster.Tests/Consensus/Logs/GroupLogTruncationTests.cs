@@ -81,6 +81,24 @@ public sealed class GroupLogTruncationTests
     }
 
     [Fact]
+    public async Task Flushed_entries_that_a_learner_holds_stay_and_cause_no_flush()
+    {
+        await using GroupLogBed bed = await GroupLogBed.OpenAsync();
+        long term = await bed.LeadAsync();
+        using IDisposable? hold = bed.Log.TryHold(1);
+        long last = 0;
+        for (long held = 0; held <= 2 * Limits.NodeLogPinnedBytesMax; held += 8 * BigBytes)
+        {
+            bed.State.Flush();
+            last = await bed.AppendAsync(term, 8, BigBytes, last);
+            await bed.AppliedAsync(last);
+        }
+
+        await bed.Log.DisposeAsync();
+        Assert.Equal((0, 0), (bed.Log.Start.Index, bed.State.FlushRequests));
+    }
+
+    [Fact]
     public async Task Below_the_bound_nobody_asks_for_a_flush()
     {
         await using GroupLogBed bed = await GroupLogBed.OpenAsync();
