@@ -9,7 +9,6 @@ from unittest import mock
 
 import boto3
 from botocore.exceptions import ClientError
-
 from test_boto3 import CLIENT, ENDPOINT, KEY, SECRET
 
 ACCOUNT = "arn:aws:iam::000000000000"
