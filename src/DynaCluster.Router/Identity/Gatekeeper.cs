@@ -17,6 +17,7 @@ namespace DynaCluster.Router.Identity;
 public sealed class Gatekeeper(AccessState state, RouterOptions options)
 {
     private const int UsualKeyIdLength = 20;
+    private const int ShownKeyIdLength = 4;
 
     private readonly SigV4Verifier _dynamo = new(options.Region, "dynamodb", state.Time);
     private readonly SigV4Verifier _sts = new(options.Region, "sts", state.Time);
@@ -120,15 +121,16 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         return access;
     }
 
-    /// <summary>A client may have swapped its key id and secret, so a long, unknown id is never reported in full.
-    /// </summary>
+    /// <summary>A client may have swapped its key id and secret, so an unknown id that is long, or that a slash
+    /// of the secret has cut short, is never reported in full.</summary>
     private string ClaimedKeyOf(HttpRequest request)
     {
-        string id = SignatureFields.Of(request).KeyId.ToString();
-        return id.Length <= UsualKeyIdLength
+        SignatureFields fields = SignatureFields.Of(request);
+        string id = fields.KeyId.ToString();
+        return id.Length <= ShownKeyIdLength || (id.Length <= UsualKeyIdLength && fields.Scope.Count('/') == 3)
             || state.Catalog.Current.Identities.Users.Any(user => user.Keys.Any(key => key.Id == id))
             ? id
-            : id[..4] + "...";
+            : id[..ShownKeyIdLength] + "...";
     }
 
     private Outcome<Caller> VerifyCall(HttpRequest request)

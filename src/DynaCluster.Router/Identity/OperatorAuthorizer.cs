@@ -59,10 +59,18 @@ internal sealed class OperatorAuthorizer(RouterContext context)
         CatalogSnapshot catalog = context.Catalog.Current;
         bool hasTimeline = selection.Timeline.Length > 0;
         bool isOwn = !hasTimeline || selection.Timeline.Split('/')[0] == catalog.Recovery.Timeline.Split('/')[0];
-        Outcome<Job?> backup = await _jobs.FindAsync(isOwn ? selection.Backup : null, token);
+
+        // The archive finds a backup by its name, whatever kind the id has.
+        JobId? id = isOwn && selection.Backup is { } given ? new JobId(given) { Kind = JobKind.Backup } : null;
+        Outcome<Job?> backup = await _jobs.FindAsync(id, token);
         if (backup.Error is not null)
         {
             return backup.Error;
+        }
+
+        if (hasTimeline && id is not null && backup.Value is null && selection.Timeline == catalog.Recovery.Timeline)
+        {
+            return ApiErrors.BackupNotFound(id.Name); // its files may not have been deleted yet
         }
 
         string? named = backup.Value is { } job ? context.Options.BackupArn(job.Table.Name, job.Id.Name)

@@ -157,7 +157,9 @@ public sealed class ResourceTests(PolicyServer server)
         string ofBackup = $"{{{timeline},`backup`:{backup.Id}}}";
         Assert.True((await (await server.CreateUserAsync(Allow("*", "*"))).GrpcAsync("ReadArchive", ofBackup)).IsOk);
         PolicyCaller user = await server.CreateUserAsync(Allow("*", "*"), Deny("*", table));
-        foreach (string source in (string[])[ofBackup, $"{{{timeline},`tableName`:`{table}`}}"])
+        await server.Admin.AllowedAsync("DeleteTable", Get(table));
+        string withoutKind = $"{{{timeline},`backup`:{new JobId(backup.Id) { Kind = default }}}}";
+        foreach (string source in (string[])[ofBackup, withoutKind, $"{{{timeline},`tableName`:`{table}`}}"])
         {
             Assert.True((await user.GrpcAsync("ReadArchive", source)).IsDenied, source);
             Assert.True((await user.GrpcAsync("BeginRestore", $"{{`source`:{source},`targetName`:`copy`}}")).IsDenied);

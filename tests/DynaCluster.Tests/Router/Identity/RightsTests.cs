@@ -87,6 +87,15 @@ public sealed class RightsTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData("0123456789012345678901234567890123456789")]
+    [InlineData("012345678901234/678901234567890123456789")]
+    public async Task A_secret_that_is_sent_as_the_key_id_is_not_reported(string secret)
+    {
+        await _bed.SendAsync(_bed.Request(new(secret, _bed.Writer.KeyId)));
+        Assert.Equal("0123...", Assert.Single(_bed.State.Refusals.Read()).KeyId);
+    }
+
     [Fact]
     public void A_remembered_call_counts_for_its_method_while_its_key_and_its_time_do()
     {
