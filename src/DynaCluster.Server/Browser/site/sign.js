@@ -16,6 +16,7 @@ export const makeKey = async (id, secret, token) => ({ id, token, secret: await 
 export async function sign(key, { region, service, target, body }) {
   const date = new Date().toISOString().replace(/[-:]|\.\d+/g, '')
   const scope = [date.slice(0, 8), region, service, 'aws4_request']
+  /** @type {Record<string, string>} */
   const session = key.token ? { 'x-amz-security-token': key.token } : {}
   const signed = { host: location.host, 'x-amz-date': date, ...session, 'x-amz-target': target }
   const names = Object.keys(signed).join(';')
