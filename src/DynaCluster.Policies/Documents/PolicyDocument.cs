@@ -24,7 +24,7 @@ public sealed class PolicyDocument
 
     public static PolicyDocument Empty { get; } = new([]);
 
-    /// <summary>Stands in for a stored policy that this version cannot compile.</summary>
+    /// <summary>Replaces a stored policy that this version cannot compile.</summary>
     public static PolicyDocument DenyAll { get; } = new(
     [
         new PolicyStatement

@@ -9,6 +9,7 @@ using DynaCluster.Policies.Evaluation;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
+using DynaCluster.Tests.Router;
 using DynaCluster.Tests.Router.Identity;
 using DynaCluster.Tests.Storage;
 using Microsoft.AspNetCore.Http;
@@ -73,6 +74,11 @@ public sealed class PolicyFuzzTests
     internal static void FuzzRequests(long count)
     {
         using GateBed bed = new();
+        Assert.Equal(200, bed.Router.CallAsync("CreateTable", """
+            {"TableName":"abc","BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"k","KeyType":"HASH"}],
+             "AttributeDefinitions":[{"AttributeName":"k","AttributeType":"S"}]}
+            """).Result.Status);
+        long parsed = 0;
         Gen.Select(s_document, s_noise).Sample(
             (document, token) =>
             {
@@ -83,10 +89,14 @@ public sealed class PolicyFuzzTests
                     new { ResourceArn = Tables + "abc", Policy = document }));
                 HttpRequest session = bed.Request(AccessCredentials.CreateTemporary().WithSession(token));
                 Assert.All(
-                    [sts, put, session], request => Assert.InRange(bed.SendAsync(request).Result.Status, 400, 499));
+                    [sts, session], request => Assert.InRange(bed.SendAsync(request).Result.Status, 400, 499));
+                DoorAnswer stored = bed.SendAsync(put).Result;
+                Assert.InRange(stored.Status, 200, 499);
+                parsed += stored.Text.Contains("(line ", StringComparison.Ordinal) ? 1 : 0;
             },
             iter: count,
             threads: 1);
+        Assert.InRange(parsed, count / 2, count); // the parser, and no earlier check, rejects most documents
     }
 
     internal static void FuzzDocuments(long count)
