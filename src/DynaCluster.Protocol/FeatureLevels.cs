@@ -17,6 +17,7 @@ public static class FeatureLevels
         (NodeDefinition.LoadsLevel, "imports into new tables"),
         (NodeDefinition.RecoveryLevel, "backups and point-in-time recovery"),
         (NodeDefinition.PoliciesLevel, "policies, groups, roles and networks"),
+        (NodeDefinition.CapacityLevel, "capacity limits, auto scaling and usage records"),
     ];
 
     /// <summary>The level that this version supports.</summary>

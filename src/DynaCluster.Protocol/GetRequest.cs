@@ -8,4 +8,6 @@ public sealed partial class GetRequest : IGroupRequest<GetResponse>, IReplicaRea
     string IGroupRequest.Name => "get";
 
     uint IGroupRequest.Group => Target.Group;
+
+    bool IGroupRequest.IsSheddable => true;
 }

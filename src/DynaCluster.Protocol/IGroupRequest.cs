@@ -34,6 +34,9 @@ public interface IGroupRequest : IMessage
     {
     }
 
+    /// <summary>A client's read or write, which an overloaded node may throttle. Nothing else waits for it.</summary>
+    bool IsSheddable => false;
+
     /// <summary>Stores something: refused while a disk of the group is nearly full.</summary>
     bool NeedsRoom => false;
 

@@ -18,6 +18,9 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that enforce policies and accept session tokens.</summary>
     public const uint PoliciesLevel = 6;
 
+    /// <summary>The level of versions that enforce capacity, scale tables and record usage.</summary>
+    public const uint CapacityLevel = 7;
+
     /// <summary>Whether the cluster can do something because of this node: also one that is away comes back.</summary>
     public bool Reaches(uint level) => State == NodeState.Removed || Level >= level;
 }

@@ -8,9 +8,15 @@ public sealed partial class RangeRequest : IGroupRequest<RangeResponse>, IReplic
     string IGroupRequest.Name => "range";
 
     uint IGroupRequest.Group => Target.Group;
+
+    bool IGroupRequest.IsSheddable => true;
 }
 
 public sealed partial class RangeResponse : IGroupAnswer
 {
+    /// <summary>Set while the node has read only the first piece of the page: the storage key after which it
+    /// continues, and the bytes of the base items that it has fetched. Not serialized.</summary>
+    public (byte[] After, long FetchedBytes)? Rest { get; set; }
+
     int IGroupAnswer.ValueBytes => Items.Length;
 }

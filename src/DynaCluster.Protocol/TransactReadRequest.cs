@@ -14,6 +14,9 @@ public sealed partial class TransactReadRequest : IGroupRequest<TransactReadResp
     uint IGroupRequest.Group => Target.Group;
 
     bool IGroupRequest.IsRead => true;
+
+    /// <summary>Only the first round: later ones may hold items.</summary>
+    bool IGroupRequest.IsSheddable => Seen == 0 && Hold == 0;
 }
 
 public sealed partial class TransactReadResponse : IGroupAnswer

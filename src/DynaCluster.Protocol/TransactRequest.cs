@@ -23,6 +23,9 @@ public sealed partial class TransactRequest : IGroupRequest<TransactResponse>
 
     void IGroupRequest.NoteUnanswered() => WasUnanswered = true;
 
+    /// <summary>Other groups hold locks for the decision of a two-phase commit.</summary>
+    bool IGroupRequest.IsSheddable => Step == TransactStep.Prepare || TryId.IsEmpty;
+
     bool IGroupRequest.NeedsRoom
         => Step != TransactStep.Look && Actions.Any(static one => one.Kind is WriteKind.Put or WriteKind.Update);
 

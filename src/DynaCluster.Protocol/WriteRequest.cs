@@ -11,6 +11,8 @@ public sealed partial class WriteRequest : IGroupRequest<WriteResponse>
 
     uint IGroupRequest.Group => Target.Group;
 
+    bool IGroupRequest.IsSheddable => true;
+
     bool IGroupRequest.NeedsRoom => Kind != WriteKind.Delete;
 
     int IGroupRequest.ValueBytes => Item.Length + Update.Length + Condition.Length;

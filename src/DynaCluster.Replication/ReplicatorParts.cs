@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -25,6 +26,9 @@ public sealed record ReplicatorParts
 
     /// <summary>Opens the way to another region. It is disposed if it can be.</summary>
     public required Func<RegionDefinition, IRegionChannel> Connect { get; init; }
+
+    /// <summary>Counts the units of the writes that arrive from other regions; null if nothing is counted.</summary>
+    public TableMeters? Meters { get; init; }
 
     public required TimeProvider Time { get; init; }
 

@@ -114,6 +114,9 @@ public sealed class ClusterPartitions(Func<RoutingTable> table, NodeLinks links,
     /// <summary>The node that answered for a group last, or was named; 0: none was asked yet.</summary>
     public ulong LeaderOf(uint group) => _leaders.GetValueOrDefault(group).Node;
 
+    /// <summary>The channel to one node, this one included; null if no such node is known.</summary>
+    public IPartitionChannel? To(ulong node) => Find(node, table());
+
     private static RequestError NotApplied() => new() { Fate = RequestFate.NotApplied };
 
     /// <summary>What was answered is shown by every later read through this node.</summary>

@@ -116,6 +116,12 @@ public sealed class PartitionClient
         return ((CatalogResponse)answer).PolicyRevision;
     }
 
+    /// <returns>Null if the group rejected the request for another reason.</returns>
+    public static Throttle? ThrottleOf(RequestError error)
+        => error.Throttle is { } given ? new Throttle((ThrottleCause)given.Cause, given.Table, given.Index)
+            : ApiErrors.IsThrottling(error.Type) ? new Throttle(ThrottleCause.Overload)
+            : null;
+
     private async ValueTask<IGroupAnswer> SendChangeAsync(CatalogRequest request, CancellationToken token)
     {
         IGroupAnswer answer = await _channel.SendAsync(request, token);
@@ -160,6 +166,7 @@ public sealed class PartitionClient
         {
             Item = error.Item.Memory,
             ItemBytes = answer is WriteResponse write ? write.SizeBefore : 0,
+            Throttle = ThrottleOf(error),
         },
         RequestFate.NotApplied when answer is CatalogResponse => ApiErrors.Unavailable(error.Message),
         RequestFate.NotApplied => ApiErrors.NotApplied,

@@ -10,6 +10,8 @@ internal static class CallFailures
     private const string NameTrailer = "dyna-error";
     private const string ItemTrailer = "dyna-item-bin";
     private const string ReasonsTrailer = "dyna-reasons-bin";
+    private const string ThrottlingReasonTrailer = "dyna-throttling-reason";
+    private const string ThrottledResourceTrailer = "dyna-throttled-resource";
 
     /// <summary>The call did not reach the node, or the node has no such service: another one may be asked.</summary>
     public static bool IsNotSent(RpcException failure)
@@ -46,7 +48,13 @@ internal static class CallFailures
                 IsNotApplied = true,
             },
             "ProvisionedThroughputExceededException" or "ThrottlingException" or "RequestLimitExceeded"
-                => new ThrottlingException(text, failure) { Name = name, IsNotApplied = true },
+                => new ThrottlingException(text, failure)
+                {
+                    Name = name,
+                    IsNotApplied = true,
+                    Reason = failure.Trailers.GetValue(ThrottlingReasonTrailer),
+                    Resource = failure.Trailers.GetValue(ThrottledResourceTrailer),
+                },
             _ => Refused(name, text, failure),
         };
     }

@@ -16,4 +16,11 @@ public sealed class ThrottlingException : DynaException
         : base(message, inner)
     {
     }
+
+    /// <summary>DynamoDB's throttling reason, such as TableWriteProvisionedThroughputExceeded; null if the server is
+    /// too old to send one.</summary>
+    public string? Reason { get; init; }
+
+    /// <summary>The ARN of the table or index that was throttled; null if the server is too old to send it.</summary>
+    public string? Resource { get; init; }
 }

@@ -28,6 +28,11 @@ public sealed record ApiError(string Type, int Status, string Message)
     /// <summary>Of a cancelled transaction: what became of each action. Else null.</summary>
     public IReadOnlyList<CancellationReason>? Reasons { get; init; }
 
+    /// <summary>Set if a group has throttled the request. The router turns it into a reason.</summary>
+    public Throttle? Throttle { get; init; }
+
+    public ThrottlingReason? ThrottlingReason { get; init; }
+
     /// <summary>DynamoDB bytes of the item that failed a condition, 0: there was none. Charged, never shown.</summary>
     public uint ItemBytes { get; init; }
 }

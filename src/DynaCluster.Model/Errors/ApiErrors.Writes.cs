@@ -9,21 +9,6 @@ public static partial class ApiErrors
     public static ApiError ItemToUpdateTooLarge()
         => Validation("Item size to update has exceeded the maximum allowed size") with { IsWhole = true };
 
-    /// <summary>The queue of the table at its group is full: the caller's SDK backs off and retries.</summary>
-    public static ApiError WriteThrottled() => new(
-        "ProvisionedThroughputExceededException", 400,
-        "The level of configured provisioned throughput for the table was exceeded. "
-        + "Consider increasing your provisioning level with the UpdateTable API.");
-
-    /// <summary>Writes of the table wait until its global indexes have caught up: the caller's SDK backs off and
-    /// retries.</summary>
-    /// <param name="indexes">Their names.</param>
-    public static ApiError IndexesBehind(string indexes) => new(
-        "ProvisionedThroughputExceededException", 400,
-        "The level of configured provisioned throughput for one or more global secondary indexes of the table was "
-        + "exceeded. Consider increasing your provisioning level for the under-provisioned global secondary indexes "
-        + $"with the UpdateTable API. Indexes: {indexes}");
-
     /// <summary>Deletes still work; the same write works again when space has returned.</summary>
     public static ApiError DiskNearlyFull() => Unavailable(
         "The disk of the storage node is nearly full. Writes that need space are rejected until disk space is freed.");

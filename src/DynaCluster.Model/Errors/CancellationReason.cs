@@ -16,6 +16,7 @@ public sealed record CancellationReason(string Code, string? Message = null, Rea
             error.Type switch
             {
                 "ValidationException" => "ValidationError",
+                ApiErrors.ThrottlingType => "ThrottlingError",
                 _ => error.Type.EndsWith("Exception", StringComparison.Ordinal)
                     ? error.Type[..^"Exception".Length]
                     : error.Type,

@@ -6,6 +6,9 @@ public class ReadScheduler
 {
     public static ReadScheduler Inline { get; } = new();
 
+    /// <summary>The reads that wait for a thread.</summary>
+    public int Waiting { get; protected set; }
+
     /// <summary>Whether so many reads of a table are waiting that further requests should be rejected.</summary>
     public virtual bool IsFull(uint table) => false;
 

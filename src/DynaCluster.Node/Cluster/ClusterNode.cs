@@ -118,6 +118,12 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <summary>The way to all groups of the cluster.</summary>
     public IPartitionChannel Partitions => _cluster!; // made while the disk's host is
 
+    /// <inheritdoc cref="ClusterPartitions.To"/>
+    public IPartitionChannel? ChannelTo(ulong node) => _cluster!.To(node); // as above
+
+    /// <inheritdoc cref="DiskNode.LargeReads"/>
+    public ReadScheduler LargeReads => _disk.LargeReads;
+
     /// <summary>Where other nodes reach this one.</summary>
     public string Address => _definition.NodeAddress;
 
@@ -191,7 +197,7 @@ public sealed class ClusterNode : IAsyncDisposable
             _held, _disk.Links, _logging, _disk.Snapshots,
             [
                 NodePortService.Of<PartitionsService>(
-                    new PartitionsServiceParts(Identity.Cluster, Host.Partitions, Memory)),
+                    new PartitionsServiceParts(Identity.Cluster, Host.ForOtherNodes, Memory)),
                 NodePortService.Of<ClusterService>(ServiceParts()),
                 .. more,
             ]);

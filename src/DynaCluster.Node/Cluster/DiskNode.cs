@@ -5,6 +5,7 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
 using DynaCluster.Model.Files;
+using DynaCluster.Model.Flows;
 using DynaCluster.Model.Quantities;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Telemetry;
@@ -51,6 +52,7 @@ public sealed class DiskNode : IAsyncDisposable
             () => SpaceFor(folder), settings.ReserveBytes, BallastOf(settings, shares), settings.Time);
         WarnOfLittleRoom(settings, logging);
         _reads = ReadPool.For(Environment.ProcessorCount, settings.Memory.HeapBytes);
+        LargeReads = ReadPool.ForLargeReads(Environment.ProcessorCount, settings.Memory.HeapBytes);
         _resources = RocksResources.For(settings.Memory, shares);
         _store = SegmentLogStore.Open(Path.Combine(folder, "raftlog"), segmentBytes: shares.LogSegmentBytes);
         var log = new NodeLog(_store, fatal) { Time = settings.Time, DiskReads = _reads };
@@ -87,6 +89,7 @@ public sealed class DiskNode : IAsyncDisposable
                     Failed = fault => fatal("A partition group failed. Restart the node.", fault),
                     LacksRoom = members => parts.LacksRoom(members, IsNearlyFull),
                     DiskReads = _reads,
+                    LargeReads = LargeReads,
                     Flushing = shares.Flushing,
                     IsDiskNearlyFull = () => IsNearlyFull,
                     IsDiskLow = members => IsLow || parts.IsOtherDiskLow(members),
@@ -107,6 +110,9 @@ public sealed class DiskNode : IAsyncDisposable
 
     /// <summary>Free space is at most twice the reserve, so backups must stop taking more of it.</summary>
     public bool IsLow => IsNearlyFull || _reserve.FreeBytes <= 2 * _reserve.ReserveBytes;
+
+    /// <summary>The fair queue in which long pages are read and encoded.</summary>
+    public ReadScheduler LargeReads { get; }
 
     /// <summary>To the nodes of the other replicas.</summary>
     public PeerLinks Links { get; }
@@ -158,6 +164,7 @@ public sealed class DiskNode : IAsyncDisposable
         Account = settings.Account,
         DataGroups = _identity.DataGroups,
         RequiresCredentials = settings.RequiresCredentials,
+        Throughput = settings.Throughput,
         First = _identity.Node == FounderId ? parts.Definition : null,
         Replicas = [.. Enumerable.Range(0, _identity.DataGroups + 1)
             .Select(group => FindReplica((uint)group)).OfType<ReplicaPlacement>()],

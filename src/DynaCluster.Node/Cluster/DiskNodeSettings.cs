@@ -39,6 +39,9 @@ public sealed record DiskNodeSettings
     /// <summary>A cluster that this node makes asks for credentials from its start.</summary>
     public bool RequiresCredentials { get; init; }
 
+    /// <summary>The mode of a cluster that this node creates.</summary>
+    public Protocol.ThroughputMode Throughput { get; init; }
+
     /// <summary>How other nodes name this one's host; null: by the address that it listens on.</summary>
     public string? AdvertisedHost { get; init; }
 

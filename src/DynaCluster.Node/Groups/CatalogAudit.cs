@@ -28,7 +28,8 @@ internal sealed class CatalogAudit(CatalogView view)
         }
         else
         {
-            Note(request.Origin, "dynamodb", response.Table?.Name
+            string service = request.Capacity is { HasMode: true } ? "dynacluster" : "dynamodb";
+            Note(request.Origin, service, response.Table?.Name
                 ?? request.ResourcePolicy?.Table ?? request.TagTable?.StreamTable);
         }
     }

@@ -186,6 +186,8 @@ internal sealed class CatalogAuthority(
             => new AccessRules(edit, now, random).Apply(request.Identity) is { } error ? error : new CatalogResponse(),
         CatalogRequest.ChangeOneofCase.ResourcePolicy => (edit, now, random)
             => OfPolicy(new AccessRules(edit, now, random).ChangeResourcePolicy(request.ResourcePolicy)),
+        CatalogRequest.ChangeOneofCase.Capacity => (edit, now, random)
+            => CapacityRules.Apply(edit, request.Capacity, now, random),
         _ => throw new InvariantBrokenException("a change of the catalog is one of the known ones"),
     };
 

@@ -181,10 +181,20 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
             return new RangeResponse { Error = error };
         }
 
-        // A group that does not know the table yet holds nothing of it.
-        return UnlessDropped(request, core.Schemas.Find(request.Target.Table) is { } schema
-            ? await ReadAsync(schema.Id, request, (state, range) => RangeRead.Read(state, schema, range))
-            : new RangeResponse());
+        if (core.Schemas.Find(request.Target.Table) is not { } schema)
+        {
+            return UnlessDropped(request, new RangeResponse()); // the group holds nothing of the table yet
+        }
+
+        IGroupAnswer page = await ReadAsync(schema.Id, request, (state, range) => RangeRead.Read(state, schema, range));
+        if (page is RangeResponse { Rest: not null } first)
+        {
+            page = core.Reads.Large.IsFull(schema.Id)
+                ? new RangeResponse { Error = RequestErrors.Busy() }
+                : await core.Reads.RunLargeAsync(schema.Id, () => RangeRead.Read(State, schema, request, first));
+        }
+
+        return UnlessDropped(request, page);
     }
 
     /// <summary>A table that is deleted while a read waits for the disk would otherwise look empty.</summary>

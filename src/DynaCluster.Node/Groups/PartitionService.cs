@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Services;
 using DynaCluster.Consensus;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Tables;
@@ -18,13 +19,18 @@ internal sealed class PartitionService(
     /// <summary>The approximate number of reads of items. Concurrent increments may be lost.</summary>
     public long Reads { get; private set; }
 
+    public required NodeCapacity Capacity { get; init; }
+
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
     {
         Reads += request is GetRequest or RangeRequest or TransactReadRequest ? 1 : 0;
         metrics.Requested(request.Name);
-        return request is CatalogRequest change
-            ? ChangeCatalogAsync(change, token)
-            : AskGroupAsync(request, token);
+        return request switch
+        {
+            CatalogRequest change => ChangeCatalogAsync(change, token),
+            CapacityRequest { IsForNode: true } own => AskNodeAsync(own, token),
+            _ => AskGroupAsync(request, token),
+        };
     }
 
     private async ValueTask<IGroupAnswer> AskGroupAsync(IGroupRequest request, CancellationToken token)
@@ -47,9 +53,17 @@ internal sealed class PartitionService(
                 await IndexCatchUp.WaitAsync(replicas, range.Target.Table, replica.Core.Time, token);
             }
 
-            IGroupAnswer answer = request is JobRequest job
-                ? await CatalogJobs.AnswerAsync(replica, view, job, catalog.Audit, token)
-                : await replica.AnswerAsync(request, token);
+            IGroupAnswer answer = request switch
+            {
+                JobRequest job => await CatalogJobs.AnswerAsync(replica, view, job, catalog.Audit, token),
+                CapacityRequest { Group: CatalogAuthority.Group } query
+                    => await ReadCatalogAsync(replica, query, token),
+                CapacityRequest report => await AskNodeAsync(report, token),
+                _ => Capacity.Requests.Admit(request) is { } throttle
+                    ? request.Refused(RequestErrors.Refused(ApiErrors.Throttled(throttle)))
+                    : await replica.AnswerAsync(request, token),
+            };
+            Capacity.Requests.NoteServed(request, answer);
             if (answer.Error is { } error)
             {
                 Explain(replica, error);
@@ -62,6 +76,15 @@ internal sealed class PartitionService(
             replica.Gate.Exit();
         }
     }
+
+    private async ValueTask<IGroupAnswer> AskNodeAsync(CapacityRequest request, CancellationToken token)
+        => await Capacity.AnswerAsync(request, token) ?? new CapacityResponse { Error = RequestErrors.NotApplied() };
+
+    private async Task<IGroupAnswer> ReadCatalogAsync(
+        GroupReplica replica, CapacityRequest query, CancellationToken token)
+        => await replica.ConfirmAsync(token)
+            ? await replica.Core.Reads.RunLargeAsync(0, () => Capacity.Read(replica.State, query))
+            : new CapacityResponse { Error = RequestErrors.NotApplied() };
 
     private async ValueTask<IGroupAnswer> ChangeCatalogAsync(CatalogRequest request, CancellationToken token)
     {

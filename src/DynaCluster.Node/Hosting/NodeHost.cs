@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using DynaCluster.Capacity.Services;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
@@ -79,7 +80,11 @@ public sealed class NodeHost : IAsyncDisposable
         {
             AskNodesAsync = parts.AskNodesAsync,
         };
-        _partitions = new PartitionService(_composer.Replicas, _catalog, Catalog, parts.LacksRoom, Metrics);
+        Capacity = new NodeCapacity(Catalog, parts.Time, group => _composer.Replicas.Find(group)?.Sequencer.Leadership);
+        _partitions = new PartitionService(_composer.Replicas, _catalog, Catalog, parts.LacksRoom, Metrics)
+        {
+            Capacity = Capacity,
+        };
         IPartitionChannel cluster = parts.ReachCluster(Partitions);
         _composer.Cluster = cluster;
         _composer.ObserveReplicas();
@@ -98,6 +103,11 @@ public sealed class NodeHost : IAsyncDisposable
     public NodeMetrics Metrics => _composer.Metrics;
 
     public IPartitionChannel Partitions => _partitions;
+
+    /// <summary>The same for the requests of other nodes, which are shed while this one is overloaded.</summary>
+    public IPartitionChannel ForOtherNodes => new SheddingChannel(_partitions, Capacity.Requests);
+
+    public NodeCapacity Capacity { get; }
 
     /// <summary>Grows with each read of items and each log entry that this node's data groups handle.</summary>
     public long Activity => _partitions.Reads + _composer.Replicas.Unordered
@@ -320,6 +330,7 @@ public sealed class NodeHost : IAsyncDisposable
             ClusterDefinition cluster = ClusterDefinitions.Create(
                 _settings.ClusterId, _settings.Region, _settings.Account, _settings.DataGroups,
                 _parts.Time.GetUtcNow());
+            cluster.Throughput = _settings.Throughput;
             CatalogAnswer answer = await _catalog.DecideAsync(
                 (edit, _, _) =>
                 {

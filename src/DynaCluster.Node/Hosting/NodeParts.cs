@@ -51,6 +51,9 @@ public sealed record NodeParts
 
     public ReadScheduler DiskReads { get; init; } = ReadScheduler.Inline;
 
+    /// <summary>Runs the long parts of Query and Scan pages; null if <see cref="DiskReads"/> does.</summary>
+    public ReadScheduler? LargeReads { get; init; }
+
     public FlushLimits Flushing { get; init; } = new();
 
     /// <summary>This node's own disk.</summary>
@@ -79,6 +82,9 @@ public sealed record NodeSettings
 
     /// <summary>Of a cluster that this node makes.</summary>
     public bool RequiresCredentials { get; init; }
+
+    /// <inheritdoc cref="RequiresCredentials"/>
+    public ThroughputMode Throughput { get; init; }
 
     /// <summary>Groups 1..N beside the catalog's; fixed when the cluster is made.</summary>
     public required int DataGroups { get; init; }

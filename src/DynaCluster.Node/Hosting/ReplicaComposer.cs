@@ -71,7 +71,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         {
             Log = log,
             State = state,
-            Reads = new StateReads(state, parts.DiskReads, Metrics),
+            Reads = new StateReads(state, parts.DiskReads, Metrics) { Large = parts.LargeReads ?? parts.DiskReads },
             Schemas = schemas,
             InFlight = inFlight,
             Definitions = table => catalog.Current.Find(table)?.Definition,

@@ -91,6 +91,12 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
     {
         ReadOnlyMemory<byte> before = replaced.Item;
         var response = new WriteResponse { SizeBefore = (uint)replaced.Size };
+        if (request.IsThrottled)
+        {
+            Fail(response, ApiErrors.Throttled(new Throttle(ThrottleCause.Provisioned, Table.Table)));
+            return;
+        }
+
         bool isHeld = request.Kind == WriteKind.Check
             ? evaluation.Locks.IsHeldForLook(_key)
             : evaluation.Locks.IsHeldForChange(_key);
@@ -130,7 +136,8 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         }
 
         var images = new ItemImages(_key, before, after);
-        if (ItemEffects.Stage(evaluation, replaced, images, request.CollectionMetrics, response) is { } broken)
+        if ((ItemEffects.Stage(evaluation, replaced, images, request.CollectionMetrics, response)
+            ?? CheckIndexCapacity(response)) is { } broken)
         {
             evaluation.Discard();
             Fail(response, broken);
@@ -169,6 +176,20 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
             && whole.Count == array.Length
                 ? array
                 : bytes.ToByteArray();
+
+    /// <summary>A GSI without write capacity holds back only the writes that change it.</summary>
+    private ApiError? CheckIndexCapacity(WriteResponse response)
+    {
+        for (int i = 0; request.ExhaustedIndexes.Count > 0 && i < response.IndexUnits.Count; i++)
+        {
+            if (response.IndexUnits[i].Index is var index && request.ExhaustedIndexes.Contains(index))
+            {
+                return ApiErrors.Throttled(new Throttle(ThrottleCause.Provisioned, Table.Table, index));
+            }
+        }
+
+        return null;
+    }
 
     private void Fail(WriteResponse response, ApiError error)
     {

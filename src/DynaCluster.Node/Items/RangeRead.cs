@@ -14,7 +14,8 @@ namespace DynaCluster.Node.Items;
 /// <summary>
 /// Reads one page of a Query or Scan from an ordered range of items or index entries. The page ends when `limit` items
 /// have been evaluated or their DynamoDB sizes reach the page size limit; the item that crosses it is included. Base
-/// items fetched for index entries are counted separately against the same limit.
+/// items fetched for index entries are counted separately against the same limit. A long page is read in
+/// two parts, so that the thread which received the request is soon free for point reads.
 /// </summary>
 internal sealed class RangeRead
 {
@@ -30,7 +31,7 @@ internal sealed class RangeRead
     private readonly GlobalIndexSchema? _global;
     private readonly bool _fetches;
     private readonly ItemWriter _output;
-    private readonly RangeResponse _response = new();
+    private RangeResponse _response = new();
     private long _fetchedBytes;
 
     private RangeRead(PartitionState state, TableSchema schema, RangeRequest request, ItemWriter output)
@@ -46,7 +47,10 @@ internal sealed class RangeRead
         _fetches = _index is { } index && BaseFetch.IsNeeded(schema, index, request);
     }
 
-    public static RangeResponse Read(PartitionState state, TableSchema schema, RangeRequest request)
+    /// <param name="first">Null to read the first piece. If that has a <see cref="RangeResponse.Rest"/>, pass it here
+    /// to complete it.</param>
+    public static RangeResponse Read(
+        PartitionState state, TableSchema schema, RangeRequest request, RangeResponse? first = null)
     {
         if (request.Index >= GlobalIndexSchema.FirstId && GlobalOf(schema, request) is null)
         {
@@ -55,7 +59,16 @@ internal sealed class RangeRead
 
         using var output = new ItemWriter(4096);
         var read = new RangeRead(state, schema, request, output);
-        read.Walk();
+        if (first?.Rest is var (after, fetchedBytes))
+        {
+            (read._response, read._fetchedBytes, first.Rest) = (first, fetchedBytes, null);
+            read.Walk(after, isFirstPiece: false);
+        }
+        else
+        {
+            read.Walk(request.After.Span, isFirstPiece: true);
+        }
+
         return read._response;
     }
 
@@ -64,11 +77,10 @@ internal sealed class RangeRead
             ? null
             : schema.GlobalIndexes.FirstOrDefault(index => index.Id == request.Index);
 
-    private void Walk()
+    private void Walk(ReadOnlySpan<byte> after, bool isFirstPiece)
     {
         ReadOnlySpan<byte> low = _request.Low.Span;
         ReadOnlySpan<byte> high = _request.High.Span;
-        ReadOnlySpan<byte> after = _request.After.Span;
         if (!after.IsEmpty && _request.Reverse)
         {
             high = after.SequenceCompareTo(high) < 0 ? after : high;
@@ -89,7 +101,7 @@ internal sealed class RangeRead
         long bytesMax = _request.MaxBytes == 0 ? Limits.PageBytesMax : _request.MaxBytes;
         bool isScan = !KeyCodec.HaveSameHash(_request.Low.Span, _request.High.Span);
         var use = CursorUse.ForPage(
-            _request.Limit, isScan ? bytesMax : Math.Min(bytesMax, QueryReadaheadBytes), isScan);
+            _request.Limit, isScan && !isFirstPiece ? bytesMax : Math.Min(bytesMax, QueryReadaheadBytes), isScan);
         ReadPool.NoteResultSize(use.ExpectedBytes); // the readahead takes that much for each file
         using IStorageCursor cursor = _state.OpenCursor(family, low, high, _request.Reverse, use);
         while (cursor.MoveNext())
@@ -109,11 +121,17 @@ internal sealed class RangeRead
                 _response.LastKey = UnsafeByteOperations.UnsafeWrap(KeyOf(item));
                 break;
             }
+
+            if (isFirstPiece && (long)_response.ScannedBytes + _fetchedBytes > Limits.FirstPieceBytes)
+            {
+                _response.Rest = (cursor.Key.ToArray(), _fetchedBytes);
+                break;
+            }
         }
 
         if (_output.Length > 0)
         {
-            _response.Items = UnsafeByteOperations.UnsafeWrap(_output.ToArray());
+            _response.Items = UnsafeByteOperations.UnsafeWrap((byte[])[.. _response.Items.Span, .. _output.Written]);
         }
     }
 

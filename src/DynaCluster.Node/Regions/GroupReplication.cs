@@ -98,7 +98,7 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
     private async Task<ReplicationResponse> TakeAsync(ReplicatedBatchRequest batch, CancellationToken token)
     {
         IReadOnlyList<ForeignVersion> versions = ForeignVersion.LatestOf(batch);
-        uint taken = 0;
+        ReplicatedBatchResponse response = new();
         for (int done = 0; done < versions.Count;)
         {
             ReplicatedBatchAnswer answer = await core.Sequencer
@@ -110,14 +110,17 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
             }
 
             done += answer.Done;
-            taken += (uint)answer.Taken;
+            response.Taken += (uint)answer.Taken;
+            foreach ((uint index, long units) in answer.WriteUnits)
+            {
+                response.WriteUnits[index] = response.WriteUnits.GetValueOrDefault(index) + units;
+            }
+
             NoteAhead(answer.Ahead);
         }
 
-        return new ReplicationResponse
-        {
-            Batch = new ReplicatedBatchResponse { Taken = taken, Older = (uint)batch.Changes.Count - taken },
-        };
+        response.Older = (uint)batch.Changes.Count - response.Taken;
+        return new ReplicationResponse { Batch = response };
     }
 
     private void NoteAhead(int stamps)

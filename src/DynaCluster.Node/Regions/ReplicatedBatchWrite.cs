@@ -1,7 +1,9 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
+using DynaCluster.Model.Tables;
 using DynaCluster.Node.Items;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
@@ -24,6 +26,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
     private const int OverheadBytes = 128;
 
     private readonly List<PrefetchedVersion> _replaced = [];
+    private readonly Dictionary<uint, long> _units = [];
     private int _bytes = OverheadBytes;
     private int _taken;
     private int _ahead;
@@ -42,6 +45,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
     {
         _replaced.Clear();
+        _units.Clear();
         (_bytes, _taken, _ahead) = (OverheadBytes, 0, 0);
         int read = 0;
         for (int at = from; at < versions.Count && _replaced.Count < Limits.ReplicatedVersionsMax
@@ -75,7 +79,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
         }
 
         _replaced.Clear();
-        Decide(new ReplicatedBatchAnswer(null, done, _taken, _ahead));
+        Decide(new ReplicatedBatchAnswer(null, done, _taken, _ahead) { WriteUnits = _units });
     }
 
     protected override ReplicatedBatchAnswer Failure(RequestError error) => new(error, 0, 0, 0);
@@ -99,10 +103,16 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
         Tombstones.Stage(evaluation, images, replaced.Stamp, version.Stamp);
     }
 
-    private static void StageItem(Evaluation evaluation, in ItemImages images, in ForeignVersion version)
+    private void StageItem(Evaluation evaluation, in ItemImages images, in ForeignVersion version)
     {
         var sizes = new WriteResponse { SizeBefore = SizeOf(images.Before), SizeAfter = SizeOf(images.After) };
         _ = SecondaryState.Stage(evaluation, images, collectionMetrics: false, sizes); // limits: the other region's
+        AddUnits(0, CapacityUnits.OfWrite(sizes.SizeBefore, sizes.SizeAfter));
+        foreach (IndexUnits index in sizes.IndexUnits)
+        {
+            AddUnits(index.Index >= GlobalIndexSchema.FirstId ? index.Index : 0, index.Units);
+        }
+
         if (images.After.IsEmpty)
         {
             evaluation.Delete(RecordKind.Item, version.Key);
@@ -115,6 +125,8 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
         ChangeStaging.Stage(evaluation, images, version.Stamp, ChangeFlags.Replicated);
     }
 
+    private void AddUnits(uint index, double units) => _units[index] = _units.GetValueOrDefault(index) + (long)units;
+
     private static uint SizeOf(ReadOnlyMemory<byte> item)
         => item.IsEmpty ? 0 : (uint)ItemSize.OfItem(new MapView(item.Span));
 }
@@ -123,4 +135,8 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
 /// <param name="Done">Number of versions processed.</param>
 /// <param name="Taken">How many of them were applied, even if they have been overwritten since.</param>
 /// <param name="Ahead">How many of those have timestamps too far ahead of this node's clock.</param>
-internal sealed record ReplicatedBatchAnswer(RequestError? Error, int Done, int Taken, int Ahead);
+internal sealed record ReplicatedBatchAnswer(RequestError? Error, int Done, int Taken, int Ahead)
+{
+    /// <summary>What the applied versions consumed, by the id of the GSI; 0 is the table with its LSIs.</summary>
+    public Dictionary<uint, long> WriteUnits { get; init; } = [];
+}

@@ -103,8 +103,10 @@ internal sealed partial class GroupSequencer
     private Admission Throttle(GroupWrite write, uint table)
     {
         _parts.Metrics.Throttled(_parts.Log.Group);
-        IEnumerable<string> indexes = _parts.Schemas.Find(table)?.GlobalIndexes.Select(index => index.Name) ?? [];
-        write.Refuse(ApiErrors.IndexesBehind(string.Join(", ", indexes)));
+        uint index = _parts.Schemas.Find(table)?.GlobalIndexes is [var first, ..]
+            ? first.Id
+            : 0; // they share a backlog
+        write.Refuse(ApiErrors.Throttled(new Throttle(ThrottleCause.Overload, table, index)));
         return Admission.Decided;
     }
 

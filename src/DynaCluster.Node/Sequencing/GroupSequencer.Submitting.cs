@@ -108,7 +108,7 @@ internal sealed partial class GroupSequencer
             }
             else
             {
-                write.Refuse(ApiErrors.WriteThrottled());
+                write.Refuse(ApiErrors.Throttled(new Throttle(ThrottleCause.Overload, write.Table.Table)));
                 write.End(WriteOutcome.Applied);
             }
         }

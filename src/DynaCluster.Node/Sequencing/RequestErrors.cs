@@ -22,6 +22,9 @@ internal static class RequestErrors
         Type = error.Type,
         Message = error.Message,
         Item = UnsafeByteOperations.UnsafeWrap(error.Item),
+        Throttle = error.Throttle is { } throttle
+            ? new RequestThrottle { Cause = (uint)throttle.Cause, Table = throttle.Table, Index = throttle.Index }
+            : null,
     };
 
     public static RequestError NotApplied() => new() { Fate = RequestFate.NotApplied };

@@ -14,6 +14,9 @@ internal sealed class StateReads(PartitionState state, ReadScheduler disk, NodeM
 {
     private readonly RequestGate _gate = new();
 
+    /// <summary>Runs the long parts of large reads.</summary>
+    public ReadScheduler Large { get => field ?? disk; init; }
+
     /// <inheritdoc cref="ReadScheduler.IsFull"/>
     public bool IsFull(uint table) => disk.IsFull(table);
 
@@ -54,6 +57,21 @@ internal sealed class StateReads(PartitionState state, ReadScheduler disk, NodeM
             }
 
             return await disk.RunAsync(table, read);
+        }
+        finally
+        {
+            _gate.Exit();
+        }
+    }
+
+    /// <summary>Runs a function once, in the queue of large reads.</summary>
+    /// <exception cref="ObjectDisposedException">The replica is closed.</exception>
+    public async Task<T> RunLargeAsync<T>(uint table, Func<T> read)
+    {
+        ObjectDisposedException.ThrowIf(!_gate.TryEnter(), this);
+        try
+        {
+            return await Large.RunAsync(table, read);
         }
         finally
         {

@@ -137,7 +137,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
         }
         else if (!TryNote(evaluation, response))
         {
-            Refuse(ApiErrors.WriteThrottled());
+            Refuse(ApiErrors.Throttled(new Throttle(ThrottleCause.Overload, Table.Table)));
             return;
         }
 

@@ -43,6 +43,7 @@ public static partial class CatalogChanges
         if (FindIndex(edit, asked, index) is ({ } table, { Status: IndexStatus.Deleting } removed))
         {
             table.GlobalIndexes.Remove(removed);
+            ScalingActivities.Remove(edit, new CapacityResource(table, removed));
             edit.Store(table);
         }
     }
@@ -246,7 +247,7 @@ public static partial class CatalogChanges
     {
         foreach (IndexThroughputChange update in change.UpdateIndexes)
         {
-            UpdateIndex(table.GlobalIndexes.First(index => index.Name == update.Name), update, now);
+            UpdateIndex(table, table.GlobalIndexes.First(index => index.Name == update.Name), update, now);
         }
 
         if (change.HasDeleteIndex)
@@ -283,7 +284,8 @@ public static partial class CatalogChanges
         edit.Store(counters);
     }
 
-    private static void UpdateIndex(GlobalIndexDefinition index, IndexThroughputChange update, DateTimeOffset now)
+    private static void UpdateIndex(
+        TableDefinition table, GlobalIndexDefinition index, IndexThroughputChange update, DateTimeOffset now)
     {
         index.Status = IndexStatus.Updating;
         index.MaxReadRequestUnits =
@@ -294,21 +296,7 @@ public static partial class CatalogChanges
         index.WarmWriteUnits = update.HasWarmWriteUnits ? update.WarmWriteUnits : index.WarmWriteUnits;
         long read = update.HasReadCapacityUnits ? update.ReadCapacityUnits : index.ReadCapacityUnits;
         long write = update.HasWriteCapacityUnits ? update.WriteCapacityUnits : index.WriteCapacityUnits;
-        if (read > index.ReadCapacityUnits || write > index.WriteCapacityUnits)
-        {
-            index.LastIncreaseAtMs = now.ToUnixTimeMilliseconds();
-        }
-
-        if (read < index.ReadCapacityUnits || write < index.WriteCapacityUnits)
-        {
-            long today = now.ToUnixTimeSeconds() / 86_400;
-            index.DecreasesToday = index.DecreasesDay == today ? index.DecreasesToday + 1 : 1;
-            index.DecreasesDay = today;
-            index.LastDecreaseAtMs = now.ToUnixTimeMilliseconds();
-        }
-
-        index.ReadCapacityUnits = read;
-        index.WriteCapacityUnits = write;
+        UnitChanges.Set(new CapacityResource(table, index), read, write, now);
     }
 
     // What belongs to the other mode goes.

@@ -28,12 +28,12 @@ public static partial class CatalogChanges
         }
 
         return edit.FindTable(theirs.Name) is { } table && theirs.Global.Id.Equals(table.Global?.Id)
-            ? MergeInto(edit, table, change, now)
+            ? MergeInto(edit, table, change, now, random)
             : MergeAbsent(edit, theirs, now, random);
     }
 
     private static TableDefinition MergeInto(
-        CatalogEdit edit, TableDefinition table, MergeTableChange change, DateTimeOffset now)
+        CatalogEdit edit, TableDefinition table, MergeTableChange change, DateTimeOffset now, Random random)
     {
         TableDefinition before = table.Clone();
         GlobalTables.MergeReplicas(table.Global, change.Theirs.Global);
@@ -47,9 +47,12 @@ public static partial class CatalogChanges
         }
 
         List<string> later = SharedSettings.TakeLater(table.Global, change.Theirs.Global);
+        ReplicaScaling.Merge(table.Global, change.Theirs.Global);
         if (table.Status != TableStatus.Deleting)
         {
             TakeSettings(edit, table, change.Theirs, later, now);
+            new ScalingRules(edit, now, random).AdoptShared(table);
+            UnitChanges.KeepWarm(before, table);
             TableReplica? own = table.Global.Own();
             if (own is { Status: TableReplicaStatus.Deleting or TableReplicaStatus.Removed }
                 || own?.Version != before.Global.Own()?.Version)
@@ -225,6 +228,7 @@ public static partial class CatalogChanges
         }
 
         draft.Global = global;
+        ReplicaScaling.Adopt(draft);
         draft.Ttl = null;
         draft.DeletionProtection = false;
         draft.AppliedVersion = 0;

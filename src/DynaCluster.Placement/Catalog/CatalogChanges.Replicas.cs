@@ -40,9 +40,14 @@ public static partial class CatalogChanges
         return !regions.Exists(region => region.Name == asked.Region)
                 ? ApiErrors.RegionNotSupported(asked.Region, string.Join(", ", regions.Select(region => region.Name)))
             : FindReplica(table, asked.Region) is not null ? ApiErrors.ReplicaExists(table.Name)
-            : table.BillingMode == BillingMode.Provisioned ? ApiErrors.ReplicaOfProvisioned
-            : CheckOverrides(table, asked);
+            : CheckWriteScaling(table) ?? CheckOverrides(table, asked);
     }
+
+    /// <summary>Every replica consumes write units for the writes of all regions.</summary>
+    private static ApiError? CheckWriteScaling(TableDefinition table) => CapacityResource.AllOf(table)
+        .Where(static one => !one.IsOnDemand && one.Target(isWrite: true) is not { Policies.Count: > 0 })
+        .Select(static one => one.Index is null ? ApiErrors.ReplicaOfProvisioned : ApiErrors.IndexOfReplicaNotScaled)
+        .FirstOrDefault();
 
     private static ApiError? CheckKnownReplica(
         TableDefinition table, ReplicaChange change, DateTimeOffset now, TimeSpan seedHold)
@@ -132,6 +137,7 @@ public static partial class CatalogChanges
         made.Status = TableReplicaStatus.Creating;
         made.Seed = edit.Region;
         Override(table, made, asked);
+        ReplicaScaling.Inherit(table, made.RegionId, now);
     }
 
     private static TableReplica AddReplica(GlobalTable global, string region, ulong version)
@@ -148,7 +154,7 @@ public static partial class CatalogChanges
 
     /// <summary>What is not asked for stays overridden as it was; what is as in all other replicas is no
     /// override.</summary>
-    private static void Override(TableDefinition table, TableReplica replica, TableReplica asked)
+    internal static void Override(TableDefinition table, TableReplica replica, TableReplica asked)
     {
         TableReplica overrides = new();
         SharedSettings.CopyOverrides(asked, overrides);

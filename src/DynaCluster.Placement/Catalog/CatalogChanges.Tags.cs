@@ -15,7 +15,7 @@ public static partial class CatalogChanges
             return ApiErrors.TableNotFound(change.Table);
         }
 
-        if (ChangeTags(table.Tags, change) is { } error)
+        if ((CapacityTags.CheckSupport(edit, change.Tags) ?? ChangeTags(table.Tags, change)) is { } error)
         {
             return error;
         }

@@ -8,7 +8,7 @@ public static partial class CatalogChanges
     /// <summary>
     /// Billing mode, throughput, deletion protection, table class, global indexes, stream, replicas. All but the
     /// protection and the on-demand ceilings make the table UPDATING until the lifecycle ends it. The answer shows the
-    /// throughput from before the change, as DynamoDB does while it is updating. Decreases per day are not limited.
+    /// throughput from before the change, as DynamoDB does while it is updating. Only strict mode limits decreases.
     /// </summary>
     /// <param name="seedHold">How long a replica that others were copied from may not be deleted.</param>
     public static Outcome<TableDefinition> UpdateTable(
@@ -26,7 +26,8 @@ public static partial class CatalogChanges
 
         ApiError? error = CheckAttributeDefinitions(table, change) ?? CheckThroughput(table.AsHere(), change)
             ?? CheckGlobalIndexes(table, change) ?? CheckStream(table, change)
-            ?? CheckReplicas(edit, table, change, now, seedHold);
+            ?? CheckReplicas(edit, table, change, now, seedHold)
+            ?? (edit.ModeOf(table) == ThroughputMode.Strict ? UnitChanges.Check(table, change, now) : null);
         if (error is not null)
         {
             return error;
@@ -51,7 +52,9 @@ public static partial class CatalogChanges
             table.Status = TableStatus.Updating;
         }
 
+        UnitChanges.KeepWarm(before, table);
         SharedSettings.Stamp(before, table, now);
+        ReplicaScaling.Publish(table, now);
         TellGroups(before, table);
         edit.Store(table);
         return WithUnitsOf(before, table.Clone());
@@ -136,6 +139,7 @@ public static partial class CatalogChanges
             table.ReadCapacityUnits = 0;
             table.WriteCapacityUnits = 0;
             table.PayPerRequestSinceMs = now.ToUnixTimeMilliseconds();
+            UnitChanges.CountSwitchToOnDemand(table, now);
         }
         else if (change.BillingMode == BillingMode.Provisioned)
         {
@@ -157,21 +161,7 @@ public static partial class CatalogChanges
 
         long read = change.HasReadCapacityUnits ? change.ReadCapacityUnits : table.ReadCapacityUnits;
         long write = change.HasWriteCapacityUnits ? change.WriteCapacityUnits : table.WriteCapacityUnits;
-        if (read > table.ReadCapacityUnits || write > table.WriteCapacityUnits)
-        {
-            table.LastIncreaseAtMs = now.ToUnixTimeMilliseconds();
-        }
-
-        if (read < table.ReadCapacityUnits || write < table.WriteCapacityUnits)
-        {
-            long today = now.ToUnixTimeSeconds() / 86_400;
-            table.DecreasesToday = table.DecreasesDay == today ? table.DecreasesToday + 1 : 1;
-            table.DecreasesDay = today;
-            table.LastDecreaseAtMs = now.ToUnixTimeMilliseconds();
-        }
-
-        table.ReadCapacityUnits = read;
-        table.WriteCapacityUnits = write;
+        UnitChanges.Set(new CapacityResource(table), read, write, now);
         return true;
     }
 

@@ -56,6 +56,11 @@ public static partial class CatalogChanges
             return ApiErrors.TableAlreadyExists(change.Draft.Name);
         }
 
+        if (CapacityTags.CheckSupport(edit, change.Draft.Tags) is { } unsupported)
+        {
+            return unsupported;
+        }
+
         CatalogCounters counters = edit.ReadCounters();
         if (counters.Tables >= Limits.TablesMax)
         {
@@ -216,6 +221,11 @@ public static partial class CatalogChanges
             edit.Remove(table);
             edit.Store(counters);
             AccessRules.RemoveResourcePolicy(edit, AccessKind.TablePolicy, table.Id);
+            foreach (GlobalIndexDefinition? index in table.GlobalIndexes.Prepend(null))
+            {
+                ScalingActivities.Remove(edit, new CapacityResource(table, index));
+            }
+
             SettleStream(edit, table);
             NoteRemoval(edit, table);
         }

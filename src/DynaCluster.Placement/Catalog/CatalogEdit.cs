@@ -80,6 +80,31 @@ public sealed class CatalogEdit(CatalogLookup lookup)
     public AccessRecord? FindAccess(AccessKind kind, string name)
         => lookup(CatalogKeys.Access(kind, name)) is { } bytes ? AccessRecord.Parser.ParseFrom(bytes.Span) : null;
 
+    /// <summary>Reads a record that is in no snapshot of the catalog. Returns null if there is none.</summary>
+    public T? Find<T>(ReadOnlySpan<byte> key, MessageParser<T> parser)
+        where T : class, IMessage<T>
+    {
+        foreach (CatalogMutation own in Enumerable.Reverse(_mutations))
+        {
+            if (key.SequenceEqual(own.Key))
+            {
+                return own.Value is null ? null : parser.ParseFrom(own.Value);
+            }
+        }
+
+        return lookup(key) is { } bytes ? parser.ParseFrom(bytes.Span) : null;
+    }
+
+    /// <param name="record">Null to delete it.</param>
+    public void Store(byte[] key, IMessage? record) => _mutations.Add(new(key, record?.ToByteArray()));
+
+    /// <summary>The throughput mode that is in effect for a table.</summary>
+    public ThroughputMode ModeOf(TableDefinition table)
+        => CapacityTags.ModeOf(table, Cluster) is var mode and not ThroughputMode.Off
+            && CapacityTags.AreSupported(ReadNodes())
+            ? mode
+            : ThroughputMode.Off;
+
     public string Account => Cluster.Account;
 
     /// <summary>Name of this region.</summary>

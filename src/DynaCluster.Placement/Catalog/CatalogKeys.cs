@@ -44,6 +44,13 @@ public enum CatalogRecord : byte
 
     /// <summary>Followed by the kind u8 and the name.</summary>
     Access = 13, // equals RecordKinds.AccessRecordMark
+
+    /// <summary>Followed by the id of the table or GSI u32 big-endian, and 00 for reads or 01 for writes.</summary>
+    ScalingActivities = 14,
+    UsageState = 15,
+
+    /// <summary>Followed by the UTC day and the table's id, both u32 big-endian.</summary>
+    Usage = 16,
 }
 
 /// <summary>Keys of the catalog's records.</summary>
@@ -78,6 +85,14 @@ public static class CatalogKeys
         => [(byte)CatalogRecord.Access, unchecked((byte)kind), .. Encoding.UTF8.GetBytes(name)];
 
     public static byte[] ImportJob(uint id) => Numbered(CatalogRecord.ImportJob, id);
+
+    public static byte[] ScalingActivities(uint resource, bool isWrite)
+        => [.. Numbered(CatalogRecord.ScalingActivities, resource), isWrite ? (byte)1 : (byte)0];
+
+    public static ReadOnlySpan<byte> UsageState => [(byte)CatalogRecord.UsageState];
+
+    public static byte[] Usage(uint day, uint table)
+        => [.. Numbered(CatalogRecord.Usage, day), .. Numbered(CatalogRecord.Usage, table).AsSpan(1)];
 
     private static byte[] Numbered(CatalogRecord record, uint number)
     {

@@ -80,6 +80,7 @@ public sealed class CatalogSnapshots
             Placements = rest.Placements.ToFrozenDictionary(placement => placement.Group),
             NodesByReplica = rest.Placements.SelectMany(placement => placement.Replicas)
                 .ToFrozenDictionary(replica => replica.Replica, replica => replica.Node),
+            SupportsCapacity = CapacityTags.AreSupported(rest.Nodes),
             LastReplicaId = rest.LastReplicaId,
             Streams = streams,
             Regions = rest.Regions,

@@ -25,6 +25,7 @@ public sealed class CatalogTables : IReadOnlyList<TableEntry>
     private TableEntry[]?[] _byId = new TableEntry[Buckets][];
     private TableEntry[] _unfinished = [];
     private TableEntry[] _protected = [];
+    private TableEntry[] _scaled = [];
 
     private CatalogTables()
     {
@@ -39,6 +40,9 @@ public sealed class CatalogTables : IReadOnlyList<TableEntry>
 
     /// <summary>The tables with point-in-time recovery or a backup schedule.</summary>
     public IReadOnlyList<TableEntry> Protected => _protected;
+
+    /// <summary>The tables that have a scaling target, or a GSI with one.</summary>
+    public IReadOnlyList<TableEntry> Scaled => _scaled;
 
     /// <summary>The tables that other regions have or had as well, by their global ids.</summary>
     public ImmutableDictionary<ByteString, TableEntry> Global { get; private set; }
@@ -153,6 +157,11 @@ public sealed class CatalogTables : IReadOnlyList<TableEntry>
         if (definition is { RecoveryPeriodDays: > 0 } or { BackupSchedule: not null } or { RecoveryWindow: not null })
         {
             Change(ref _protected, table, isAdded);
+        }
+
+        if (CapacityResource.AllOf(definition).Any(static one => (one.Target(false) ?? one.Target(true)) is not null))
+        {
+            Change(ref _scaled, table, isAdded);
         }
 
         if (definition.Global is { Id: var id })

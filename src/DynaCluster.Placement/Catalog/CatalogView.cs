@@ -114,6 +114,13 @@ public sealed class CatalogSnapshot
 
     public AccessRecords Access { get; init; } = AccessRecords.Empty;
 
+    /// <summary>False while an older node makes enforcement, scaling and usage records pause.</summary>
+    public bool SupportsCapacity { get; init; }
+
+    /// <summary>The throughput mode that is in effect for a table.</summary>
+    public ThroughputMode ModeOf(TableDefinition table)
+        => SupportsCapacity ? CapacityTags.ModeOf(table, Cluster) : ThroughputMode.Off;
+
     /// <summary>Null: there is none (any more).</summary>
     public StreamDefinition? FindStream(string tableName, string label)
         => Streams.FirstOrDefault(stream => stream.Label == label && stream.TableName == tableName);

@@ -58,7 +58,8 @@ public static class GlobalTables
     internal static ulong NextVersion(GlobalTable global, DateTimeOffset now)
     {
         ulong known = global.Replicas.Select(replica => replica.Version)
-            .Concat(global.Settings.Select(setting => setting.Time)).Append(0UL).Max();
+            .Concat(global.Settings.Select(setting => setting.Time))
+            .Concat(global.Scaling.Select(entry => entry.Time)).Append(0UL).Max();
         return Math.Max(HybridTime.Of(now), known + 1);
     }
 

@@ -13,7 +13,8 @@ public static class ManagedPolicies
         "dynacluster:ArchiveStatus", "dynacluster:ClusterStatus", "dynacluster:DescribeLoad",
                 "dynacluster:ListJobs", "dynacluster:ListTransactions", "dynacluster:MetricHistory",
                 "dynacluster:RegionStatus", "dynacluster:ServerReflectionInfo", "dynacluster:VerifyGroup",
-                "dynacluster:VerifyTable"
+                "dynacluster:VerifyTable", "dynacluster:CapacityStatus", "dynacluster:HeatMap", "dynacluster:Usage",
+                "application-autoscaling:Describe*", "application-autoscaling:ListTagsForResource"
         """;
 
     private const string StreamReads = """
@@ -45,7 +46,7 @@ public static class ManagedPolicies
 
     private const string FullActions = $"""
         "dynamodb:*", "s3:GetObject", "s3:ListBucket", "s3:PutObject",
-                "dynacluster:BeginLoad", "dynacluster:Load", "dynacluster:NoteLoad",
+                "dynacluster:BeginLoad", "dynacluster:Load", "dynacluster:NoteLoad", "application-autoscaling:*",
                 {ClusterReads}
         """;
 

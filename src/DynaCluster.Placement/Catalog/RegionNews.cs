@@ -17,6 +17,7 @@ public static class RegionNews
         {
             GlobalTable merged = own.Clone();
             GlobalTables.MergeReplicas(merged, theirs.Global);
+            ReplicaScaling.Merge(merged, theirs.Global);
             return SharedSettings.TakeLater(merged, theirs.Global).Count > 0 || !merged.Equals(own);
         }
 

@@ -42,6 +42,12 @@ public static class SharedSettings
         shared.Tags.Clear();
         shared.RecoveryPeriodDays = 0;
         (shared.Recording, shared.RecoveryWindow, shared.BackupSchedule, shared.Restore) = (null, null, null, null);
+        shared.Capacity = null;
+        foreach (GlobalIndexDefinition index in shared.GlobalIndexes)
+        {
+            index.Capacity = null;
+        }
+
         shared.ImportJob = 0;
         shared.Loading = false;
         shared.ChangedBy = 0;

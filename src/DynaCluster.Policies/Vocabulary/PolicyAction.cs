@@ -25,17 +25,24 @@ public sealed class PolicyAction
         """;
 
     private const string OperatorNames = """
-        AcceptInvitation AddRegion ArchiveStatus AuthReport BeginLoad BeginRestore BeginVerify CancelJob ChangeAccess
-        CheckAccess ClusterStatus CreateKey DeleteKey DescribeLoad DisableKey EnableKey ExportIdentities
-        ImportIdentities InviteRegion ListAccess ListJobs ListKeys ListLostClusters ListTransactions Load MetricHistory
-        NoteLoad ReadArchive RegionStatus ReleaseTransaction RemoveNode RemoveRegion ReplaceArchive RequireCredentials
-        RotateKeyring ServerReflectionInfo SetSchedule TransferLeadership VerifyGroup VerifyTable
+        AcceptInvitation AddRegion ArchiveStatus AuthReport BeginLoad BeginRestore BeginVerify CancelJob CapacityStatus
+        ChangeAccess CheckAccess ClusterStatus CreateKey DeleteKey DescribeLoad DisableKey EnableKey ExportIdentities
+        HeatMap HotKeys ImportIdentities InviteRegion ListAccess ListJobs ListKeys ListLostClusters ListTransactions
+        Load MetricHistory NoteLoad ReadArchive RegionStatus ReleaseTransaction RemoveNode RemoveRegion ReplaceArchive
+        RequireCredentials RotateKeyring ServerReflectionInfo SetSchedule SetThroughputMode TransferLeadership Usage
+        VerifyGroup VerifyTable
+        """;
+
+    private const string ScalingNames = """
+        DeleteScalingPolicy DeleteScheduledAction DeregisterScalableTarget DescribeScalableTargets
+        DescribeScalingActivities DescribeScalingPolicies DescribeScheduledActions ListTagsForResource PutScalingPolicy
+        PutScheduledAction RegisterScalableTarget TagResource UntagResource
         """;
 
     private static readonly FrozenDictionary<string, PolicyAction> s_byName = new[]
     {
         ("dynamodb", DynamoDbNames), ("dynacluster", OperatorNames), ("s3", "GetObject ListBucket PutObject"),
-        ("sts", "AssumeRole TagSession"),
+        ("sts", "AssumeRole TagSession"), ("application-autoscaling", ScalingNames),
     }.SelectMany(static service => service.Item2.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
         .Select(name => new PolicyAction(service.Item1, name)))
         .ToFrozenDictionary(static action => action.Name, StringComparer.OrdinalIgnoreCase);

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Topology;
@@ -81,6 +82,15 @@ internal sealed class RegionReceiver(ReplicatorParts parts)
             .Select(group => BatchOf(table, map, group))];
         ReplicationResponse[] answers = await Task.WhenAll(
             batches.Select(batch => parts.Partitions.AskAsync(batch, token).AsTask()));
+        if (parts.Meters?.Of(table.Schema) is { } meter)
+        {
+            // They are charged but never throttled: the other region has already accepted them.
+            foreach ((uint index, long units) in answers.SelectMany(static one => one.Batch?.WriteUnits ?? []))
+            {
+                meter.Charge(MeteredOperation.Replication, index, isWrite: true, units);
+            }
+        }
+
         return [.. batches.Zip(answers)
             .Where(static one => one.Second.Error is not null)
             .SelectMany(static one => one.First.Batch.Changes)];

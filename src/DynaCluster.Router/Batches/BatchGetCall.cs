@@ -1,4 +1,6 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
@@ -14,6 +16,9 @@ internal sealed record BatchGetCall(IReadOnlyList<BatchGetTable> Tables, int Key
 internal sealed record BatchGetTable(
     BatchGetTableInput Input, TableSchema Schema, ItemKey[] Keys, ByteString Projection)
 {
+    /// <summary>For each key, null if it has been admitted.</summary>
+    public ApiError?[] Throttled { get; } = new ApiError?[Keys.Length];
+
     public GetRequest RequestFor(ItemKey key) => new()
     {
         Target = ItemKey.TargetOf(Schema),

@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
@@ -26,6 +27,24 @@ internal sealed class BatchGetItemOperation(ItemContext context)
             ItemActions.BatchGetItem, table.Schema,
             table.Keys.Select(static key => (ReadOnlyMemory<byte>)key.StorageKey),
             table.Projection, call.Capacity));
+
+    protected override ApiError? Admit(BatchGetCall call, RequestAccess access)
+    {
+        foreach (BatchGetTable table in call.Tables)
+        {
+            TableCharges charges = Context.Router.Charges(access, table.Schema);
+            charges.Count();
+            for (int i = 0, admitted = 0; i < table.Keys.Length; i++)
+            {
+                // The sizes are not known yet, so each item is assumed to be small.
+                table.Throttled[i] = charges.AdmitRead(
+                    table.Keys[i].StorageKey, admitted * CapacityUnits.Share(table.Input.Consistent));
+                admitted += table.Throttled[i] is null ? 1 : 0;
+            }
+        }
+
+        return null;
+    }
 
     protected override async ValueTask<ApiError?> ActAsync<TTarget>(
         BatchGetCall call, AnswerWriter<TTarget, BatchGetDone> write, TTarget target, RequestAccess access,
@@ -74,14 +93,17 @@ internal sealed class BatchGetItemOperation(ItemContext context)
         int next = 0;
         foreach (BatchGetTable table in call.Tables)
         {
-            foreach (ItemKey key in table.Keys)
+            for (int i = 0; i < table.Keys.Length; i++)
             {
-                reads[next++] = Context.Router.Partitions.AskAsync(key.Hash, table.RequestFor(key), token).AsTask();
+                ItemKey key = table.Keys[i];
+                reads[next++] = table.Throttled[i] is { } throttled
+                    ? Task.FromResult<Outcome<GetResponse>>(throttled)
+                    : Context.Router.Partitions.AskAsync(key.Hash, table.RequestFor(key), token).AsTask();
             }
         }
 
         Outcome<GetResponse>[] outcomes = await Task.WhenAll(reads);
-        Outcome<BatchGetDone> done = Sort(call, outcomes);
+        Outcome<BatchGetDone> done = Sort(call, outcomes, access);
         if (done.Error is { } error)
         {
             return error;
@@ -91,7 +113,7 @@ internal sealed class BatchGetItemOperation(ItemContext context)
         NoteSizes(call, outcomes);
         for (int i = 0; i < call.Tables.Count; i++)
         {
-            access.Charge(call.Tables[i].Schema, done.Value.UnitsOf(i).Total, isWrite: false);
+            Context.Router.Charges(access, call.Tables[i].Schema).Charge(done.Value.UnitsOf(i), isWrite: false);
         }
 
         return null;
@@ -119,11 +141,12 @@ internal sealed class BatchGetItemOperation(ItemContext context)
     }
 
     // What fits into the answer, and what goes back as unprocessed.
-    private static Outcome<BatchGetDone> Sort(BatchGetCall call, Outcome<GetResponse>[] outcomes)
+    private Outcome<BatchGetDone> Sort(BatchGetCall call, Outcome<GetResponse>[] outcomes, RequestAccess access)
     {
         var answers = new GetResponse?[call.Tables.Count][];
         int next = 0;
         int processed = 0;
+        ApiError? throttled = null;
         long bytes = 0;
         for (int i = 0; i < answers.Length; i++)
         {
@@ -134,8 +157,11 @@ internal sealed class BatchGetItemOperation(ItemContext context)
                 Outcome<GetResponse> outcome = outcomes[next++];
                 if (outcome.Error is { } error)
                 {
+                    error = Context.Router.Charges(access, table.Schema)
+                        .Explain(error, isWrite: false, UnsafeByteOperations.UnsafeWrap(table.Keys[k].StorageKey));
                     if (BatchOutcome.IsUnprocessed(error))
                     {
+                        throttled ??= error.Throttle is null ? null : error;
                         continue;
                     }
 
@@ -153,7 +179,9 @@ internal sealed class BatchGetItemOperation(ItemContext context)
             }
         }
 
-        return processed == 0 ? ApiErrors.WriteThrottled() : new BatchGetDone(call, answers);
+        return processed > 0
+            ? new BatchGetDone(call, answers)
+            : BatchOutcome.NothingProcessed(throttled, Context.Router.Charges(access, call.Tables[0].Schema), false);
     }
 
     protected override Outcome<BatchGetCall> Check(ref BatchGetInput input, ItemWriter scratch, RequestAccess access)

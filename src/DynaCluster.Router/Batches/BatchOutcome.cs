@@ -7,8 +7,13 @@ namespace DynaCluster.Router.Batches;
 internal static class BatchOutcome
 {
     /// <summary>Nothing was changed, and later it may be: throttled, or its group was not reached.</summary>
-    public static bool IsUnprocessed(ApiError error) => error.Type is "ProvisionedThroughputExceededException"
-        or "TransactionConflictException" or "ThrottlingException" or "RequestLimitExceeded" or "ServiceUnavailable";
+    public static bool IsUnprocessed(ApiError error)
+        => ApiErrors.IsThrottling(error.Type) || error.Type is "TransactionConflictException" or "ServiceUnavailable";
+
+    /// <summary>The error of a batch of which nothing was processed. SDKs retry it, whatever the cause was.</summary>
+    /// <param name="throttled">The error of its first throttled item, or null.</param>
+    public static ApiError NothingProcessed(ApiError? throttled, TableCharges firstTable, bool isWrite)
+        => throttled ?? firstTable.Describe(new Throttle(ThrottleCause.Overload), isWrite);
 
     /// <summary>True when two of the keys are one item.</summary>
     public static bool HasDuplicates(List<ItemKey> keys)

@@ -1,3 +1,4 @@
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
@@ -11,7 +12,11 @@ internal sealed record BatchWriteCall(
 
 /// <summary>The writes of a BatchWriteItem to one table.</summary>
 internal sealed record BatchWriteTable(
-    BatchWriteTableInput Input, TableSchema Schema, (ItemKey Key, WriteRequest Request)[] Writes);
+    BatchWriteTableInput Input, TableSchema Schema, (ItemKey Key, WriteRequest Request)[] Writes)
+{
+    /// <summary>For each write, null if it has been admitted.</summary>
+    public ApiError?[] Throttled { get; } = new ApiError?[Writes.Length];
+}
 
 /// <summary>The result of each write, by table; null means unprocessed.</summary>
 internal sealed record BatchWriteResult(WriteResponse?[][] Answers, ConsumedUnits[] Units);

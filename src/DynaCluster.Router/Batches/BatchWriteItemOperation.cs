@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
@@ -29,19 +30,34 @@ internal sealed class BatchWriteItemOperation(ItemContext context)
             ItemActions.BatchWriteItem, table.Schema, [.. table.Writes.Select(static one => one.Request)],
             call.Capacity));
 
+    protected override ApiError? Admit(BatchWriteCall call, RequestAccess access)
+    {
+        foreach (BatchWriteTable table in call.Tables)
+        {
+            TableCharges charges = Context.Router.Charges(access, table.Schema);
+            charges.Count();
+            double pending = 0;
+            for (int i = 0; i < table.Writes.Length; i++)
+            {
+                WriteRequest write = table.Writes[i].Request;
+                table.Throttled[i] = charges.AdmitWrite(write, pending);
+                pending += table.Throttled[i] is null && charges.Meter.Mode != ThroughputMode.Off
+                    ? CapacityUnits.OfWrite(0, ItemSize.OfItem(new MapView(write.Item.Span)))
+                    : 0;
+            }
+        }
+
+        return null;
+    }
+
     protected override async ValueTask<ApiError?> ActAsync<TTarget>(
         BatchWriteCall call, AnswerWriter<TTarget, BatchWriteDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
-        Outcome<BatchWriteResult> result = Sort(call, await WriteAsync(call, token));
+        Outcome<BatchWriteResult> result = Sort(call, await WriteAsync(call, token), access);
         if (result.Error is { } error)
         {
             return error;
-        }
-
-        for (int i = 0; i < call.Tables.Count; i++)
-        {
-            access.Charge(call.Tables[i].Schema, result.Value.Units[i].Total, isWrite: true);
         }
 
         write(target, new BatchWriteDone(call, result.Value));
@@ -56,8 +72,14 @@ internal sealed class BatchWriteItemOperation(ItemContext context)
         int bytes = 0;
         foreach (BatchWriteTable table in call.Tables)
         {
-            foreach ((ItemKey key, WriteRequest request) in table.Writes)
+            foreach (((ItemKey key, WriteRequest request), ApiError? throttled) in table.Writes.Zip(table.Throttled))
             {
+                if (throttled is not null)
+                {
+                    writes[next++] = Task.FromResult<Outcome<WriteResponse>>(throttled);
+                    continue;
+                }
+
                 if (bytes > 0 && bytes + request.Item.Length > Limits.BatchWriteAheadBytes)
                 {
                     await Task.WhenAll(writes.AsSpan(0, next));
@@ -73,14 +95,14 @@ internal sealed class BatchWriteItemOperation(ItemContext context)
     }
 
     // An unknown outcome of one write is the outcome of all: the caller must not take any of them for done.
-    private static Outcome<BatchWriteResult> Sort(BatchWriteCall call, Outcome<WriteResponse>[] outcomes)
+    private Outcome<BatchWriteResult> Sort(BatchWriteCall call, Outcome<WriteResponse>[] outcomes, RequestAccess access)
     {
         var answers = new WriteResponse?[call.Tables.Count][];
         var units = new ConsumedUnits[call.Tables.Count];
-        int next = 0;
-        int processed = 0;
+        (int next, int processed, ApiError? throttled, ApiError? failure) = (0, 0, null, null);
         for (int i = 0; i < answers.Length; i++)
         {
+            TableCharges charges = Context.Router.Charges(access, call.Tables[i].Schema);
             answers[i] = new WriteResponse?[call.Tables[i].Writes.Length];
             for (int w = 0; w < answers[i].Length; w++)
             {
@@ -90,14 +112,19 @@ internal sealed class BatchWriteItemOperation(ItemContext context)
                     processed++;
                     answers[i][w] = outcome.Value;
                     units[i].Add(WriteUnits.Of(outcome.Value));
+                    continue;
                 }
-                else if (!BatchOutcome.IsUnprocessed(outcome.Error))
-                {
-                    return outcome.Error;
-                }
+
+                ApiError error = charges.Explain(outcome.Error, isWrite: true, call.Tables[i].Writes[w].Request.Key);
+                throttled ??= error.Throttle is null ? null : error;
+                failure ??= BatchOutcome.IsUnprocessed(error) ? null : error;
             }
+
+            charges.Charge(units[i], isWrite: true); // what has been written is charged even if the request fails
         }
 
-        return processed == 0 ? ApiErrors.WriteThrottled() : new BatchWriteResult(answers, units);
+        return failure is not null ? failure
+            : processed > 0 ? new BatchWriteResult(answers, units)
+            : BatchOutcome.NothingProcessed(throttled, Context.Router.Charges(access, call.Tables[0].Schema), true);
     }
 }

@@ -20,12 +20,24 @@ public static class ErrorStatus
     /// <summary>What became of the actions of a cancelled transaction: CancellationReasons.</summary>
     public const string ReasonsTrailer = "dyna-reasons-bin";
 
+    /// <summary>DynamoDB's reason for throttling a request, and the ARN of the table or index.</summary>
+    public const string ThrottlingReasonTrailer = "dyna-throttling-reason";
+
+    /// <inheritdoc cref="ThrottlingReasonTrailer"/>
+    public const string ThrottledResourceTrailer = "dyna-throttled-resource";
+
     public static RpcException Of(ApiError error)
     {
         Metadata trailers = new() { { NameTrailer, error.Type } };
         if (!error.Item.IsEmpty)
         {
             trailers.Add(ItemTrailer, ItemMessageWriter.Map(new MapView(error.Item.Span)).ToByteArray());
+        }
+
+        if (error.ThrottlingReason is { } throttling)
+        {
+            trailers.Add(ThrottlingReasonTrailer, throttling.Reason);
+            trailers.Add(ThrottledResourceTrailer, throttling.Resource);
         }
 
         if (error.Reasons is { } reasons)

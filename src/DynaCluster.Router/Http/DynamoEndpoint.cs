@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
+using DynaCluster.Router.AutoScaling;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
@@ -114,7 +115,8 @@ public sealed partial class DynamoEndpoint
     private async ValueTask AnswerPostAsync(HttpContext context, Exchange exchange)
     {
         HttpRequest request = context.Request;
-        string? type = MediaType(request.ContentType);
+        string? type = MediaType(request.ContentType)
+            ?? (FindOtherService(request) + "." == ScalingOperation.Prefix ? OtherServicesType : null);
         AuthMode mode = Gate?.Mode ?? AuthMode.Off;
         SignatureClaim? claim = mode == AuthMode.Off ? null : Gate?.Inspect(request, TargetOf(request));
         ApiError? unread = mode == AuthMode.On && claim?.Error is { } stranger && !BodyReader.IsSmall(request)
@@ -213,7 +215,7 @@ public sealed partial class DynamoEndpoint
     private static string TargetOf(HttpRequest request)
         => (string?)request.Headers[SigV4Verifier.TargetName] ?? request.Query[SigV4Verifier.TargetName].ToString();
 
-    /// <summary>The service of a request that an SDK meant for KMS, Application Auto Scaling or the like.</summary>
+    /// <summary>The service of a request that an SDK meant for Application Auto Scaling, KMS or the like.</summary>
     private static string? FindOtherService(HttpRequest request)
     {
         string target = TargetOf(request);

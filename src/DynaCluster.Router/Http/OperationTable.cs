@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using DynaCluster.Model.Errors;
+using DynaCluster.Router.AutoScaling;
 using DynaCluster.Router.GlobalTables;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
@@ -53,7 +54,8 @@ public sealed class OperationTable
 
         foreach (DynamoOperation operation in served)
         {
-            byTarget[(operation.IsOfStreams ? StreamsPrefix : Prefix) + operation.Name] = operation;
+            bool hasPrefix = operation.Name.StartsWith(ScalingOperation.Prefix, StringComparison.Ordinal);
+            byTarget[(hasPrefix ? "" : operation.IsOfStreams ? StreamsPrefix : Prefix) + operation.Name] = operation;
             _byType[operation.GetType()] = operation;
         }
 
@@ -63,7 +65,8 @@ public sealed class OperationTable
         }
 
         _byTarget = byTarget.ToFrozenDictionary(StringComparer.Ordinal);
-        _byResponse = _byType.Values.Where(static one => one.ResponseType is not null)
+        _byResponse =
+            _byType.Values.Where(static one => one.ResponseType?.Namespace == typeof(Protocol.Api.Items).Namespace)
             .ToFrozenDictionary(static one => one.ResponseType!); // selected above
     }
 
@@ -71,7 +74,8 @@ public sealed class OperationTable
 
     public static OperationTable Of(RouterContext context, OperatorBridge? operators = null)
         => new(TableOperations.All(context).Concat(ItemOperations.All(context))
-            .Concat(StreamOperations.All(context)).Concat(GlobalTableOperations.All(context)), operators);
+            .Concat(StreamOperations.All(context)).Concat(GlobalTableOperations.All(context))
+            .Concat(ScalingOperation.All(context)), operators);
 
     /// <summary>Null: the service knows no such operation.</summary>
     public DynamoOperation? Find(string target) => _byTarget.GetValueOrDefault(target);

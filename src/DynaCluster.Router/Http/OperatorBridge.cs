@@ -17,10 +17,14 @@ namespace DynaCluster.Router.Http;
 /// </summary>
 public sealed class OperatorBridge : ServiceBinderBase
 {
-    /// <param name="regions">Null: this node is no replicator.</param>
+    private readonly OperatorAuthorizer _authorizer;
+
+    /// <param name="regions">Null if this node is no replicator.</param>
     public OperatorBridge(
-        Admin.AdminBase cluster, RegionAdmin.RegionAdminBase? regions, Backups.BackupsBase? backups = null)
+        RouterContext router, Admin.AdminBase cluster, RegionAdmin.RegionAdminBase? regions,
+        Backups.BackupsBase? backups = null, CapacityAdmin.CapacityAdminBase? capacity = null)
     {
+        _authorizer = new OperatorAuthorizer(router);
         Admin.BindService(this, cluster);
         if (regions is not null)
         {
@@ -30,6 +34,11 @@ public sealed class OperatorBridge : ServiceBinderBase
         if (backups is not null)
         {
             Backups.BindService(this, backups);
+        }
+
+        if (capacity is not null)
+        {
+            CapacityAdmin.BindService(this, capacity);
         }
     }
 
@@ -41,7 +50,7 @@ public sealed class OperatorBridge : ServiceBinderBase
         if (handler is not null && Rights.Find(Rights.OperatorPrefix + method.Name) is not null)
         {
             Operations.Add(new BridgedMethod(
-                method.Name, async (request, call) => (IMessage)await handler((TRequest)request, call)));
+                method.Name, _authorizer, async (request, call) => (IMessage)await handler((TRequest)request, call)));
         }
     }
 
@@ -51,7 +60,8 @@ public sealed class OperatorBridge : ServiceBinderBase
     {
     }
 
-    private sealed class BridgedMethod(string method, Func<IMessage, ServerCallContext, Task<IMessage>> answer)
+    private sealed class BridgedMethod(
+        string method, OperatorAuthorizer authorizer, Func<IMessage, ServerCallContext, Task<IMessage>> answer)
         : DynamoOperation(Rights.OperatorPrefix + method)
     {
         public override async ValueTask<ApiError?> ExecuteAsync(
@@ -63,7 +73,8 @@ public sealed class OperatorBridge : ServiceBinderBase
             }
 
             MethodDescriptor described = Admin.Descriptor.FindMethodByName(method)
-                ?? RegionAdmin.Descriptor.FindMethodByName(method) ?? Backups.Descriptor.FindMethodByName(method);
+                ?? RegionAdmin.Descriptor.FindMethodByName(method) ?? Backups.Descriptor.FindMethodByName(method)
+                ?? CapacityAdmin.Descriptor.FindMethodByName(method);
             IMessage request;
             try
             {
@@ -76,8 +87,7 @@ public sealed class OperatorBridge : ServiceBinderBase
             }
 
             access.AuditParameters = OperatorAuthorizer.ParametersOf(request);
-            if (request is VerifyTableRequest verify
-                && access.Authorize(Demand.ToCopy("dynacluster:VerifyTable", verify.Table)) is { } denial)
+            if (await authorizer.AuthorizeAsync(request, access, token) is { } denial)
             {
                 return denial;
             }

@@ -1,4 +1,6 @@
+using DynaCluster.Router.AutoScaling;
 using DynaCluster.Router.Imports;
+using DynaCluster.Router.Insights;
 using DynaCluster.Router.Recovery;
 using DynaCluster.Router.Requests;
 using DynaCluster.Router.ResourcePolicies;
@@ -48,6 +50,11 @@ public static class TableOperations
             new ImportTableOperation(context),
             new DescribeImportOperation(context),
             new ListImportsOperation(context),
+            new DescribeTableReplicaAutoScalingOperation(context),
+            new UpdateTableReplicaAutoScalingOperation(context),
+            new UpdateContributorInsightsOperation(context),
+            new DescribeContributorInsightsOperation(context),
+            new ListContributorInsightsOperation(context),
         ];
     }
 }

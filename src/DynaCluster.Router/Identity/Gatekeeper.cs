@@ -1,8 +1,10 @@
 using System.Text;
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
+using DynaCluster.Router.AutoScaling;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
 using DynaCluster.Telemetry.Audit;
@@ -16,11 +18,11 @@ namespace DynaCluster.Router.Identity;
 /// </summary>
 public sealed class Gatekeeper(AccessState state, RouterOptions options)
 {
-    private const int UsualKeyIdLength = 20;
     private const int ShownKeyIdLength = 4;
 
     private readonly SigV4Verifier _dynamo = new(options.Region, "dynamodb", state.Time);
     private readonly SigV4Verifier _sts = new(options.Region, "sts", state.Time);
+    private readonly SigV4Verifier _scaling = new(options.Region, ScalingOperation.Service, state.Time);
     private readonly SigV4Verifier _calls = new(options.Region, SigV4.CallService, state.Time);
     private volatile AccessKeys? _keys;
 
@@ -72,8 +74,9 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
 
     /// <summary>All that can be judged before the body is read.</summary>
     internal SignatureClaim Inspect(HttpRequest request, string target)
-        => (target.StartsWith(Rights.OperatorPrefix, StringComparison.Ordinal) ? _calls : _dynamo)
-            .Inspect(request, Keys);
+        => (target.StartsWith(Rights.OperatorPrefix, StringComparison.Ordinal) ? _calls
+            : target.StartsWith(ScalingOperation.Prefix, StringComparison.Ordinal) ? _scaling
+            : _dynamo).Inspect(request, Keys);
 
     internal SignatureClaim InspectSts(HttpRequest request) => _sts.Inspect(request, Keys);
 
@@ -121,13 +124,13 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         return access;
     }
 
-    /// <summary>A client may have swapped its key id and secret, so an unknown id that is long, or that a slash
-    /// of the secret has cut short, is never reported in full.</summary>
+    /// <summary>A client may have swapped its key id and secret, so an unknown id that could be a secret, or
+    /// that a slash of the secret has cut short, is never reported in full.</summary>
     private string ClaimedKeyOf(HttpRequest request)
     {
         SignatureFields fields = SignatureFields.Of(request);
         string id = fields.KeyId.ToString();
-        return id.Length <= ShownKeyIdLength || (id.Length <= UsualKeyIdLength && fields.Scope.Count('/') == 3)
+        return id.Length <= ShownKeyIdLength || (id.Length < Limits.SecretLengthMin && fields.Scope.Count('/') == 3)
             || state.Catalog.Current.Identities.Users.Any(user => user.Keys.Any(key => key.Id == id))
             ? id
             : id[..ShownKeyIdLength] + "...";

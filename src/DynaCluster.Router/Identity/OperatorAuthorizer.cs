@@ -22,7 +22,7 @@ internal sealed class OperatorAuthorizer(RouterContext context)
         CreateKeyRequest key => JsonFormatter.Default.Format(new CreateKeyRequest(key) { Secret = "" }),
         AccessChange { Keys.Count: 0 } or KeyRequest or RemoveNodeRequest or TransferLeadershipRequest
             or AddRegionRequest or RemoveRegionRequest or ScheduleChange or JobId or BeginRestoreRequest
-            or ArchiveSelection => JsonFormatter.Default.Format(request),
+            or ArchiveSelection or SetThroughputModeRequest or HotKeysRequest => JsonFormatter.Default.Format(request),
         _ => null,
     };
 
@@ -31,6 +31,18 @@ internal sealed class OperatorAuthorizer(RouterContext context)
         => response.Descriptor.FindFieldByName("refusal")?.Accessor.GetValue(response) is string { Length: > 0 } reason
             ? ApiErrors.Validation(reason)
             : null;
+
+    /// <summary>Keys are a table's data, so a Deny of Scan hides them too. The keys of all tables need the permission
+    /// on table/*, and no Deny on any of them.</summary>
+    private IEnumerable<Demand> DemandsOf(HotKeysRequest request)
+    {
+        const string action = "dynacluster:HotKeys";
+        return request.Table.Length > 0
+            ? Demand.ToCopy(action, request.Table)
+            : context.Catalog.Current.Tables.SelectMany(static one => Demand.ToCopy(action, one.Definition.Name))
+                .Select(static demand => demand with { NeedsNoAllow = true })
+                .Prepend(new Demand(action, context.Options.TableArn("*")));
+    }
 
     public async Task<ApiError?> AuthorizeAsync(IMessage request, RequestAccess access, CancellationToken token)
     {
@@ -43,6 +55,7 @@ internal sealed class OperatorAuthorizer(RouterContext context)
         Outcome<Demand[]> source = request switch
         {
             VerifyTableRequest verify => Demand.ToCopy(action, verify.Table).ToArray(),
+            HotKeysRequest keys => DemandsOf(keys).ToArray(),
             BeginRestoreRequest restore => await DemandsOfAsync(action, restore.Source ?? new(), token),
             _ => await DemandsOfAsync(action, (ArchiveSelection)request, token),
         };

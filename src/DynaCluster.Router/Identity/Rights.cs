@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Router.AutoScaling;
 using DynaCluster.Router.Requests;
 using DynaCluster.Telemetry.Audit;
 
@@ -18,6 +19,7 @@ public static class Rights
 
     private static readonly FrozenDictionary<string, Permit> s_all = DynamoDbPermits()
         .SelectMany(static permit => Keys(permit, "", Package + "Items/"))
+        .Concat(ScalingPermits().SelectMany(static permit => Keys(permit, ScalingOperation.Prefix)))
         .Concat(OperatorPermits()).ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <summary>By the name of an operation, or the path of a gRPC method.</summary>
@@ -71,6 +73,24 @@ public static class Rights
         ];
     }
 
+    private static IEnumerable<Permit> ScalingPermits()
+    {
+        Permit read =
+            new(ScalingOperation.Service, "", [], PermitScope.Cluster, AuditCategory.Read) { IsReadOnly = true };
+        Permit change = read with { Scope = PermitScope.Resource, Category = AuditCategory.Change, IsReadOnly = false };
+        return
+        [
+            .. Named(
+                read,
+                "DescribeScalableTargets DescribeScalingActivities DescribeScalingPolicies DescribeScheduledActions"),
+            .. Named(read with { Scope = PermitScope.Resource }, "ListTagsForResource"),
+            .. Named(
+                change,
+                "DeleteScalingPolicy DeleteScheduledAction DeregisterScalableTarget PutScalingPolicy "
+                + "PutScheduledAction RegisterScalableTarget TagResource UntagResource"),
+        ];
+    }
+
     private static IEnumerable<KeyValuePair<string, Permit>> OperatorPermits()
     {
         Permit read = new("dynacluster", "", [], PermitScope.Cluster, AuditCategory.Read) { IsReadOnly = true };
@@ -95,6 +115,9 @@ public static class Rights
             .. Grpc("Backups", change, "CancelJob SetSchedule BeginVerify ReplaceArchive"),
             .. Grpc("Backups", OnTable(change), "BeginRestore"),
             .. Grpc("Backups", OnTable(export), "ReadArchive"),
+            .. BothApis("CapacityAdmin", read, "CapacityStatus Usage HeatMap"),
+            .. BothApis("CapacityAdmin", OnTable(export), "HotKeys"),
+            .. Grpc("CapacityAdmin", change, "SetThroughputMode"),
             .. Grpc("Access", Secret(read), "ListKeys AuthReport ListAccess CheckAccess"),
             .. Grpc("Access", Secret(export), "ExportIdentities"),
             .. Grpc(
@@ -116,13 +139,13 @@ public static class Rights
     private static PolicyAction[] Actions(string names) => [.. names.Split(' ').Select(PolicyAction.Of)];
 
     /// <summary>Unless the kind has actions or needs none, each operation gets the action of its own name.</summary>
-    private static IEnumerable<Permit> Named(Permit kind, string names) => names.Split(' ').Select(name => kind with
-    {
-        Operation = name,
-        Actions = kind.Actions.Count > 0 || kind.Scope == PermitScope.Open
-            ? kind.Actions
-            : Actions($"{kind.Service}:{name}"),
-    });
+    private static IEnumerable<Permit> Named(Permit kind, string names)
+        => names.Split(' ').Select(name => kind.For(name) with
+        {
+            Actions = kind.Actions.Count > 0 || kind.Scope == PermitScope.Open
+                ? kind.Actions
+                : Actions($"{kind.Service}:{name}"),
+        });
 
     private static IEnumerable<KeyValuePair<string, Permit>> Grpc(string service, Permit kind, string names)
         => Named(kind, names).SelectMany(permit => Keys(permit, $"{Package}{service}/"));

@@ -55,7 +55,7 @@ public sealed class TableLoader(RouterContext context)
 
             TableSchema rules = request.KeepsUnindexable ? RulesOf(table.Definition, request) : table.Schema;
             List<Checked> written = Check(request, rules, response);
-            return Authorize(table.Schema, written, access) ?? await WriteAsync(table.Schema, written, token);
+            return Authorize(table.Schema, written, access) ?? await WriteAsync(table.Schema, written, access, token);
         }
 
         if (table is not { Definition: { Loading: true, Status: TableStatus.Creating } definition }
@@ -163,14 +163,24 @@ public sealed class TableLoader(RouterContext context)
         return new ReplicationRequest { Group = rows.Key, Batch = batch };
     }
 
-    private async Task<ApiError?> WriteAsync(TableSchema schema, List<Checked> rows, CancellationToken token)
+    /// <summary>A request is admitted as a whole, because its sender repeats all of it.</summary>
+    private async Task<ApiError?> WriteAsync(
+        TableSchema schema, List<Checked> rows, RequestAccess access, CancellationToken token)
     {
+        TableCharges charges = context.Charges(access, schema);
+        charges.Count();
+        WriteRequest admitted = new();
+        if (charges.AdmitWrite(admitted) is { } throttled)
+        {
+            return throttled;
+        }
+
         foreach (Checked[] some in Enumerable.Reverse(rows)
             .DistinctBy(static row => UnsafeByteOperations.UnsafeWrap(row.Key)).Reverse().Chunk(WritesAtOnce))
         {
             Outcome<WriteResponse>[] answers = await Task.WhenAll(some.Select(row => context.Partitions.AskAsync(
                 KeyCodec.HashOf(row.Key),
-                new WriteRequest
+                new WriteRequest(admitted)
                 {
                     Target = new Target { Table = schema.Id, SchemaVersion = schema.Version },
                     Kind = row.Deletes ? WriteKind.Delete : WriteKind.Put,
@@ -178,9 +188,14 @@ public sealed class TableLoader(RouterContext context)
                     Item = row.Deletes ? ByteString.Empty : row.Item,
                 },
                 token).AsTask()));
+            foreach (Outcome<WriteResponse> answer in answers.Where(static one => one.Error is null))
+            {
+                charges.Charge(WriteUnits.Of(answer.Value), isWrite: true);
+            }
+
             if (Array.Find(answers, static answer => answer.Error is not null).Error is { } error)
             {
-                return error;
+                return charges.Explain(error, isWrite: true, ByteString.Empty);
             }
         }
 

@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
@@ -32,20 +33,28 @@ internal sealed class GetItemOperation(ItemContext context)
 
     protected override IEnumerable<ItemUse> UsesOf(GetItemCall call, RequestAccess access) => [call.Use()];
 
+    protected override ApiError? Admit(GetItemCall call, RequestAccess access)
+    {
+        TableCharges charges = Context.Router.Charges(access, call.Table);
+        charges.Count();
+        return charges.AdmitRead(call.Request.Key.Memory);
+    }
+
     protected override async ValueTask<ApiError?> ActAsync<TTarget>(
         GetItemCall call, AnswerWriter<TTarget, GetItemDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
         Outcome<GetResponse> outcome = await Context.Router.Partitions.AskAsync(call.Hash, call.Request, token);
+        TableCharges charges = Context.Router.Charges(access, call.Table);
         if (outcome.Error is { } error)
         {
-            return error;
+            return charges.Explain(error, isWrite: false, call.Request.Key);
         }
 
         using GetResponse answer = outcome.Value;
         ConsumedUnits units = default;
         units.AddTable(CapacityUnits.OfRead(answer.Size, call.Request.Consistent));
-        access.Charge(call.Table, units.Total, isWrite: false);
+        charges.Charge(units.Table, isWrite: false);
         write(target, new GetItemDone(call, answer, units));
         return null;
     }

@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Expressions;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
@@ -57,6 +58,13 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
     protected sealed override bool MustReturnItem(in WriteItemCall call)
         => call.Request is { Returned: not ReturnedImage.None } or { OldItemOnFailedCondition: true };
 
+    protected sealed override ApiError? Admit(WriteItemCall call, RequestAccess access)
+    {
+        TableCharges charges = Context.Router.Charges(access, call.Table);
+        charges.Count();
+        return charges.AdmitWrite(call.Request);
+    }
+
     protected sealed override async ValueTask<ApiError?> ActAsync<TTarget>(
         WriteItemCall call, AnswerWriter<TTarget, WriteItemDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
@@ -67,20 +75,22 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
             outcome = await Context.Transactions.WriteAgainAsync(call.Hash, call.Request, token);
         }
 
+        TableCharges charges = Context.Router.Charges(access, call.Table);
         if (outcome.Error is { } error)
         {
             if (error.Type == "ConditionalCheckFailedException") // the only rejection that is charged
             {
-                access.Charge(call.Table, CapacityUnits.OfWrite(error.ItemBytes, call.SizeAfter), isWrite: true);
+                charges.Charge(CapacityUnits.OfWrite(error.ItemBytes, call.SizeAfter), isWrite: true);
+                charges.Meter.CountFailedCondition();
             }
 
             return call.HasAttributeUpdates && error.Message == ApiErrors.UpdateOperandType().Message
                 ? ApiErrors.UpdateTypeMismatch
-                : error;
+                : charges.Explain(error, isWrite: true, call.Request.Key);
         }
 
         ConsumedUnits units = WriteUnits.Of(outcome.Value);
-        access.Charge(call.Table, units.Total, isWrite: true);
+        charges.Charge(units, isWrite: true);
         write(target, new WriteItemDone(call, outcome.Value, units));
         return null;
     }

@@ -24,6 +24,17 @@ internal static class ErrorBody
             json.WriteString(IsCapital(error.Type) ? "Message"u8 : "message"u8, error.Message);
         }
 
+        if (error.ThrottlingReason is { } throttling)
+        {
+            json.WriteStartArray(
+                error.Type == ApiErrors.ThrottlingType ? "throttlingReasons"u8 : "ThrottlingReasons"u8);
+            json.WriteStartObject();
+            json.WriteString("reason"u8, throttling.Reason);
+            json.WriteString("resource"u8, throttling.Resource);
+            json.WriteEndObject();
+            json.WriteEndArray();
+        }
+
         if (error.Item.IsEmpty && error.Reasons is null)
         {
             json.WriteEndObject();
@@ -77,6 +88,7 @@ internal static class ErrorBody
     private static string NamespaceOf(string type) => type switch
     {
         "ValidationException" => Validate,
+        ApiErrors.ThrottlingType => "com.amazon.coral.availability#",
         "SerializationException" or "UnknownOperationException" or "AccessDeniedException"
             or "UnrecognizedClientException" or "MissingAuthenticationTokenException"
             or "IncompleteSignatureException" or "InvalidSignatureException" or "ExpiredTokenException"

@@ -15,7 +15,8 @@ namespace DynaCluster.Router.Json;
 /// <item>A field X_ms is the timestamp X, which JSON has as a number of seconds.</item>
 /// <item>Reading sets X_is_empty if the list X is present and empty, and X_json to the text of X.</item>
 /// <item>Writing omits an absent field. If a field is not optional, it also omits an empty string and the time 0. An
-/// empty list is written only at the top level. A field of bytes contains JSON.</item>
+/// empty list is written only at the top level, unless it has the field X_is_empty, which then decides. A field of
+/// bytes contains JSON.</item>
 /// </list>
 /// </summary>
 public static class MessageJson
@@ -44,6 +45,14 @@ public static class MessageJson
             if (Array.Find(members, one => one.Name == name) is not { } member)
             {
                 UnsupportedMembers.Read(ref json, message, ref unsupported);
+            }
+            else if (member.Field.IsMap) // of strings
+            {
+                IDictionary map = (IDictionary)member.Field.Accessor.GetValue(message);
+                for (json.BeginMap("java.lang.String"); json.NextMember();)
+                {
+                    map[Encoding.UTF8.GetString(json.Name)] = json.ReadString();
+                }
             }
             else if (member.Field.IsRepeated)
             {
@@ -76,6 +85,8 @@ public static class MessageJson
                 return json.ReadBoolean();
             case FieldType.Int32:
                 return json.ReadInteger();
+            case FieldType.Double:
+                return json.ReadDouble();
             case FieldType.Int64:
                 return member.IsTime ? json.ReadTimeMs() : json.ReadLong();
             case FieldType.Message when AttributeJson.Reads(field.MessageType):
@@ -107,7 +118,8 @@ public static class MessageJson
             object value = field.Accessor.GetValue(message);
             bool isPresent = field.HasPresence ? field.Accessor.HasValue(message) : value switch
             {
-                IList list => list.Count > 0 || (isTopLevel && !IsOfCapacity(field)),
+                IList list => list.Count > 0
+                    || ((bool?)member.EmptyFlag?.Accessor.GetValue(message) ?? (isTopLevel && !IsOfCapacity(field))),
                 string text => text.Length > 0,
                 _ => !member.IsTime || value is not 0L,
             };
@@ -140,6 +152,18 @@ public static class MessageJson
                 break;
             case long number:
                 json.WriteNumberValue(number);
+                break;
+            case double number:
+                json.WriteNumberValue(number);
+                break;
+            case IDictionary<string, string> map:
+                json.WriteStartObject();
+                foreach ((string key, string text) in map)
+                {
+                    json.WriteString(key, text);
+                }
+
+                json.WriteEndObject();
                 break;
             case decimal seconds:
                 json.WriteNumberValue(seconds);

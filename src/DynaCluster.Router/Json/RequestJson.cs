@@ -193,6 +193,12 @@ public ref partial struct RequestJson
     /// <inheritdoc cref="ReadInteger"/>
     public readonly long ReadLong() => ReadWhole("Long");
 
+    public readonly double ReadDouble()
+    {
+        Expect(JsonTokenType.Number, "Double");
+        return Reader.TryGetDouble(out double number) && double.IsFinite(number) ? number : throw WrongType("Double");
+    }
+
     /// <summary>Reads a timestamp, a number of seconds, as whole Unix milliseconds. It is rounded to microseconds
     /// first, because clients compute it in floating point.</summary>
     public readonly long ReadTimeMs()

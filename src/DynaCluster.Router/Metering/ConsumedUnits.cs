@@ -44,6 +44,9 @@ public struct ConsumedUnits
 
     public readonly bool TouchesGlobalIndexes => _globals is not null;
 
+    /// <summary>The units of each GSI that the request touched.</summary>
+    internal readonly ReadOnlySpan<GlobalArm> Globals => _globals;
+
     public void AddTable(double units) => Table += units;
 
     public void AddIndex(uint index, double units)
@@ -102,7 +105,7 @@ public struct ConsumedUnits
     private readonly int PlaceOf(uint index)
         => _globals is { } arms ? Array.FindIndex(arms, arm => arm.Index == index) : -1;
 
-    private readonly record struct GlobalArm(uint Index, double Units);
+    internal readonly record struct GlobalArm(uint Index, double Units);
 
     [InlineArray(Limits.LocalIndexesMax)]
     private struct IndexArms

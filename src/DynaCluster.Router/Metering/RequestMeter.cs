@@ -7,18 +7,30 @@ namespace DynaCluster.Router.Metering;
 /// <summary>Records the duration and outcome of operations, for both the HTTP and gRPC APIs.</summary>
 internal static class RequestMeter
 {
-    private static readonly Meter s_meter = new(CapacityMeter.MeterName);
+    public const string MeterName = "DynaCluster.Router";
+
+    private static readonly Meter s_meter = new(MeterName);
 
     private static readonly Histogram<double> s_duration = s_meter.Histogram(MetricList.Requests);
 
-    public static void Record(string operation, ApiError? error, TimeSpan duration) => s_duration.Record(
-        duration.TotalSeconds, new("operation", operation), new("outcome", OutcomeOf(error)));
+    private static readonly Counter<long> s_overLimit = s_meter.Counter<long>(MetricList.WritesOverLimit);
+
+    private static readonly string[] s_writes = $"{RequestLabels.Writes}|{RequestLabels.Statements}".Split('|');
+
+    public static void Record(string operation, ApiError? error, TimeSpan duration)
+    {
+        s_duration.Record(duration.TotalSeconds, new("operation", operation), new("outcome", OutcomeOf(error)));
+        if (error?.Throttle is { Cause: not ThrottleCause.Overload } && s_writes.Contains(operation))
+        {
+            s_overLimit.Add(1);
+        }
+    }
 
     private static string OutcomeOf(ApiError? error) => error switch
     {
         null => RequestLabels.Ok,
         { Status: >= 500 } => RequestLabels.Failed,
-        { Type: "ProvisionedThroughputExceededException" or "ThrottlingException" } => RequestLabels.Throttled,
+        _ when ApiErrors.IsThrottling(error.Type) => RequestLabels.Throttled,
         _ => RequestLabels.Refused,
     };
 }

@@ -18,6 +18,10 @@ internal static class StatementCodecs
     public static readonly ApiCodec<QueryRequest, RangeReadInput, StatementPage, RangeReadDone> NextQuery =
         new(ReadNextQuery, WritePage);
 
+    /// <summary>For a range that an earlier page has begun, and that is not the statement's last one.</summary>
+    public static readonly ApiCodec<QueryRequest, RangeReadInput, StatementPage, RangeReadDone> ResumedQuery =
+        new(ReadResumedQuery, WritePage);
+
     public static readonly ApiCodec<ScanRequest, RangeReadInput, StatementPage, RangeReadDone> Scan =
         new(ReadScan, WritePage);
 
@@ -31,6 +35,12 @@ internal static class StatementCodecs
     {
         ReadQuery(request, scratch, ref input);
         input.ContinuesPage = true;
+    }
+
+    private static void ReadResumedQuery(QueryRequest request, ItemWriter scratch, ref RangeReadInput input)
+    {
+        ReadQuery(request, scratch, ref input);
+        input.IsFreeIfEmpty = true;
     }
 
     private static void ReadScan(ScanRequest request, ItemWriter scratch, ref RangeReadInput input)

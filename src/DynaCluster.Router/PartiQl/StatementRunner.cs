@@ -159,20 +159,19 @@ internal sealed class StatementRunner(StatementOperations operations, RequestAcc
 
             StatementPage page = new();
             ApiError? error = await operations.Query.ExecuteAsync(
-                at == place.Range ? StatementCodecs.Query : StatementCodecs.NextQuery, query, page, access, token);
+                at > place.Range ? StatementCodecs.NextQuery
+                    : place.After is null || isLastRange ? StatementCodecs.Query
+                    : StatementCodecs.ResumedQuery,
+                query, page, access, token);
             if (error is not null)
             {
-                return error;
+                // What has been read and charged is returned, and the next page begins at the throttled range.
+                return error.Throttle is null || at == place.Range ? error : new StatementPosition(at, null);
             }
 
             answer.Items.AddRange(page.Items);
 
-            // That a range had no more was paid with its last page.
-            if (query.ExclusiveStartKey is null || page.Scanned > 0 || isLastRange)
-            {
-                answer.Capacity = StatementCapacity.Sum(answer.Capacity, page.Capacity);
-            }
-
+            answer.Capacity = StatementCapacity.Sum(answer.Capacity, page.Capacity);
             if (page.LastKey is { } last)
             {
                 return new StatementPosition(at, last);

@@ -80,6 +80,7 @@ internal sealed class QueryOperation(ItemContext context) : RangeReadOperation("
             Keys = range,
             Selection = selection,
             ContinuesPage = input.ContinuesPage,
+            IsFreeIfEmpty = input.IsFreeIfEmpty,
             After = start.Value.StorageKey,
         };
     }

@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
 using Google.Protobuf;
@@ -15,6 +16,8 @@ internal sealed class RangePage
 
     /// <summary>Encoded maps one behind the other, in several pieces.</summary>
     public IReadOnlyList<ByteString> Items => _items;
+
+    public long ItemBytes { get; private set; }
 
     public uint Count { get; private set; }
 
@@ -39,6 +42,7 @@ internal sealed class RangePage
         if (!answer.Items.IsEmpty)
         {
             _items.Add(answer.Items);
+            ItemBytes += answer.Items.Length;
         }
 
         if (answer.Stopped && !call.EndsAt(answer.LastKey))

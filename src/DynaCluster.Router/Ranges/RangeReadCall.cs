@@ -47,8 +47,13 @@ internal sealed class RangeReadCall
     /// <summary>Storage key behind which to begin; empty: at the edge.</summary>
     public required ByteString After { get; init; }
 
-    /// <summary>An earlier Query of the same statement has already waited for the index.</summary>
+    /// <summary>An earlier Query of the same statement has already been admitted and has waited for the index.
+    /// </summary>
     public bool ContinuesPage { get; init; }
+
+    /// <summary>A statement resumes a key range, and has further ones. If this range has no more items, that was paid
+    /// for with its last page.</summary>
+    public bool IsFreeIfEmpty { get; init; }
 
     /// <param name="statementKeys">All partition keys of the statement that the Query is a part of, or null.</param>
     public ItemUse Use(IReadOnlyList<string>? statementKeys)

@@ -27,6 +27,9 @@ internal struct RangeReadInput
     /// <inheritdoc cref="RangeReadCall.ContinuesPage"/>
     public bool ContinuesPage;
 
+    /// <inheritdoc cref="RangeReadCall.IsFreeIfEmpty"/>
+    public bool IsFreeIfEmpty;
+
     public readonly bool Projects => Expressions.Projection is not null || Legacy.Projects;
 
     /// <summary>Takes the member that the reader stands on, if both operations have it.</summary>

@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
@@ -42,6 +43,21 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
     protected sealed override IEnumerable<ItemUse> UsesOf(RangeReadCall call, RequestAccess access)
         => [call.Use(access.StatementKeys)];
 
+    protected sealed override ApiError? Admit(RangeReadCall call, RequestAccess access)
+    {
+        TableCharges charges = Context.Router.Charges(access, call.Table);
+        uint index = call.Source.IndexId;
+        if (call.ContinuesPage) // the statement has been admitted, and ends its page early instead of failing
+        {
+            return charges.Meter.FindExhausted(index, isWrite: false) is { } empty
+                ? charges.Describe(empty, false)
+                : null;
+        }
+
+        charges.Count(index);
+        return charges.Meter.Admit(index, isWrite: false) is { } throttle ? Throttled(call, charges, throttle) : null;
+    }
+
     protected sealed override async ValueTask<ApiError?> ActAsync<TTarget>(
         RangeReadCall call, AnswerWriter<TTarget, RangeReadDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
@@ -51,6 +67,7 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
             return ApiErrors.NotApplied;
         }
 
+        TableCharges charges = Context.Router.Charges(access, call.Table);
         var page = new RangePage();
         for (int position = map.PositionOf(call.Hashes.Low); position < map.Count; position++)
         {
@@ -64,7 +81,7 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
             Outcome<RangeResponse> outcome = await Context.Router.Partitions.AskAsync(request, token);
             if (outcome.Error is { } error)
             {
-                return error;
+                return error.Throttle is { } throttle ? Throttled(call, charges, throttle) : error;
             }
 
             if (page.Add(call, outcome.Value))
@@ -73,9 +90,42 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
             }
         }
 
-        ConsumedUnits units = page.Units(call.Source, call.Consistent);
-        access.Charge(call.Table, units.Total, isWrite: false);
-        write(target, new RangeReadDone(call, page, units));
+        ConsumedUnits units = call.IsFreeIfEmpty
+            && page.Scanned == 0 ? default : page.Units(call.Source, call.Consistent);
+        charges.Charge(units, isWrite: false);
+        charges.Meter.CountReturned(call.Source.IndexId, page.Count);
+        await WriteAsync(new RangeReadDone(call, page, units), write, target);
         return null;
+    }
+
+    /// <summary>Encoding a long page takes milliseconds, in which this thread should serve point reads.</summary>
+    private Task WriteAsync<TTarget>(RangeReadDone done, AnswerWriter<TTarget, RangeReadDone> write, TTarget target)
+    {
+        if (done.Page.ItemBytes > Limits.FirstPieceBytes)
+        {
+            return WriteLongAsync(done, write, target);
+        }
+
+        write(target, done);
+        return Task.CompletedTask;
+    }
+
+    private Task<bool> WriteLongAsync<TTarget>(
+        RangeReadDone done, AnswerWriter<TTarget, RangeReadDone> write, TTarget target)
+        => Context.Router.LargeReads.RunAsync(done.Call.Table.Id, () =>
+        {
+            write(target, done);
+            return true;
+        });
+
+    private ApiError Throttled(RangeReadCall call, TableCharges charges, Throttle throttle)
+    {
+        if (call.Keys is { } keys)
+        {
+            Context.Router.Capacity.Keys.Note(
+                charges.Meter, call.Source.IndexId, keys.Low, isWhole: false, isThrottled: true);
+        }
+
+        return charges.Throttled(throttle with { Index = call.Source.IndexId }, isWrite: false, key: default);
     }
 }

@@ -1,3 +1,4 @@
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol.Api;
@@ -30,9 +31,14 @@ public sealed record Demand(PolicyAction Action, string Resource)
         [
             action, table.Tags.Count > 0 ? "TagResource" : null,
             table.ResourcePolicy.Length > 0 ? "PutResourcePolicy" : null,
+            table.Tags.Any(static tag => CapacityTags.Includes(tag.Key)) ? "UpdateTable" : null,
         ];
         return actions.OfType<string>().Select(one => new Demand(one, table.TableName) { Details = Of(table.Tags) });
     }
+
+    /// <summary>The tags that throttle a table are settings of it, so changing them needs UpdateTable too.</summary>
+    public static IEnumerable<Demand> ToChangeTags(string arn, IEnumerable<string> keys)
+        => keys.Any(CapacityTags.Includes) ? [new Demand("UpdateTable", arn)] : [];
 
     public static IEnumerable<Demand> ToRestore(string action, string source, string target)
         => ToCopy(action, source).Concat(ToFill(target));

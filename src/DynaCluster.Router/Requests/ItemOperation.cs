@@ -6,7 +6,7 @@ namespace DynaCluster.Router.Requests;
 
 /// <summary>
 /// An operation on items. Every request for items, from HTTP, gRPC or a PartiQL statement, passes through the same
-/// stages here: parse and validate, authorize, admit, execute.
+/// stages here: parse and validate, authorize, admit, execute and charge.
 /// </summary>
 /// <typeparam name="TInput">The parsed request.</typeparam>
 /// <typeparam name="TCall">The validated request.</typeparam>
@@ -27,7 +27,8 @@ internal abstract class ItemOperation<TInput, TCall, TDone>(string name, ItemCon
         CancellationToken token)
     {
         Outcome<TCall> call = Prepare(request, codec.Read, access);
-        ApiError? error = call.Error ?? Authorize(call.Value, access) ?? Admit(call.Value, target);
+        ApiError? error = call.Error ?? Authorize(call.Value, access) ?? CheckMemory(call.Value, target)
+            ?? Admit(call.Value, access);
         return error is null ? ActAsync(call.Value, codec.Write, target, access, token) : new(error);
     }
 
@@ -42,7 +43,12 @@ internal abstract class ItemOperation<TInput, TCall, TDone>(string name, ItemCon
     /// <summary>Whether the request changes an item and returns it, so that its response cannot be dropped.</summary>
     protected virtual bool MustReturnItem(in TCall call) => false;
 
-    /// <summary>Executes the request, charges the consumed capacity to it, and writes the response.</summary>
+    /// <summary>Counts the request, and checks the capacity of its tables. A batch or a transaction notes which of its
+    /// parts are throttled.</summary>
+    /// <returns>Null unless the whole request is throttled.</returns>
+    protected abstract ApiError? Admit(TCall call, RequestAccess access);
+
+    /// <summary>Executes the request, charges the consumed capacity, and writes the response.</summary>
     protected abstract ValueTask<ApiError?> ActAsync<TTarget>(
         TCall call, AnswerWriter<TTarget, TDone> write, TTarget target, RequestAccess access, CancellationToken token);
 
@@ -74,6 +80,6 @@ internal abstract class ItemOperation<TInput, TCall, TDone>(string name, ItemCon
         return null;
     }
 
-    private ApiError? Admit<TTarget>(in TCall call, TTarget target)
+    private ApiError? CheckMemory<TTarget>(in TCall call, TTarget target)
         => MustReturnItem(call) && target is ResponseWriter { IsBudgetUsedUp: true } ? ApiErrors.LargeBodies : null;
 }

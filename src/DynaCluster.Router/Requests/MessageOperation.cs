@@ -15,6 +15,9 @@ public abstract class MessageOperation<TRequest, TAnswer>(string name) : Control
 {
     internal sealed override Type ResponseType => typeof(TAnswer);
 
+    /// <summary>Whether a response without members has no body, as in DynamoDB's API, instead of {}.</summary>
+    private protected virtual bool HasEmptyBody => true;
+
     internal sealed override async ValueTask<Outcome<IMessage>> AnswerAsync(
         IMessage request, RequestAccess access, CancellationToken token)
     {
@@ -37,7 +40,7 @@ public abstract class MessageOperation<TRequest, TAnswer>(string name) : Control
 
     protected sealed override void Write(TAnswer result, ResponseWriter response)
     {
-        response.HasNoBody = result.Descriptor.Fields.InDeclarationOrder().Count == 0;
+        response.HasNoBody = HasEmptyBody && result.Descriptor.Fields.InDeclarationOrder().Count == 0;
         if (!response.HasNoBody)
         {
             PrepareForHttp(result);

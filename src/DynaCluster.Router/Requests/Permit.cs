@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Telemetry.Audit;
 
@@ -20,7 +21,7 @@ public enum PermitScope
 }
 
 /// <summary>The permissions that an operation or gRPC method needs, and how it is audited.</summary>
-/// <param name="Service">dynamodb, dynacluster or sts.</param>
+/// <param name="Service">dynamodb, dynacluster, sts or application-autoscaling.</param>
 /// <param name="Actions">The operation's action, or for transactions and PartiQL the actions of their parts.</param>
 public sealed record Permit(
     string Service, string Operation, IReadOnlyList<PolicyAction> Actions, PermitScope Scope, AuditCategory Category)
@@ -40,7 +41,17 @@ public sealed record Permit(
     /// <summary>No user calls it: its service checks the certificate of the calling region.</summary>
     public bool IsByCertificate { get; init; }
 
+    /// <summary>The operation under which its units are counted.</summary>
+    public MeteredOperation Metered { get; private init; }
+
     /// <summary>For an operation that has no permit, which no policy can allow.</summary>
     public static Permit Unlisted(string operation)
-        => new("dynamodb", operation, [], PermitScope.Cluster, AuditCategory.Notable);
+        => new Permit("dynamodb", "", [], PermitScope.Cluster, AuditCategory.Notable).For(operation);
+
+    /// <summary>The same permit for another operation.</summary>
+    public Permit For(string operation) => this with
+    {
+        Operation = operation,
+        Metered = Enum.TryParse(operation, out MeteredOperation metered) ? metered : default,
+    };
 }

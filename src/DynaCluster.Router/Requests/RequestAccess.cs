@@ -1,9 +1,7 @@
 using System.Net;
-using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
-using DynaCluster.Router.Metering;
 using DynaCluster.Telemetry.Audit;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
@@ -11,14 +9,12 @@ using Microsoft.AspNetCore.Http;
 namespace DynaCluster.Router.Requests;
 
 /// <summary>
-/// One request on its way through the pipeline: who sent it and from where, what it has been authorized for, and what
-/// it has consumed. It is never pooled, and must not be used after the request has ended.
+/// One request on its way through the pipeline: who sent it and from where, and what it has been authorized for. It
+/// is never pooled, and must not be used after the request has ended.
 /// </summary>
 /// <param name="http">Null for work that the cluster does itself.</param>
 public sealed partial class RequestAccess(Permit permit, HttpContext? http = null)
 {
-    private Charge? _charges;
-
     public Permit Permit => permit;
 
     /// <summary>Null if no gatekeeper has admitted the request, and so nothing is checked or audited.</summary>
@@ -51,21 +47,10 @@ public sealed partial class RequestAccess(Permit permit, HttpContext? http = nul
     /// <summary>The partition keys of a statement that is executed as several queries.</summary>
     internal IReadOnlyList<string>? StatementKeys { get; set; }
 
-    /// <summary>The newest charge, which links to the earlier ones.</summary>
-    internal Charge? Charges => _charges;
-
     private string RequestId => (string?)http?.Response.Headers["x-amzn-RequestId"] ?? http?.TraceIdentifier ?? "";
 
     /// <summary>For work that no user has requested.</summary>
     public static RequestAccess Unchecked(string operation) => new(Permit.Unlisted(operation));
-
-    /// <summary>Notes consumed capacity, which the pipeline books when the request ends. Thread-safe, because the
-    /// statements of a batch run concurrently.</summary>
-    internal void Charge(TableSchema table, double units, bool isWrite)
-    {
-        Charge charge = new(table, units, isWrite);
-        charge.Previous = Interlocked.Exchange(ref _charges, charge);
-    }
 }
 
 /// <summary>A feature of the requests that came through one of the --proxies, which terminate TLS.</summary>

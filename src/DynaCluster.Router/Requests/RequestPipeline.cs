@@ -22,7 +22,7 @@ internal interface IOperationCall
 /// <summary>
 /// Runs every authenticated request of the HTTP and gRPC APIs. The operation parses the request, and its base class
 /// (<see cref="ItemOperation{TInput, TCall, TDone}"/> or <see cref="ControlOperation{TInput, TResult}"/>) authorizes,
-/// admits and executes it. The pipeline then confirms a denial against the newest catalog, books the consumed capacity,
+/// admits, executes and charges it. The pipeline then confirms a denial against the newest catalog,
 /// and writes the audit line and the metrics. It is the only place where errors are caught. Thread-safe.
 /// </summary>
 internal sealed class RequestPipeline(RouterContext context)
@@ -55,7 +55,6 @@ internal sealed class RequestPipeline(RouterContext context)
             error = await ConfirmAsync(call, access, error, revision, token);
         }
 
-        CapacityMeter.Book(access.Charges);
         access.Report(error);
         if (error is not null)
         {

@@ -1,7 +1,9 @@
 using DynaCluster.Archive.Stores;
+using DynaCluster.Capacity.Services;
 using DynaCluster.Expressions;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -35,6 +37,12 @@ public sealed class RouterContext
     /// <summary>What the requests of this process may hold.</summary>
     public required MemoryBudget Memory { get; init; }
 
+    /// <summary>The node's meters. A router without a node counts by itself.</summary>
+    public NodeCapacity Capacity { get => field ??= new NodeCapacity(Catalog, Time); init; }
+
+    /// <summary>The fair queue in which long pages are encoded.</summary>
+    public ReadScheduler LargeReads { get; init; } = ReadScheduler.Inline;
+
     public ILogger Log { get; init; } = NullLogger.Instance;
 
     /// <summary>The buckets of imports and exports; null if the server has none.</summary>
@@ -59,6 +67,21 @@ public sealed class RouterContext
         (change.Guard, change.Origin) = (change.CreateTable is null ? access.GuardOf(name) : null, access.Origin);
         return Partitions.ChangeTableAsync(name, change, token);
     }
+
+    /// <summary>Changes a table's capacity settings, which an older leader of the catalog would not understand.
+    /// </summary>
+    internal ValueTask<Outcome<TableDefinition>> ChangeCapacityAsync(
+        RequestAccess access, string name, CapacityChange change, CancellationToken token)
+    {
+        change.Table = name;
+        return Catalog.Current.SupportsCapacity
+            ? ChangeTableAsync(access, name, new CatalogRequest { Capacity = change }, token)
+            : new(ApiErrors.NodesKnowNoCapacity);
+    }
+
+    /// <summary>The meter of a request for a table's items.</summary>
+    internal TableCharges Charges(RequestAccess access, TableSchema table)
+        => new(this, Capacity.Meters.Of(table), access.Permit.Metered);
 
     /// <summary>While a restore creates a table, DynamoDB hides it from UpdateTable and from tag and TTL operations.
     /// </summary>

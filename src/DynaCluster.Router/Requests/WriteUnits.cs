@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
 

@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Errors;
@@ -56,6 +57,7 @@ internal sealed class GetRecordsOperation(RouterContext context)
         }
 
         ChangesResponse changes = read.Value;
+        context.Capacity.Meters.Find(stream.Value.Table)?.Count(MeteredOperation.GetRecords);
         _lag.Read(stream.Value.TableName, changes.Changes, now);
         string? next = changes.Ended
             ? null

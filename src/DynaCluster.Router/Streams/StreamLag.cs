@@ -15,7 +15,7 @@ namespace DynaCluster.Router.Streams;
 internal sealed class StreamLag
 {
     private readonly MetricNames<string> _tables = new("(other)");
-    private readonly Histogram<double> _lag = new Meter(CapacityMeter.MeterName).Histogram(MetricList.StreamLag);
+    private readonly Histogram<double> _lag = new Meter(RequestMeter.MeterName).Histogram(MetricList.StreamLag);
 
     public void Read(string table, IReadOnlyList<Change> changes, DateTimeOffset now)
     {

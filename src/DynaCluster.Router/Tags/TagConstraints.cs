@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Requests;
@@ -62,6 +63,11 @@ internal static class TagConstraints
             if (!keys.Add(tag.Key))
             {
                 return ApiErrors.TagTwice(tag.Key);
+            }
+
+            if (CapacityTags.Check(tag.Key, tag.Value) is { } invalid)
+            {
+                return invalid;
             }
         }
 

@@ -9,7 +9,10 @@ internal sealed class TagResourceOperation(RouterContext context)
     : MessageOperation<TagResourceRequest, TagResourceResponse>("TagResource")
 {
     protected override IEnumerable<Demand> DemandsOf(TagResourceRequest request)
-        => [new(Name, request.ResourceArn) { Details = Demand.Of(request.Tags) }];
+        => [
+            new(Name, request.ResourceArn) { Details = Demand.Of(request.Tags) },
+            .. Demand.ToChangeTags(request.ResourceArn, request.Tags.Select(static tag => tag.Key)),
+        ];
 
     protected override async ValueTask<Outcome<TagResourceResponse>> ActAsync(
         TagResourceRequest request, RequestAccess access, CancellationToken token)

@@ -18,6 +18,7 @@ internal sealed class UntagResourceOperation(RouterContext context)
                 Details = request.TagKeys.Aggregate(
                     new GivenValues(), static (values, key) => values.With(ConditionName.TagKeys, key)),
             },
+            .. Demand.ToChangeTags(request.ResourceArn, request.TagKeys),
         ];
 
     protected override async ValueTask<Outcome<UntagResourceResponse>> ActAsync(

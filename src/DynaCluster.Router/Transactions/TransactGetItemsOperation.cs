@@ -1,4 +1,5 @@
 using System.Globalization;
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
@@ -26,6 +27,14 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
     protected override IEnumerable<ItemUse> UsesOf(TransactGetCall call, RequestAccess access)
         => call.Items.Select(item => (item with { Capacity = call.Capacity }).Use());
 
+    protected override ApiError? Admit(TransactGetCall call, RequestAccess access)
+        => TransactionAdmission.Admit(Context.Router, access, call.Keys, isWrite: false, out Throttle?[]? throttles)
+            ?? (throttles is null ? null : ApiErrors.TransactionCancelled(
+                [.. call.Items.Zip(throttles, (item, throttle) => throttle is null
+                    ? CancellationReason.None
+                    : CancellationReason.Of(Context.Router.Charges(access, item.Table)
+                        .Throttled(throttle, isWrite: false, item.Request.Key.Memory)))]));
+
     protected override async ValueTask<ApiError?> ActAsync<TTarget>(
         TransactGetCall call, AnswerWriter<TTarget, TransactGetDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
@@ -35,7 +44,12 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
             token);
         if (outcome.Error is not null)
         {
-            return outcome.Error;
+            foreach (GetItemCall item in outcome.Error.Reasons is null ? [] : call.Items) // cancelled by a conflict
+            {
+                Context.Router.Charges(access, item.Table).Charge(2 * CapacityUnits.OfRead(0, consistent: true), false);
+            }
+
+            return TransactionAdmission.Explain(Context.Router, access, call.Keys, isWrite: false, outcome.Error);
         }
 
         if (Context.Router.Options.IsStrict
@@ -50,7 +64,7 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
             ConsumedUnits own = new() { AreWrites = false };
             own.AddTable(2 * CapacityUnits.OfRead(outcome.Value[i].Size, consistent: true));
             TableUnits.Add(units, call.Items[i].TableName, call.Items[i].Table, own);
-            access.Charge(call.Items[i].Table, own.Total, isWrite: false);
+            Context.Router.Charges(access, call.Items[i].Table).Charge(own, isWrite: false);
         }
 
         write(target, new TransactGetDone(call, outcome.Value, units));
@@ -150,7 +164,10 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
 }
 
 /// <summary>A validated TransactGetItems: distinct items.</summary>
-internal sealed record TransactGetCall(GetItemCall[] Items, CapacityMode Capacity);
+internal sealed record TransactGetCall(GetItemCall[] Items, CapacityMode Capacity)
+{
+    public (TableSchema Table, ByteString Key)[] Keys => [.. Items.Select(static one => (one.Table, one.Request.Key))];
+}
 
 /// <summary>A completed TransactGetItems.</summary>
 internal readonly record struct TransactGetDone(

@@ -1,9 +1,12 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Protocol;
+using DynaCluster.Router.Items;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Metering;
 using DynaCluster.Router.Requests;
+using DynaCluster.Routing;
 
 namespace DynaCluster.Router.Transactions;
 
@@ -24,6 +27,22 @@ internal sealed class TransactWriteItemsOperation(ItemContext context)
     protected override IEnumerable<ItemUse> UsesOf(TransactWriteCall call, RequestAccess access)
         => call.Actions.Select(action => (action with { Capacity = call.Capacity }).Use());
 
+    /// <summary>A throttled transaction is still sent, with actions that fail at once. Only its group knows whether
+    /// the token belongs to a transaction that has been committed, which must not be reported as cancelled.</summary>
+    protected override ApiError? Admit(TransactWriteCall call, RequestAccess access)
+    {
+        ApiError? error =
+            TransactionAdmission.Admit(Context.Router, access, call.Keys, isWrite: true, out Throttle?[]? throttles);
+        call.Throttles = throttles;
+        foreach (WriteItemCall action in call.Actions)
+        {
+            action.Request.IsThrottled = throttles is not null;
+            Context.Router.Charges(access, action.Table).Meter.AddExhaustedIndexes(action.Request);
+        }
+
+        return error;
+    }
+
     protected override async ValueTask<ApiError?> ActAsync<TTarget>(
         TransactWriteCall call, AnswerWriter<TTarget, TransactWriteDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
@@ -37,7 +56,7 @@ internal sealed class TransactWriteItemsOperation(ItemContext context)
             call.Request, [.. call.Actions.Select(static action => action.Hash)], token);
         if (outcome.Error is not null)
         {
-            return outcome.Error;
+            return TransactionAdmission.Explain(Context.Router, access, call.Keys, isWrite: true, outcome.Error);
         }
 
         TransactResponse answer = outcome.Value;
@@ -49,7 +68,7 @@ internal sealed class TransactWriteItemsOperation(ItemContext context)
                 return answer.Actions.Select(static action => action.Error?.Message ?? "")
                     .FirstOrDefault(ApiErrors.IsEmptyKey) is { } emptyKey // an update stores one in an index key
                     ? ApiErrors.Validation(emptyKey)
-                    : ApiErrors.TransactionCancelled([.. answer.Actions.Select(ReasonOf)]);
+                    : Cancel(call, answer, access);
             default:
                 _answered.Add(call.Request.Token, call.Request.Digest);
                 write(target, new TransactWriteDone(call, answer, Count(call, answer, access)));
@@ -57,14 +76,41 @@ internal sealed class TransactWriteItemsOperation(ItemContext context)
         }
     }
 
-    private static CancellationReason ReasonOf(WriteResponse answer)
-        => answer.Error is { } error
-            ? CancellationReason.Of(new ApiError(error.Type, 400, error.Message) { Item = error.Item.Memory })
-            : CancellationReason.None;
+    /// <summary>A cancelled transaction costs as much as its items would have, unless it was throttled.</summary>
+    private ApiError Cancel(TransactWriteCall call, TransactResponse answer, RequestAccess access)
+    {
+        Throttle?[] throttles = call.Throttles
+            ?? [.. answer.Actions.Select(
+                static one => one.Error is { } error ? PartitionClient.ThrottleOf(error) : null)];
+        bool isThrottled = throttles.Any(static one => one is not null);
+        CancellationReason[] reasons = new CancellationReason[call.Actions.Length];
+        for (int i = 0; i < reasons.Length; i++)
+        {
+            (WriteItemCall action, WriteResponse result) = (call.Actions[i], answer.Actions[i]);
+            TableCharges charges = Context.Router.Charges(access, action.Table);
+            reasons[i] = throttles[i] is { } throttle
+                ? CancellationReason.Of(charges.Throttled(throttle, isWrite: true, action.Request.Key.Memory))
+                : result.Error is { } error && call.Throttles is null
+                    ? CancellationReason.Of(new ApiError(error.Type, 400, error.Message) { Item = error.Item.Memory })
+                    : CancellationReason.None;
+            if (!isThrottled)
+            {
+                long after = Math.Max(result.SizeAfter, action.SizeAfter);
+                charges.Charge(2 * CapacityUnits.OfWrite(result.SizeBefore, after), isWrite: true);
+            }
+
+            if (reasons[i].Code == "ConditionalCheckFailed")
+            {
+                charges.Meter.CountFailedCondition();
+            }
+        }
+
+        return ApiErrors.TransactionCancelled(reasons);
+    }
 
     /// <summary>A transaction costs twice what its writes cost alone, but for their indexes; a repetition reads.
     /// </summary>
-    private static List<TableUnits> Count(TransactWriteCall call, TransactResponse answer, RequestAccess access)
+    private List<TableUnits> Count(TransactWriteCall call, TransactResponse answer, RequestAccess access)
     {
         bool isRepeated = answer.Verdict == TransactVerdict.Repeated;
         List<TableUnits> all = [];
@@ -84,7 +130,7 @@ internal sealed class TransactWriteItemsOperation(ItemContext context)
             }
 
             TableUnits.Add(all, call.Actions[i].TableName, call.Actions[i].Table, units);
-            access.Charge(call.Actions[i].Table, units.Total, isWrite: !isRepeated);
+            Context.Router.Charges(access, call.Actions[i].Table).Charge(units, isWrite: !isRepeated);
         }
 
         return all;

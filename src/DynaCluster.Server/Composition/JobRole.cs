@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using DynaCluster.Archive.Reading;
+using DynaCluster.Capacity.Services;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Jobs.Driving;
@@ -49,11 +50,16 @@ internal sealed class JobRole : IAsyncDisposable
             ToMessage = static item => ItemMessageWriter.Map(new MapView(item.Span)),
             Throttle = async (bytes, token) =>
             {
+                await setup.Capacity.WaitWhileStrainedAsync(token);
                 await pacer.WaitAsync(bytes, token);
                 await node.Transfers.WaitAsync(bytes, token);
             },
             Buckets = router.Buckets,
-            LoadRows = new TableLoader(router).LoadAsync,
+            LoadRows = async (rows, response, token) =>
+            {
+                await setup.Capacity.WaitWhileStrainedAsync(token);
+                return await new TableLoader(router).LoadAsync(rows, response, token);
+            },
             Settings = new JobSettings { Period = options.Backups.JournalInterval },
             Time = TimeProvider.System,
             Random = new Random(setup.Random.Next()),
@@ -103,4 +109,5 @@ internal sealed class JobRole : IAsyncDisposable
 }
 
 /// <summary>Dependencies of <see cref="JobRole"/>.</summary>
-internal sealed record JobSetup(DataFolder Folder, ArchiveStores Stores, ILoggerFactory Logging, Random Random);
+internal sealed record JobSetup(
+    DataFolder Folder, ArchiveStores Stores, CapacityTasks Capacity, ILoggerFactory Logging, Random Random);

@@ -1,6 +1,8 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Sockets;
+using DynaCluster.Capacity.Metering;
+using DynaCluster.Capacity.Services;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Expressions;
@@ -57,6 +59,7 @@ public static class Roles
             AdvertisedHost = options.GrpcHost,
             Certificates = certificates,
             RequiresCredentials = options.Auth == Protocol.AuthMode.On,
+            Throughput = options.Throughput ?? Protocol.ThroughputMode.Off,
             HoldsLevel = options.HoldsLevel,
             Identified = identity => folder.Complete(identity.DataGroups),
             GrpcAddress = NodeAddresses.Format(options.GrpcHost, grpcPort),
@@ -145,12 +148,32 @@ public static class Roles
             Expressions = new ExpressionCompiler(),
             LeaderOf = node.LeaderOf,
             Memory = node.Memory,
+            Capacity = node.Host.Capacity,
+            LargeReads = node.LargeReads,
             Buckets = stores.OpenBuckets(() => node.IsDiskLow),
             HasArchive = options.IsStorage || options.Backups.Archive is not null,
             Time = TimeProvider.System,
             Random = random,
             Log = logging.CreateLogger("DynaCluster.Router"),
         };
+
+    public static CapacityTasks CreateCapacity(
+        ClusterNode node, ILoggerFactory logging, Random random, Action<Exception> failed)
+    {
+        CapacityContext context = new()
+        {
+            Catalog = node.Host.Catalog,
+            Channel = node.Partitions,
+            Partitions = CreateClient(node, random),
+            ToNode = node.ChannelTo,
+            LeaderOf = node.LeaderOf,
+            Process = (ulong)random.NextInt64(),
+            Time = TimeProvider.System,
+            Log = logging.CreateLogger("DynaCluster.Capacity"),
+            Failed = failed,
+        };
+        return new CapacityTasks(node.Host.Capacity, context, node.LargeReads);
+    }
 
     public static RegionReplicator CreateReplicator(
         ClusterNode node, RegionTrust trust, ILoggerFactory logging, Random random)
@@ -160,6 +183,7 @@ public static class Roles
             Catalog = node.Host.Catalog,
             Partitions = node.Partitions,
             Client = CreateClient(node, random),
+            Meters = node.Host.Capacity.Meters,
             LeaderOf = node.LeaderOf,
             Connect = region => new RegionClient(
                 EndpointOrder.Of(region, node.Identity.Node), TimeProvider.System, trust.TlsTo(region)),

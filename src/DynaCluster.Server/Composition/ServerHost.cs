@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Net;
 using System.Runtime.InteropServices;
 using System.Text;
+using DynaCluster.Capacity.Services;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Files;
@@ -28,8 +29,10 @@ using DynaCluster.Telemetry.Metrics;
 namespace DynaCluster.Server.Composition;
 
 /// <summary>
-/// One running server. Start order: secrets, data directory lock, admin listener, node, jobs, keys, DynamoDB listener,
-/// gRPC listener, replicator. Stop order: both API listeners (requests in progress may finish), replicator, jobs, node,
+/// One running server. Start order: secrets, data directory lock, admin listener, node, capacity, jobs, keys, DynamoDB
+/// listener,
+/// gRPC listener, replicator. Stop order: both API listeners (requests in progress may finish), replicator, jobs,
+/// capacity, node,
 /// admin listener, data directory lock.
 /// </summary>
 public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : IAsyncDisposable
@@ -45,6 +48,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     private ArchiveStores? _stores;
     private ClusterNode? _node;
     private AuditLog? _audit;
+    private CapacityTasks? _capacity;
     private JobRole? _jobs;
     private RegionReplicator? _replicator;
     private WebApplication? _admin;
@@ -103,6 +107,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
 
         await (Interlocked.Exchange(ref _jobs, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (Interlocked.Exchange(ref _capacity, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
         Interlocked.Exchange(ref _stores, null)?.Dispose();
         foreach (BackgroundTask duty in Interlocked.Exchange(ref _duties, []))
         {
@@ -142,7 +147,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         _node.Host.Audit = _audit = Roles.CreateAudit(options, _node, keys.State, _meter, random);
         await Roles.StartNodeAsync(_node, keys, _folder, token);
         RouterContext router = Roles.CreateRouter(options, _node, stores, logging, random);
-        _jobs = new JobRole(options, _node, router, new JobSetup(_folder, stores, logging, random), Fail);
+        CapacityTasks capacity = StartCapacity(_node, random);
+        _jobs = new JobRole(options, _node, router, new JobSetup(_folder, stores, capacity, logging, random), Fail);
         _jobs.Start();
 
         // The catalog has been heard by now: no door opens with keys that were disabled while this node was away.
@@ -157,6 +163,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             new([Admin.Descriptor], _node.AdminService.Add, _node.AdminService.Map),
             new([Access.Descriptor], keys.ForOperators.Add, keys.ForOperators.Map),
             _jobs.GrpcService,
+            GrpcListenerService.Of(capacity.Service),
             GrpcListenerService.Of(new OperatorInterceptor(router)),
         ];
         if (options.IsReplicator)
@@ -193,6 +200,19 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
     }
 
+    private CapacityTasks StartCapacity(ClusterNode node, Random random)
+    {
+        if (options.Throughput is { } wanted && node.Host.Catalog.Current.Cluster.Throughput is var mode
+            && mode != wanted)
+        {
+            _log.ThroughputDiffers(mode.ToString().ToLowerInvariant(), wanted.ToString().ToLowerInvariant());
+        }
+
+        _capacity = Roles.CreateCapacity(node, logging, random, Fail);
+        _capacity.Start();
+        return _capacity;
+    }
+
     private void ObserveProcess()
     {
         _meter.Observe(MetricList.Ready, () => WhyNotReady() is null ? 1 : 0);
@@ -206,7 +226,10 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         List<GrpcListenerService> services)
     {
         OperationTable operations = OperationTable.Of(
-            router, options.HasConsole ? new OperatorBridge(node.Admin, _replicator?.Admin, _jobs?.Service) : null);
+            router,
+            options.HasConsole
+                ? new OperatorBridge(router, node.Admin, _replicator?.Admin, _jobs?.Service, _capacity?.Service)
+                : null);
         ItemsService items = new(router, operations) { Gate = gate };
         services.Add(GrpcListenerService.Of(items));
         GrpcLocation grpc = new(

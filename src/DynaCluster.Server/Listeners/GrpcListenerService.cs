@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Services;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Grpc;
 using ServiceDescriptor = Google.Protobuf.Reflection.ServiceDescriptor;
@@ -17,6 +18,11 @@ public sealed record GrpcListenerService(
         services => services.AddSingleton(interceptor)
             .AddGrpc(static options => options.Interceptors.Add<OperatorInterceptor>()),
         static _ => { });
+
+    public static GrpcListenerService Of(CapacityService capacity) => new(
+        [Protocol.CapacityAdmin.Descriptor],
+        services => services.AddSingleton(capacity),
+        static routes => routes.MapGrpcService<CapacityService>());
 
     /// <summary>The operations of applications.</summary>
     public static GrpcListenerService Of(ItemsService items) => new(

@@ -73,4 +73,9 @@ internal static partial class ServerEvents
         Message = "The export of traces or metrics failed ({Reason}), and the data is lost. Check the collector, and "
             + "that OTEL_EXPORTER_OTLP_PROTOCOL matches its port (grpc for 4317, http/protobuf for 4318)")]
     public static partial void ExportFailed(this ILogger logger, string? reason);
+
+    [LoggerMessage(EventName = "ThroughputDiffers", Level = LogLevel.Warning,
+        Message = "The cluster's throughput mode is {Mode}, because --throughput takes effect only when a cluster is "
+            + "created. To change the mode, run: dyna capacity {Wanted}")]
+    public static partial void ThroughputDiffers(this ILogger log, string mode, string wanted);
 }

@@ -82,6 +82,11 @@ public static class ConfigPrinter
             writer.WriteNumber(OptionTable.DiskReserve.Name, reserve);
         }
 
+        if (options.Throughput is { } mode)
+        {
+            writer.WriteString(OptionTable.Throughput.Name, mode.ToString().ToLowerInvariant());
+        }
+
         if (options.MemoryBytes is { } memory)
         {
             writer.WriteNumber(OptionTable.Memory.Name, memory);

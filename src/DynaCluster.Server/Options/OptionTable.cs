@@ -95,6 +95,11 @@ public static class OptionTable
         new("groups", "N", "The number of partition groups, from 1 to 128. It is fixed when the cluster is created. "
             + "Default: one per two processors, from 1 to 4.");
 
+    public static readonly OptionDefinition Throughput =
+        new("throughput", "off|on|strict", "Whether a new cluster throttles requests above the provisioned units and "
+            + "on-demand maximums of its tables. strict adds DynamoDB's limits per partition and per table. For an "
+            + "existing cluster, use dyna capacity. Default: off.");
+
     public static readonly OptionDefinition DiskReserve =
         new("disk-reserve", "SIZE", "The free disk space below which writes that add data are rejected, for example "
             + "100MB. Default: a quarter of the space available for data, at most 1 GiB; or 5% of that space if this "
@@ -204,7 +209,7 @@ public static class OptionTable
                 Auth, Audit, Insecure, Certs, PublicCerts, ClearNodePort, Proxies, Origins, FirstKey, Keyring,
                 MetricsToken,
             ]),
-        new("Cluster", [Zone, Roles, Join, Bootstrap, ClockOffsetMax, HoldLevel]),
+        new("Cluster", [Zone, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, HoldLevel]),
         new("Region and account", [Region, Account, RegionBacklog]),
         new("Time to live (TTL)", [TtlSweepInterval, TtlChangeInterval]),
         new("Testing and compatibility", [Ephemeral, StrictValidation, ErrorStyle]),

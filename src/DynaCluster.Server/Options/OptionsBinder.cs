@@ -60,6 +60,7 @@ public sealed partial class OptionsBinder(OptionValues values)
             Region = Name(OptionTable.Region, "us-east-1"),
             Account = Account(),
             ErrorStyle = Style(),
+            Throughput = Throughput(),
             HasStrictValidation = Flag(OptionTable.StrictValidation),
             HasConsole = HasConsole(),
             Groups = (int?)Number(OptionTable.Groups, 1, Limits.DataGroupsMax) ?? (ephemeral ? 1 : null),
@@ -247,6 +248,18 @@ public sealed partial class OptionsBinder(OptionValues values)
         }
 
         return text != "off";
+    }
+
+    private Protocol.ThroughputMode? Throughput()
+    {
+        string? text = values.Find(OptionTable.Throughput)?.ToLowerInvariant();
+        Protocol.ThroughputMode? mode = CapacityTags.ParseMode(text);
+        if (text is not null && mode is null)
+        {
+            Fault(OptionTable.Throughput, "must be off, on or strict");
+        }
+
+        return mode;
     }
 
     private ErrorStyle Style()

@@ -86,6 +86,9 @@ public sealed record ServerOptions
 
     public required ErrorStyle ErrorStyle { get; init; }
 
+    /// <summary>The mode of a cluster that this node creates; null if the option is not given.</summary>
+    public Protocol.ThroughputMode? Throughput { get; init; }
+
     public bool HasStrictValidation { get; init; }
 
     /// <summary>Null: as the folder has it, and <see cref="GroupsDefault"/> in a new one.</summary>

@@ -36,12 +36,14 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
     private readonly LargeReadGate _large = new(largeReadsMax);
     private int _threads;
 
-    public int Waiting { get; private set; }
-
     public int Running { get; private set; }
 
     public static ReadPool For(int processors, long heapBytes) => new(
         Math.Clamp(16 * processors, 64, 256), (int)Math.Clamp(heapBytes / HeapBytesPerLargeRead, 4, 256));
+
+    /// <summary>A pool for work that mostly computes, and so gains nothing from more threads.</summary>
+    public static ReadPool ForLargeReads(int processors, long heapBytes)
+        => new(4 * processors, (int)Math.Clamp(heapBytes / HeapBytesPerLargeRead, 4, 256));
 
     /// <summary>A read calls this while its result grows. If the result is large and the read runs on a pool, it waits
     /// until few enough other large reads are running.</summary>

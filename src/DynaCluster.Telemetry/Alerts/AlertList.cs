@@ -50,10 +50,12 @@ public static class AlertList
             Summary = "{{ $labels.instance }} has waited {{ $value | humanizeDuration }} for a log sync to disk.",
             IsCritical = true,
         },
-        new("WritesRefused", "More than 1% of writes and PartiQL statements are throttled or fail.",
+        new("WritesRefused", "More than 1% of writes and PartiQL statements fail, or are throttled by overload.",
             "runbooks/writes-rejected.md")
         {
-            Condition = $"sum by (job) (rate({Requests}_count{{{Writes}, {Untaken}}}[2m])) "
+            // A table that exceeds its own limit is no fault of the cluster.
+            Condition = $"(sum by (job) (rate({Requests}_count{{{Writes}, {Untaken}}}[2m])) "
+                + $"- (sum by (job) (rate({WritesOverLimit}[2m])) or 0 * sum by (job) ({Requests}_count))) "
                 + $"/ sum by (job) (rate({Requests}_count{{{Writes}}}[2m])) > 0.01",
             Minutes = 3,
             Summary = "{{ $value | humanizePercentage }} of writes are throttled or fail.",

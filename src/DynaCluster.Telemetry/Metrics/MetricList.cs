@@ -27,8 +27,9 @@ public static class MetricList
 
     public static MetricDefinition ReadUnits { get; } = Add(new(
         Counter, "dynacluster.consumed_read_capacity_units", "{unit}",
-        "Read capacity units consumed, as DynamoDB would bill them.", "table")
+        "Read capacity units consumed, as DynamoDB would bill them, by the table and its indexes.", "table")
     {
+        IsObserved = true,
         DynamoName = "ConsumedReadCapacityUnits",
     });
 
@@ -36,7 +37,85 @@ public static class MetricList
         Counter, "dynacluster.consumed_write_capacity_units", "{unit}",
         "Write capacity units consumed, including those of writes whose condition failed.", "table")
     {
+        IsObserved = true,
         DynamoName = "ConsumedWriteCapacityUnits",
+    });
+
+    public static MetricDefinition IndexReadUnits { get; } = Add(new(
+        Counter, "dynacluster.index.consumed_read_capacity_units", "{unit}",
+        "The part of a table's read capacity units that a GSI consumed.",
+        "table", "index")
+    {
+        IsObserved = true,
+        DynamoName = "ConsumedReadCapacityUnits",
+    });
+
+    public static MetricDefinition IndexWriteUnits { get; } = Add(new(
+        Counter, "dynacluster.index.consumed_write_capacity_units", "{unit}",
+        "The part of a table's write capacity units that a GSI consumed.",
+        "table", "index")
+    {
+        IsObserved = true,
+        DynamoName = "ConsumedWriteCapacityUnits",
+    });
+
+    public static MetricDefinition ReplicatedWriteUnits { get; } = Add(new(
+        Counter, "dynacluster.replicated_write_capacity_units", "{unit}",
+        "Write capacity units consumed by the writes of other regions.",
+        "table")
+    {
+        IsObserved = true,
+    });
+
+    public static MetricDefinition ProvisionedReadUnits { get; } = Add(new(
+        Gauge, "dynacluster.provisioned_read_capacity_units", "{unit}",
+        "Provisioned read units of the tables that this node has served. The index is empty for a table.",
+        "table", "index")
+    {
+        DynamoName = "ProvisionedReadCapacityUnits",
+    });
+
+    public static MetricDefinition ProvisionedWriteUnits { get; } = Add(new(
+        Gauge, "dynacluster.provisioned_write_capacity_units", "{unit}",
+        "Provisioned write units of the tables that this node has served. The index is empty for a table.",
+        "table", "index")
+    {
+        DynamoName = "ProvisionedWriteCapacityUnits",
+    });
+
+    public static MetricDefinition ThrottledRequests { get; } = Add(new(
+        Counter, "dynacluster.throttled_requests", "{request}",
+        "Throttled requests and items of batches, by DynamoDB's reason. The cause is `limit` or `overload`.",
+        "table", "index", "reason", "cause")
+    {
+        IsObserved = true,
+        DynamoName = "ReadThrottleEvents, WriteThrottleEvents",
+    });
+
+    public static MetricDefinition WritesOverLimit { get; } = Add(new(
+        Counter, "dynacluster.writes_over_limit", "{request}",
+        "Writes and PartiQL requests that failed because a table exceeded its own limit."));
+
+    public static MetricDefinition Overloaded { get; } = Add(new(
+        Gauge, "dynacluster.overloaded", "{node}",
+        "1 while this node throttles tables because it is overloaded, otherwise 0."));
+
+    public static MetricDefinition FailedConditions { get; } = Add(new(
+        Counter, "dynacluster.conditional_check_failed_requests", "{request}",
+        "Writes whose condition failed.",
+        "table")
+    {
+        IsObserved = true,
+        DynamoName = "ConditionalCheckFailedRequests",
+    });
+
+    public static MetricDefinition ReturnedItems { get; } = Add(new(
+        Counter, "dynacluster.returned_items", "{item}",
+        "Items returned by Query, Scan and PartiQL SELECT.",
+        "table")
+    {
+        IsObserved = true,
+        DynamoName = "ReturnedItemCount",
     });
 
     public static MetricDefinition Expired { get; } = Add(new(

@@ -22,18 +22,23 @@ public sealed class DependencyTests
         ["Files"] = ["Model", "Protocol"],
         ["Placement"] = ["Model", "Protocol", "Policies", "Consensus", "Storage"],
         ["Archive"] = ["Model", "Protocol", "Files"],
+        ["Capacity"] = ["Model", "Protocol", "Telemetry", "Storage", "Routing", "Placement"],
         ["Node"] =
         [
             "Model", "Protocol", "Telemetry", "Policies", "Storage", "Expressions", "Consensus", "Placement", "Routing",
+            "Capacity",
         ],
         ["Router"] =
-            ["Model", "Protocol", "Telemetry", "Policies", "Expressions", "Files", "Routing", "Placement", "Archive"],
-        ["Replication"] = ["Model", "Protocol", "Telemetry", "Routing", "Placement"],
+        [
+            "Model", "Protocol", "Telemetry", "Policies", "Expressions", "Files", "Routing", "Placement", "Archive",
+            "Capacity",
+        ],
+        ["Replication"] = ["Model", "Protocol", "Telemetry", "Routing", "Placement", "Capacity"],
         ["Jobs"] = ["Model", "Protocol", "Telemetry", "Files", "Routing", "Placement", "Archive"],
         ["Server"] =
         [
             "Model", "Protocol", "Expressions", "Consensus", "Storage", "Routing", "Placement", "Node", "Router",
-            "Replication", "Telemetry", "Archive", "Jobs", "Policies",
+            "Replication", "Telemetry", "Archive", "Jobs", "Policies", "Capacity",
         ],
         ["Cli"] = ["Model", "Protocol", "Client", "Files"],
         ["Testing"] = [],
@@ -56,6 +61,7 @@ public sealed class DependencyTests
     {
         ["DotNext.Net.Cluster"] = ["Consensus"],
         ["RocksDB"] = ["Storage"],
+        ["Cronos"] = ["Capacity"],
         ["AWSSDK.S3"] = ["Archive"],
         ["Google.Protobuf"] = ["Protocol"],
         ["Grpc.Net.Client"] = ["Protocol"],

@@ -32,6 +32,7 @@ public sealed class FolderTests
         ["DynaCluster.Testing"] = [Root],
         ["DynaCluster.Placement"] = ["Catalog", "Identity", "Plans", Root],
         ["DynaCluster.Archive"] = ["Stores", "Formats", "Journals", "Reading", "Buckets", "S3", Root],
+        ["DynaCluster.Capacity"] = ["Metering", "Coordinating", "Scaling", "Usage", "HotKeys", "Overload", "Services"],
         ["DynaCluster.Node"] =
         [
             "Telemetry", "Sequencing", "Items", "Recovery", "Transactions", "Streams", "Indexes", "Expiry", "Regions",
@@ -41,7 +42,7 @@ public sealed class FolderTests
         [
             "Metering", "Messages", "Json", "Requests", "Items", "Ranges", "Batches", "Transactions", "Codecs",
             "PartiQl", "Tags", "ResourcePolicies", "Tables", "TimeToLive", "GlobalTables", "Streams", "Imports",
-            "Recovery", "Identity", "Http", "Grpc", Root,
+            "Recovery", "AutoScaling", "Insights", "Identity", "Http", "Grpc", Root,
         ],
         ["DynaCluster.Replication"] =
             ["Telemetry", "Links", "Receiving", "Comparing", "Sync", "Shipping", "Services", Root],

@@ -1,3 +1,4 @@
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Model.Tables;
 using DynaCluster.Router.Metering;
 using Xunit;

@@ -29,8 +29,12 @@ public sealed class RequestMeterTests
         });
         listener.Start();
         ApiError?[] ends =
-            [null, ApiErrors.ResourceMissing(), ApiErrors.WriteThrottled(), ApiErrors.CatalogUnconfirmed];
+        [
+            null, ApiErrors.ResourceMissing(), ApiErrors.Throttled(new Throttle(ThrottleCause.Overload)),
+            ApiErrors.Throttled(new Throttle(ThrottleCause.Quota), isWrite: true, isOnDemand: true, "arn"),
+            ApiErrors.CatalogUnconfirmed,
+        ];
         Array.ForEach(ends, static end => RequestMeter.Record(operation, end, TimeSpan.Zero));
-        Assert.Equal(["ok", "refused", "throttled", "failed"], outcomes);
+        Assert.Equal(["ok", "refused", "throttled", "throttled", "failed"], outcomes);
     }
 }

@@ -1,11 +1,10 @@
-using System.Diagnostics.Metrics;
+using DynaCluster.Capacity.Metering;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
-using DynaCluster.Router.Metering;
 
 namespace DynaCluster.Tests.Router.Metering;
 
-public sealed class CapacityMeterTests
+public sealed class WriteChargeTests
 {
     private const string Table = "metered";
 
@@ -34,29 +33,10 @@ public sealed class CapacityMeterTests
             Error = new() { Fate = RequestFate.Refused, Type = refusal.Type, Message = refusal.Message },
             SizeBefore = storedBytes,
         };
-        double units = 0;
-        using var listener = new MeterListener
-        {
-            InstrumentPublished = static (instrument, listener) =>
-            {
-                if (instrument.Meter.Name == CapacityMeter.MeterName)
-                {
-                    listener.EnableMeasurementEvents(instrument);
-                }
-            },
-        };
-        listener.SetMeasurementEventCallback<double>((_, measured, tags, _) =>
-        {
-            if (tags[0].Value as string == Table)
-            {
-                units += measured;
-            }
-        });
-        listener.Start();
         DoorAnswer answer = await host.CallAsync("PutItem", $$$"""
             {"TableName":"{{{Table}}}","Item":{"k":{"S":"a"},"v":{"S":"{{{new string('v', sentBytes)}}}"} } }
             """);
         Assert.Equal(refusal.Type, answer.Error);
-        return units;
+        return host.Context.Capacity.Meters.All.Single().Of(0).Cells.Sum(Slots.Spent(isWrite: true)) / 2.0;
     }
 }

@@ -1,4 +1,4 @@
-namespace DynaCluster.Router.Metering;
+namespace DynaCluster.Capacity.Metering;
 
 /// <summary>
 /// DynamoDB's capacity arithmetic: a read unit is a strong read of 4 KiB, a write unit a write of 1 KiB. Sizes are

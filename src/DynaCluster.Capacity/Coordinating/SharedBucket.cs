@@ -1,0 +1,141 @@
+using DynaCluster.Capacity.Metering;
+using DynaCluster.Model;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Capacity.Coordinating;
+
+/// <summary>
+/// The cluster's balance for the reads or the writes of one table or GSI. It falls by what routers report, and each
+/// router is granted a share of it. Units are in halves. Not thread-safe.
+/// </summary>
+internal sealed class SharedBucket(BucketLimit limit, long createdMs)
+{
+    /// <summary>The time between two reports while a grant is unlikely to run out.</summary>
+    public const int SlowReportMs = 2_000;
+
+    /// <summary>A router that is silent for longer has paused or is cut off, and the others share its part.</summary>
+    private const int GrantLifeMs = SlowReportMs + 300;
+
+    /// <summary>A new coordinator adopts a balance only from the reports that arrive so soon.</summary>
+    private const int TakeoverMs = 5_000;
+    private const int RouterMemoryMs = 300_000;
+
+    private readonly Dictionary<ulong, Router> _routers = [];
+    private TokenBucket _tokens = new(limit.Rate, Limits.BurstSeconds, createdMs);
+    private BucketLimit _limit = limit;
+    private long _adoptedMs = long.MinValue;
+    private long _charged;
+
+    public MinuteLog Minutes { get; } = new();
+
+    public double Balance => _tokens.Balance;
+
+    public void Advance(BucketLimit now, long nowMs)
+    {
+        if (now.IsEnforced != _limit.IsEnforced || _limit.Rate == 0)
+        {
+            _tokens = new TokenBucket(now.Rate, Limits.BurstSeconds, nowMs);
+        }
+
+        _limit = now;
+        _tokens.Advance(nowMs, now.Rate);
+    }
+
+    /// <summary>Continues from the newest balance that an earlier coordinator has told a router.</summary>
+    public void Adopt(double balance, long toldMs, long nowMs)
+    {
+        if (_limit.IsEnforced && toldMs > _adoptedMs && nowMs - createdMs <= TakeoverMs)
+        {
+            _adoptedMs = toldMs;
+            _tokens.Balance = Math.Min(_limit.Burst, balance + (_limit.Rate * (nowMs - toldMs) / 1000)) - _charged;
+        }
+    }
+
+    /// <summary>Counts what a router has added to its totals. A late or repeated report adds nothing.</summary>
+    public void Take(ulong process, BucketReport report, long nowMs, ref Minute minute)
+    {
+        if (!_routers.TryGetValue(process, out Router? router))
+        {
+            foreach (ulong gone in _routers.Where(one => nowMs - one.Value.SeenMs > RouterMemoryMs)
+                .Select(static one => one.Key).ToArray())
+            {
+                _routers.Remove(gone);
+            }
+
+            _routers[process] = router = new Router { SeenMs = nowMs - TableMeter.FastReportMs };
+        }
+
+        // What another coordinator has answered is already counted.
+        BucketTotals known = Highest(router.Totals, report.Answered);
+        BucketTotals totals = router.Totals = Highest(known, report.Totals);
+        (long halves, long throttled) = (totals.Halves - known.Halves, totals.Throttled - known.Throttled);
+        minute.Halves += halves;
+        minute.Replicated += totals.ReplicatedHalves - known.ReplicatedHalves;
+        minute.Throttled += throttled;
+
+        // A throttled request counts as the cheapest write.
+        double seconds = Math.Clamp(nowMs - router.SeenMs, 1, SlowReportMs) / 1000.0;
+        (router.Demand, router.SeenMs) = ((halves + (2 * throttled)) / seconds, nowMs);
+        if (_limit.IsEnforced)
+        {
+            long charged = totals.Halves - Math.Clamp(report.FreeHalves, known.Halves, totals.Halves);
+            _charged += charged;
+            _tokens.Balance -= charged;
+        }
+        else if (_limit.Rate > 0)
+        {
+            minute.Excess += Math.Max(0, halves - _tokens.Balance);
+            _tokens.Balance = Math.Max(0, _tokens.Balance - halves);
+        }
+    }
+
+    /// <summary>Grants a share of the balance to the router that has just reported. Shares follow demand.</summary>
+    /// <param name="routers">The routers of the cluster, including those that do not use the table yet.</param>
+    /// <returns>The grant, and whether it could run out before a slow report.</returns>
+    public (BucketGrant Grant, bool IsTight) Grant(ulong process, int routers, long nowMs)
+    {
+        Router own = _routers[process];
+        Router[] others = [.. _routers.Values.Where(one => one != own && nowMs - one.SeenMs <= GrantLifeMs)];
+        double demand = own.Demand + others.Sum(static one => one.Demand);
+        double share = demand > 0 ? own.Demand / demand : 1.0 / (others.Length + 1);
+        double balance = _tokens.Balance, free = balance - others.Sum(static one => one.Granted);
+        bool isAmple = balance > _limit.Rate && (routers > 1 || others.Length > 0);
+
+        // Half of a burst is held back for routers whose demand has yet to come.
+        double halves = balance <= 0 ? balance * Math.Max(share, 1.0 / (others.Length + 1))
+            : isAmple ? Math.Min(balance * Math.Max(share, 0.5 / Math.Max(routers, others.Length + 1)), free / 2)
+            : Math.Min(balance * share, free);
+
+        // While the balance is positive, each router may start a request.
+        halves = balance > 0 ? Math.Max(halves, Math.Min(balance, 1)) : halves;
+        own.Granted = Math.Max(0, halves);
+        BucketGrant grant = new()
+        {
+            Halves = halves,
+            Balance = balance,
+            Share = Math.Max(share, 0.1 / (others.Length + 1)),
+            HasMore = isAmple && free > 2 * Math.Min(halves, _limit.Rate),
+        };
+        return (grant, halves <= 2 * own.Demand * SlowReportMs / 1000);
+    }
+
+    private static BucketTotals Highest(BucketTotals one, BucketTotals? other) => other is null ? one : new()
+    {
+        Halves = Math.Max(one.Halves, other.Halves),
+        ReplicatedHalves = Math.Max(one.ReplicatedHalves, other.ReplicatedHalves),
+        Throttled = Math.Max(one.Throttled, other.Throttled),
+    };
+
+    private sealed class Router
+    {
+        public BucketTotals Totals { get; set; } = new();
+
+        /// <summary>Half units per second in its last round, served and throttled.</summary>
+        public double Demand { get; set; }
+
+        /// <summary>What it may still spend without the coordinator's knowledge.</summary>
+        public double Granted { get; set; }
+
+        public long SeenMs { get; set; }
+    }
+}

@@ -1,0 +1,142 @@
+using DynaCluster.Capacity.Metering;
+using DynaCluster.Placement.Catalog;
+
+namespace DynaCluster.Capacity.Overload;
+
+/// <summary>What <see cref="LoadWatch"/> has measured in about a tenth of a second.</summary>
+/// <param name="DelayMin">The shortest time that a callback has waited for the thread pool.</param>
+/// <param name="DelayMax">The longest such time.</param>
+/// <param name="Processors">How many processors this process has kept busy on average.</param>
+/// <param name="LargeReads">The pieces of large reads that wait, for each processor.</param>
+internal readonly record struct LoadSample(
+    TimeSpan Duration, TimeSpan DelayMin, TimeSpan DelayMax, double Processors, double LargeReads);
+
+/// <summary>
+/// Decides which tables an overloaded node throttles: those above their fair share, for a growing part of the time.
+/// Shares follow provisioned units, so a table within its provision is throttled last. Not thread-safe.
+/// </summary>
+internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
+{
+    public static readonly TimeSpan Overloaded = TimeSpan.FromMilliseconds(50);
+    public static readonly TimeSpan Calm = TimeSpan.FromMilliseconds(20);
+
+    /// <summary>With less, other processes cause the delay, and throttling would not shorten it.</summary>
+    private const double BusyProcessors = 0.25;
+
+    /// <summary>A delay in which fewer requests were started is no backlog of requests, but for example a collection
+    /// or a compilation.</summary>
+    private const int BacklogRequests = 128;
+    private const int LargeReadsOverloaded = 16;
+    private const double OpenMin = 0.05;
+
+    private readonly Dictionary<TableMeter, Share> _shares = [];
+
+    /// <summary>Whether a table is being throttled for a part of the time.</summary>
+    public bool IsShedding { get; private set; }
+
+    public void Decide(LoadSample sample)
+    {
+        Share[] active = [.. meters.All.Select(Measure).Where(static share => share.Requests > 0 || share.Load > 0)];
+        double backlog = active.Sum(static share => share.Requests) * (sample.DelayMin / sample.Duration);
+        bool isOverloaded = sample.Processors >= BusyProcessors && (active.Length > 1 || !isAlone())
+            && ((sample.DelayMin > Overloaded && backlog >= BacklogRequests)
+                || sample.LargeReads >= LargeReadsOverloaded);
+        if (isOverloaded)
+        {
+            foreach (Share share in AboveFairShare(active))
+            {
+                share.Open = Math.Max(OpenMin, share.Open * 0.8);
+            }
+        }
+        else if ((sample.DelayMax < Calm && sample.LargeReads < LargeReadsOverloaded / 2)
+            || sample.Processors < BusyProcessors || (active.Length <= 1 && isAlone()))
+        {
+            foreach (Share share in _shares.Values)
+            {
+                share.Open = Math.Min(1, (share.Open * 1.15) + 0.01);
+            }
+        }
+
+        foreach (TableMeter gone in _shares.Keys.Except(meters.All).ToArray())
+        {
+            _shares.Remove(gone);
+        }
+
+        IsShedding = _shares.Values.Any(static share => share.Open < 1);
+    }
+
+    /// <summary>Opens or closes each throttled table for the next few milliseconds.</summary>
+    public void Tick()
+    {
+        foreach ((TableMeter meter, Share share) in _shares)
+        {
+            if (share.Open < 1 || meter.IsShed)
+            {
+                share.Credit += share.Open;
+                meter.IsShed = share.Credit < 1;
+                share.Credit -= meter.IsShed ? 0 : 1;
+            }
+        }
+    }
+
+    private static IEnumerable<Share> AboveFairShare(Share[] active)
+    {
+        // An on-demand table weighs as much as the average provisioned one.
+        double usual =
+            active.Where(static one => one.Units > 0).Select(static one => one.Units).DefaultIfEmpty(1).Average();
+        double WeightOf(Share share) => share.Units > 0 ? share.Units : usual;
+        double loadPerWeight = active.Sum(static one => one.Load) / active.Sum(WeightOf);
+
+        // A table with a tiny provision is not the cause of an overload unless it has a noticeable part of the load.
+        double noticeable = active.Sum(static one => one.Load) / (10.0 * active.Length);
+        return active.Where(share => share.Load >= Math.Max(noticeable, 0.99 * loadPerWeight * WeightOf(share)));
+    }
+
+    private Share Measure(TableMeter meter)
+    {
+        (long requests, long load) = (0, 0);
+        foreach (MeterCells cells in meter.Resources.Select(static one => one.Cells))
+        {
+            long remote = cells.Sum(Slots.RemoteLoad), own = 0, throttled = 0;
+            for (MeteredOperation operation = 0; operation < MeteredOperation.GetRecords; operation++)
+            {
+                own += cells.Sum(Slots.Requests(operation));
+                throttled += cells.Sum(Slots.Throttled(operation));
+            }
+
+            requests += own + (remote / (2 * RequestMonitor.RequestLoad));
+            load += remote + (RequestMonitor.RequestLoad * Math.Max(0, own - throttled))
+                + cells.Sum(Slots.Spent(isWrite: false)) + cells.Sum(Slots.Spent(isWrite: true));
+        }
+
+        if (!_shares.TryGetValue(meter, out Share? share))
+        {
+            _shares[meter] = share = new Share();
+        }
+
+        (share.Requests, share.Load) = (requests - share.Totals.Requests, Math.Max(0, load - share.Totals.Load));
+        share.Totals = (requests, load);
+        share.Units = share.Load == 0 ? 0 : CapacityResource.AllOf(meter.Definition)
+            .Sum(static one => (double)one.Units(isWrite: false) + one.Units(isWrite: true));
+        return share;
+    }
+
+    private sealed class Share
+    {
+        public (long Requests, long Load) Totals { get; set; }
+
+        /// <summary>In the last sample, throttled ones included.</summary>
+        public long Requests { get; set; }
+
+        /// <summary>The work done in the last sample, in the measure of half units.</summary>
+        public long Load { get; set; }
+
+        /// <summary>Provisioned; 0 on demand.</summary>
+        public double Units { get; set; }
+
+        /// <summary>The part of the time in which requests are admitted.</summary>
+        public double Open { get; set; } = 1;
+
+        public double Credit { get; set; }
+    }
+}

@@ -1,0 +1,38 @@
+namespace DynaCluster.Model;
+
+/// <summary>The bounds of throttling, auto scaling and usage records.</summary>
+public static partial class Limits
+{
+    /// <summary>A bucket holds at most so many seconds of its rate, and owes at most as many.</summary>
+    public const int BurstSeconds = 300;
+
+    /// <summary>In strict mode, the read or write units per second of one table or GSI.</summary>
+    public const long TableUnitsMax = 40_000;
+
+    /// <summary>In strict mode, the units per second of one key range.</summary>
+    public const long RangeReadUnits = 3_000;
+
+    /// <inheritdoc cref="RangeReadUnits"/>
+    public const long RangeWriteUnits = 1_000;
+
+    /// <summary>DynamoDB splits a partition of this size.</summary>
+    public const long RangeBytesMax = 10L * 1024 * 1024 * 1024;
+
+    /// <summary>A Query or Scan continues on other threads after it has evaluated so many bytes.</summary>
+    public const int FirstPieceBytes = 64 * 1024;
+
+    public const int ScalingPoliciesMax = 50;
+    public const int ScalingSchedulesMax = 200;
+    public const int ScalingActivitiesMax = 50;
+
+    /// <summary>All targets of a table and its GSIs, which are stored in the table's definition.</summary>
+    public const int ScalingBytesMax = 128 * 1024;
+
+    public const int UsageDaysMax = 400;
+
+    /// <summary>Above this total size, the oldest usage records are deleted.</summary>
+    public const long UsageBytesMax = 64 * 1024 * 1024;
+
+    /// <summary>Nodes book their usage at the end of each window. Burst capacity covers as long a time.</summary>
+    public const long UsageWindowMs = BurstSeconds * 1000;
+}

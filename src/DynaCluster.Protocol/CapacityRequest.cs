@@ -1,0 +1,18 @@
+namespace DynaCluster.Protocol;
+
+/// <summary>A router's report to a coordinator, or a question about capacity, usage or hot keys.</summary>
+public sealed partial class CapacityRequest : IGroupRequest<CapacityResponse>
+{
+    PartitionCall.CallOneofCase IGroupRequest.Call => PartitionCall.CallOneofCase.Capacity;
+
+    string IGroupRequest.Name => "capacity";
+
+    /// <summary>Reports carry running totals, so repeating one changes nothing.</summary>
+    bool IGroupRequest.IsRead => true;
+
+    /// <summary>The node that receives it answers, whatever groups it has.</summary>
+    public bool IsForNode
+        => RequestCase is RequestOneofCase.Flush or RequestOneofCase.HotKeys or RequestOneofCase.HeatMap;
+}
+
+public sealed partial class CapacityResponse : IGroupAnswer;

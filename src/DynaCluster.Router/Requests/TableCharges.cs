@@ -1,0 +1,73 @@
+using DynaCluster.Capacity.Metering;
+using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using DynaCluster.Router.Metering;
+using Google.Protobuf;
+
+namespace DynaCluster.Router.Requests;
+
+/// <summary>Admits and charges one request's use of one table, and words its throttling as DynamoDB does.</summary>
+internal readonly struct TableCharges(RouterContext router, TableMeter meter, MeteredOperation operation)
+{
+    public TableMeter Meter => meter;
+
+    /// <param name="index">The id of the index that the request reads, or 0.</param>
+    public void Count(uint index = 0) => meter.Count(operation, index);
+
+    /// <param name="pendingUnits">What the earlier items of the same batch will cost.</param>
+    /// <returns>Null if the read may start.</returns>
+    public ApiError? AdmitRead(ReadOnlyMemory<byte> key, double pendingUnits = 0)
+        => meter.Admit(0, isWrite: false, pendingUnits) is { } throttle ? Throttled(throttle, false, key) : null;
+
+    /// <summary>Also notes in the write which GSIs have no capacity left.</summary>
+    /// <inheritdoc cref="AdmitRead"/>
+    public ApiError? AdmitWrite(WriteRequest write, double pendingUnits = 0)
+    {
+        if (meter.Admit(0, isWrite: true, pendingUnits) is { } throttle)
+        {
+            return Throttled(throttle, isWrite: true, write.Key.Memory);
+        }
+
+        meter.AddExhaustedIndexes(write);
+        return null;
+    }
+
+    public void Charge(in ConsumedUnits units, bool isWrite)
+    {
+        double own = units.Total;
+        foreach ((uint index, double part) in units.Globals)
+        {
+            meter.Charge(operation, index, isWrite, part);
+            own -= part;
+        }
+
+        Charge(own, isWrite);
+    }
+
+    public void Charge(double units, bool isWrite) => meter.Charge(operation, 0, isWrite, units);
+
+    /// <summary>Words and counts a group's error if it has throttled the request, and otherwise returns it.</summary>
+    public ApiError Explain(ApiError error, bool isWrite, ByteString key)
+        => error is { Throttle: { } throttle, ThrottlingReason: null }
+            ? Throttled(throttle, isWrite, key.Memory)
+            : error;
+
+    /// <summary>Counts a throttled request, and samples its key.</summary>
+    /// <param name="key">The storage key of its item; empty if it has none.</param>
+    public ApiError Throttled(Throttle throttle, bool isWrite, ReadOnlyMemory<byte> key)
+    {
+        router.Capacity.Keys.Note(meter, 0, key, isWhole: true, isThrottled: true);
+        return Describe(meter.CountThrottled(operation, throttle, isWrite), isWrite);
+    }
+
+    public ApiError Describe(Throttle throttle, bool isWrite)
+    {
+        TableDefinition table = meter.Definition;
+        string name = throttle.Index != 0 && CapacityResource.Find(table, throttle.Index) is { } index
+            ? $"{table.Name}/index/{index.IndexName}"
+            : table.Name;
+        return ApiErrors.Throttled(
+            throttle, isWrite, table.BillingMode == BillingMode.PayPerRequest, router.Options.TableArn(name));
+    }
+}
