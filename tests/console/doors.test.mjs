@@ -1,23 +1,38 @@
 // How one gets to the console, and who may do what in it.
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { request } from 'node:https'
 import { test } from 'node:test'
 import { HANDS, OTHER_HOST, visit } from './visitor.mjs'
-import { Server, dyna, folder, startLab } from './servers.mjs'
+import { Server, dyna, folder, run, startLab } from './servers.mjs'
 
 const [open, without] = await Promise.all([Server.start(), Server.start('--console', 'off')])
 await startLab('--auth', '--zones', '1', '--port', '15420')
 const LOCKED = 'https://127.0.0.1:15421'
-await dyna('keys', 'create', '--user', 'reader', '--policy', 'AmazonDynamoDBReadOnlyAccess', '--out', 'key')
-const [, id, secret] = readFileSync(`${folder}/key`, 'utf8').match(/key_id = (\S+)\s+aws_secret_access_key = (\S+)/)
+const { id, secret } = await createKey('reader', 'AmazonDynamoDBReadOnlyAccess')
 
-async function signIn(user, secret) {
-  await user.type('Access key ID', id)
+async function createKey(user, policy) {
+  await dyna('keys', 'create', '--user', user, '--policy', policy, '--out', `${user}.key`)
+  const file = readFileSync(`${folder}/${user}.key`, 'utf8')
+  const [, id, secret] = file.match(/key_id = (\S+)\s+aws_secret_access_key = (\S+)/)
+  return { id, secret }
+}
+
+async function signIn(user, secret, keyId = id) {
+  await user.type('Access key ID', keyId)
   await user.type('Secret access key', secret)
   await user.press('Sign in')
+}
+
+/** The AWS CLI against the server that requires credentials. */
+function aws(key, ...words) {
+  const env = {
+    ...process.env, AWS_ACCESS_KEY_ID: key.id, AWS_SECRET_ACCESS_KEY: key.secret, AWS_SESSION_TOKEN: undefined,
+    AWS_DEFAULT_REGION: 'us-east-1', AWS_DEFAULT_OUTPUT: 'json', AWS_EC2_METADATA_DISABLED: 'true',
+  }
+  return run('aws', [...words, '--endpoint-url', LOCKED, '--ca-bundle', `${folder}/lab/secrets/ca.crt`], { env })
 }
 
 /** The type of the error with which the page's own call of an operator's method ends. */
@@ -83,4 +98,48 @@ test('U6: behind a proxy that changes Host both are named; without https nobody 
   await signIn(user, secret)
   await user.sees(`signs requests for the host 127.0.0.1:${port}, but the server sees 127.0.0.1:15421`)
   await (await visit(t, `http://${OTHER_HOST}:${port}`)).sees('only over HTTPS or on localhost')
+})
+
+test('temporary credentials sign in only with their session token, which is kept across a reload', async (t) => {
+  const { Credentials } = JSON.parse(await aws({ id, secret }, 'sts', 'get-session-token'))
+  const user = await visit(t, LOCKED)
+  await signIn(user, Credentials.SecretAccessKey, Credentials.AccessKeyId)
+  await user.sees('The security token included in the request is invalid')
+  await user.type('Session token (optional)', Credentials.SessionToken)
+  await user.press('Sign in')
+  await user.sees('No tables yet')
+  await user.page.reload()
+  await user.follow('Overview')
+  await user.sees('1 node: each group runs on one replica')
+})
+
+// This test is the last one, because the others expect a server without tables.
+test('a denial in the Capacity tab names the permission, and the other panels still work', async (t) => {
+  const Statement = [{ Effect: 'Allow', Action: ['dynamodb:*', 'dynacluster:HotKeys'], Resource: '*' }]
+  writeFileSync(`${folder}/keys.json`, JSON.stringify({ Version: '2012-10-17', Statement }))
+  await dyna('policies', 'create', 'top-keys', 'keys.json')
+  const app = await createKey('app', 'top-keys')
+  await aws(app, 'dynamodb', 'create-table', '--table-name', 'orders', '--billing-mode', 'PAY_PER_REQUEST',
+    '--attribute-definitions', 'AttributeName=id,AttributeType=S', '--key-schema', 'AttributeName=id,KeyType=HASH')
+  await aws(app, 'dynamodb', 'put-item', '--table-name', 'orders', '--item', '{"id": {"S": "private-key"}}')
+  const tab = `${LOCKED}/console/#/tables/orders/capacity`
+
+  const reader = await visit(t, tab)
+  await signIn(reader, secret)
+  await reader.sees('You are not allowed to see the top keys. This requires the permission dynacluster:HotKeys')
+  await reader.sees('1 unit in the last hour')
+  await reader.sees('Busiest: part')
+  await reader.press('Enable Contributor Insights')
+  await reader.sees('not authorized to perform: dynamodb:UpdateContributorInsights')
+  assert.equal(await reader.page.getByText('private-key').count(), 0)
+  await reader.looks('keys-denied')
+
+  const other = await visit(t, tab, 'keyboard')
+  await signIn(other, app.secret, app.id)
+  await other.sees("not allowed to see this table's capacity. This requires the permission dynacluster:CapacityStatus")
+  await other.sees('not allowed to see the heat map')
+  await other.sees('private-key')
+  await other.unfold("The server's reason", other.page.getByRole('region', { name: 'Heat map' }))
+  await other.sees('not authorized to perform: dynacluster:HeatMap')
+  await other.looks('capacity-denied')
 })

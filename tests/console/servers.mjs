@@ -41,7 +41,7 @@ export class Server {
     await until(async () => (response = await this.post(`DynamoDB_20120810.${operation}`, request)).status < 500)
     const text = await response.text()
     assert.ok(response.ok, text)
-    return JSON.parse(text)
+    return JSON.parse(text || '{}')
   }
 
   /** @param keys Their types by their names, the partition key first. */

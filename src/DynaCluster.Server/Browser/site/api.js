@@ -13,6 +13,18 @@ export const dynamo = (operation, request = {}) => call('dynamodb', `DynamoDB_20
 export const streams = (operation, request) => call('dynamodb', `DynamoDBStreams_20120810.${operation}`, request)
 export const cluster = (method, request = {}) => call('dynacluster', `DynaCluster.${method}`, request)
 
+/** For the methods that report a rejection in the field `refusal` of their response. */
+export async function clusterOrThrow(method, request) {
+  const response = await cluster(method, request)
+  if (response.refusal) throw new Error(response.refusal)
+  return response
+}
+
+let serverAheadMs = 0
+
+/** The server's time, to about a second, from the Date header of its last response. The browser's may be wrong. */
+export const serverNow = () => Date.now() + serverAheadMs
+
 async function call(service, target, request) {
   const body = JSON.stringify(request)
   const signature = session.key && await sign(session.key, { region: session.region, service, target, body })
@@ -20,6 +32,7 @@ async function call(service, target, request) {
   let response, answer
   try {
     response = await fetch('/', { method: 'POST', headers, body, signal: AbortSignal.timeout(PATIENCE_MS) })
+    serverAheadMs = Date.parse(response.headers.get('Date') ?? '') - Date.now() || 0
     answer = JSON.parse(await response.text() || '{}')
   } catch {
     throw new Error(`${location.host} is not responding. Check that the server is running. `

@@ -9,9 +9,9 @@ const STEP_MS = 10_000
 const SPANS_MS = [2, 5, 15, 30, 60].map((minutes) => minutes * 60_000)
 const HUES = 6
 
-const figure = new Intl.NumberFormat('en', { maximumSignificantDigits: 3, notation: 'compact' }).format
+export const figure = new Intl.NumberFormat('en', { maximumSignificantDigits: 3, notation: 'compact' }).format
 
-function roundUp(value) {
+export function roundUp(value) {
   const power = 10 ** Math.floor(Math.log10(value))
   return power * ([1, 2, 4, 6].find((factor) => power * factor >= value) ?? 10)
 }

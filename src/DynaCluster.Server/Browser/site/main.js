@@ -3,6 +3,7 @@ import { html, render, useLayoutEffect, useState } from './library.js'
 import { dynamo, session } from './api.js'
 import { forgetKey, keepKey, makeKey } from './sign.js'
 import { Button, Field, Form, Links } from './parts.js'
+import { HeatMapPage } from './heat.js'
 import { History } from './history.js'
 import { Overview } from './overview.js'
 import { PartiQl } from './partiql.js'
@@ -14,6 +15,7 @@ const PAGES = new Map([
   ['tables', HOME],
   ['overview', { title: 'Overview', Page: Overview }],
   ['history', { title: 'Last hour', Page: History }],
+  ['heat', { title: 'Heat map', Page: HeatMapPage }],
   ['partiql', { title: 'PartiQL', Page: PartiQl }],
 ])
 

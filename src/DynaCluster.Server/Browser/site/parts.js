@@ -19,11 +19,24 @@ export const Button = (props) => html`<button type="button" ...${props} />`
 export const Pending = ({ answer }) =>
   answer.error ? html`<${Problem} error=${answer.error} />` : !answer.value && html`<${Waiting} />`
 
+/** Like Pending, for a panel that needs its own permission. A denial names `what` and the `action` that it needs. */
+export const PendingOrDenied = ({ answer, what, action }) => answer.error?.name !== 'AccessDeniedException'
+  ? html`<${Pending} answer=${answer} />`
+  : html`<p class="notice warn" role="status">You are not allowed to see ${what}. This requires ${action}.</p>
+    <${Folded} summary="The server's reason" content=${() => html`<p>${answer.error.message}</p>`} />`
+
+/** Warns that a sum over all nodes is incomplete. */
+export const MissingNodes = ({ nodes }) => nodes?.length > 0
+  && html`<p class="notice warn">The counts of unreachable nodes are missing: ${nodes.join(', ')}.</p>`
+
 export const Field = ({ label, ...rest }) =>
   html`<label><span>${label}</span><input autocomplete="off" spellcheck=${false} ...${rest} /></label>`
 
-/** @param {Record<string, string> | string[]} options Values with their texts, or values that are their own. */
-export const optionsOf = (options) => Object.entries(options)
+/**
+ * @param {Record<string, string> | Map<string, string> | string[]} options Values with their texts, or values that are
+ * their own. A Map keeps the order of values that look like numbers.
+ */
+export const optionsOf = (options) => (options instanceof Map ? [...options] : Object.entries(options))
   .map(([value, text]) => html`<option value=${Array.isArray(options) ? text : value}>${text}</option>`)
 
 export const Choice = ({ label, options, ...rest }) =>

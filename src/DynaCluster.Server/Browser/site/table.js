@@ -5,6 +5,7 @@ import { useAnswer } from './hooks.js'
 import { Links, Pending, countOf, size } from './parts.js'
 import { describeKeys, keysOf } from './values.js'
 import { Backups } from './backups.js'
+import { Capacity } from './capacity.js'
 import { Files } from './files.js'
 import { Indexes } from './indexes.js'
 import { Items } from './items.js'
@@ -14,6 +15,7 @@ import { Stream } from './stream.js'
 const TABS = new Map([
   ['items', { title: 'Items', Tab: Items }],
   ['indexes', { title: 'Indexes', Tab: Indexes }],
+  ['capacity', { title: 'Capacity', Tab: Capacity }],
   ['stream', { title: 'Stream', Tab: Stream }],
   ['files', { title: 'Import and export', Tab: Files }],
   ['backups', { title: 'Backups', Tab: Backups }],

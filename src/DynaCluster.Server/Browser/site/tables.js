@@ -26,7 +26,7 @@ export function schemaOf(fields) {
   }
 }
 
-async function listTables() {
+export async function listTables() {
   const names = []
   let page = {}
   do {

@@ -1,0 +1,131 @@
+// The Capacity tab: the table's mode, then consumption, auto scaling and top keys of the table or one GSI.
+import { html, useState } from './library.js'
+import { clusterOrThrow, serverNow } from './api.js'
+import { useAnswer } from './hooks.js'
+import { Choice, Folded, Grid, MissingNodes, PendingOrDenied, count } from './parts.js'
+import { Consumption } from './consumption.js'
+import { HeatMap } from './heat.js'
+import { TopKeys } from './keys.js'
+
+const POLL_MS = 5000
+const MODE_EFFECTS = {
+  off: 'Units are counted, but provisioned units and on-demand maximums are not enforced.',
+  on: 'Requests above the provisioned units or the on-demand maximum are throttled.',
+  strict: "Requests above the provisioned units, the on-demand maximum or DynamoDB's limits per partition and table "
+    + 'are throttled.',
+}
+
+const modeName = (mode) => mode.replace('THROUGHPUT_MODE_', '').toLowerCase()
+const dateTime = (ms) => new Date(Number(ms)).toLocaleString('sv') // this locale writes 2030-12-31 23:59:59
+const wrapped = (text) => html`<span class="wrap">${text}</span>`
+
+function Mode({ status }) {
+  const { table, mode, isOnDemand, refuseEvery } = status.resources[0]
+  const help = () => html`<ul>
+    <li>For this table, set the tag <code>dynacluster:throughput</code> to <code>on</code> or <code>strict</code> in
+      ${' '}<a href="#/tables/${table}/settings">the table's settings</a>. A tag can only make the mode stricter than
+      ${' '}the cluster's.</li>
+    <li>For all tables, run <code>dyna capacity MODE</code> with <code>off</code>, <code>on</code> or
+      ${' '}<code>strict</code>.</li>
+    <li>To change the units, or to switch between provisioned and on-demand capacity, call UpdateTable.</li>
+  </ul>`
+  return html`<section aria-label="Mode">
+    <h2>${isOnDemand ? 'On-demand' : 'Provisioned'} capacity, throughput mode ${modeName(mode)}</h2>
+    <p>${MODE_EFFECTS[modeName(mode)]} ${mode === status.mode ? "This is the cluster's mode."
+      : `A tag of this table sets the mode. The cluster's mode is ${modeName(status.mode)}.`}</p>
+    ${refuseEvery > 0
+      && html`<p class="warn">The tag dynacluster:refuse-every throttles 1 request in ${count(refuseEvery)}.</p>`}
+    <${Folded} summary="How to change the mode" content=${help} />
+  </section>`
+}
+
+/** Why the figures may be incomplete. */
+const Warnings = ({ status: { olderNodes, unreachableNodes, unreachableGroups } }) => html`
+  ${olderNodes.length > 0 && html`<p class="notice warn">
+    Throttling and auto scaling are paused until these nodes are upgraded: ${olderNodes.join(', ')}.
+  </p>`}
+  ${unreachableGroups.length > 0 && html`<p class="notice warn">
+    ${`History or scaling activity is missing, because these groups did not respond: ${unreachableGroups.join(', ')}.`}
+  </p>`}
+  <${MissingNodes} nodes=${unreachableNodes} />`
+
+function boundsRow({ kind, limit, scaling }) {
+  const suspended = [
+    scaling.isScaleOutSuspended && 'scale-out', scaling.isScaleInSuspended && 'scale-in',
+    scaling.isScheduleSuspended && 'scheduled actions',
+  ].filter(Boolean)
+  return [
+    kind, count(scaling.minUnits), count(scaling.maxUnits), count(limit),
+    suspended.length > 0 ? `Suspended: ${suspended.join(', ')}` : 'Active',
+  ]
+}
+
+const policyRows = ({ kind, scaling }) => scaling.policies.map((policy) => [
+  kind, wrapped(policy.name), `${policy.targetPercent}%`, `${count(policy.scaleOutCooldown ?? 0)} s`,
+  policy.disablesScaleIn ? 'Scale-in is disabled' : `${count(policy.scaleInCooldown ?? 0)} s`,
+])
+
+const scheduleRows = ({ kind, scaling }) => scaling.schedules.map((action) => [
+  kind, wrapped(action.name), `${action.expression} ${action.timeZone || 'UTC'}`,
+  ...[action.minUnits, action.maxUnits].map((units) => units === undefined ? 'unchanged' : count(units)),
+  Number(action.nextMs) ? dateTime(action.nextMs) : 'never',
+])
+
+const activityRow = ({ atMs, description, cause, failure }) => [
+  dateTime(atMs), wrapped(description), wrapped(cause),
+  failure ? html`<span class="wrap bad">Failed: ${failure}</span>` : 'Successful',
+]
+
+function Scaling({ resource, activities }) {
+  const targets = [{ kind: 'Reads', ...resource.reads }, { kind: 'Writes', ...resource.writes }]
+    .filter((target) => target.scaling)
+  const own = activities.filter((activity) => activity.resource === resource.resource)
+  const list = (label, head, rows) =>
+    html`<h3>${label}</h3><${Grid} label=${label} head=${head} rows=${rows} empty="None." />`
+  return html`<section aria-label="Auto scaling"><h2>Auto scaling</h2>
+    ${targets.length === 0 && html`<p class="quiet">${resource.isOnDemand
+      ? 'Auto scaling applies only to provisioned capacity.'
+      : 'Auto scaling is off. To turn it on, register a scalable target and a policy with the Application Auto '
+        + 'Scaling API at this endpoint.'}</p>`}
+    ${targets.length > 0 && [
+      list('Bounds', ['Units', 'Minimum', 'Maximum', 'Current', 'State'], targets.map(boundsRow)),
+      list('Policies', ['Units', 'Name', 'Target utilization', 'Scale-out cooldown', 'Scale-in cooldown'],
+        targets.flatMap(policyRows)),
+      list('Scheduled actions', ['Units', 'Name', 'Schedule', 'Minimum', 'Maximum', 'Next run'],
+        targets.flatMap(scheduleRows)),
+    ]}
+    ${targets.length + own.length > 0
+      && list('Scaling activity', ['Time', 'Change', 'Cause', 'Result'], own.map(activityRow))}
+  </section>`
+}
+
+export function Capacity({ table }) {
+  const { TableName } = table
+  const read = async () => ({ ...await clusterOrThrow('CapacityStatus', { table: TableName }), nowMs: serverNow() })
+  const answer = useAnswer(read, [], POLL_MS)
+  const [chosen, setChosen] = useState('')
+  const indexes = (table.GlobalSecondaryIndexes ?? []).map((one) => one.IndexName)
+  const index = indexes.includes(chosen) ? chosen : '' // the chosen index may have been deleted
+  const status = answer.value
+  const resource = status?.resources.find((one) => one.index === index)
+  const options = new Map([['', `Table ${TableName}`]])
+  for (const name of indexes) options.set(name, `Index ${name}`)
+  return html`
+    <${PendingOrDenied} answer=${answer} what="this table's capacity"
+      action="the permission dynacluster:CapacityStatus" />
+    ${status && html`<${Warnings} status=${status} /><${Mode} status=${status} />`}
+    <div class="row">
+      ${indexes.length > 0 && html`<${Choice} label="Table or index" options=${options} value=${index}
+        onChange=${(event) => setChosen(event.target.value)} />`}
+      ${resource && html`<p class="end quiet">Each step is one minute. The shaded minute is incomplete.</p>`}
+    </div>
+    ${resource && html`<div class=${answer.error ? 'stale' : ''}>
+      <${Consumption} resource=${resource} nowMs=${status.nowMs} />
+      <${Scaling} resource=${resource} activities=${status.activities} />
+    </div>`}
+    <${TopKeys} key=${index} table=${table} index=${index} />
+    <section aria-label="Heat map">
+      <h2>Heat map ${indexes.length > 0 && html`<span class="quiet">table and indexes</span>`}</h2>
+      <${HeatMap} table=${TableName} />
+    </section>`
+}

@@ -1,0 +1,22 @@
+// The time axis of the capacity graphs and the heat map, whose responses leave out the minutes without requests.
+import { clock } from './parts.js'
+
+export const MINUTE_MS = 60_000
+const SPANS = [10, 20, 30, 60]
+
+export const minuteText = (ms) => clock(ms).slice(0, 5)
+
+/**
+ * The start times of the minutes to draw, oldest first. The last one is the current minute, which is incomplete.
+ * @param {{ startMs: string }[]} known The minutes in the response.
+ * @param {number} nowMs
+ */
+export function minutesUntil(known, nowMs) {
+  const starts = known.map((minute) => Number(minute.startMs))
+  const last = Math.max(nowMs - nowMs % MINUTE_MS, ...starts)
+  const length = SPANS.find((span) => starts.every((start) => start > last - span * MINUTE_MS)) ?? Math.max(...SPANS)
+  return Array.from({ length }, (_, i) => last - (length - 1 - i) * MINUTE_MS)
+}
+
+/** @type {(known: { startMs: string }[]) => Map<number, any>} */
+export const byStart = (known) => new Map(known.map((minute) => [Number(minute.startMs), minute]))
