@@ -4,6 +4,9 @@
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 # Native AOT needs a linker.
 RUN command -v gcc >/dev/null || { apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev zlib1g-dev; }
+# Scheduled scaling actions need time zones, which the runtime image lacks.
+RUN test -d /usr/share/zoneinfo/Europe \
+    || { apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends tzdata; }
 WORKDIR /source
 COPY Directory.*.props global.json BannedSymbols.txt .editorconfig ./
 COPY proto proto
@@ -18,6 +21,7 @@ RUN for project in Server Cli; do \
 # The runtime image has no shell and no package manager. It runs only the server and dyna.
 FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
 COPY --from=build /image/app /app
+COPY --from=build /usr/share/zoneinfo /usr/share/zoneinfo
 COPY --from=build --chown=1654:1654 /image/data /data
 # A new volume that is mounted at /archive for --archive takes its owner from this empty directory.
 COPY --from=build --chown=1654:1654 /image/data /archive

@@ -8,7 +8,7 @@ expand_alias() {
       containers | kill-loop | power-loss | failover | transfers | rolling-restarts | leader-kills | histories | \
       failpoints | upgrade) echo "test $1" ;;
     benches) echo "test benchmarks" ;;
-    links | backfill | builds | rest | starts | amplify | soak | large) echo "bench $1" ;;
+    links | backfill | builds | rest | starts | amplify | soak | large | overload) echo "bench $1" ;;
     log-bench | cluster-bench | changes-bench | regions-bench | ttl-bench | auth-bench | trace-bench | import-bench)
       echo "bench ${1%-bench}" ;;
     metrics | console-library) echo "generate $1" ;;

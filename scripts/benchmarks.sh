@@ -18,6 +18,8 @@ usage: ./dev bench NAME [options]
   backups   Write latency during a backup, the cost of point-in-time recovery, and a 10 GB restore. Needs wrk.
   disk      More data than memory: a slow disk, the p99 with 3 GB, and YCSB on 20 GB, which redraws its plot. Needs cc.
   catalog   The cost of creating a table with 10 and with 2,500 tables.
+  metering  The cost of counting and admitting a GetItem. Needs wrk.
+  overload  Five times the load that three nodes can serve, and its effect on a quiet table.
   auth      The cost of signatures, TLS and policies for GetItem. Needs wrk.
   trace     The cost of tracing for GetItem, off and on. Needs wrk.
   rest      Time to the first response, and memory when idle. The targets are for the native server.

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using DynaCluster.Bench;
 using DynaCluster.Bench.Backups;
+using DynaCluster.Bench.Capacity;
 using DynaCluster.Bench.Changes;
 using DynaCluster.Bench.Clients;
 using DynaCluster.Bench.Clusters;
@@ -34,6 +35,13 @@ authBench.SetAction(async (parsed, _) => Exit(parsed,
 Command traceBench = new("trace-bench", "Measure the cost of tracing for GetItem, off and on.") { pairs, seconds };
 traceBench.SetAction(async (parsed, _) => Exit(parsed,
     await TracingCost.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds))));
+Command metering = new("metering", "Measure the cost of counting and admitting a GetItem.") { pairs, seconds };
+metering.SetAction(async (parsed, _) => Exit(parsed,
+    await MeteringCost.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds))));
+
+Command overload = new("overload", "Apply five times the load that three nodes can serve.") { seconds };
+overload.SetAction(async (parsed, _) => Exit(parsed, await OverloadTrial.RunAsync(parsed.GetValue(seconds))));
+
 Option<int> imported = new("--items") { Description = "Number of 1 KB items.", DefaultValueFactory = _ => 1_000_000 };
 Command importBench = new("import-bench", "Compare dyna import with filling a new region's replica.") { imported };
 importBench.SetAction(async (parsed, _) => Exit(parsed, await ImportComparison.RunAsync(parsed.GetValue(imported))));
@@ -215,7 +223,7 @@ logNode.SetAction((parsed, _) => new LogNode(
 
 RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared with a baseline or a target.")
 {
-    unjudged, authBench, traceBench, importBench,
+    unjudged, authBench, traceBench, importBench, metering, overload,
     compare, idle, starts, amplify, soak, large, ladder, links, linkNode, logBench, logNode, clusterBench,
     clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog,
     DiskCommand.Create(pairs, seconds, Exit, GraphFile),

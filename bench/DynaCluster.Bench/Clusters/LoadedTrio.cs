@@ -41,6 +41,10 @@ internal sealed class LoadedTrio : IAsyncDisposable
     /// <summary>The node that leads each group; the catalog's group is 0.</summary>
     public Task<IReadOnlyDictionary<uint, int>> LeadersAsync() => _servers.WaitForLeadersAsync(CancellationToken.None);
 
+    /// <summary>How often a node has logged that it lost a leadership.</summary>
+    public int CountEndedLeaderships() => _servers.Nodes.Places.Sum(static place
+        => File.ReadLines(place.Log).Count(static line => line.Contains("LeadershipEnded", StringComparison.Ordinal)));
+
     /// <summary>The numbers of the keys whose groups each node leads now, ascending by node.</summary>
     public async Task<int[][]> LedKeysAsync(int keys)
     {

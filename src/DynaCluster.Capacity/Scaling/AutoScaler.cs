@@ -32,8 +32,35 @@ internal sealed partial class AutoScaler(Coordinators coordinators, CapacityCont
 
     private long _evaluatedMinute;
 
-    /// <summary>One round, at the current time.</summary>
-    public async Task RunAsync(CancellationToken token)
+    protected override async Task ActAsync()
+    {
+        await RunRoundAsync(Stopping);
+        await context.WaitForNextAsync(RoundMs, OffsetMs, Stopping);
+    }
+
+    [LoggerMessage(EventName = "UnitsScaled", Level = LogLevel.Information,
+        Message = "Auto scaling is changing the {Kind} units of {Resource} from {From} to {To}")]
+    private static partial void UnitsScaled(ILogger log, string kind, string resource, long from, long to);
+
+    [LoggerMessage(EventName = "ScheduleUnusable", Level = LogLevel.Warning,
+        Message = "The scheduled action {Name} of {Resource} cannot run on this node: {Reason}")]
+    private static partial void ScheduleUnusable(ILogger log, string name, string resource, string reason);
+
+    private static CapacityChange? WarmChangeOf(CapacityCoordinator coordinator, CapacityResource resource)
+    {
+        long Reached(bool isWrite)
+        {
+            // DynamoDB lets an on-demand table double its previous peak.
+            double peak = coordinator.RecentRates(resource, isWrite, 2).DefaultIfEmpty().Max();
+            long units = (long)(resource.IsOnDemand ? 2 * peak : peak);
+            return units > resource.WarmUnits(isWrite) * WarmGrowth ? units : 0;
+        }
+
+        WarmChange warm = new() { Resource = resource.Id, ReadUnits = Reached(false), WriteUnits = Reached(true) };
+        return warm.ReadUnits + warm.WriteUnits > 0 ? new CapacityChange { Warm = warm } : null;
+    }
+
+    private async Task RunRoundAsync(CancellationToken token)
     {
         CapacityCoordinator[] led = [.. coordinators.All];
         if (!context.Catalog.Current.SupportsCapacity)
@@ -63,34 +90,6 @@ internal sealed partial class AutoScaler(Coordinators coordinators, CapacityCont
                     table, CapacityResource.AllOf(table).SelectMany(one => Evaluate(coordinator, one)), token);
             }
         }
-    }
-
-    protected override async Task ActAsync()
-    {
-        await RunAsync(Stopping);
-        await context.WaitForNextAsync(RoundMs, OffsetMs, Stopping);
-    }
-
-    [LoggerMessage(EventName = "UnitsScaled", Level = LogLevel.Information,
-        Message = "Auto scaling is changing the {Kind} units of {Resource} from {From} to {To}")]
-    private static partial void UnitsScaled(ILogger log, string kind, string resource, long from, long to);
-
-    [LoggerMessage(EventName = "ScheduleUnusable", Level = LogLevel.Warning,
-        Message = "The scheduled action {Name} of {Resource} cannot run on this node: {Reason}")]
-    private static partial void ScheduleUnusable(ILogger log, string name, string resource, string reason);
-
-    private static CapacityChange? WarmChangeOf(CapacityCoordinator coordinator, CapacityResource resource)
-    {
-        long Reached(bool isWrite)
-        {
-            // DynamoDB lets an on-demand table double its previous peak.
-            double peak = coordinator.RecentRates(resource, isWrite, 2).DefaultIfEmpty().Max();
-            long units = (long)(resource.IsOnDemand ? 2 * peak : peak);
-            return units > resource.WarmUnits(isWrite) * WarmGrowth ? units : 0;
-        }
-
-        WarmChange warm = new() { Resource = resource.Id, ReadUnits = Reached(false), WriteUnits = Reached(true) };
-        return warm.ReadUnits + warm.WriteUnits > 0 ? new CapacityChange { Warm = warm } : null;
     }
 
     private async Task SendAsync(TableDefinition table, IEnumerable<CapacityChange> changes, CancellationToken token)

@@ -23,7 +23,7 @@ public static class UsageRules
     internal static void Book(CatalogEdit edit, UsageBooking booking)
     {
         UsageState state = ReadState(edit);
-        UsageBooker? booker = state.Bookers.FirstOrDefault(one => one.Process == booking.Process);
+        LastBooking? booker = state.Bookers.FirstOrDefault(one => one.Process == booking.Process);
         if (booker?.Sequence >= booking.Sequence)
         {
             return;
@@ -34,7 +34,7 @@ public static class UsageRules
             state.Bookers.Remove(booker ?? state.Bookers[0]);
         }
 
-        state.Bookers.Add(new UsageBooker { Process = booking.Process, Sequence = booking.Sequence });
+        state.Bookers.Add(new LastBooking { Process = booking.Process, Sequence = booking.Sequence });
         foreach (TableUsage table in booking.Tables)
         {
             Change(edit, state, CatalogKeys.Usage((uint)(booking.SinceMs / DayMs), table.Table), record =>

@@ -112,8 +112,9 @@ internal sealed class ScalableTargets(RouterContext context)
         // The targets of a deleted table are gone, which terraform takes as deleted.
         CapacityResource named =
             new(new() { Name = name.Table }, name.Index.Length > 0 ? new() { Name = name.Index } : null);
-        return error.Type != "ResourceNotFoundException" && error != ApiErrors.ScaledResourceMissing(named.Path) ? error
-            : edit.Register is not null ? ApiErrors.ScaledResourceMissing(named.Path)
+        ApiError missing = ApiErrors.ScaledResourceMissing(named.Path);
+        return error.Type != "ResourceNotFoundException" && error.Message != missing.Message ? error
+            : edit.Register is not null ? missing
             : ApiErrors.ScalingObjectMissing(
                 "scalable target registered for", named.Path, named.Dimension(name.IsWrite));
     }

@@ -65,8 +65,10 @@ public sealed class OperationTable
         }
 
         _byTarget = byTarget.ToFrozenDictionary(StringComparer.Ordinal);
-        _byResponse =
-            _byType.Values.Where(static one => one.ResponseType?.Namespace == typeof(Protocol.Api.Items).Namespace)
+
+        // Operations that share a type of response have no gRPC method.
+        _byResponse = _byType.Values.Where(static one => one.ResponseType is not null)
+            .DistinctBy(static one => one.ResponseType) // only operations without a gRPC method share a type
             .ToFrozenDictionary(static one => one.ResponseType!); // selected above
     }
 

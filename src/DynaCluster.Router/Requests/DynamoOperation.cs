@@ -17,7 +17,8 @@ public abstract class DynamoOperation(string name)
     /// refused.</summary>
     public virtual bool IsRead => false;
 
-    /// <summary>The message that it returns, which no other operation has; null if it has its own codecs.</summary>
+    /// <summary>The message that it returns, by which its gRPC method finds it; null if it has its own codecs.
+    /// </summary>
     internal virtual Type? ResponseType => null;
 
     /// <summary>

@@ -133,11 +133,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         ArchiveStores stores = _stores = new ArchiveStores(options);
         _folder = DataFolder.Open(options);
         PortCheck.Run(options);
-        ObserveProcess();
-        _admin = AdminListener.Build(options, logging, secrets, WhyNotReady);
-        string admin = await HttpHost.StartAsync(
-            _admin, new IPEndPoint(options.AdminBind, options.AdminPort), OptionTable.AdminPort.Name,
-            OptionTable.AdminBind.Name);
+        string admin = await OpenAdminListenerAsync(secrets);
         Random random = new();
         _grpcPort = ReservedPort.Take(
             options.GrpcBind, options.GrpcPort, ServerOptions.GrpcPortDefault, OptionTable.GrpcPort.Name);
@@ -213,10 +209,15 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         return _capacity;
     }
 
-    private void ObserveProcess()
+    /// <returns>Where it listens.</returns>
+    private async Task<string> OpenAdminListenerAsync(ServerSecrets secrets)
     {
         _meter.Observe(MetricList.Ready, () => WhyNotReady() is null ? 1 : 0);
         _meter.Observe(MetricList.HeapLimit, static () => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
+        _admin = AdminListener.Build(options, logging, secrets, WhyNotReady);
+        return await HttpHost.StartAsync(
+            _admin, new IPEndPoint(options.AdminBind, options.AdminPort), OptionTable.AdminPort.Name,
+            OptionTable.AdminBind.Name);
     }
 
     /// <param name="services">What the gRPC door is to have.</param>

@@ -15,6 +15,7 @@ public static class Mutant
             ["acknowledges-before-sync"] = AcknowledgesBeforeSync,
             ["answers-before-the-end"] = AnswersBeforeTheEnd,
             ["answers-refusals-at-once"] = AnswersRefusalsAtOnce,
+            ["cancels-without-token"] = CancelsWithoutToken,
             ["commits-at-entry-time"] = BackupMutants.CommitsAtEntryTime,
             ["commits-in-one-entry"] = CommitsInOneEntry,
             ["copies-from-lagging-follower"] = BackupMutants.CopiesFromLaggingFollower,
@@ -112,6 +113,17 @@ public static class Mutant
 
         return null;
     });
+
+    /// <summary>A throttled transaction is cancelled without a look at its token.</summary>
+    public static NodeForms CancelsWithoutToken(NodeForms forms) => Forge(
+        forms with { ThrottlesTransfers = true },
+        static request => request is TransactRequest { Actions: [{ IsThrottled: true }, ..] actions }
+            ? new TransactResponse
+            {
+                Verdict = TransactVerdict.Refused,
+                Actions = { actions.Select(static _ => new WriteResponse { Error = new RequestError() }) },
+            }
+            : null);
 
     /// <summary>A read of several groups ends with its first round.</summary>
     public static NodeForms ReadsOnce(NodeForms forms) => Forge(forms, static _ => null, static answer =>

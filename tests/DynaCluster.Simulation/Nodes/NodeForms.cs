@@ -103,6 +103,9 @@ public sealed record NodeForms
     /// <summary>Transactions whose outcome is unknown are sent again under new tokens.</summary>
     public bool RenewsTokens { get; init; }
 
+    /// <summary>Each transfer is also sent as a throttled one, before it is committed and afterwards.</summary>
+    public bool ThrottlesTransfers { get; init; }
+
     /// <summary>The way of routers of transactions to the groups.</summary>
     public Func<IPartitionChannel, IPartitionChannel> TransactsThrough { get; init; } = static channel => channel;
 

@@ -76,6 +76,7 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
             Token = NewToken(),
             Actions = { Add(from, -amount), Add(to, amount) },
         };
+        await CheckThrottledAsync(client, request, [s_hashes[from], s_hashes[to]], TransactVerdict.Refused);
         while (true)
         {
             Outcome<TransactResponse> outcome = await client.WriteAsync(
@@ -99,6 +100,22 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
         report.AcknowledgedCount++;
         _balances[from] -= amount;
         _balances[to] += amount;
+        await CheckThrottledAsync(client, request, [s_hashes[from], s_hashes[to]], TransactVerdict.Repeated);
+    }
+
+    /// <summary>A throttled transaction changes nothing, and is cancelled only if it has not been committed.</summary>
+    private async Task CheckThrottledAsync(
+        TransactionClient client, TransactRequest request, ulong[] hashes, TransactVerdict expected)
+    {
+        if (!forms.ThrottlesTransfers)
+        {
+            return;
+        }
+
+        TransactRequest throttled = new() { Token = request.Token };
+        throttled.Actions.Add(request.Actions.Select(static one => new WriteRequest(one) { IsThrottled = true }));
+        Outcome<TransactResponse> outcome = await client.WriteAsync(throttled, hashes, CancellationToken.None);
+        Check(outcome.Error is not null || outcome.Value.Verdict == expected, $"a throttled one is not {expected}");
     }
 
     /// <returns>Null: transactions were in the way all the time.</returns>

@@ -11,7 +11,8 @@ namespace DynaCluster.Tests.Policies;
 
 public sealed class AccessDirectoryTests
 {
-    /// <summary>The actions of the three fixed permission levels that versions without policy documents have.</summary>
+    /// <summary>The three fixed permission levels of versions without policy documents, with the reports that were
+    /// added since, which show no items.</summary>
     private const string Reads = """
         BatchGetItem DescribeBackup DescribeContinuousBackups DescribeContributorInsights DescribeEndpoints
         DescribeExport DescribeGlobalTable DescribeGlobalTableSettings DescribeImport DescribeLimits DescribeStream
@@ -19,7 +20,7 @@ public sealed class AccessDirectoryTests
         GetRecords GetResourcePolicy GetShardIterator ListBackups ListContributorInsights ListExports ListGlobalTables
         ListImports ListStreams ListTables ListTagsOfResource PartiQLSelect Query Scan :ArchiveStatus :ClusterStatus
         :DescribeLoad :ListJobs :ListTransactions :MetricHistory :RegionStatus :ServerReflectionInfo :VerifyGroup
-        :VerifyTable
+        :VerifyTable :CapacityStatus :HeatMap :Usage
         """;
 
     private const string Writes = """

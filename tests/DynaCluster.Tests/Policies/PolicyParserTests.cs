@@ -150,7 +150,7 @@ public sealed class PolicyParserTests
     [InlineData("kms:Decrypt")]
     [InlineData("logs:*")]
     [InlineData("dax:GetItem")]
-    [InlineData("application-autoscaling:Describe*")]
+    [InlineData("cloudwatch:Describe*")]
     [InlineData("s3:DeleteBucket")]
     public void An_action_of_another_service_is_accepted_and_matches_nothing(string action)
         => Assert.Empty(Assert.Single(Parse(Allow(action)).Statements).Actions);

@@ -21,15 +21,18 @@ public sealed class LargeReadTests
     private static readonly string[] s_keys = ["a", "b", "c"];
 
     [Fact]
-    public void A_scan_waits() => RunWithLargeItems(bed => AssertWaits(() => RangeRead.Read(
-        bed.State,
-        TableSchemas.From(bed.Definition),
-        new RangeRequest
+    public void A_scan_stops_after_its_first_piece_and_waits_for_the_rest() => RunWithLargeItems(bed =>
+    {
+        RangeRequest scan = new()
         {
             Low = ByteString.CopyFrom(KeyCodec.HashEdge(bed.Definition.Id, 0)),
             High = ByteString.CopyFrom(KeyCodec.TableEnd(bed.Definition.Id)),
-            Limit = 3,
-        })));
+        };
+        RangeResponse page = RangeRead.Read(bed.State, TableSchemas.From(bed.Definition), scan);
+        Assert.Equal((1u, true), (page.Count, page.Rest.HasValue));
+        AssertWaits(() => RangeRead.Read(bed.State, TableSchemas.From(bed.Definition), scan, page));
+        Assert.Equal((3u, false), (page.Count, page.Rest.HasValue));
+    });
 
     [Fact]
     public void A_read_transaction_waits_and_counts_what_it_holds() => RunWithLargeItems(bed =>

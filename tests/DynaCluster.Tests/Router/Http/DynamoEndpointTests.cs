@@ -203,7 +203,7 @@ public sealed class DynamoEndpointTests
     }
 
     [Theory]
-    [InlineData("DynamoDB_20120810.UpdateContributorInsights", "UpdateContributorInsights")]
+    [InlineData("DynamoDB_20120810.UpdateKinesisStreamingDestination", "UpdateKinesisStreamingDestination")]
     public async Task An_operation_of_a_later_version_is_refused_by_name(string target, string name)
     {
         DoorAnswer answer = await _host.SendAsync(request =>

@@ -72,6 +72,16 @@ public sealed class MutantTests
         => AssertFound(NodeForms.Three, Mutant.DecidesTooLate);
 
     [Fact(Explicit = true)]
+    public void HazardK15_mutant_that_cancels_a_throttled_transaction_without_its_token_is_found()
+        => AssertFound(NodeForms.Three with { ThrottlesTransfers = true }, Mutant.CancelsWithoutToken);
+
+    [Fact(Explicit = true)]
+    public void HazardK15_throttled_transfers_change_nothing_and_find_their_tokens() => Assert.All(
+        Enumerable.Range(1, 6),
+        static seed => Assert.Empty(
+            SimulationRun.Run(seed, NodeForms.Three with { ThrottlesTransfers = true }, Operations).Findings));
+
+    [Fact(Explicit = true)]
     public void HazardT08_mutant_that_reads_once_is_found() => AssertFound(NodeForms.Three, Mutant.ReadsOnce);
 
     [Fact(Explicit = true)]
