@@ -72,7 +72,7 @@ public sealed partial class DynaClient : IAsyncDisposable
         {
             return await TryAsync(method, request, aim, end, token);
         }
-        catch (DynaException failure) when (CallRetries.IsRetryable(failure, aim.Kind))
+        catch (DynaException failure) when (CallRetries.IsRetryable(failure, aim.Kind, _options))
         {
             ResiliencePipeline retries = aim.Kind == CallKind.Read ? _reads : _writes;
             return await retries.ExecuteAsync(

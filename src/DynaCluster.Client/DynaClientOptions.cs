@@ -27,6 +27,12 @@ public sealed record DynaClientOptions
     /// </summary>
     public int RetriesMax { get; init; } = 8;
 
+    /// <summary>
+    /// Whether throttled requests are retried. If false, they throw <see cref="Errors.ThrottlingException"/> at once,
+    /// so that the application can slow down in its own way. The default is true.
+    /// </summary>
+    public bool RetriesThrottled { get; init; } = true;
+
     /// <summary>The initial delay of the exponential backoff. The default is 20 milliseconds.</summary>
     public TimeSpan RetryDelayFirst { get; init; } = TimeSpan.FromMilliseconds(20);
 

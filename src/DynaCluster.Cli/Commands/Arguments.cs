@@ -87,6 +87,22 @@ internal static class Arguments
             },
         };
 
+    /// <summary>Parses the lowercase name of an enum member.</summary>
+    /// <param name="name">The argument or option, for the error.</param>
+    public static T? Choose<T>(ArgumentResult result, string name)
+        where T : struct, Enum
+    {
+        string text = result.Tokens.Single().Value;
+        string[] choices = [.. Enum.GetNames<T>().Select(static one => one.ToLowerInvariant())];
+        if (choices.Contains(text))
+        {
+            return Enum.Parse<T>(text, ignoreCase: true);
+        }
+
+        result.AddError($"{name} must be {string.Join(", ", choices[..^1])} or {choices[^1]}, not {text}.");
+        return null;
+    }
+
     /// <summary>Rejects a combination of options and arguments.</summary>
     /// <param name="isValid">Receives a function that says whether an option or argument is specified.</param>
     public static void Require(Command command, Func<Func<Symbol, bool>, bool> isValid, string error)

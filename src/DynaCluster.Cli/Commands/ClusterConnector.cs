@@ -97,10 +97,12 @@ internal sealed partial class ClusterConnector
     }
 
     /// <summary>The same for long work: it says at once if nobody is there, and later waits out a restart.</summary>
-    public async Task<DynaClient> ConnectPatientlyAsync(ParseResult parsed, CancellationToken token)
+    /// <param name="retriesThrottled">False if the caller handles throttling itself.</param>
+    public async Task<DynaClient> ConnectPatientlyAsync(
+        ParseResult parsed, CancellationToken token, bool retriesThrottled = true)
     {
         await ReachAsync(parsed, token);
-        return CreatePatientClient(parsed);
+        return CreatePatientClient(parsed, retriesThrottled);
     }
 
     /// <summary>Checks that a node responds and accepts the credentials, which need no permission for that.</summary>
@@ -109,10 +111,16 @@ internal sealed partial class ClusterConnector
         => (await OpenAsync(parsed, token, needsStatus: false)).Client.Dispose();
 
     /// <summary>A client that waits out a restart. Call it after <see cref="OpenAsync"/>.</summary>
-    public DynaClient CreatePatientClient(ParseResult parsed)
+    public DynaClient CreatePatientClient(ParseResult parsed, bool retriesThrottled = true)
     {
         TimeSpan half = TimeSpan.FromSeconds(30); // longer than a node works on a request
-        return new DynaClient(OptionsOf(parsed) with { Deadline = 2 * half, AttemptDeadline = half, RetriesMax = 30 });
+        return new DynaClient(OptionsOf(parsed) with
+        {
+            Deadline = 2 * half,
+            AttemptDeadline = half,
+            RetriesMax = 30,
+            RetriesThrottled = retriesThrottled,
+        });
     }
 
     private DynaClientOptions OptionsOf(ParseResult parsed) => new()
@@ -223,6 +231,23 @@ internal sealed partial class ClusterConnector
             ? new AdminClient(replicators[0].Definition.GrpcAddress, SecurityOf(parsed))
             : throw new CliException(
                 "No reachable node of the cluster has the replicator role. Start a node with that role and retry.");
+    }
+
+    /// <summary>The credentials and TLS settings for another region.</summary>
+    /// <param name="profile">The AWS profile with that region's key; null: the same key as for this region.</param>
+    /// <exception cref="CliException">The profile has no credentials.</exception>
+    public ClientSecurity SecurityFor(string region, string? profile, ParseResult parsed)
+    {
+        ClientSecurity security = SecurityOf(parsed) with { Region = region };
+        if (profile is null && FindOperator(parsed) is null) // a data directory's key is valid only at its own node
+        {
+            return security;
+        }
+
+        AwsSettings aws = new(profile);
+        return profile is not null && aws.WhyNoCredentials is { } why
+            ? throw new CliException(why)
+            : security with { Credentials = aws.Credentials };
     }
 
     private static bool IsDeniedByPolicy(AdminException failure)

@@ -89,7 +89,8 @@ internal sealed class CopyCommand(CliContext context)
             CopySettings settings = SettingsOf(parsed, said);
             using ProgressLine progress = new(context.Errors, context.Time);
             using SourceEndpoint source = new(SourceOf(parsed, progress), progress);
-            await using DynaClient client = await connector.ConnectPatientlyAsync(parsed, token);
+            await using DynaClient client = await connector.ConnectPatientlyAsync(
+                parsed, token, retriesThrottled: false);
             if (!parsed.GetValue(_verify))
             {
                 connector.AnnounceWrites();

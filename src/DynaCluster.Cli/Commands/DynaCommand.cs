@@ -36,6 +36,9 @@ internal sealed class DynaCommand
             new BackupCommands(context).Create(),
             StreamCommands.Create(context),
             StatusCommand.Create(context),
+            CapacityCommands.CreateCapacity(context),
+            new UsageCommand(context).Create(),
+            CapacityCommands.CreateHotKeys(context),
             VerifyCommand.Create(context),
             NodeCommands.CreateNode(context),
             NodeCommands.CreateTransfer(context),
@@ -171,6 +174,14 @@ internal sealed record CliContext(IAnsiConsole Console, TextWriter Errors, TimeP
 
     /// <summary>A line that is to be copied.</summary>
     public void WriteLine(string text) => Output.WriteLine(text);
+
+    public void WriteLines(IEnumerable<string> lines)
+    {
+        foreach (string line in lines)
+        {
+            WriteLine(line);
+        }
+    }
 }
 
 /// <summary>The exit codes of dyna.</summary>
@@ -180,7 +191,7 @@ internal static class CliExitCodes
     public const int Failed = 1;
     public const int Usage = 2;
 
-    /// <summary>Of verify: not everything could be compared.</summary>
+    /// <summary>Of verify: not everything could be compared. Of usage: a region is missing.</summary>
     public const int Incomplete = 3;
 
     /// <summary>Of status --check: something cannot be written.</summary>

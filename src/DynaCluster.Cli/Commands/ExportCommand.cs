@@ -143,7 +143,8 @@ internal sealed class ExportCommand(CliContext context)
 
     /// <summary>Reads a live table in the same form as the archive. The first page has its name and keys.</summary>
     private static async IAsyncEnumerable<ArchivePage> ScanAsync(
-        DynaClient client, TableDescription table, [EnumeratorCancellation] CancellationToken token)
+        DynaClient client, TableDescription table, ProgressLine progress,
+        [EnumeratorCancellation] CancellationToken token)
     {
         KeyAttribute[] keys = [.. table.KeySchema.Select(static key => new KeyAttribute { Name = key.AttributeName })];
         yield return new ArchivePage
@@ -151,13 +152,14 @@ internal sealed class ExportCommand(CliContext context)
             Table = new() { Name = table.TableName, PartitionKey = keys[0], SortKey = keys.ElementAtOrDefault(1) },
             ExpectedItems = table.ItemCount,
         };
+        ThrottledCalls calls = new(table.TableName, progress);
         ScanRequest scan = new() { TableName = table.TableName, ConsistentRead = true };
-        for (Task<ScanResponse>? next = client.ScanPageAsync(scan, token); next is not null;)
+        for (Task<ScanResponse>? next = calls.ScanPageAsync(client, scan, token); next is not null;)
         {
             // The next page is read while this one is written.
             ScanResponse page = await next;
             scan = new ScanRequest(scan) { ExclusiveStartKey = page.LastEvaluatedKey };
-            next = page.LastEvaluatedKey is { Values.Count: > 0 } ? client.ScanPageAsync(scan, token) : null;
+            next = page.LastEvaluatedKey is { Values.Count: > 0 } ? calls.ScanPageAsync(client, scan, token) : null;
             yield return new ArchivePage { Items = { page.Items } };
         }
     }
@@ -181,7 +183,7 @@ internal sealed class ExportCommand(CliContext context)
         TableDescription table = await session.Client.DescribeTableAsync(name!, token); // required without --backup
         session.Progress.Say(
             "The export is a Scan, not a point-in-time snapshot: concurrent writes may or may not be included.");
-        return ScanAsync(session.Client, table, token);
+        return ScanAsync(session.Client, table, session.Progress, token);
     }
 
     private FileFormat FormatOf(ParseResult parsed, string? path)

@@ -93,7 +93,8 @@ internal sealed class ImportCommand(CliContext context)
             IReadOnlyList<InputFile> files = InputFiles.OfAll(PathsOf(parsed.GetValue(paths) ?? []));
             string name = parsed.GetValue(_table)
                 ?? throw new CliException("Specify the target table with --table NAME.");
-            await using DynaClient client = await connector.ConnectPatientlyAsync(parsed, token);
+            await using DynaClient client = await connector.ConnectPatientlyAsync(
+                parsed, token, retriesThrottled: false);
             connector.AnnounceWrites();
             ImportProgress done = await new FileImport(new TargetTable(client, name, progress), progress)
                 .RunAsync(files, options, parsed.GetValue(_restart), token);

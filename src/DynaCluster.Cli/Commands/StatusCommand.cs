@@ -13,7 +13,7 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
     private static readonly TimeSpan s_watchPause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>The archive's state needs every group's leader, and the status must not wait for an election.</summary>
-    private static readonly TimeSpan s_archivePatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan s_detailsPatience = TimeSpan.FromSeconds(3);
 
     public static Command Create(CliContext context)
     {
@@ -56,6 +56,10 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
             : !safety.IsComplete ? CliExitCodes.Failed
             : CliExitCodes.Done;
 
+    internal static bool IsCapacityPaused(CapacityStatusResponse capacity) => capacity.OlderNodes.Count > 0
+        && (capacity.Mode != ThroughputMode.Off || capacity.Resources.Any(static one
+            => one.Mode != ThroughputMode.Off || (one.Reads.Scaling ?? one.Writes.Scaling) is not null));
+
     private async Task<int> ShowAsync(ParseResult parsed, bool isJson, bool checks, CancellationToken token)
     {
         AdminClient client;
@@ -70,10 +74,10 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
             return CliExitCodes.Unwritable;
         }
 
-        ArchivePart? archive = await ReadArchiveAsync(client, isWanted: isJson || !checks, token);
+        Details details = await ReadDetailsAsync(client, status, isWanted: isJson || !checks, token);
         if (isJson)
         {
-            context.WriteLine(ReportOf(status, archive, parsed).ToJson());
+            context.WriteLine(ReportOf(status, details, parsed).ToJson());
         }
         else if (checks)
         {
@@ -81,7 +85,7 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
         }
         else
         {
-            context.Console.Write(StatusView.Of(ReportOf(status, archive, parsed), context.Time));
+            context.Console.Write(StatusView.Of(ReportOf(status, details, parsed), context.Time));
         }
 
         return checks ? ExitCodeOf(DataSafety.Of(status)) : CliExitCodes.Done;
@@ -90,9 +94,10 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
     private async Task<int> WatchAsync(ParseResult parsed, CancellationToken token)
     {
         (AdminClient client, ClusterStatusResponse status) = await connector.OpenAsync(parsed, token);
-        Task<ArchivePart?> reading = ReadArchiveAsync(client, isWanted: true, token);
-        ArchivePart? archive = null;
-        await context.Console.Live(StatusView.Of(ReportOf(status, null, parsed), context.Time)).StartAsync(async live =>
+        Task<Details> reading = ReadDetailsAsync(client, status, isWanted: true, token);
+        Details details = new(Archive: null, CapacityPaused: false);
+        StatusReport first = ReportOf(status, details, parsed);
+        await context.Console.Live(StatusView.Of(first, context.Time)).StartAsync(async live =>
         {
             while (!token.IsCancellationRequested)
             {
@@ -102,15 +107,16 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
                     (client, status) = await connector.OpenAsync(parsed, token); // the previous node may be gone
                     if (reading.IsCompleted)
                     {
-                        archive = await reading ?? archive;
-                        reading = ReadArchiveAsync(client, isWanted: true, token);
+                        Details read = await reading;
+                        details = read with { Archive = read.Archive ?? details.Archive };
+                        reading = ReadDetailsAsync(client, status, isWanted: true, token);
                     }
                     else
                     {
                         client.Dispose();
                     }
 
-                    live.UpdateTarget(StatusView.Of(ReportOf(status, archive, parsed), context.Time));
+                    live.UpdateTarget(StatusView.Of(ReportOf(status, details, parsed), context.Time));
                 }
                 catch (AdminException)
                 {
@@ -122,25 +128,42 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
     }
 
     /// <summary>Disposes the client.</summary>
-    /// <returns>Null if the server is older, or does not respond in time.</returns>
-    private async Task<ArchivePart?> ReadArchiveAsync(AdminClient client, bool isWanted, CancellationToken token)
+    private async Task<Details> ReadDetailsAsync(
+        AdminClient client, ClusterStatusResponse status, bool isWanted, CancellationToken token)
     {
-        using CancellationTokenSource late = new(s_archivePatience, context.Time);
+        using AdminClient owned = client;
+        bool mayBePaused = isWanted && status.Nodes.Any(static node
+            => node.Definition is { State: not NodeState.Removed, Level: < NodeDefinition.CapacityLevel });
+        Task<CapacityStatusResponse?> capacity =
+            TryAsync(mayBePaused, ending => owned.CapacityStatusAsync(null, ending), token);
+        return new Details(
+            await TryAsync(isWanted, owned.ArchiveStatusAsync, token) is { } archive ? ArchivePart.Of(archive) : null,
+            await capacity is { } known ? IsCapacityPaused(known) : mayBePaused ? null : false);
+    }
+
+    /// <returns>Null if the response is not wanted, or the server is older or does not respond in time.</returns>
+    private async Task<T?> TryAsync<T>(bool isWanted, Func<CancellationToken, Task<T>> read, CancellationToken token)
+        where T : class
+    {
+        using CancellationTokenSource late = new(s_detailsPatience, context.Time);
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
         try
         {
-            return isWanted ? ArchivePart.Of(await client.ArchiveStatusAsync(ending.Token)) : null;
+            return isWanted ? await read(ending.Token) : null;
         }
         catch (Exception e) when (e is AdminException or OperationCanceledException && !token.IsCancellationRequested)
         {
             return null;
         }
-        finally
-        {
-            client.Dispose();
-        }
     }
 
-    private StatusReport ReportOf(ClusterStatusResponse status, ArchivePart? archive, ParseResult parsed)
-        => StatusReport.Of(status, context.Time, connector.NamesOf(parsed)) with { Archive = archive };
+    private StatusReport ReportOf(ClusterStatusResponse status, Details details, ParseResult parsed)
+        => StatusReport.Of(status, context.Time, connector.NamesOf(parsed)) with
+        {
+            Archive = details.Archive,
+            CapacityPaused = details.CapacityPaused,
+        };
+
+    /// <summary>The parts of the report that need requests of their own.</summary>
+    private sealed record Details(ArchivePart? Archive, bool? CapacityPaused);
 }

@@ -25,13 +25,21 @@ internal static class ContentCheck
             progress.Show(() => $"{there.Items:N0} items of {source.Name} read at the source");
         }
 
-        await foreach (AttributeMap item in client.ScanAsync(
-            new ScanRequest { TableName = source.Name, ConsistentRead = true }, token))
+        ThrottledCalls calls = new(source.Name, progress);
+        ScanRequest scan = new() { TableName = source.Name, ConsistentRead = true };
+        do
         {
-            string json = ItemJson.Of(new AttributeValue { M = item }, JsonStyle.Typed);
-            here = Add(here, JsonElement.Parse(json, new JsonDocumentOptions { MaxDepth = 256 }).At("M"));
+            ScanResponse page = await calls.ScanPageAsync(client, scan, token);
+            foreach (AttributeMap item in page.Items)
+            {
+                string json = ItemJson.Of(new AttributeValue { M = item }, JsonStyle.Typed);
+                here = Add(here, JsonElement.Parse(json, new JsonDocumentOptions { MaxDepth = 256 }).At("M"));
+            }
+
             progress.Show(() => $"{here.Items:N0} items of {source.Name} read in DynaCluster");
+            scan.ExclusiveStartKey = page.LastEvaluatedKey;
         }
+        while (scan.ExclusiveStartKey is { Values.Count: > 0 });
 
         progress.Say(there == here
             ? $"{source.Name}: the source and DynaCluster have the same {here.Items:N0} items."

@@ -100,7 +100,7 @@ internal sealed class FileImport(TargetTable table, ProgressLine progress)
         ScanResponse page;
         try
         {
-            page = await table.Client.ScanPageAsync(
+            page = await table.ScanPageAsync(
                 new ScanRequest { TableName = table.Name, Limit = SampleItems, ConsistentRead = true }, token);
         }
         catch (DynaException e) when (e.Name == "AccessDeniedException")

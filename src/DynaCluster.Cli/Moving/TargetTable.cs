@@ -13,6 +13,8 @@ internal sealed class TargetTable(DynaClient client, string name, ProgressLine p
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(50);
 
+    private readonly ThrottledCalls _calls = new(name, progress);
+
     public DynaClient Client => client;
 
     public string Name => name;
@@ -116,8 +118,11 @@ internal sealed class TargetTable(DynaClient client, string name, ProgressLine p
     public Task<LoadResponse> LoadAsync(LoadRequest request, CancellationToken token)
     {
         (request.TableName, request.KeepsUnindexable) = (name, KeepsUnindexable);
-        return client.LoadAsync(request, token);
+        return _calls.LoadAsync(request, part => client.LoadAsync(part, token), token);
     }
+
+    public Task<ScanResponse> ScanPageAsync(ScanRequest request, CancellationToken token)
+        => _calls.ScanPageAsync(client, request, token);
 
     /// <summary>Completes when the table has its indexes and is ACTIVE.</summary>
     public async Task EndAsync(ImportJob job, ImportProgress? done, CancellationToken token)

@@ -21,6 +21,10 @@ internal sealed record StatusReport(
     /// <summary>Policies are stored, but the responding node does not require authentication.</summary>
     public bool PoliciesUnenforced { get; init; }
 
+    /// <summary>Limits or auto scaling are turned on, but an older node keeps them from working. Null if there is such
+    /// a node, and the responding node did not report whether they are turned on.</summary>
+    public bool? CapacityPaused { get; init; } = false;
+
     /// <param name="time">Says how late it is here.</param>
     /// <param name="names">What a lab calls its nodes, by their ids.</param>
     public static StatusReport Of(

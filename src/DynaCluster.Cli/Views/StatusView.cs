@@ -20,6 +20,7 @@ internal static class StatusView
             new Markup($"Region {report.Cluster.Region.EscapeMarkup()}, reported by node {report.Cluster.AnsweredBy}"),
             Nodes(report, time),
             .. report.Nodes.SelectMany(node => Notes(node, report)).Select(static note => new Markup(note)),
+            .. CapacityNotes(report.CapacityPaused).Select(static note => new Markup(note)),
             .. ArchiveNotes(report.Archive).Select(static note => new Markup(note)),
             Groups(report),
         ];
@@ -96,6 +97,13 @@ internal static class StatusView
 
         return string.Join(", ", words);
     }
+
+    private static string[] CapacityNotes(bool? isPaused) => isPaused switch
+    {
+        true => ["[red]Capacity limits are not enforced and auto scaling is paused[/] until every node supports them."],
+        null => ["If capacity limits or auto scaling are turned on, they are paused until every node supports them."],
+        _ => [],
+    };
 
     private static Table Nodes(StatusReport report, TimeProvider time)
     {

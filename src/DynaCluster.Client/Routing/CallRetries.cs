@@ -12,7 +12,8 @@ internal static class CallRetries
         => new ResiliencePipelineBuilder { TimeProvider = options.Time }
             .AddRetry(new RetryStrategyOptions
             {
-                ShouldHandle = new PredicateBuilder().Handle<DynaException>(failure => IsRetryable(failure, kind)),
+                ShouldHandle = new PredicateBuilder()
+                    .Handle<DynaException>(failure => IsRetryable(failure, kind, options)),
                 MaxRetryAttempts = options.RetriesMax,
                 Delay = options.RetryDelayFirst,
                 MaxDelay = options.RetryDelayMax,
@@ -21,6 +22,8 @@ internal static class CallRetries
             })
             .Build();
 
-    public static bool IsRetryable(DynaException failure, CallKind kind)
-        => failure.IsNotApplied || (failure.IsOutcomeUnknown && kind == CallKind.Read);
+    public static bool IsRetryable(DynaException failure, CallKind kind, DynaClientOptions options)
+        => failure is ThrottlingException
+            ? options.RetriesThrottled
+            : failure.IsNotApplied || (failure.IsOutcomeUnknown && kind == CallKind.Read);
 }

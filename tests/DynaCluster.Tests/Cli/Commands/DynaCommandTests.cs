@@ -54,6 +54,13 @@ public sealed class DynaCommandTests
     [InlineData("either a BACKUP or --live", "backup", "verify", "b", "--live", "t")]
     [InlineData("--at cannot be combined with --backup", "export", "t", "--at", "1h", "--backup", "b")]
     [InlineData("Specify the TABLE to export", "export", "--at", "1h")]
+    [InlineData("MODE must be off, on or strict, not 1", "capacity", "1")]
+    [InlineData("MODE applies to the whole cluster", "capacity", "on", "--table", "t")]
+    [InlineData("--by must be table, index, operation or region, not day", "usage", "--by", "day")]
+    [InlineData("--days must be a whole number from 1 to 400", "usage", "--days", "0")]
+    [InlineData("must have the form REGION=PROFILE", "usage", "--region-profile", "eu-west-1")]
+    [InlineData("not both", "usage", "--json", "--csv")]
+    [InlineData("require a TABLE", "hot-keys", "--hours", "2")]
     [InlineData("not both", "query", "x", "--json", "--csv")]
     [InlineData("`dyna` requires a command. Use one of: table, query")]
     public async Task Wrong_options_are_refused_in_a_sentence(string sentence, params string[] args)

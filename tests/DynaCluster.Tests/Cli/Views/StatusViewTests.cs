@@ -44,6 +44,17 @@ public sealed class StatusViewTests
         Assert.Contains(text, Render(status), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(false, "Unavailable features: capacity limits, auto scaling and usage records")]
+    [InlineData(true, "Capacity limits are not enforced and auto scaling is paused")]
+    [InlineData(null, "If capacity limits or auto scaling are turned on, they are paused")]
+    public void It_says_that_an_older_node_holds_back_capacity(bool? isPaused, string text)
+    {
+        ClusterStatusResponse status = StatusBed.Cluster();
+        status.Nodes[1].Definition.Level = NodeDefinition.CapacityLevel - 1;
+        Assert.Contains(text, Render(status, width: 200, isPaused: isPaused), StringComparison.Ordinal);
+    }
+
     [Fact]
     public void It_warns_of_stopping_a_removed_node_that_still_has_copies()
         => Assert.Contains(
@@ -89,7 +100,8 @@ public sealed class StatusViewTests
     public void Uptimes_are_told_in_two_units(int seconds, string text)
         => Assert.Equal(text, StatusView.Duration(TimeSpan.FromSeconds(seconds)));
 
-    private static string Render(ClusterStatusResponse status, bool isLab = false, int width = 80)
+    private static string Render(
+        ClusterStatusResponse status, bool isLab = false, int width = 80, bool? isPaused = false)
     {
         using StringWriter output = new();
         IAnsiConsole console = AnsiConsole.Create(new AnsiConsoleSettings
@@ -101,7 +113,7 @@ public sealed class StatusViewTests
         });
         console.Profile.Width = width;
         Dictionary<ulong, string> names = isLab ? new() { [1] = "n2", [2] = "n1", [3] = "n3" } : [];
-        console.Write(StatusView.Of(StatusReport.Of(status, s_time, names), s_time));
+        console.Write(StatusView.Of(StatusReport.Of(status, s_time, names) with { CapacityPaused = isPaused }, s_time));
         return output.ToString();
     }
 }
