@@ -12,6 +12,8 @@ namespace DynaCluster.Capacity.Overload;
 internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeReads, CapacityContext context)
     : IDisposable
 {
+    private const double QuietProcessors = 0.1;
+
     private static readonly TimeSpan s_tick = TimeSpan.FromMilliseconds(10);
     private static readonly TimeSpan s_sample = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan s_idleCheck = TimeSpan.FromMilliseconds(250);
@@ -69,9 +71,9 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
 
                 IsStrained = _shedder.IsShedding;
                 _wasMeasuring = isNeeded;
-                if (!isNeeded && sample.Processors < 0.1)
+                if (!isNeeded && sample.Processors < QuietProcessors)
                 {
-                    _stop.Wait(s_idleCheck); // a quiet node is not woken a hundred times a second
+                    WaitWhileQuiet();
                 }
             }
         }
@@ -79,6 +81,17 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
         {
             context.Failed(fault);
         }
+    }
+
+    /// <summary>A quiet node is not woken a hundred times a second.</summary>
+    private void WaitWhileQuiet()
+    {
+        TimeSpan used;
+        do
+        {
+            used = Environment.CpuUsage.TotalTime;
+        }
+        while (!_stop.Wait(s_idleCheck) && Environment.CpuUsage.TotalTime - used < QuietProcessors * s_idleCheck);
     }
 
     private void Decide(LoadSample sample)

@@ -145,7 +145,7 @@ public sealed partial class CapacityService : CapacityAdmin.CapacityAdminBase
     }
 
     private string MissingTable(string table) => table.Length > 0 && _context.Catalog.Current.Find(table) is null
-        ? $"There is no table {table}. Run dyna tables to list them."
+        ? $"There is no table {table}. Run dyna table list to list them."
         : "";
 
     /// <summary>Without a leader of the catalog, this node's copy has to do.</summary>

@@ -125,11 +125,13 @@ internal static class UsageRecords
         }
     }
 
-    /// <summary>An hour without requests still needs one unit.</summary>
+    /// <summary>An hour without requests still needs one unit. If the table existed for only a part of its busy hours,
+    /// they count in proportion, but for at least one window each.</summary>
     private static double NeededUnitHours(WindowPeaks? peaks, double hours)
     {
         long[] busy = [.. peaks?.Hours.Where(static halves => halves > 0) ?? []];
-        return busy.Sum(static halves => Math.Ceiling(halves / 2.0 / Limits.BurstSeconds / Utilization))
+        double part = Math.Clamp(hours / Math.Max(1, busy.Length), (double)Limits.UsageWindowMs / UsageRules.HourMs, 1);
+        return (part * busy.Sum(static halves => Math.Ceiling(halves / 2.0 / Limits.BurstSeconds / Utilization)))
             + Math.Max(0, hours - busy.Length);
     }
 }

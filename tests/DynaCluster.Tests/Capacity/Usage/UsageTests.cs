@@ -74,7 +74,16 @@ public sealed class UsageTests
         await cluster.ConsumeAsync(5, 70);
         await cluster.ConsumeAsync(60, 7);
         await cluster.PassAsync(10);
-        Assert.Equal(100 + 10, Assert.Single(Query(cluster.Catalog, UsageGrouping.Region).Rows).NeededWriteUnitHours);
+        double NeededAfter(params int[] halfHours)
+        {
+            TableHoldings table = new() { Table = 1, Name = "tab", Resources = { new Holdings() } };
+            Array.ForEach(halfHours, half => cluster.Catalog.Change(
+                new() { Samples = new() { UntilMs = Start + (half * UsageRules.HourMs / 2), Tables = { table } } }));
+            return Assert.Single(Query(cluster.Catalog, UsageGrouping.Region).Rows).NeededWriteUnitHours;
+        }
+
+        Assert.Equal(
+            [(100 + 10) / 2, 100 + 10, 100 + 10 + 1], [NeededAfter(1, 2), NeededAfter(3, 4), NeededAfter(5, 6)]);
         Assert.Equal(70 * 120, UsageRecords.FindOldest(cluster.Catalog.State, Start).UsageState.PeakWriteHalves);
     });
 
