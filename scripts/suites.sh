@@ -46,6 +46,7 @@ Faults under load; the optional argument is the number of rounds
   rolling-restarts    Restarts of three nodes in turn; no request may fail (10).
   leader-kills        kill -9 of leaders, with a linearizability check (about 30).
   histories           Leaders that are killed, stopped and changed, with a linearizability check (25).
+  capacity            The rate that three nodes admit for a throttled table, also after kill -9 of its coordinator.
 END
 }
 
@@ -290,6 +291,8 @@ suite_rolling_restarts() { DYNA_RESTART_ROUNDS=${1:-10} cluster_tests -method '*
 suite_leader_kills() { # one kill takes about 0.21 minutes
   chaos --nemeses kill-leader --seed 30 --minutes "$(awk -v kills="${1:-30}" 'BEGIN { print kills * 0.21 + 0.1 }')"
 }
+
+suite_capacity() { cluster_tests -trait Suite=capacity; }
 
 suite_histories() {
   DYNA_HISTORY_ROUNDS=${1:-25} cluster_tests -class '*HistoryTests'

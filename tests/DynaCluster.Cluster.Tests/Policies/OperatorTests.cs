@@ -40,7 +40,8 @@ public sealed class OperatorTests
         {
             string[] metrics = (await http.GetStringAsync(server.Process.Admin + "/metrics", Token)).Split('\n');
             Assert.EndsWith(" 2", Assert.Single(metrics, static line // the item and its index entry
-                => line.Contains("write_capacity", StringComparison.Ordinal) && line.Contains("table=\"orders\"")));
+                => line.StartsWith("dynacluster_consumed_write_capacity", StringComparison.Ordinal)
+                    && line.Contains("table=\"orders\"")));
         }
 
         await server.RestartAsync();

@@ -28,6 +28,7 @@ internal sealed class PolicyCaller(ServerProcess server, AccessCredentials key, 
     private static readonly ServiceDescriptor[] s_services =
     [
         Protocol.Api.Items.Descriptor, Admin.Descriptor, RegionAdmin.Descriptor, Access.Descriptor, Backups.Descriptor,
+        CapacityAdmin.Descriptor,
     ];
 
     private static readonly Marshaller<byte[]> s_bytes = Marshallers.Create(static b => b, static b => b);
@@ -43,15 +44,21 @@ internal sealed class PolicyCaller(ServerProcess server, AccessCredentials key, 
     public static MethodDescriptor? FindMethod(string name)
         => s_services.SelectMany(static one => one.Methods).FirstOrDefault(method => method.Name == name);
 
-    public async Task<Reply> HttpAsync(string operation, string body)
+    public Task<Reply> HttpAsync(string operation, string body) => HttpAsync(operation, body, null);
+
+    /// <param name="service">The service in the signature; null for that of the operation.</param>
+    public async Task<Reply> HttpAsync(string operation, string body, string? service)
     {
         bool isOperator = operation.StartsWith("DynaCluster.", StringComparison.Ordinal);
+        bool isScaling = operation.StartsWith("AnyScaleFrontendService.", StringComparison.Ordinal);
         bool isOfStreams = operation is "ListStreams" or "DescribeStream" or "GetShardIterator" or "GetRecords";
-        using HttpClient http = new(
-            new RequestSigner(key, new SocketsHttpHandler()) { Service = isOperator ? "dynacluster" : "dynamodb" });
-        using StringContent content = new(body.Replace('`', '"'), Encoding.UTF8, "application/x-amz-json-1.0");
+        service ??= isOperator ? "dynacluster" : isScaling ? "application-autoscaling" : "dynamodb";
+        using HttpClient http = new(new RequestSigner(key, new SocketsHttpHandler()) { Service = service });
+        using StringContent content =
+            new(body.Replace('`', '"'), Encoding.UTF8, $"application/x-amz-json-1.{(isScaling ? 1 : 0)}");
         content.Headers.Add(
-            "X-Amz-Target", isOperator ? operation : $"DynamoDB{(isOfStreams ? "Streams" : "")}_20120810.{operation}");
+            "X-Amz-Target",
+            isOperator || isScaling ? operation : $"DynamoDB{(isOfStreams ? "Streams" : "")}_20120810.{operation}");
         using HttpResponseMessage response = await http.PostAsync(server.Endpoint, content, Token);
         return new Reply(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync(Token));
     }

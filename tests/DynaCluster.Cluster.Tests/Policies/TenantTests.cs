@@ -43,14 +43,17 @@ public sealed class TenantTests(PolicyServer server)
         RemoveRegion InviteRegion AcceptInvitation ArchiveStatus ListJobs ListLostClusters CancelJob SetSchedule
         BeginVerify ReplaceArchive BeginRestore ReadArchive ListKeys AuthReport ListAccess CheckAccess ExportIdentities
         CreateKey DisableKey EnableKey DeleteKey RequireCredentials ChangeAccess ImportIdentities RotateKeyring
+        DescribeContributorInsights ListContributorInsights UpdateContributorInsights DescribeTableReplicaAutoScaling
+        UpdateTableReplicaAutoScaling CapacityStatus SetThroughputMode Usage HotKeys HeatMap RegisterScalableTarget
+        DeregisterScalableTarget DescribeScalableTargets PutScalingPolicy DeleteScalingPolicy DescribeScalingPolicies
+        PutScheduledAction DeleteScheduledAction DescribeScheduledActions DescribeScalingActivities ListTagsForResource
         AssumeRole ServerReflectionInfo
         """;
 
     /// <summary>They are rejected for everyone. One that gets implemented must move to another list.</summary>
     private const string Unsupported = """
-        DescribeContributorInsights ListContributorInsights UpdateContributorInsights DescribeTableReplicaAutoScaling
         DescribeKinesisStreamingDestination DisableKinesisStreamingDestination EnableKinesisStreamingDestination
-        UpdateKinesisStreamingDestination UpdateTableReplicaAutoScaling
+        UpdateKinesisStreamingDestination
         """;
 
     private static readonly string[] s_statements =
