@@ -44,7 +44,7 @@ groups:
           summary: '{{ $labels.instance }} has waited {{ $value | humanizeDuration }} for a log sync to disk.'
           runbook: docs/runbooks/disk-hangs.md
       - alert: DynaClusterWritesRefused
-        expr: 'sum by (job) (rate(dynacluster_request_duration_seconds_count{operation=~"PutItem|UpdateItem|DeleteItem|BatchWriteItem|TransactWriteItems|Load|ExecuteStatement|BatchExecuteStatement|ExecuteTransaction", outcome=~"throttled|failed"}[2m])) / sum by (job) (rate(dynacluster_request_duration_seconds_count{operation=~"PutItem|UpdateItem|DeleteItem|BatchWriteItem|TransactWriteItems|Load|ExecuteStatement|BatchExecuteStatement|ExecuteTransaction"}[2m])) > 0.01'
+        expr: '(sum by (job) (rate(dynacluster_request_duration_seconds_count{operation=~"PutItem|UpdateItem|DeleteItem|BatchWriteItem|TransactWriteItems|Load|ExecuteStatement|BatchExecuteStatement|ExecuteTransaction", outcome=~"throttled|failed"}[2m])) - (sum by (job) (rate(dynacluster_writes_over_limit_total[2m])) or 0 * sum by (job) (dynacluster_request_duration_seconds_count))) / sum by (job) (rate(dynacluster_request_duration_seconds_count{operation=~"PutItem|UpdateItem|DeleteItem|BatchWriteItem|TransactWriteItems|Load|ExecuteStatement|BatchExecuteStatement|ExecuteTransaction"}[2m])) > 0.01'
         for: 3m
         labels:
           severity: critical

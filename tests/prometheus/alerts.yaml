@@ -157,6 +157,18 @@ tests:
               summary: 20% of writes are throttled or fail.
               runbook: docs/runbooks/writes-rejected.md
 
+  - name: a table that exceeds its own limit fires no alert
+    interval: 1m
+    input_series:
+      - series: dynacluster_request_duration_seconds_count{job="dynacluster", instance="a", operation="PutItem", outcome="throttled"}
+        values: 0+50x20
+      - series: dynacluster_writes_over_limit_total{job="dynacluster", instance="a"}
+        values: 0+50x20
+    alert_rule_test:
+      - alertname: DynaClusterWritesRefused
+        eval_time: 15m
+        exp_alerts: []
+
   - name: the index lag is the maximum over all nodes
     interval: 1m
     input_series:

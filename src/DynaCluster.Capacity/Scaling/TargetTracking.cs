@@ -37,7 +37,7 @@ internal static class TargetTracking
         }
 
         bool isLow = rates.Length >= ScaleInMinutes
-            && Percent(rates.Take(ScaleInMinutes).Max()) <= policy.TargetPercent - ScaleInPoints;
+            && Percent(rates.Take(ScaleInMinutes).Max()) <= Math.Max(0, policy.TargetPercent - ScaleInPoints);
         return isLow && !isCooling && !policy.DisablesScaleIn && !target.IsScaleInSuspended
             ? Math.Min(units, UnitsFor(rates.Take(ScaleInMinutes)))
             : units;

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
+using Google.Protobuf.Collections;
 
 namespace DynaCluster.Placement.Catalog;
 
@@ -103,7 +104,7 @@ public static class UnitChanges
 
     internal static void CountSwitchToOnDemand(TableDefinition table, DateTimeOffset now)
     {
-        IList<long> switches = new CapacityResource(table).EditState().OnDemandSwitchesMs;
+        RepeatedField<long> switches = new CapacityResource(table).EditState().OnDemandSwitchesMs;
         switches.Add(now.ToUnixTimeMilliseconds());
         if (switches.Count > SwitchesPerDay)
         {

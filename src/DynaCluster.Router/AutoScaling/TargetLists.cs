@@ -97,7 +97,7 @@ internal sealed class TargetLists(RouterContext context, ScalableTargets targets
             return answer.Error;
         }
 
-        IList<ScalingActivityRecord> activities = answer.Value.Activities;
+        ScalingActivityRecord[] activities = [.. answer.Value.Activities];
         return new DescribeScalingActivitiesOutput
         {
             ScalingActivities =
@@ -106,7 +106,7 @@ internal sealed class TargetLists(RouterContext context, ScalableTargets targets
                     selected, static one => (one.Resource, one.IsWrite), static one
                         => (one.Resource.Id, one.IsWrite), Describe),
             },
-            NextToken = activities.Count > limit && activities[limit - 1] is var last
+            NextToken = activities.Length > limit && activities[limit - 1] is var last
                 ? TokenOf(FormattableString.Invariant($"{last.AtMs} {last.Id}"))
                 : "",
         };

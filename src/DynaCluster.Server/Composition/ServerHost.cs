@@ -30,10 +30,8 @@ namespace DynaCluster.Server.Composition;
 
 /// <summary>
 /// One running server. Start order: secrets, data directory lock, admin listener, node, capacity, jobs, keys, DynamoDB
-/// listener,
-/// gRPC listener, replicator. Stop order: both API listeners (requests in progress may finish), replicator, jobs,
-/// capacity, node,
-/// admin listener, data directory lock.
+/// listener, gRPC listener, replicator. Stop order: both API listeners (requests in progress may finish), replicator,
+/// jobs, capacity, node, admin listener, data directory lock.
 /// </summary>
 public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : IAsyncDisposable
 {

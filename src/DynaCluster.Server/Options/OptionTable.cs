@@ -96,9 +96,9 @@ public static class OptionTable
             + "Default: one per two processors, from 1 to 4.");
 
     public static readonly OptionDefinition Throughput =
-        new("throughput", "off|on|strict", "Whether a new cluster throttles requests above the provisioned units and "
-            + "on-demand maximums of its tables. strict adds DynamoDB's limits per partition and per table. For an "
-            + "existing cluster, use dyna capacity. Default: off.");
+        new("throughput", "MODE", "Whether a new cluster throttles requests above the provisioned units and "
+            + "on-demand maximums of its tables: off, on or strict, which adds DynamoDB's limits per partition and "
+            + "per table. For an existing cluster, use dyna capacity. Default: off.");
 
     public static readonly OptionDefinition DiskReserve =
         new("disk-reserve", "SIZE", "The free disk space below which writes that add data are rejected, for example "

@@ -223,8 +223,11 @@ public sealed class ThrottlingTests(SharedServer shared)
         await table.EnforceAsync();
         string json = $$$"""{"pk":{"S":"a"},"sk":{"N":"1"},"pad":{"S":"{{{new string('x', 299 * 1024)}}}"}}""";
         Protocol.LoadRequest load =
-            new() { TableName = table.Name,
-                Rows = { new Protocol.LoadRow { Json = ByteString.CopyFromUtf8(json) } } };
+            new()
+            {
+                TableName = table.Name,
+                Rows = { new Protocol.LoadRow { Json = ByteString.CopyFromUtf8(json) } }
+            };
         Assert.Empty((await client.LoadAsync(load, Token)).Refused);
 
         await Assert.ThrowsAsync<GrpcThrottlingException>(() => client.LoadAsync(load, Token));
@@ -244,5 +247,5 @@ public sealed class ThrottlingTests(SharedServer shared)
     }
 
     private DynaClient CreateImpatientClient()
-        => new(new DynaClientOptions { Endpoints = [new Uri(shared.Server.Grpc).Authority], RetriesMax = 1 });
+        => new(new DynaClientOptions { Endpoints = [new Uri(shared.Server.Grpc).Authority], RetriesMax = 0 });
 }

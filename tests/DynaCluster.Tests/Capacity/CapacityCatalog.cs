@@ -10,7 +10,6 @@ namespace DynaCluster.Tests.Capacity;
 /// <summary>One region's catalog in memory, changed by the real rules. Tables are ACTIVE at once.</summary>
 internal sealed class CapacityCatalog
 {
-    private readonly MemoryEngine _engine = new();
     private readonly CatalogSnapshots _snapshots;
     private readonly TimeProvider _time;
     private readonly Random _random;
@@ -18,7 +17,8 @@ internal sealed class CapacityCatalog
     public CapacityCatalog(TimeProvider time, int nodes = 1, ThroughputMode mode = default, string region = "us-east-1")
     {
         (_time, _random, Region) = (time, new Random((int)(RegionId.Of(region) >> 1)), region);
-        State = new PartitionState(0, _engine, time);
+        Engine = NewEngine();
+        State = new PartitionState(0, Engine, time);
         _snapshots = new CatalogSnapshots(State);
         ClusterDefinition cluster = ClusterDefinitions.Create(Guid.Empty, region, "000000000000", 1, Now);
         cluster.Throughput = mode;
@@ -48,6 +48,8 @@ internal sealed class CapacityCatalog
     public TableDefinition Table => View.Current.Find("tab")!.Definition;
 
     public CapacityResource Resource => new(Table);
+
+    private MemoryEngine Engine { get; }
 
     private DateTimeOffset Now => _time.GetUtcNow();
 
@@ -142,6 +144,9 @@ internal sealed class CapacityCatalog
         Store(edit);
     }
 
+    /// <summary>It holds only managed memory, so nothing disposes of it.</summary>
+    private static MemoryEngine NewEngine() => new();
+
     private TableDefinition Activate(string name)
     {
         Apply(edit => CatalogChanges.Activate(edit, edit.FindTable(name)!));
@@ -149,11 +154,11 @@ internal sealed class CapacityCatalog
     }
 
     private CatalogEdit NewEdit()
-        => new(key => _engine.Get(ColumnFamily.Catalog, key) is { } value ? value : default(ReadOnlyMemory<byte>?));
+        => new(key => Engine.Get(ColumnFamily.Catalog, key) is { } value ? value : default(ReadOnlyMemory<byte>?));
 
     private void Store(CatalogEdit edit)
     {
-        using StorageBatch batch = _engine.CreateBatch();
+        using StorageBatch batch = Engine.CreateBatch();
         foreach ((byte[] key, byte[]? value) in edit.Mutations)
         {
             if (value is null)
@@ -168,7 +173,7 @@ internal sealed class CapacityCatalog
             State.CatalogChanged!(key, value);
         }
 
-        _engine.Write(batch);
+        Engine.Write(batch);
         Entries += edit.Mutations.Count > 0 ? 1 : 0;
         CatalogSnapshot built = _snapshots.Build();
         View.Advance(new CatalogSnapshot

@@ -61,7 +61,7 @@ internal sealed class CapacityCluster
     {
         Nodes[node].Process.Kill();
         Nodes[node] = new CapacityNode(this, _world, node);
-        Leader = Leader;
+        _leadership = new object();
     }
 
     /// <summary>Sends writes of one unit to each of the nodes at a rate.</summary>

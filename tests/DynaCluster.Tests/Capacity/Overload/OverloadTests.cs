@@ -100,8 +100,11 @@ public sealed class OverloadTests
         Assert.Null(_catalog.Change(new() { Mode = ThroughputMode.Strict }));
         Target target = new() { Table = Table("strict", 0).Definition.Id };
         WriteRequest At(ulong hash)
-            => new() { Target = target,
-                Key = ByteString.CopyFrom([.. KeyCodec.HashEdge(target.Table, hash), 1, 0, 1]) };
+            => new()
+            {
+                Target = target,
+                Key = ByteString.CopyFrom([.. KeyCodec.HashEdge(target.Table, hash), 1, 0, 1])
+            };
         RequestMonitor monitor = new(_meters, new HotKeyTracker(_time));
         int served = 0;
         for (; served < 5000 && monitor.Admit(At(1)) is null; served++)

@@ -81,8 +81,13 @@ public sealed class AutoScalerTests
             cluster.Catalog.Edit(new()
             {
                 IsWrite = true,
-                PutSchedule = new() { Name = name, Expression = "rate(2 hours)", MinUnits = min,
-                    NextMs = Start + (first * hour) },
+                PutSchedule = new()
+                {
+                    Name = name,
+                    Expression = "rate(2 hours)",
+                    MinUnits = min,
+                    NextMs = Start + (first * hour)
+                },
             });
         }
 

@@ -24,6 +24,14 @@ public sealed class TargetTrackingTests
         => Assert.Equal(units, Decide(Target(), [.. Enumerable.Repeat(0.0, minutes - 1), highest]));
 
     [Fact]
+    public void An_idle_table_scales_in_also_with_a_target_below_twenty_percent()
+    {
+        ScalingTarget target = Target();
+        target.Policies[0].TargetPercent = 10;
+        Assert.Equal(10, Decide(target, new double[15]));
+    }
+
+    [Fact]
     public void During_a_cooldown_only_a_larger_scale_out_passes()
     {
         ScalingTarget target = new(Target()) { ScaledAtMs = Now - 59_000, ScaledOutTo = 140 };

@@ -58,8 +58,14 @@ public sealed class UsageViewTests
     private static string[] Csv(UsageRow row) => Report(UsageGrouping.Table, row).ToCsv().Split("\r\n");
 
     private static UsageRow Row(string table, double readUnits, double neededHours)
-        => new() { Table = table, ReadUnits = readUnits, NeededReadUnitHours = neededHours, Held = new(),
-            Latest = new() };
+        => new()
+        {
+            Table = table,
+            ReadUnits = readUnits,
+            NeededReadUnitHours = neededHours,
+            Held = new(),
+            Latest = new()
+        };
 
     private static UsageReport Report(UsageGrouping by, params UsageRow[] rows) => new(
         new UsageRequest { By = by, Days = 1 }, [new UsageResponse { Region = "eu-west-1", Rows = { rows } }],
