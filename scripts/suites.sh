@@ -292,7 +292,9 @@ suite_leader_kills() { # one kill takes about 0.21 minutes
   chaos --nemeses kill-leader --seed 30 --minutes "$(awk -v kills="${1:-30}" 'BEGIN { print kills * 0.21 + 0.1 }')"
 }
 
-suite_capacity() { cluster_tests -trait Suite=capacity; }
+suite_capacity() {
+  cluster_tests -trait Suite=capacity
+}
 
 suite_histories() {
   DYNA_HISTORY_ROUNDS=${1:-25} cluster_tests -class '*HistoryTests'

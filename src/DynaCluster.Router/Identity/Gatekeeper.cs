@@ -18,6 +18,7 @@ namespace DynaCluster.Router.Identity;
 /// </summary>
 public sealed class Gatekeeper(AccessState state, RouterOptions options)
 {
+    private const int UsualKeyIdLength = 20;
     private const int ShownKeyIdLength = 4;
 
     private readonly SigV4Verifier _dynamo = new(options.Region, "dynamodb", state.Time);
@@ -130,7 +131,10 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     {
         SignatureFields fields = SignatureFields.Of(request);
         string id = fields.KeyId.ToString();
-        return id.Length <= ShownKeyIdLength || (id.Length < Limits.SecretLengthMin && fields.Scope.Count('/') == 3)
+        bool isNoSecret = id.Length < Limits.SecretLengthMin
+            || (id.Length == UsualKeyIdLength
+                && id.All(static c => char.IsAsciiLetterUpper(c) || char.IsAsciiDigit(c)));
+        return id.Length <= ShownKeyIdLength || (isNoSecret && fields.Scope.Count('/') == 3)
             || state.Catalog.Current.Identities.Users.Any(user => user.Keys.Any(key => key.Id == id))
             ? id
             : id[..ShownKeyIdLength] + "...";

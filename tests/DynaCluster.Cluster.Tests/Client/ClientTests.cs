@@ -244,8 +244,9 @@ public sealed class ClientTests(SharedServer fixture) : IAsyncLifetime
         await call.RequestStream.CompleteAsync();
         Assert.Equal(
             [
-                "dynacluster.v1.Access", "dynacluster.v1.Admin", "dynacluster.v1.Backups", "dynacluster.v1.Items",
-                "dynacluster.v1.RegionAdmin", "dynacluster.v1.Regions",
+                "dynacluster.v1.Access", "dynacluster.v1.Admin", "dynacluster.v1.Backups",
+                "dynacluster.v1.CapacityAdmin", "dynacluster.v1.Items", "dynacluster.v1.RegionAdmin",
+                "dynacluster.v1.Regions",
             ],
             call.ResponseStream.Current.ListServicesResponse.Service.Select(service => service.Name).Order());
     }

@@ -37,7 +37,7 @@ public sealed class IndexBacklogTests
         bed.IsSilent = true;
         RequestError refused = await bed.FillAsync();
         Assert.Equal("ProvisionedThroughputExceededException", refused.Type);
-        Assert.Contains("by", refused.Message, StringComparison.Ordinal);
+        Assert.InRange(refused.Throttle.Index, DynaCluster.Model.Tables.GlobalIndexSchema.FirstId, uint.MaxValue);
         bed.IsSilent = false;
         await bed.PassAsync();
         Assert.Null((await bed.PutAsync()).Error);

@@ -23,8 +23,14 @@ public sealed class RightsTests : IDisposable
         {
             string name = target.Split('.')[1];
             bool reads = new[] { "Get", "Describe", "List", "Query", "Scan" }.Any(name.Contains);
-            Assert.Equal((name, reads), (name, Rights.Find(name)?.IsReadOnly));
+            Assert.Equal((name, reads), (name, (Rights.Find(target) ?? Rights.Find(name))?.IsReadOnly));
             Assert.Equal(Unsigned, (await _bed.SendAsync(_bed.Request(null, target))).Error);
+            if (Rights.Find(target) is { } scaling) // it is signed for its own service, which this bed does not do
+            {
+                Assert.Equal($"application-autoscaling:{name}", Assert.Single(scaling.Actions).Name);
+                continue;
+            }
+
             DoorAnswer answer = await _bed.SendAsync(_bed.Request(_bed.Reader, target));
             Assert.Equal((name, !reads && !name.Contains("Execute")), (name, answer.Text.Contains(Denied)));
         }
@@ -35,7 +41,7 @@ public sealed class RightsTests : IDisposable
         new[]
         {
             DynaCluster.Protocol.Api.Items.Descriptor, Admin.Descriptor, RegionAdmin.Descriptor, Access.Descriptor,
-            DynaCluster.Protocol.Backups.Descriptor,
+            DynaCluster.Protocol.Backups.Descriptor, CapacityAdmin.Descriptor,
         }.SelectMany(static service => service.Methods),
         method => Assert.Equal(Unsigned, _bed.Admit(_bed.Call(null, $"{method.Service.Name}/{method.Name}"))));
 
