@@ -122,7 +122,9 @@ internal sealed class RangeRead
                 break;
             }
 
-            if (isFirstPiece && (long)_response.ScannedBytes + _fetchedBytes > Limits.FirstPieceBytes)
+            // If at least half of the limit has been read, changing threads would cost more than it saves.
+            if (isFirstPiece && (long)_response.ScannedBytes + _fetchedBytes > Limits.FirstPieceBytes
+                && (_request.Limit == 0 || 2L * _response.Scanned < _request.Limit))
             {
                 _response.Rest = (cursor.Key.ToArray(), _fetchedBytes);
                 break;

@@ -101,7 +101,7 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
     /// <summary>Encoding a long page takes milliseconds, in which this thread should serve point reads.</summary>
     private Task WriteAsync<TTarget>(RangeReadDone done, AnswerWriter<TTarget, RangeReadDone> write, TTarget target)
     {
-        if (done.Page.ItemBytes > Limits.FirstPieceBytes)
+        if (done.Page.ItemBytes > 2 * Limits.FirstPieceBytes)
         {
             return WriteLongAsync(done, write, target);
         }
