@@ -63,7 +63,7 @@ internal sealed class ScalableTargets(RouterContext context)
                 + "table/NAME or table/NAME/index/NAME, with a dimension of the same type.");
     }
 
-    /// <summary>Whoever scales a table changes its units, so that needs UpdateTable too.</summary>
+    /// <summary>Scaling changes the capacity of a table, so the caller also needs UpdateTable.</summary>
     public IEnumerable<Demand> DemandsOf(string action, ScalingInput input)
     {
         TargetName? name = Parse(input);
