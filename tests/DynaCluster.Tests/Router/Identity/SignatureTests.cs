@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using DynaCluster.Protocol;
 using Microsoft.AspNetCore.Http;
@@ -144,6 +145,19 @@ public sealed class SignatureTests : IDisposable
             (told.Address, told.KeyId, told.Reason, told.Count));
     }
 
+    [Theory]
+    [InlineData("wJalrXUtnFEMIK7M", "wJal...")]
+    [InlineData("wJalrXUtnFEMIK7MDENG", "wJal...")]
+    [InlineData("wJalrXUtnFEMIK7MDENGbPxRfiCYEXAMPLEKEY12", "wJal...")]
+    [InlineData("wJalrXUt/nFEMIK7MDENG", "wJal...")]
+    [InlineData("AKIAIOSFODNN7EXAMPLE", "AKIAIOSFODNN7EXAMPLE")]
+    public async Task An_unknown_key_id_that_could_be_a_secret_is_reported_shortened(string sent, string reported)
+    {
+        using GateBed bed = new();
+        Assert.Equal(400, (await bed.SendAsync(bed.Request(bed.Writer with { KeyId = sent }))).Status);
+        Assert.Equal(reported, Assert.Single(bed.State.Refusals.Read()).KeyId);
+    }
+
     [Fact]
     public async Task Without_credentials_everybody_is_the_root()
     {
@@ -170,6 +184,8 @@ public sealed class SignatureTests : IDisposable
             }
 
             request.Headers[name] = text.ToString();
+            // Broken key ids are shortened, so their number alone would not reliably exceed the report's bound.
+            request.HttpContext.Connection.RemoteIpAddress = new IPAddress([10, 0, (byte)(i / 256), (byte)(i % 256)]);
             Assert.True((await _bed.SendAsync(request)).Status == 400, text.ToString());
         }
 
