@@ -28,7 +28,8 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
         => _service.BeginVerifyAsync(request, context.FindOrigin(), context.CancellationToken);
 
     public override Task<JobsResponse> BeginRestore(BeginRestoreRequest request, ServerCallContext context)
-        => _service.BeginRestoreAsync(request, context.FindOrigin(), context.CancellationToken);
+        => _service.BeginRestoreAsync(
+            request, context.FindOrigin(), context.FindTableCheck(), context.CancellationToken);
 
     public override Task<JobsResponse> ReplaceArchive(ReplaceArchiveRequest request, ServerCallContext context)
         => _service.ReplaceArchiveAsync(context.CancellationToken);
@@ -39,5 +40,5 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
 
     public override Task ReadArchive(
         ArchiveSelection request, IServerStreamWriter<ArchivePage> responseStream, ServerCallContext context)
-        => _service.ReadAsync(request, responseStream.WriteAsync, context.CancellationToken);
+        => _service.ReadAsync(request, responseStream.WriteAsync, context.FindTableCheck(), context.CancellationToken);
 }

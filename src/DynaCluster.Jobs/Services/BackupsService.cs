@@ -56,7 +56,8 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
     }
 
     public Task<JobsResponse> BeginRestoreAsync(
-        BeginRestoreRequest request, RequestOrigin? origin, CancellationToken token) => TryAsync(
+        BeginRestoreRequest request, RequestOrigin? origin, Action<string>? authorize,
+        CancellationToken token) => TryAsync(
         async () =>
         {
             if (request.TargetName.Length is < 3 or > Limits.TableNameLengthMax
@@ -65,7 +66,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                 throw new ApiException(ApiErrors.InvalidTableName);
             }
 
-            Job job = await SelectAsync(request.Source ?? new ArchiveSelection(), token);
+            Job job = await SelectAsync(request.Source ?? new ArchiveSelection(), authorize, token);
             job.Id = context.NewId(JobKind.Restore);
             job.Time = job.Source.IsLatest ? 0 : job.Time;
             job.Restore = new RestoreJob { TargetName = request.TargetName };
@@ -124,11 +125,12 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         static refusal => new ListLostClustersResponse { Refusal = refusal });
 
     /// <summary>No job pins the files. If they are deleted meanwhile, the last page names the missing one.</summary>
-    public async Task ReadAsync(ArchiveSelection selection, Func<ArchivePage, Task> send, CancellationToken token)
+    public async Task ReadAsync(
+        ArchiveSelection selection, Func<ArchivePage, Task> send, Action<string>? authorize, CancellationToken token)
         => await send(await TryAsync(
             async () =>
             {
-                Job job = await SelectAsync(selection, token);
+                Job job = await SelectAsync(selection, authorize, token);
                 ArchiveManifest manifest = (await sources.FindAsync(job, token)).Manifest;
                 ArchivePage page = new() { Table = job.Table };
                 page.ExpectedItems = manifest.Ranges.Sum(static range => range.Items);
@@ -201,7 +203,8 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
     }
 
     /// <summary>Returns a job with the table, time and source that a selection names.</summary>
-    private async Task<Job> SelectAsync(ArchiveSelection selection, CancellationToken token)
+    /// <param name="authorize">Is given the table's name if it comes from another timeline of this cluster.</param>
+    private async Task<Job> SelectAsync(ArchiveSelection selection, Action<string>? authorize, CancellationToken token)
     {
         if (selection.TimeMs < 0 || selection.TimeMs > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
         {
@@ -210,7 +213,13 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
 
         if (selection.Timeline.Length > 0)
         {
-            return await Lost.SelectAsync(selection, token);
+            Job lost = await Lost.SelectAsync(selection, token);
+            if (selection.Timeline.Split('/')[0] == context.Catalog.Current.Recovery.Timeline.Split('/')[0])
+            {
+                authorize?.Invoke(lost.Table.Name);
+            }
+
+            return lost;
         }
 
         // The query also brings this node's copy of the catalog up to date.

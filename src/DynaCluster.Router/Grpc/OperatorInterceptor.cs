@@ -54,6 +54,13 @@ public sealed class OperatorInterceptor(RouterContext router) : Interceptor
             }
 
             context.SetOrigin(access.Origin);
+            context.SetTableCheck(table =>
+            {
+                if (OperatorAuthorizer.AuthorizeArchived(table, access) is { } denied)
+                {
+                    throw ErrorStatus.Of(error = denied);
+                }
+            });
             T response = await serve();
             error = response is IMessage message ? OperatorAuthorizer.RefusalOf(message) : null;
             return response;

@@ -32,6 +32,11 @@ internal sealed class OperatorAuthorizer(RouterContext context)
             ? ApiErrors.Validation(reason)
             : null;
 
+    /// <summary>Applies the Deny statements on the table that a backup of an earlier timeline turns out to hold.
+    /// </summary>
+    public static ApiError? AuthorizeArchived(string table, RequestAccess access) => access.Authorize(
+        Demand.ToCopy(access.Permit.Actions[0].Name, table).Select(static one => one with { NeedsNoAllow = true }));
+
     /// <summary>Keys are a table's data, so a Deny of Scan hides them too. The keys of all tables need the permission
     /// on table/*, and no Deny on any of them.</summary>
     private IEnumerable<Demand> DemandsOf(HotKeysRequest request)
@@ -94,11 +99,8 @@ internal sealed class OperatorAuthorizer(RouterContext context)
             return Demand.ToCopy(action, named ?? "*").ToArray();
         }
 
-        // A backup that the catalog no longer lists could belong to any table.
-        IEnumerable<string> sources = named is not null ? [named]
-            : isOwn ? catalog.Tables.Select(static table => table.Definition.Name)
-            : [];
-        return sources.SelectMany(one => Demand.ToCopy(action, one))
+        // The service checks the table of a backup that the catalog does not list, when it has read the manifest.
+        return (named is null ? [] : Demand.ToCopy(action, named))
             .Select(static demand => demand with { NeedsNoAllow = true }).Prepend(new Demand(action, "*")).ToArray();
     }
 }

@@ -159,7 +159,15 @@ public sealed class ResourceTests(PolicyServer server)
         PolicyCaller user = await server.CreateUserAsync(Allow("*", "*"), Deny("*", table));
         await server.Admin.AllowedAsync("DeleteTable", Get(table));
         string withoutKind = $"{{{timeline},`backup`:{new JobId(backup.Id) { Kind = default }}}}";
-        foreach (string source in (string[])[ofBackup, withoutKind, $"{{{timeline},`tableName`:`{table}`}}"])
+        // The catalog does not list a backup of an earlier timeline, so only its manifest names the table.
+        string earlier = $"{backup.Directory.Split('/')[0]}/20200101000000-0000abcd";
+        JobId other = new(backup.Id) { CreatedAtMs = backup.Id.CreatedAtMs + 1 };
+        string copy = Directory.CreateDirectory(server.At($"data/archive/{earlier}/backups/{other.Name}")).FullName;
+        Array.ForEach(
+            Directory.GetFiles(server.At($"data/archive/{backup.Directory}")),
+            file => File.Copy(file, Path.Combine(copy, Path.GetFileName(file))));
+        string unlisted = $"{{`timeline`:`{earlier}`,`backup`:{other}}}";
+        foreach (string source in (string[])[ofBackup, withoutKind, unlisted, $"{{{timeline},`tableName`:`{table}`}}"])
         {
             Assert.True((await user.GrpcAsync("ReadArchive", source)).IsDenied, source);
             Assert.True((await user.GrpcAsync("BeginRestore", $"{{`source`:{source},`targetName`:`copy`}}")).IsDenied);

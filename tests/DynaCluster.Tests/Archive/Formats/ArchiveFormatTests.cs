@@ -100,7 +100,7 @@ public sealed class ArchiveFormatTests
                 Backup = isBackup ? Assert.Single(lost.Backups).Id : null,
             },
         };
-        JobsResponse response = await bed.Service.BeginRestoreAsync(request, null, default);
+        JobsResponse response = await bed.Service.BeginRestoreAsync(request, null, null, default);
         Assert.Equal("", response.Refusal);
         return new JobResponse { Job = response.Jobs[0] };
     }
