@@ -15,12 +15,13 @@ internal sealed class Coordinators(CatalogView catalog, TimeProvider time, Func<
 
     public bool LeadsCatalog => leadershipOf(0) is not null;
 
-    /// <returns>Null if this node does not lead the group.</returns>
+    /// <returns>Null if this node does not lead the group, or if an older node makes reports pause. The minutes of
+    /// such a pause are unknown, not idle.</returns>
     public CapacityCoordinator? Find(uint group)
     {
         lock (_lock)
         {
-            if (leadershipOf(group) is not { } leadership)
+            if (!catalog.Current.SupportsCapacity || leadershipOf(group) is not { } leadership)
             {
                 _groups.Remove(group);
                 return null;

@@ -16,7 +16,7 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
     /// <summary>A router that is silent for longer has paused or is cut off, and the others share its part.</summary>
     private const int GrantLifeMs = SlowReportMs + 300;
 
-    /// <summary>A new coordinator adopts a balance only from the reports that arrive so soon.</summary>
+    /// <summary>A new coordinator adopts a balance only from the reports that arrive so soon after the first.</summary>
     private const int TakeoverMs = 5_000;
     private const int RouterMemoryMs = 300_000;
 
@@ -24,11 +24,10 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
     private TokenBucket _tokens = new(limit.Rate, Limits.BurstSeconds, createdMs);
     private BucketLimit _limit = limit;
     private long _adoptedMs = long.MinValue;
+    private long? _firstReportMs;
     private long _charged;
 
     public MinuteLog Minutes { get; } = new();
-
-    public double Balance => _tokens.Balance;
 
     public void Advance(BucketLimit now, long nowMs)
     {
@@ -44,7 +43,7 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
     /// <summary>Continues from the newest balance that an earlier coordinator has told a router.</summary>
     public void Adopt(double balance, long toldMs, long nowMs)
     {
-        if (_limit.IsEnforced && toldMs > _adoptedMs && nowMs - createdMs <= TakeoverMs)
+        if (_limit.IsEnforced && toldMs > _adoptedMs && nowMs - (_firstReportMs ?? nowMs) <= TakeoverMs)
         {
             _adoptedMs = toldMs;
             _tokens.Balance = Math.Min(_limit.Burst, balance + (_limit.Rate * (nowMs - toldMs) / 1000)) - _charged;
@@ -54,6 +53,7 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
     /// <summary>Counts what a router has added to its totals. A late or repeated report adds nothing.</summary>
     public void Take(ulong process, BucketReport report, long nowMs, ref Minute minute)
     {
+        _firstReportMs ??= nowMs;
         if (!_routers.TryGetValue(process, out Router? router))
         {
             foreach (ulong gone in _routers.Where(one => nowMs - one.Value.SeenMs > RouterMemoryMs)

@@ -41,7 +41,7 @@ public sealed class RequestMonitor(TableMeters meters, HotKeyTracker keys)
         { IsSheddable: false } => null,
         GetRequest get => Admit(get.Target, 0, get.Key, isWrite: false),
         WriteRequest write => Admit(write.Target, 0, write.Key, isWrite: true),
-        RangeRequest range => Admit(range.Target, range.Index, range.Low, isWrite: false),
+        RangeRequest range => Admit(range.Target, range.Index, StartOf(range), isWrite: false),
         TransactRequest transaction => transaction.Actions
             .Select(one => one.IsThrottled ? null : Admit(one.Target, 0, one.Key, isWrite: true))
             .FirstOrDefault(static one => one is not null),
@@ -94,6 +94,8 @@ public sealed class RequestMonitor(TableMeters meters, HotKeyTracker keys)
         }
     }
 
+    private static ByteString StartOf(RangeRequest range) => range.After.IsEmpty ? range.Low : range.After;
+
     private static double ReadUnits(long bytes, bool isConsistent) => CapacityUnits.OfPage(bytes, isConsistent);
 
     private static double WriteUnits(WriteResponse written)
@@ -121,7 +123,7 @@ public sealed class RequestMonitor(TableMeters meters, HotKeyTracker keys)
     {
         if (meters.Find(range.Target.Table) is { } meter)
         {
-            Charge(meter, range.Index, range.Low, isWrite: false, units);
+            Charge(meter, range.Index, StartOf(range), isWrite: false, units);
             if (KeyCodec.HaveSameHash(range.Low.Span, range.High.Span)) // a Scan has no key
             {
                 keys.Note(meter, range.Index, range.Low.Memory, isWhole: false);

@@ -109,11 +109,14 @@ public sealed partial class ScheduleTimes
         };
     }
 
-    /// <summary>AWS counts weekdays from 1 for Sunday, and Cronos from 0. A step or an ordinal is no weekday.</summary>
+    /// <summary>AWS counts weekdays from 1 for Sunday, and Cronos from 0. A step or an ordinal is no weekday. A step
+    /// without an end gets Saturday as its end, because Cronos would go on to 7, which is Sunday again.</summary>
     private static string? TranslateWeekdays(string field)
         => field == "L" ? "6"
             : Weekday().Matches(field).All(static day => day.Value is [>= '1' and <= '7'])
-                ? Weekday().Replace(field, static day => ((char)(day.Value[0] - 1)).ToString())
+                ? string.Join(',', Weekday().Replace(field, static day => ((char)(day.Value[0] - 1)).ToString())
+                    .Split(',').Select(static part => part.Split('/') is [not "*" and var first, var step]
+                        && !first.Contains('-') ? $"{first}-6/{step}" : part))
                 : null;
 
     /// <returns>Ascending; null if the field is invalid.</returns>

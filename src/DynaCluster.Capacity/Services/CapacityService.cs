@@ -59,8 +59,9 @@ public sealed partial class CapacityService : CapacityAdmin.CapacityAdminBase
 
     public override async Task<HotKeysResponse> HotKeys(HotKeysRequest request, ServerCallContext context)
     {
+        CatalogSnapshot authorized = _context.Catalog.Current;
         string refusal = await CheckAsync(request.Table, context.CancellationToken);
-        CatalogSnapshot catalog = _context.Catalog.Current;
+        CatalogSnapshot catalog = request.Table.Length > 0 ? _context.Catalog.Current : authorized;
         refusal = refusal.Length > 0 ? refusal : Check(request, catalog.Find(request.Table)?.Definition);
         if (refusal.Length > 0)
         {

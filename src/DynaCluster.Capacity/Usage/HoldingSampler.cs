@@ -23,7 +23,11 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
     /// <param name="table">The name of the one table to sample, or empty for all.</param>
     public async Task SampleAsync(long untilMs, string table, CancellationToken token)
     {
-        Dictionary<uint, TableHoldings> backups = await ListBackupsAsync(table, token);
+        if (await ListBackupsAsync(table, token) is not { } backups)
+        {
+            return; // the next sample covers this one's time too
+        }
+
         TableDefinition[] tables =
         [
             .. context.Catalog.Current.Tables.Select(static one => one.Definition)
@@ -106,13 +110,15 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
         return sample;
     }
 
-    /// <returns>For each table that has backups, the sample that is right if the table has been deleted.</returns>
-    private async Task<Dictionary<uint, TableHoldings>> ListBackupsAsync(string table, CancellationToken token)
+    /// <returns>For each table that has backups, the sample that is right if the table has been deleted. Null if
+    /// the catalog did not answer.</returns>
+    private async Task<Dictionary<uint, TableHoldings>?> ListBackupsAsync(string table, CancellationToken token)
     {
         Dictionary<uint, TableHoldings> tables = [];
         JobQuery query = new() { Id = new JobId { Kind = JobKind.Backup }, Limit = int.MaxValue, TableName = table };
-        while (await context.AskAsync(
-            new JobRequest { Query = query }, token) is { Error: null, Value.Jobs: [_, ..] jobs })
+        Outcome<JobResponse> page;
+        while ((page = await context.AskAsync(new JobRequest { Query = query }, token))
+            is { Error: null, Value.Jobs: [_, ..] jobs })
         {
             foreach (Job job in jobs.Where(static one => one.Phase == JobPhase.Completed))
             {
@@ -130,6 +136,6 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
             query = new JobQuery(query) { Id = jobs[^1].Id };
         }
 
-        return tables;
+        return page.Error is null ? tables : null;
     }
 }

@@ -53,6 +53,10 @@ public static partial class ApiErrors
         $"Not every node supports policies, groups, roles and networks. Either start node {string.Join(", ", nodes)} "
         + "with this version and without --hold-level, or remove it.");
 
+    public static ApiError NodesLackActions(IEnumerable<ulong> nodes) => Validation(
+        $"The policy names an action that not every node supports. Either start node {string.Join(", ", nodes)} with "
+        + "this version and without --hold-level, or leave the new action out.");
+
     /// <param name="kind">Such as user or role.</param>
     public static ApiError AccessRecordMissing(string kind, string name) => ResourceNotFound(
         $"There is no such {kind}: {name}. `dyna {(kind == "policy" ? "policie" : kind)}s list` shows all of them.");

@@ -1,14 +1,18 @@
 namespace DynaCluster.Model.Flows;
 
 /// <summary>Base class for a background loop that runs from its start until its owner stops it.</summary>
-/// <param name="failed">Called with the exception that ended the loop, which would otherwise stop unnoticed.</param>
-public abstract class BackgroundTask(Action<Exception> failed) : IAsyncDisposable
+public abstract class BackgroundTask : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
+    private readonly Action<Exception> _failed;
     private Task _running = Task.CompletedTask;
 
-    /// <summary>Ends what the duty waits for.</summary>
-    protected CancellationToken Stopping => _stop.Token;
+    /// <param name="failed">Called with the exception that ended the loop, which would otherwise stop unnoticed.
+    /// </param>
+    protected BackgroundTask(Action<Exception> failed) => (_failed, Stopping) = (failed, _stop.Token);
+
+    /// <summary>Ends what the task waits for. It stays usable after disposal, for callers that arrive late.</summary>
+    protected CancellationToken Stopping { get; }
 
     public void Start() => _running = RunAsync();
 
@@ -40,7 +44,7 @@ public abstract class BackgroundTask(Action<Exception> failed) : IAsyncDisposabl
         }
         catch (Exception fault)
         {
-            failed(fault);
+            _failed(fault);
         }
     }
 }

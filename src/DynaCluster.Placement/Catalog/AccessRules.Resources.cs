@@ -96,9 +96,9 @@ public sealed partial class AccessRules
     private ApiError? PutResourcePolicy(AccessKind kind, string name, string arn, string text)
     {
         Outcome<PolicyDocument> document = ParseResourcePolicy(text, arn);
-        if (document.Error is not null)
+        if ((document.Error ?? CheckActions(document.Value)) is { } invalid)
         {
-            return document.Error;
+            return invalid;
         }
 
         AccessRecord? before = FindStored(kind, name);

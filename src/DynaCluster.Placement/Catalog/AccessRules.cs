@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Policies.Documents;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 
@@ -98,7 +99,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
     {
         ApiError? error = AccessRecordEdits.Remove(record, removed);
         AccessRecordEdits.Add(record, given);
-        error ??= AccessRecordChecks.Check(record);
+        error ??= AccessRecordChecks.Check(record) ?? CheckActions(given);
         if (error is null && record.Kind == AccessKind.Role && given.Document.Length > 0)
         {
             error = ResolveTrust(record);
@@ -123,10 +124,22 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
                 ? ApiErrors.Validation($"{record.Name} has an invalid id. Export the identities again.")
                 : null)
             ?? AccessRecordChecks.Check(record)
+            ?? CheckActions(record)
             ?? Put(record)
             ?? change.Keys.Select(key => AddKey(new AddKeyChange { User = record.Name, Key = key }))
                 .FirstOrDefault(static error => error is not null);
     }
+
+    /// <param name="record">Its documents are valid.</param>
+    private ApiError? CheckActions(AccessRecord record) => AccessRecordChecks.DocumentsOf(record)
+        .Select(one => CheckActions(PolicyDocument.Parse(one.Text, one.Kind)))
+        .FirstOrDefault(static error => error is not null);
+
+    private ApiError? CheckActions(PolicyDocument document)
+        => edit.ReadNodes().Where(node => !node.Reaches(document.Level)).Select(static node => node.Id).Order()
+            .ToArray() is { Length: > 0 } behind
+            ? ApiErrors.NodesLackActions(behind)
+            : null;
 
     private ApiError? Delete(AccessRecord record)
     {

@@ -41,6 +41,10 @@ public sealed class PolicyDocument
     /// <summary>Parts of the policy that are valid, but probably do not do what their author expects.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
+    /// <summary>Versions below this feature level cannot compile the policy, and treat it as a Deny of everything.
+    /// </summary>
+    public uint Level { get; internal init; }
+
     public IEnumerable<PrincipalName> Principals => Statements.SelectMany(static statement => statement.Principals);
 
     /// <exception cref="PolicyException">The document is invalid, or uses something that is not supported.</exception>

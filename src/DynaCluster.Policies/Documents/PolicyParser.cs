@@ -25,6 +25,7 @@ internal sealed class PolicyParser(PolicyKind kind)
 
     private readonly List<string> _warnings = [];
     private bool _hasVariables;
+    private uint _level;
 
     public PolicyDocument Parse(PolicyNode root)
     {
@@ -49,7 +50,7 @@ internal sealed class PolicyParser(PolicyKind kind)
                 .Select(advice => $"Statement {statements[^1].Label}: {advice}"));
         }
 
-        return new PolicyDocument(statements) { Warnings = _warnings };
+        return new PolicyDocument(statements) { Warnings = _warnings, Level = _level };
     }
 
     private static PolicyNode Required(PolicyNode owner, string name)
@@ -147,6 +148,7 @@ internal sealed class PolicyParser(PolicyKind kind)
             listed.UnionWith(found);
             if (found.Length > 0)
             {
+                _level = Math.Max(_level, found.Min(static action => action.Level));
                 continue;
             }
 

@@ -25,12 +25,11 @@ public sealed class PolicyAction
         """;
 
     private const string OperatorNames = """
-        AcceptInvitation AddRegion ArchiveStatus AuthReport BeginLoad BeginRestore BeginVerify CancelJob CapacityStatus
-        ChangeAccess CheckAccess ClusterStatus CreateKey DeleteKey DescribeLoad DisableKey EnableKey ExportIdentities
-        HeatMap HotKeys ImportIdentities InviteRegion ListAccess ListJobs ListKeys ListLostClusters ListTransactions
-        Load MetricHistory NoteLoad ReadArchive RegionStatus ReleaseTransaction RemoveNode RemoveRegion ReplaceArchive
-        RequireCredentials RotateKeyring ServerReflectionInfo SetSchedule SetThroughputMode TransferLeadership Usage
-        VerifyGroup VerifyTable
+        AcceptInvitation AddRegion ArchiveStatus AuthReport BeginLoad BeginRestore BeginVerify CancelJob ChangeAccess
+        CheckAccess ClusterStatus CreateKey DeleteKey DescribeLoad DisableKey EnableKey ExportIdentities
+        ImportIdentities InviteRegion ListAccess ListJobs ListKeys ListLostClusters ListTransactions Load MetricHistory
+        NoteLoad ReadArchive RegionStatus ReleaseTransaction RemoveNode RemoveRegion ReplaceArchive RequireCredentials
+        RotateKeyring ServerReflectionInfo SetSchedule TransferLeadership VerifyGroup VerifyTable
         """;
 
     private const string ScalingNames = """
@@ -39,12 +38,13 @@ public sealed class PolicyAction
         PutScheduledAction RegisterScalableTarget TagResource UntagResource
         """;
 
-    private static readonly FrozenDictionary<string, PolicyAction> s_byName = new[]
+    private static readonly FrozenDictionary<string, PolicyAction> s_byName = new (string Id, string All, uint Level)[]
     {
-        ("dynamodb", DynamoDbNames), ("dynacluster", OperatorNames), ("s3", "GetObject ListBucket PutObject"),
-        ("sts", "AssumeRole TagSession"), ("application-autoscaling", ScalingNames),
-    }.SelectMany(static service => service.Item2.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
-        .Select(name => new PolicyAction(service.Item1, name)))
+        ("dynamodb", DynamoDbNames, 0), ("dynacluster", OperatorNames, 0), ("s3", "GetObject ListBucket PutObject", 0),
+        ("sts", "AssumeRole TagSession", 0), ("application-autoscaling", ScalingNames, 0),
+        ("dynacluster", "CapacityStatus HeatMap HotKeys SetThroughputMode Usage", 7),
+    }.SelectMany(static service => service.All.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
+            .Select(name => new PolicyAction(service.Id, name) { Level = service.Level }))
         .ToFrozenDictionary(static action => action.Name, StringComparer.OrdinalIgnoreCase);
 
     private PolicyAction(string service, string name) => (Service, Name) = (service, $"{service}:{name}");
@@ -55,6 +55,9 @@ public sealed class PolicyAction
 
     /// <summary>With its service, as in dynamodb:PutItem.</summary>
     public string Name { get; }
+
+    /// <summary>Versions below this feature level cannot compile a policy that names the action.</summary>
+    public uint Level { get; private init; }
 
     /// <summary>Ignores case. Returns null if there is no such action.</summary>
     public static PolicyAction? Find(string name) => s_byName.GetValueOrDefault(name);

@@ -25,16 +25,19 @@ internal sealed class ImportJobs(RouterContext context)
     /// <summary>Beginning an import again returns its table, so the guard applies here too.</summary>
     public Task<Outcome<ImportJob>> BeginAsync(
         TableDefinition draft, ImportJob job, RequestAccess access, CancellationToken token)
-        => draft.Stream is not null || draft.DeletionProtection
-            ? Task.FromResult<Outcome<ImportJob>>(ApiErrors.LoadMalformed)
-            : ChangeAsync(
-                new CatalogRequest
-                {
-                    BeginImport = new() { Draft = draft, Job = job },
-                    Guard = access.GuardOf(draft.Name),
-                    Origin = access.Origin,
-                },
-                token);
+    {
+        CatalogRequest change = new()
+        {
+            BeginImport = new() { Draft = draft, Job = job },
+            Guard = access.GuardOf(draft.Name),
+            Origin = access.Origin,
+        };
+        return (draft.Stream is not null || draft.DeletionProtection
+            ? ApiErrors.LoadMalformed
+            : context.CheckSupport(change)) is { } error
+            ? Task.FromResult<Outcome<ImportJob>>(error)
+            : ChangeAsync(change, token);
+    }
 
     public Task<Outcome<ImportJob>> NoteAsync(ImportNote note, CancellationToken token)
         => ChangeAsync(new CatalogRequest { NoteImport = note }, token);

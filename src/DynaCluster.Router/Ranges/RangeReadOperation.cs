@@ -98,10 +98,11 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
         return null;
     }
 
-    /// <summary>Encoding a long page takes milliseconds, in which this thread should serve point reads.</summary>
+    /// <summary>Encoding a long page takes milliseconds, in which this thread should serve point reads. A page
+    /// waits only if the memory budget has room for it.</summary>
     private Task WriteAsync<TTarget>(RangeReadDone done, AnswerWriter<TTarget, RangeReadDone> write, TTarget target)
     {
-        if (done.Page.ItemBytes > 2 * Limits.FirstPieceBytes)
+        if (done.Page.ItemBytes > 2 * Limits.FirstPieceBytes && Context.Router.Memory.TryTake(done.Page.ItemBytes))
         {
             return WriteLongAsync(done, write, target);
         }
@@ -114,6 +115,7 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
         RangeReadDone done, AnswerWriter<TTarget, RangeReadDone> write, TTarget target)
         => Context.Router.LargeReads.RunAsync(done.Call.Table.Id, () =>
         {
+            Context.Router.Memory.Return(done.Page.ItemBytes); // the response takes its own share
             write(target, done);
             return true;
         });

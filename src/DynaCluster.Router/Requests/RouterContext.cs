@@ -65,7 +65,17 @@ public sealed class RouterContext
         RequestAccess access, string name, CatalogRequest change, CancellationToken token)
     {
         (change.Guard, change.Origin) = (change.CreateTable is null ? access.GuardOf(name) : null, access.Origin);
-        return Partitions.ChangeTableAsync(name, change, token);
+        return CheckSupport(change) is { } error ? new(error) : Partitions.ChangeTableAsync(name, change, token);
+    }
+
+    /// <summary>Rejects the settings that an older leader of the catalog would store without applying them.</summary>
+    internal ApiError? CheckSupport(CatalogRequest change)
+    {
+        TableDefinition? draft = change.CreateTable?.Draft ?? change.BeginImport?.Draft;
+        return !Catalog.Current.SupportsCapacity
+            && (draft?.Tags ?? change.TagTable?.Tags ?? []).Any(static tag => CapacityTags.Includes(tag.Key))
+            ? ApiErrors.NodesKnowNoCapacity
+            : null;
     }
 
     /// <summary>Changes a table's capacity settings, which an older leader of the catalog would not understand.

@@ -190,7 +190,7 @@ public sealed class ThrottlingTests(SharedServer shared)
     }
 
     [Fact]
-    public async Task A_throttled_request_costs_nothing_and_a_failed_condition_is_charged()
+    public async Task HazardK13_A_throttled_request_costs_nothing_and_a_failed_condition_is_charged()
     {
         using CapacityTable table = await CreateAsync(Endpoint);
         using CapacityOperator admin = new(shared.Server.Grpc);

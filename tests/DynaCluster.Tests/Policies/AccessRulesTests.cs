@@ -315,6 +315,25 @@ public sealed class AccessRulesTests
         Assert.Null(_bed.Apply(AccessAction.Create, records));
     }
 
+    [Theory]
+    [InlineData("dynacluster:HotKeys", true)]
+    [InlineData("dynacluster:H*", true)]
+    [InlineData("dynacluster:*", false)]
+    [InlineData("application-autoscaling:PutScalingPolicy", false)]
+    public void HazardS02_A_policy_that_an_older_node_cannot_compile_waits_for_the_upgrade(string action, bool waits)
+    {
+        AccessRecord policy =
+            Policy("p", $$$"""{"Statement":{"Effect":"Deny","Action":"{{{action}}}","Resource":"*"}}""");
+        if (waits)
+        {
+            AssertFails("start node 1", _bed.Apply(AccessAction.Create, policy));
+            AssertFails("start node 1", _bed.Apply(AccessAction.Import, policy));
+            Assert.Null(_bed.Register(1, NodeDefinition.CapacityLevel));
+        }
+
+        Assert.Null(_bed.Apply(AccessAction.Create, policy));
+    }
+
     [Fact]
     public void HazardS02_After_the_first_record_an_older_node_is_rejected_even_if_the_record_is_deleted()
     {
