@@ -21,6 +21,7 @@ usage: ./dev bench NAME [options]
   metering  The cost of counting and admitting a GetItem. Needs wrk.
   overload  Five times the load that three nodes can serve, and its effect on a quiet table.
   auth      The cost of signatures, TLS and policies for GetItem. Needs wrk.
+  encryption  The cost of encryption at rest for GetItem, PutItem, Query and Scan. Needs wrk.
   trace     The cost of tracing for GetItem, off and on. Needs wrk.
   rest      Time to the first response, and memory when idle. The targets are for the native server.
   starts    Start-up time of an empty test database compared with dynalite and moto. Needs node.

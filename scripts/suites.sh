@@ -22,6 +22,8 @@ Use from outside
   tutorials           The commands of the README and the tutorials, as written. Needs the AWS CLI and user namespaces.
   migration           dyna copy under random faults, kills and long breaks.
   backups             Backups, restores and exports under kills and archive faults, also with S3. Installs SeaweedFS.
+  encryption          Conformance and chaos with a master key, and kill -9 during conversions and rotations. The optional
+                      argument is the minutes of chaos (0.5).
   samples             The sample applications against a new server.
   clients             The AWS CLI, SDKs and object mappers of other languages. Needs node, boto3, the AWS CLI
                       and Chromium.
@@ -155,6 +157,15 @@ suite_backups() {
       { echo "could not install seaweedfs from conda-forge" >&2; return 75; }
   fi
   PATH=$PATH:$seaweed/bin run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=backups
+}
+
+suite_encryption() {
+  local key
+  key=$(od -An -N32 -tx1 /dev/urandom | tr -d ' \n')
+  run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=encryption
+  export DYNACLUSTER_MASTER_KEY=env:TEST_MASTER_KEY TEST_MASTER_KEY=$key
+  suite_conformance
+  chaos --minutes "${1:-0.5}" --seed 1
 }
 
 suite_samples() {

@@ -39,6 +39,14 @@ Command metering = new("metering", "Measure the cost of counting and admitting a
 metering.SetAction(async (parsed, _) => Exit(parsed,
     await MeteringCost.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds))));
 
+Option<int> stored = new("--items") { Description = "Items of 1 KB in each table.", DefaultValueFactory = _ => 50_000 };
+Command encryption = new("encryption", "Compare an encrypted server's CPU time per operation with a plain one's.")
+{
+    stored, pairs, seconds,
+};
+encryption.SetAction(async (parsed, _) => Exit(parsed,
+    await EncryptionCost.RunAsync(parsed.GetValue(stored), parsed.GetValue(pairs), parsed.GetValue(seconds))));
+
 Command overload = new("overload", "Apply five times the load that three nodes can serve.") { seconds };
 overload.SetAction(async (parsed, _) => Exit(parsed, await OverloadTrial.RunAsync(parsed.GetValue(seconds))));
 
@@ -223,7 +231,7 @@ logNode.SetAction((parsed, _) => new LogNode(
 
 RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared with a baseline or a target.")
 {
-    unjudged, authBench, traceBench, importBench, metering, overload,
+    unjudged, authBench, traceBench, importBench, metering, overload, encryption,
     compare, idle, starts, amplify, soak, large, ladder, links, linkNode, logBench, logNode, clusterBench,
     clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog,
     DiskCommand.Create(pairs, seconds, Exit, GraphFile),

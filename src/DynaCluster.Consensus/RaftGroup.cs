@@ -161,6 +161,9 @@ public sealed partial class RaftGroup : IReplicatedLog
         await _log.DisposeAsync();
     }
 
+    /// <inheritdoc cref="GroupLog.TryHold"/>
+    public IDisposable? TryHold(long first) => Log.TryHold(first);
+
     /// <summary>As a learner: fetches once from the node of the replica that is thought to lead.</summary>
     /// <inheritdoc cref="LogCatchUp.StepAsync"/>
     public Task<(CatchUpOutcome Outcome, long Lag)> CatchUpAsync(SnapshotClient leader, CancellationToken token)

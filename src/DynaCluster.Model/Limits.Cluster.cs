@@ -2,6 +2,9 @@ namespace DynaCluster.Model;
 
 public static partial class Limits
 {
+    /// <summary>The current master key and the one that it replaces.</summary>
+    public const int MasterKeysMax = 2;
+
     /// <summary>Nodes of one cluster that are not removed.</summary>
     public const int NodesMax = 100;
 

@@ -18,6 +18,7 @@ public static class FeatureLevels
         (NodeDefinition.RecoveryLevel, "backups and point-in-time recovery"),
         (NodeDefinition.PoliciesLevel, "policies, groups, roles and networks"),
         (NodeDefinition.CapacityLevel, "capacity limits, auto scaling and usage records"),
+        (NodeDefinition.EncryptionLevel, "encryption at rest"),
     ];
 
     /// <summary>The level that this version supports.</summary>

@@ -21,6 +21,9 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that enforce capacity, scale tables and record usage.</summary>
     public const uint CapacityLevel = 7;
 
+    /// <summary>The level of versions that encrypt their files.</summary>
+    public const uint EncryptionLevel = 8;
+
     /// <summary>Whether the cluster can do something because of this node: also one that is away comes back.</summary>
     public bool Reaches(uint level) => State == NodeState.Removed || Level >= level;
 }

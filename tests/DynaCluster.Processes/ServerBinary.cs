@@ -21,12 +21,17 @@ public static class ServerBinary
         Root, "artifacts", "mutations", "bin", "DynaCluster.Server", "Release", "net10.0", "dynacluster");
 
     /// <summary>How a process with the server in its command is started: without variables of the tests, since the
-    /// server refuses those of DYNA_ that it does not know.</summary>
+    /// server refuses those of DYNA_ that it does not know. DYNACLUSTER_MASTER_KEY encrypts every server.</summary>
     public static ProcessStartInfo Start(string[] command)
     {
         ProcessStartInfo start = new(command[0], command[1..]) { WorkingDirectory = System.IO.Path.GetTempPath() };
         string[] names = [.. start.Environment.Keys.Where(n => n.StartsWith("DYNA_", StringComparison.Ordinal))];
         Array.ForEach(names, name => start.Environment.Remove(name));
+        if (Environment.GetEnvironmentVariable("DYNACLUSTER_MASTER_KEY") is { Length: > 0 } source)
+        {
+            start.Environment["DYNA_MASTER_KEY"] = source;
+        }
+
         return start;
     }
 

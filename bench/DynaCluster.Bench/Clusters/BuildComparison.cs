@@ -94,7 +94,8 @@ internal sealed class BuildComparison(string? other, int groups, int pairs, int 
         return new Side($"{workload}, {build}", s => Wrk.RunAsync(trio.Target, load, s));
     }
 
-    private async Task<bool> CompareAsync(string workload, List<Side> sides, double bar)
+    /// <param name="sides">The baseline, then what is judged.</param>
+    public async Task<bool> CompareAsync(string workload, List<Side> sides, double bar)
     {
         await WarmAsync(sides);
         List<Cost[]> costs = [];
@@ -105,8 +106,8 @@ internal sealed class BuildComparison(string? other, int groups, int pairs, int 
 
         double[] cpu = [.. costs.Select(static c => c[^1].CpuMicroseconds / c[0].CpuMicroseconds)];
         double[] rates = [.. costs.Select(static c => c[^1].OperationsPerSecond / c[0].OperationsPerSecond)];
-        bool isMet = other is null || ClusterComparison.Median(cpu) <= bar;
-        string verdict = other is null ? "    " : isMet ? "pass" : "FAIL";
+        bool isMet = sides.Count == 1 || ClusterComparison.Median(cpu) <= bar;
+        string verdict = sides.Count == 1 ? "    " : isMet ? "pass" : "FAIL";
         double before = ClusterComparison.Median(costs.Select(static c => c[0].CpuMicroseconds));
         double after = ClusterComparison.Median(costs.Select(static c => c[^1].CpuMicroseconds));
         Console.WriteLine(string.Create(CultureInfo.InvariantCulture,

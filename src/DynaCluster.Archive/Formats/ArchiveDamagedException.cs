@@ -10,6 +10,10 @@ public sealed class ArchiveDamagedException(string message) : Exception(message)
     public static ArchiveDamagedException Damaged(string file)
         => new($"The archive file {file} is damaged. Replace it from a copy of the archive, or use another backup.");
 
+    public static ArchiveDamagedException Plain(string file)
+        => new($"The archive file {file} is not encrypted, so anybody could have written it. If you trust it, start "
+            + "the nodes with --allow-plain-archive. Otherwise use another backup.");
+
     /// <summary>Throws unless this version understands a file that names this minimum reader.</summary>
     public static void CheckReader(uint minimumReader, string file)
     {

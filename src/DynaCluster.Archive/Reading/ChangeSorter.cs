@@ -1,4 +1,5 @@
 using DynaCluster.Archive.Formats;
+using DynaCluster.Model.Encryption;
 
 namespace DynaCluster.Archive.Reading;
 
@@ -24,6 +25,7 @@ internal sealed class ChangeSorter(SortSpace space, Func<ArchiveRecord, ArchiveR
 
     private readonly List<ArchiveRecord> _run = [];
     private readonly List<(long Start, long End)> _spilled = [];
+    private readonly GcmCipher? _cipher = space.IsEncrypted ? new GcmCipher(GcmCipher.NewKey()) : null;
     private Stream? _scratch;
     private long _bytes;
 
@@ -111,7 +113,15 @@ internal sealed class ChangeSorter(SortSpace space, Func<ArchiveRecord, ArchiveR
 
         _scratch ??= space.OpenScratch();
         long start = _scratch.Position;
-        _scratch.Write(blocks.Flush().Span);
+        for (ReadOnlySpan<byte> rest = blocks.Flush().Span; !rest.IsEmpty;)
+        {
+            ReadOnlySpan<byte> block = rest[..Blocks.LengthOf(rest, ScratchName)];
+            ReadOnlySpan<byte> stored = _cipher is null ? block : _cipher.Encrypt(block, []);
+            _scratch.Write(BitConverter.GetBytes(stored.Length));
+            _scratch.Write(stored);
+            rest = rest[block.Length..];
+        }
+
         _spilled.Add((start, _scratch.Position));
         _run.Clear();
         _bytes = 0;
@@ -121,8 +131,11 @@ internal sealed class ChangeSorter(SortSpace space, Func<ArchiveRecord, ArchiveR
     {
         for (long at = run.Start; at < run.End;)
         {
-            byte[] block = ReadScratch(at, Blocks.LengthOf(ReadScratch(at, Blocks.HeaderBytes), ScratchName));
-            at += block.Length;
+            byte[] stored = ReadScratch(at + sizeof(int), BitConverter.ToInt32(ReadScratch(at, sizeof(int))));
+            at += sizeof(int) + stored.Length;
+            byte[] block = _cipher is null
+                ? stored
+                : _cipher.Decrypt(stored, []) ?? throw ArchiveDamagedException.Damaged(ScratchName);
             foreach (ArchiveRecord change in Blocks.Records(block, ScratchName).ToArray()) // frees the decompressor
             {
                 yield return change;
@@ -144,6 +157,9 @@ internal sealed class ChangeSorter(SortSpace space, Func<ArchiveRecord, ArchiveR
 public sealed record SortSpace(Func<Stream> OpenScratch)
 {
     public Func<bool> IsDiskLow { get; init; } = static () => false;
+
+    /// <summary>Each scratch file is encrypted with a key that exists only in memory.</summary>
+    public bool IsEncrypted { get; init; }
 
     public long RunBytes { get; init; } = 16 * 1024 * 1024;
 }

@@ -44,6 +44,20 @@ public static class ObjectStores
         this IObjectStore store, string directory, CancellationToken token)
         => [.. (await store.ListAsync(directory, token)).Where(IsDirectory).Select(static name => name[..^1])];
 
+    /// <summary>Lists the paths of all files below a directory.</summary>
+    public static async Task<List<string>> ListAllAsync(
+        this IObjectStore store, string directory, CancellationToken token)
+    {
+        List<string> files = [];
+        foreach (string name in await store.ListAsync(directory, token))
+        {
+            string path = directory.Length == 0 ? name : $"{directory}/{name}";
+            files.AddRange(IsDirectory(name) ? await store.ListAllAsync(path[..^1], token) : [path]);
+        }
+
+        return files;
+    }
+
     /// <summary>Deletes the files in a directory. Manifests go first, so that no incomplete backup is listed.</summary>
     public static async Task DeleteFilesAsync(this IObjectStore store, string directory, CancellationToken token)
     {

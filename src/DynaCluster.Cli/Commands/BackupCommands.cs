@@ -19,7 +19,7 @@ internal sealed class BackupCommands(CliContext context)
     public Command Create() => new("backup", "Back up and restore tables, and manage point-in-time recovery.")
     {
         CreateBackup(), List(), Show(), Delete(), new RestoreCommand(context).Create(), Protect(), Schedule(), Status(),
-        Verify(), Cancel(), ReplaceArchive(),
+        new VerifyBackupCommand(context).Create(), Cancel(), ReplaceArchive(),
     };
 
     private static async Task<int> CancelAsync(
@@ -260,36 +260,6 @@ internal sealed class BackupCommands(CliContext context)
                 return action.Print(
                     parsed, BackupView.StatusJson(status, failed), BackupView.Status(status, failed, context.Time));
             });
-    }
-
-    private Command Verify()
-    {
-        BackupAction action = new(context);
-        Argument<string?> backup = new("BACKUP") { Description = _backup.Description, Arity = ArgumentArity.ZeroOrOne };
-        Option<string?> live = Arguments.Text(
-            "--live", "TABLE", "Compare this table with what point-in-time recovery would restore for the same time.");
-        Command command = new("verify", "Read a backup as a restore would, or compare a table with the archive.")
-        {
-            backup, live, action.NoWait, action.Json,
-        };
-        Arguments.Require(command, has => has(backup) != has(live), "Specify either a BACKUP or --live TABLE.");
-        return action.Bind(command, async (parsed, session, token) =>
-        {
-            BeginVerifyRequest request = parsed.GetValue(backup) is { } text
-                ? new() { Backup = (await session.FindAvailableAsync(text, null, token)).Id }
-                : new() { LiveTable = parsed.GetValue(live) };
-            Job job = await session.Admin.BeginVerifyAsync(request, token);
-            if (job.BaseCopy is { Compares: false })
-            {
-                throw new CliException($"The archive has no copy of {job.Table.Name} to compare yet. Retry when "
-                    + "`dyna backup status` shows that the first base copy is complete.");
-            }
-
-            job = await action.FollowAsync(parsed, session, job, token);
-            return action.PrintJob(parsed, session, job, job.BaseCopy is null
-                ? $"The backup is intact and has {job.Items:N0} items."
-                : $"The archive matches {job.Table.Name} as of {JobView.Time(JobView.TimeMs(job))}.");
-        });
     }
 
     private Command ReplaceArchive()

@@ -52,6 +52,7 @@ internal sealed class DynaCommand
             new NetworkCommands(context).Create(),
             new AccessCommands(context).CreateAuth(),
             new AccessCommands(context).CreateKeyring(),
+            new EncryptionCommands(context).Create(),
             new CertificateCommands(context).Create(),
             LabCommands.Create(context),
         };
@@ -96,7 +97,7 @@ internal sealed class DynaCommand
             _context.Errors.WriteLine("dyna: " + (
                 e is CliException or AdminException or IOException or UnauthorizedAccessException
                     or InvalidDataException or System.Security.Cryptography.CryptographicException
-                    or Files.InputException or Client.Errors.DynaException
+                    or Model.Encryption.MasterKeyException or Files.InputException or Client.Errors.DynaException
                     ? string.Join('\n', e.Message.Split(Environment.NewLine).Select(Views.Terminal.Plain))
                     : $"{e.GetType().Name}: {e.Message}"));
             return CliExitCodes.Failed;
@@ -191,7 +192,8 @@ internal static class CliExitCodes
     public const int Failed = 1;
     public const int Usage = 2;
 
-    /// <summary>Of verify: not everything could be compared. Of usage: a region is missing.</summary>
+    /// <summary>Of verify: not everything could be compared. Of usage: a region is missing. Of encryption status
+    /// --check: not everything is encrypted.</summary>
     public const int Incomplete = 3;
 
     /// <summary>Of status --check: something cannot be written.</summary>

@@ -33,6 +33,7 @@ internal sealed class RestoreCommand(CliContext context)
         "--all",
         "Restore all tables of --cluster with all their settings, including TTL. Tables with point-in-time recovery "
         + "are restored as of one common time, and the others from their newest backups that are not later than --at. "
+        + "From an encrypted archive, the users, access keys, groups, roles, policies and networks are restored too. "
         + "To resume after an interruption, run the same command again.");
 
     public Command Create()

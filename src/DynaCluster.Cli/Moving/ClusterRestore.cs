@@ -19,6 +19,7 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
     /// <exception cref="CliException">Some tables could not be restored; the others have been.</exception>
     public async Task RunAsync(long requestedMs, bool allowsInexact, CancellationToken token)
     {
+        bool hasIdentities = cluster.HasIdentities && await RestoreIdentitiesAsync(token);
         Dictionary<string, Job?> existing = await FindExistingAsync(token);
         RestorePlan plan = new(cluster, requestedMs, existing.Values.OfType<Job>());
         cluster.Problems.ToList().ForEach(problem => session.Progress.Say($"Warning: {problem}"));
@@ -58,10 +59,31 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
                 Environment.NewLine, [.. _failures, "To retry these tables, run the same command again."]));
         }
 
-        if (restored == 0)
+        if (restored == 0 && (!hasIdentities || cluster.Tables.Count > 0))
         {
             throw new CliException("The archive has no table of this cluster to restore for that time. "
                 + "`dyna backup list --lost` shows the restorable times and the backups.");
+        }
+    }
+
+    /// <returns>Whether they were restored. The tables are restored in either case.</returns>
+    private async Task<bool> RestoreIdentitiesAsync(CancellationToken token)
+    {
+        try
+        {
+            RestoreIdentitiesResponse done = await session.Admin.RestoreIdentitiesAsync(cluster.Timeline, token);
+            Print($"Restored the identities: {done.Users} users with {done.Keys} access keys.");
+            done.SkippedUsers.ToList().ForEach(
+                name => Print($"The user {name} was not restored, because this cluster has another one of that name."));
+
+            // Fewer principals of the resource policies are missing now.
+            cluster = BackupNames.FindCluster(await session.Admin.ListLostClustersAsync(token), cluster.Timeline);
+            return true;
+        }
+        catch (AdminException e)
+        {
+            _failures.Add($"The identities were not restored: {e.Message}");
+            return false;
         }
     }
 

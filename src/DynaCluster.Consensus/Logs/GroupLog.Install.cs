@@ -79,6 +79,24 @@ public sealed partial class GroupLog
         FailPoints.Reach(FailPoint.SnapshotSwitchedBeforeSweep);
     }
 
+    /// <summary>Makes a copy of the group's own state the current one, while the group is not open. The log stays as it
+    /// is, and the entries after the copy are applied again, as after a crash.</summary>
+    /// <param name="applied">The last entry that the copy has applied.</param>
+    /// <param name="folder">Name of the folder, whose files are durable already.</param>
+    /// <returns>False if some of those entries are gone. Nothing has changed then.</returns>
+    public static async ValueTask<bool> TrySwitchFolderAsync(NodeLog node, uint group, long applied, string folder)
+    {
+        await node.SettleAsync();
+        if (LogStart.Decode(node.Store.ReadMetadata(group, LogMetadataKey.Start)) is not { } start
+            || start.Position.Index > applied)
+        {
+            return false;
+        }
+
+        await node.InstallAsync(group, keepsTail: true, 0, (LogMetadataKey.Folder, Encoding.UTF8.GetBytes(folder)));
+        return true;
+    }
+
     private static byte[]? StoredIdentity(ILogStore store, uint group)
     {
         byte[]? stored = store.ReadMetadata(group, LogMetadataKey.Identity);

@@ -30,4 +30,9 @@ public interface ILogStore : IDisposable
     void Tidy()
     {
     }
+
+    /// <summary>Called between two commits: takes one step towards having every entry under the newest key.</summary>
+    void Renew()
+    {
+    }
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Numerics;
 using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Log;
 
 namespace DynaCluster.Consensus.Logs;
@@ -8,13 +9,15 @@ namespace DynaCluster.Consensus.Logs;
 /// <summary>
 /// The encoding of one entry in every log store, little endian: format u8, kind u8, zero u16, CRC32C u32, term i64,
 /// payload. The checksum covers the group, the index, the rest of the header and the payload, so it also detects an
-/// intact record at the wrong position.
+/// intact record at the wrong position. On an encrypted disk, the payload is encrypted and the checksum covers that.
 /// </summary>
 public static class LogRecord
 {
     public const byte Format = 1;
     public const int HeaderBytes = 16;
 
+    private const byte EncryptedFormat = 2;
+    private const int AssociatedBytes = sizeof(uint) + (2 * sizeof(long)) + 1;
     private const int ChecksumOffset = 4;
     private const int TermOffset = 8;
 
@@ -65,6 +68,48 @@ public static class LogRecord
     public static LogEntryKind Kind(ReadOnlySpan<byte> record) => (LogEntryKind)record[1];
 
     public static long Term(ReadOnlySpan<byte> record) => BinaryPrimitives.ReadInt64LittleEndian(record[TermOffset..]);
+
+    /// <param name="target">Exactly <see cref="GcmCipher.OverheadBytes"/> longer than the record.</param>
+    internal static void Encrypt(ReadOnlySpan<byte> record, uint group, long index, GcmCipher cipher, Span<byte> target)
+    {
+        record[..HeaderBytes].CopyTo(target);
+        target[0] = EncryptedFormat;
+        cipher.Encrypt(
+            record[HeaderBytes..], Associate(record, group, index, stackalloc byte[AssociatedBytes]),
+            target[HeaderBytes..]);
+        BinaryPrimitives.WriteUInt32LittleEndian(target[ChecksumOffset..], Checksum(target, group, index));
+    }
+
+    /// <inheritdoc cref="Open" path="/exception"/>
+    internal static byte[] Decrypt(ReadOnlySpan<byte> stored, uint group, long index, GcmCipher cipher)
+    {
+        if (stored.Length < HeaderBytes + GcmCipher.OverheadBytes
+            || BinaryPrimitives.ReadUInt32LittleEndian(stored[ChecksumOffset..]) != Checksum(stored, group, index))
+        {
+            throw LogStoreException.Damaged(group, index, "its checksum does not match");
+        }
+
+        byte[] record = new byte[stored.Length - GcmCipher.OverheadBytes];
+        if (stored[0] != EncryptedFormat || !cipher.TryDecrypt(
+            stored[HeaderBytes..], Associate(stored, group, index, stackalloc byte[AssociatedBytes]),
+            record.AsSpan(HeaderBytes)))
+        {
+            throw LogStoreException.Damaged(group, index, $"the key in {NodeKeys.FileName} does not decrypt it");
+        }
+
+        Seal(record, group, index, Term(stored), Kind(stored));
+        return record;
+    }
+
+    /// <summary>Binds an encrypted payload to its group, index, term and kind.</summary>
+    private static Span<byte> Associate(ReadOnlySpan<byte> record, uint group, long index, Span<byte> data)
+    {
+        BinaryPrimitives.WriteUInt32LittleEndian(data, group);
+        BinaryPrimitives.WriteInt64LittleEndian(data[sizeof(uint)..], index);
+        record[TermOffset..HeaderBytes].CopyTo(data[(sizeof(uint) + sizeof(long))..]);
+        data[^1] = record[1];
+        return data;
+    }
 
     private static uint Checksum(ReadOnlySpan<byte> record, uint group, long index)
     {

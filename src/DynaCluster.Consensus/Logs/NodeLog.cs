@@ -80,6 +80,11 @@ public sealed class NodeLog
                 await Store.CommitAsync(turn.Batch);
                 Volatile.Write(ref _commitBegunAt, 0);
             }
+
+            if (turn.Renews)
+            {
+                Store.Renew();
+            }
         }
         catch (Exception e)
         {
@@ -107,6 +112,18 @@ public sealed class NodeLog
         GiveBack(turn);
         WeighPinned(written);
         return true;
+    }
+
+    /// <summary>Runs <see cref="ILogStore.Renew"/> once. It never completes if the node stops first.</summary>
+    public Task RenewAsync()
+    {
+        var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Queue(turn =>
+        {
+            turn.Renews = true;
+            turn.Waiters.Add(waiter);
+        });
+        return waiter.Task;
     }
 
     internal void Register(GroupLog group)
@@ -394,8 +411,11 @@ public sealed class NodeLog
 
         public List<TaskCompletionSource> Waiters { get; } = [];
 
+        public bool Renews { get; set; }
+
         public void Clear()
         {
+            Renews = false;
             Batch.Clear();
             Appended.Clear();
             Waiters.Clear();

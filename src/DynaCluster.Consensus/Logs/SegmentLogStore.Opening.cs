@@ -1,8 +1,8 @@
-using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using DynaCluster.Consensus.Logs.Segments;
 using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Files;
 
 namespace DynaCluster.Consensus.Logs;
@@ -18,16 +18,18 @@ public sealed partial class SegmentLogStore
     /// <param name="sync">Without it nothing is durable: for measurements only.</param>
     /// <param name="segmentBytes">Of new files; whole pages.</param>
     /// <exception cref="LogStoreException">In use, damaged, of a newer format, or the device refuses.</exception>
-    public static SegmentLogStore Open(string folder, bool sync = true, int segmentBytes = Limits.LogSegmentBytes)
+    public static SegmentLogStore Open(
+        string folder, bool sync = true, int segmentBytes = Limits.LogSegmentBytes, NodeKeys? keys = null)
     {
+        keys ??= NodeKeys.None;
         try
         {
             if (!Directory.Exists(folder))
             {
-                Create(folder, segmentBytes);
+                Create(folder, segmentBytes, keys.NewestLogKey);
             }
 
-            var store = new SegmentLogStore(folder, Lock(folder), sync, segmentBytes);
+            var store = new SegmentLogStore(folder, Lock(folder), sync, segmentBytes, keys);
             try
             {
                 store.Open();
@@ -46,7 +48,7 @@ public sealed partial class SegmentLogStore
     }
 
     /// <summary>A folder that bears its name is complete: a crash on the way leaves one that nobody has used.</summary>
-    private static void Create(string folder, int segmentBytes)
+    private static void Create(string folder, int segmentBytes, LogKey? key)
     {
         string parent = Path.GetDirectoryName(Path.GetFullPath(folder))!; // a log folder has a parent
         string unfinished = folder + ".new";
@@ -56,7 +58,7 @@ public sealed partial class SegmentLogStore
         }
 
         Directory.CreateDirectory(unfinished);
-        using (var first = LogSegment.Create(SegmentPath(unfinished, 0), segmentBytes))
+        using (var first = LogSegment.Create(SegmentPath(unfinished, 0, key), segmentBytes))
         {
             var frame = new FrameBuffer();
             frame.Begin(SegmentHead.FixedBytes);
@@ -69,9 +71,6 @@ public sealed partial class SegmentLogStore
         Directory.Move(unfinished, folder);
         DurableFile.SyncFolder(parent);
     }
-
-    private static string SegmentPath(string folder, int file)
-        => Path.Combine(folder, file.ToString("D6", CultureInfo.InvariantCulture) + SegmentSuffix);
 
     private static FileStream Lock(string folder)
     {
@@ -97,6 +96,7 @@ public sealed partial class SegmentLogStore
         {
             var segment = LogSegment.Open(path);
             _segments.Add(segment);
+            segment.Key = KeyOf(path);
             if (SegmentHead.Read(segment.Read(), path) is { } head && heads.TryAdd(head.Number, (segment, head)))
             {
                 segment.Number = head.Number;

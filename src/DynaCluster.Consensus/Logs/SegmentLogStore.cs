@@ -1,6 +1,7 @@
 using DynaCluster.Consensus.Faults;
 using DynaCluster.Consensus.Logs.Segments;
 using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Files;
 using DynaCluster.Model.Log;
 
@@ -20,6 +21,7 @@ public sealed partial class SegmentLogStore : ILogStore
     private readonly FrameBuffer _frame = new();
     private readonly Lock _gate = new();
     private readonly SortedDictionary<uint, GroupEntries> _groups = [];
+    private readonly NodeKeys _keys;
     private readonly FileStream _lock;
     private readonly List<LogSegment> _segments = [];
     private readonly int _segmentBytes;
@@ -27,8 +29,9 @@ public sealed partial class SegmentLogStore : ILogStore
     private LogSegment? _newest;
     private long _secret;
 
-    private SegmentLogStore(string folder, FileStream locked, bool sync, int segmentBytes)
+    private SegmentLogStore(string folder, FileStream locked, bool sync, int segmentBytes, NodeKeys keys)
     {
+        _keys = keys;
         _folder = folder;
         _lock = locked;
         _sync = sync;
@@ -150,8 +153,9 @@ public sealed partial class SegmentLogStore : ILogStore
     {
         try
         {
-            return place.Segment?.Read(place.Offset, place.Bytes)
+            byte[] record = place.Segment?.Read(place.Offset, place.Bytes)
                 ?? throw LogStoreException.Damaged(group, index, "the entry is missing");
+            return place.Segment.Key is { } key ? LogRecord.Decrypt(record, group, index, key.Cipher) : record;
         }
         catch (IOException e)
         {
@@ -172,15 +176,24 @@ public sealed partial class SegmentLogStore : ILogStore
 
     private void Commit(LogBatch batch)
     {
-        if (PageEnd(Newest.End + FrameBytes(batch)) > Newest.Capacity)
+        LogKey? key = _keys.NewestLogKey;
+        int frameBytes = FrameBytes(batch) + (key is null ? 0 : batch.Count * GcmCipher.OverheadBytes);
+        if (PageEnd(Newest.End + frameBytes) > Newest.Capacity || Newest.Key != key)
         {
-            BeginSegment(FrameBytes(batch));
+            BeginSegment(frameBytes, key);
         }
 
         _frame.Begin(SegmentFrame.HeadBytes);
         foreach (ref readonly LogOperation operation in batch.Operations)
         {
-            _frame.Add(Persisted(operation.Kind), operation);
+            if (key is not null && operation.Kind == LogOperationKind.Append)
+            {
+                _frame.AddEncrypted(operation, key.Cipher);
+            }
+            else
+            {
+                _frame.Add(Persisted(operation.Kind), operation);
+            }
         }
 
         int offset = Newest.End;
@@ -259,13 +272,14 @@ public sealed partial class SegmentLogStore : ILogStore
 
     /// <summary>Begins a segment with room for a frame: one that the newest head does not name, or a new
     /// file.</summary>
-    private void BeginSegment(int frameBytes)
+    private void BeginSegment(int frameBytes, LogKey? key)
     {
         LogSegment before = Newest;
         _frame.Begin(SegmentHead.FixedBytes);
         AddContents();
         int wanted = PageEnd(SegmentFrame.Align(_frame.Length) + frameBytes);
-        LogSegment segment = Free().FirstOrDefault(s => s.Capacity >= wanted) ?? AddSegment(wanted);
+        LogSegment segment =
+            Free().FirstOrDefault(s => s.Capacity >= wanted && s.Key == key) ?? AddSegment(wanted, key);
         long number = _segments.Max(static s => s.Number) + 1;
         SegmentHead.Seal(_frame.Frame, number, _secret);
         segment.Write(_frame.Fill(0), 0, _sync);
@@ -279,7 +293,9 @@ public sealed partial class SegmentLogStore : ILogStore
         _newest = segment;
 
         // The one before stays until there is a further one: were the new head damaged, its number would tell.
-        foreach (LogSegment? spare in Free().Where(s => s != before).Skip(Limits.LogSegmentsSpare))
+        // A segment with an older key is never reused, because its old entries would stay in it.
+        LogSegment[] free = [.. Free().Where(s => s != before)];
+        foreach (LogSegment? spare in free.Except(free.Where(s => s.Key == key).Take(Limits.LogSegmentsSpare)))
         {
             _segments.Remove(spare);
             spare.Dispose();
@@ -314,19 +330,18 @@ public sealed partial class SegmentLogStore : ILogStore
         }
     }
 
-    private LogSegment AddSegment(int bytes)
+    private LogSegment AddSegment(int bytes, LogKey? key)
     {
         int number = 0;
-        while (File.Exists(PathOf(number)))
+        while (File.Exists(SegmentPath(_folder, number, key)))
         {
             number++;
         }
 
-        var segment = LogSegment.Create(PathOf(number), Math.Max(_segmentBytes, bytes));
+        var segment = LogSegment.Create(SegmentPath(_folder, number, key), Math.Max(_segmentBytes, bytes));
+        segment.Key = key;
         DurableFile.SyncFolder(_folder);
         _segments.Add(segment);
         return segment;
     }
-
-    private string PathOf(int file) => SegmentPath(_folder, file);
 }

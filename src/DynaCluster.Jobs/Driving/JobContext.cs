@@ -33,6 +33,12 @@ public sealed record JobContext
     /// <summary>This node's archive.</summary>
     public required IObjectStore Store { get; init; }
 
+    /// <summary>The identities with their secrets, for an encrypted archive; null if the node has no keyring.</summary>
+    public Func<IdentityExport>? ExportIdentities { get; init; }
+
+    /// <summary>Returns an error if the identities were not stored.</summary>
+    public Func<IdentityExport, RequestOrigin?, CancellationToken, Task<ApiError?>>? ImportIdentities { get; init; }
+
     /// <summary>The operator named the archive, so other nodes may share it. Otherwise it is in the data directory.
     /// </summary>
     public required bool IsArchiveNamed { get; init; }

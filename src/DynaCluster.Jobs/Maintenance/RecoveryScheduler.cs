@@ -132,6 +132,8 @@ internal sealed class RecoveryScheduler(JobContext context)
     {
         JobSettings settings = context.Settings;
         return HasPassed(window.FailedAtMs, settings.Period) && (window.CopiedAtMs == 0
+            || (table.Status != TableStatus.Deleting
+                && window.CopiedAtMs < context.Catalog.Current.Cluster.Encryption?.ConvertedAtMs) // for new keys
             || (table.Status != TableStatus.Deleting && HasPassed(window.CopiedAtMs, settings.SweepInterval)
                 && (HasPassed(window.CopiedAtMs, TimeSpan.FromDays(table.RecoveryPeriodDays) / 2)
                     || HasPassed(window.VerifiedAtMs, settings.VerifyInterval)

@@ -38,6 +38,10 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
         ListLostClustersRequest request, ServerCallContext context)
         => _service.ListLostAsync(context.CancellationToken);
 
+    public override Task<RestoreIdentitiesResponse> RestoreIdentities(
+        RestoreIdentitiesRequest request, ServerCallContext context)
+        => _service.RestoreIdentitiesAsync(request.Timeline, context.FindOrigin(), context.CancellationToken);
+
     public override Task ReadArchive(
         ArchiveSelection request, IServerStreamWriter<ArchivePage> responseStream, ServerCallContext context)
         => _service.ReadAsync(request, responseStream.WriteAsync, context.FindTableCheck(), context.CancellationToken);

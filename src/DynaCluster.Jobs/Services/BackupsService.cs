@@ -124,6 +124,37 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         },
         static refusal => new ListLostClustersResponse { Refusal = refusal });
 
+    /// <summary>A user whose name is taken here is left out, because a new cluster usually has its first
+    /// administrator already.</summary>
+    public Task<RestoreIdentitiesResponse> RestoreIdentitiesAsync(
+        string timeline, RequestOrigin? origin, CancellationToken token) => TryAsync(
+        async () =>
+        {
+            if (context is not { Store: EncryptedStore store, ImportIdentities: { } import })
+            {
+                throw new ApiException(ApiErrors.OperationNotSupported("RestoreIdentities"));
+            }
+
+            IdentityExport lost = await Lost.ReadIdentitiesAsync(timeline, store.WithoutPlainFiles(), token);
+            Dictionary<string, string> ids =
+                context.Catalog.Current.Identities.Users.ToDictionary(static user => user.Name, static user => user.Id);
+            AccessRecord[] users = [.. lost.Records.Where(static record => record.Kind == AccessKind.User)];
+            AccessRecord[] taken = [.. users.Where(user => ids.GetValueOrDefault(user.Name, user.Id) != user.Id)];
+            IdentityExport rest = new()
+            {
+                Format = lost.Format,
+                Records = { lost.Records.Except(taken) },
+                Keys = { lost.Keys.Where(key => taken.All(user => user.Name != key.User)) },
+            };
+            return await import(rest, origin, token) is { } error ? throw new ApiException(error) : new()
+            {
+                Users = (uint)(users.Length - taken.Length),
+                Keys = (uint)rest.Keys.Count(static key => key.Secret.Length > 0),
+                SkippedUsers = { taken.Select(static user => user.Name) },
+            };
+        },
+        static refusal => new RestoreIdentitiesResponse { Refusal = refusal });
+
     /// <summary>No job pins the files. If they are deleted meanwhile, the last page names the missing one.</summary>
     public async Task ReadAsync(
         ArchiveSelection selection, Func<ArchivePage, Task> send, Action<string>? authorize, CancellationToken token)

@@ -47,6 +47,7 @@ public sealed class JobService
                 new RecoveryScheduler(context).Tasks,
                 new JobExpiry(context).Tasks,
                 Sweeper.Tasks,
+                new ArchiveEncryptor(context, Archive).Tasks,
             ]);
     }
 

@@ -92,6 +92,15 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
         return policy;
     }
 
+    /// <param name="encrypted">The archive without its plain files, so that nobody can plant a user.</param>
+    /// <exception cref="ArchiveDamagedException">The archive does not have them.</exception>
+    public async Task<IdentityExport> ReadIdentitiesAsync(
+        string timeline, IObjectStore encrypted, CancellationToken token)
+        => (TimelineName.IsMatch(timeline) ? await ReadCatalogAsync(timeline, [], token, encrypted) : null)?.Identities
+            ?? throw new ArchiveDamagedException(
+                "The archive has no identities of that cluster that this master key can decrypt. Use `dyna users "
+                + "import`, or create the users again.");
+
     private static AccessRecord? FindPolicy(ArchivedCatalog catalog, AccessKind kind, uint id)
         => catalog.ResourcePolicies.FirstOrDefault(one => one.Kind == kind && one.Name == AccessRecords.NameOf(id));
 
@@ -118,6 +127,7 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
         if (catalog is not null)
         {
             (cluster.Region, cluster.WrittenAtMs) = (catalog.Cluster.Region, catalog.WrittenAtMs);
+            cluster.HasIdentities = catalog.Identities is { Records.Count: > 0 };
             foreach (TableDefinition table in catalog.Tables.Where(static one => one.Status != TableStatus.Deleting))
             {
                 try
@@ -199,7 +209,7 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
 
     /// <summary>Reads the newest catalog file that is intact.</summary>
     private async Task<ArchivedCatalog?> ReadCatalogAsync(
-        string timeline, RepeatedField<string> problems, CancellationToken token)
+        string timeline, RepeatedField<string> problems, CancellationToken token, IObjectStore? source = null)
     {
         string directory = TimelineGuard.DirectoryOf(timeline);
         foreach (string file in (await archive.ListAsync(directory, token)).Reverse()
@@ -207,7 +217,8 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
         {
             try
             {
-                byte[] content = await archive.GetAsync(file, token) ?? throw ArchiveDamagedException.Missing(file);
+                byte[] content = await (source ?? archive).GetAsync(file, token)
+                    ?? throw ArchiveDamagedException.Missing(file);
                 ArchivedCatalog catalog = ArchivedCatalog.Parser.ParseFrom(Blocks.Decode(content, file));
                 ArchiveDamagedException.CheckReader(catalog.MinimumReader, file);
                 return catalog;

@@ -71,7 +71,9 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
         {
             CatalogSnapshot catalog = context.Catalog.Current;
             if (written is null || context.Time.GetElapsedTime(writtenAt) >= context.Settings.Period
-                || !catalog.Tables.SequenceEqual(written.Tables) || catalog.Access != written.Access)
+                || !catalog.Tables.SequenceEqual(written.Tables) || catalog.Access != written.Access
+                || catalog.Identities.Revision != written.Identities.Revision
+                || catalog.Cluster.Encryption?.Generation != written.Cluster.Encryption?.Generation)
             {
                 (written, writtenAt) = (await WriteAsync(token) ? catalog : null, context.Time.GetTimestamp());
             }
@@ -103,6 +105,7 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
             Cluster = catalog.Cluster,
             WrittenAtMs = context.NowMs,
             Tables = { catalog.Tables.Select(static table => table.Definition) },
+            Identities = context.Store is EncryptedStore { Encrypts: true } ? context.ExportIdentities?.Invoke() : null,
             ResourcePolicies =
                 { catalog.Access.Of(AccessKind.TablePolicy), catalog.Access.Of(AccessKind.StreamPolicy) },
         };

@@ -72,10 +72,7 @@ public static partial class ApiErrors
     /// A member of the real API that this version does not serve: refused, never accepted and ignored.
     /// </summary>
     public static ApiError MemberNotSupported(string member) => InvalidParameter(
-        $"{member} is not supported by this version of DynaCluster yet"
-        + (member == "SSESpecification"
-            ? ". Omit it or set Enabled to false, and keep the data directory on an encrypted volume"
-            : ""));
+        $"{member} is not supported by this version of DynaCluster yet");
 
     public static ApiError OperationNotSupported(string operation)
         => Validation($"{operation} is not supported by this version of DynaCluster yet");

@@ -4,6 +4,7 @@ using DynaCluster.Node.Transactions;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Safety;
+using DynaCluster.Protocol.Security;
 using DynaCluster.Routing;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
@@ -92,6 +93,14 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
     public override Task<ReleaseTransactionResponse> ReleaseTransaction(
         ReleaseTransactionRequest request, ServerCallContext context)
         => _transactions.ReleaseAsync(request, context.CancellationToken);
+
+    public override Task<EncryptionStatusResponse> EncryptionStatus(
+        EncryptionStatusRequest request, ServerCallContext context)
+        => new EncryptionAdmin(parts).StatusAsync(context.CancellationToken);
+
+    public override Task<RotateDataKeysResponse> RotateDataKeys(
+        RotateDataKeysRequest request, ServerCallContext context)
+        => new EncryptionAdmin(parts).RotateAsync(context.FindOrigin(), context.CancellationToken);
 
     private static string NoGroup(uint group) => $"there is no group {group}";
 

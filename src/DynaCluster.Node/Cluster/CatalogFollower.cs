@@ -1,5 +1,5 @@
 using DynaCluster.Model;
-using DynaCluster.Model.Files;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
@@ -14,7 +14,10 @@ namespace DynaCluster.Node.Cluster;
 /// <param name="HasOwn">Whether the node has an up-to-date catalog replica, and so needs no copy. A replica that is no
 /// longer a voter receives no updates, not even the one that removes it from its node.</param>
 internal sealed record CatalogSource(
-    NodeIdentity Identity, string Folder, IReadOnlyList<string> Seeds, ClusterClients Clients, Func<bool> HasOwn);
+    NodeIdentity Identity, string Folder, IReadOnlyList<string> Seeds, ClusterClients Clients, Func<bool> HasOwn)
+{
+    public NodeKeys Keys { get; init; } = NodeKeys.None;
+}
 
 /// <summary>
 /// Updates the node's copy of the catalog when no local replica does. Watches a node that has a replica, and fails over
@@ -25,7 +28,7 @@ internal sealed class CatalogFollower(
     CatalogView view, CatalogSource source, TimeProvider time, ILogger events, Action<Exception> failed)
     : BackgroundTask(failed)
 {
-    private const string FileName = "catalog.copy";
+    public const string FileName = "catalog.copy";
 
     private readonly Outage _outage = new(time);
     private int _next;
@@ -42,10 +45,10 @@ internal sealed class CatalogFollower(
 
         try
         {
-            CatalogCopy copy = CatalogCopy.Parser.ParseFrom(File.ReadAllBytes(FilePath));
+            CatalogCopy copy = CatalogCopy.Parser.ParseFrom(source.Keys.ReadFile(FilePath));
             view.Advance(CatalogCopies.Apply(copy, CatalogSnapshot.Empty));
         }
-        catch (InvalidProtocolBufferException)
+        catch (Exception e) when (e is InvalidProtocolBufferException or MasterKeyException)
         {
             // A torn copy is worth nothing, and a new one comes.
         }
@@ -95,7 +98,7 @@ internal sealed class CatalogFollower(
             if (view.Advance(before) && !isSaved)
             {
                 isSaved = true;
-                DurableFile.Replace(FilePath, CatalogCopies.Of(before, null).ToByteArray());
+                source.Keys.WriteFile(FilePath, CatalogCopies.Of(before, null).ToByteArray());
             }
 
             if (source.HasOwn())

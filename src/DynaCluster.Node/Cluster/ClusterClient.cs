@@ -56,6 +56,11 @@ public sealed class ClusterClient : IDisposable
         token);
 
     /// <inheritdoc cref="HelloAsync"/>
+    public Task<NodeEncryption> EncryptionAsync(Guid cluster, CancellationToken token) => AskAsync(
+        _node.EncryptionAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, Limits.ClusterAnswerDuration,
+        token);
+
+    /// <inheritdoc cref="HelloAsync"/>
     public Task<TransferResponse> TransferLeadershipAsync(TransferRequest request, CancellationToken token)
         => AskAsync(_node.TransferLeadershipAsync, request, Limits.ClusterJoinDuration, token);
 

@@ -53,39 +53,23 @@ public sealed class ClusterNode : IAsyncDisposable
             (entered.Identity, entered.Definition, entered.Clients, entered.Port);
         (_settings, _logging, _fatal) = (settings, logging, fatal);
         _begun = settings.Time.GetTimestamp();
+        settings.Keys.Required = () => _catalog.Current.Cluster.Encryption?.Generation ?? 0;
         _heard = new LastHeard(settings.Time);
         History = new MetricHistory(settings.Time);
         Memory = MemoryBudget.OfProcess(settings.Memory.HeapBytes, settings.Time);
         _events = logging.CreateLogger("DynaCluster.Node");
         _links = new NodeLinks(
             Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls);
-        _disk = DiskNode.Open(
-            settings,
-            new DiskNodeParts
-            {
-                Identity = Identity,
-                Definition = _definition,
-                Catalog = _catalog,
-                MayLead = () => _fitness is not { MayLead: false }, // null only while composing
-                LacksRoom = (members, isNearlyFull) => _fitness is { Disks: var disks }
-                    ? disks.IsLackedBy(members, isNearlyFull)
-                    : isNearlyFull,
-                IsOtherDiskLow = members => _fitness?.Disks.IsLowOnAnyOf(members) == true,
-                Voters = shelf => new CatalogVoterPlan(_catalog, shelf),
-                ReachCluster = own => _cluster = new ClusterPartitions(() => Table, _links, own)
-                {
-                    Heard = group => _disk?.Host.LeaderOf(group) ?? 0, // null only while composing
-                },
-                AskNodesAsync = token => new NodeQuestions(Identity, _catalog.Current, _clients).StatusesAsync(token),
-            },
-            logging,
-            fatal);
+        _disk = DiskNode.Open(settings, DiskParts(), logging, fatal);
         _directory = new NodeDirectory(Identity.Node, _disk.Links.Directory, _links);
         _replicas = new PlacementFollower(
             _catalog, _directory, new ReplicaReconciler(Identity, Host, _events), settings.Time, Fail);
         _follower = new CatalogFollower(
             _catalog,
-            new CatalogSource(Identity, settings.Folder, settings.Entry.Seeds, _clients, () => Host.IsCatalogFresh),
+            new CatalogSource(Identity, settings.Folder, settings.Entry.Seeds, _clients, () => Host.IsCatalogFresh)
+            {
+                Keys = settings.Keys,
+            },
             settings.Time,
             _events,
             Fail);
@@ -151,6 +135,8 @@ public sealed class ClusterNode : IAsyncDisposable
 
     /// <summary>Empty until it is started.</summary>
     public MetricHistory History { get; }
+
+    internal DiskEncryption Encryption => _disk.Encryption;
 
     private AdminServiceParts AdminParts => new(Identity, _catalog, _clients, Partitions, _settings.Time)
     {
@@ -254,6 +240,8 @@ public sealed class ClusterNode : IAsyncDisposable
             // Joining and announcing replace a held level with that of the cluster, if there is one.
             Level = settings.HoldsLevel ? FeatureLevels.Lowest : FeatureLevels.Supported,
             Tls = settings.Certificates is not null,
+            MasterKeys = { settings.Keys.Master.Ids },
+            ThrowawayKey = settings.Keys.IsThrowaway,
             GrpcAddress = settings.GrpcAddress,
             HttpAddress = settings.HttpAddress,
             Storage = settings.IsStorage,
@@ -334,6 +322,24 @@ public sealed class ClusterNode : IAsyncDisposable
     private static string AddressOf(DiskNodeSettings settings, IPEndPoint listens)
         => NodeAddresses.Format(settings.AdvertisedHost ?? listens.Address.ToString(), listens.Port);
 
+    private DiskNodeParts DiskParts() => new()
+    {
+        Identity = Identity,
+        Definition = _definition,
+        Catalog = _catalog,
+        MayLead = () => _fitness is not { MayLead: false }, // null only while composing
+        LacksRoom = (members, isNearlyFull) => _fitness is { Disks: var disks }
+            ? disks.IsLackedBy(members, isNearlyFull)
+            : isNearlyFull,
+        IsOtherDiskLow = members => _fitness?.Disks.IsLowOnAnyOf(members) == true,
+        Voters = shelf => new CatalogVoterPlan(_catalog, shelf),
+        ReachCluster = own => _cluster = new ClusterPartitions(() => Table, _links, own)
+        {
+            Heard = group => _disk?.Host.LeaderOf(group) ?? 0, // null only while composing
+        },
+        AskNodesAsync = token => new NodeQuestions(Identity, _catalog.Current, _clients).StatusesAsync(token),
+    };
+
     private void Observe(Meter meter)
     {
         meter.Observe(MetricList.ClockAhead, () => _fitness.Clock.Ahead.TotalSeconds);
@@ -375,6 +381,7 @@ public sealed class ClusterNode : IAsyncDisposable
         Clients = _clients,
         Status = () => NodeStatuses.Of(Identity, Host, _fitness, _readiness, _settings.Time.GetElapsedTime(_begun)),
         History = History,
+        Encryption = Encryption.Survey,
         TransferAsync = Host.TransferLeadershipAsync,
         DigestAsync = DigestAsync,
     };

@@ -138,6 +138,12 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
         return Task.FromResult(parts.History.Read(parts.Identity.Node));
     }
 
+    public override Task<NodeEncryption> Encryption(NodeStatusRequest request, ServerCallContext context)
+    {
+        Check(request.ClusterId);
+        return Task.FromResult(new NodeEncryption(parts.Encryption()) { Node = parts.Identity.Node });
+    }
+
     public override async Task<TransferResponse> TransferLeadership(
         TransferRequest request, ServerCallContext context)
     {
@@ -198,6 +204,8 @@ internal sealed record ClusterServiceParts(NodeIdentity Identity, CatalogView Vi
     public required Func<NodeStatus> Status { get; init; }
 
     public required MetricHistory History { get; init; }
+
+    public Func<NodeEncryption> Encryption { get; init; } = static () => new();
 
     /// <summary>Null: the node has no replica of the group.</summary>
     public required Func<uint, ulong, CancellationToken, Task<TransferOutcome?>> TransferAsync { get; init; }

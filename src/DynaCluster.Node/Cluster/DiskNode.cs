@@ -9,6 +9,7 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Model.Quantities;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Telemetry;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Folders;
@@ -28,7 +29,7 @@ public sealed class DiskNode : IAsyncDisposable
     private const long LittleRoomBytes = 1024L * 1024 * 1024;
 
     /// <summary>The node that makes a cluster.</summary>
-    private const ulong FounderId = 1;
+    public const ulong FounderId = 1;
 
     private readonly NodeIdentity _identity;
     private readonly RocksResources _resources;
@@ -53,8 +54,9 @@ public sealed class DiskNode : IAsyncDisposable
         WarnOfLittleRoom(settings, logging);
         _reads = ReadPool.For(Environment.ProcessorCount, settings.Memory.HeapBytes);
         LargeReads = ReadPool.ForLargeReads(Environment.ProcessorCount, settings.Memory.HeapBytes);
-        _resources = RocksResources.For(settings.Memory, shares);
-        _store = SegmentLogStore.Open(Path.Combine(folder, "raftlog"), segmentBytes: shares.LogSegmentBytes);
+        _resources = RocksResources.For(settings.Memory, shares, settings.Keys);
+        _store = SegmentLogStore.Open(
+            Path.Combine(folder, "raftlog"), sync: true, shares.LogSegmentBytes, settings.Keys);
         var log = new NodeLog(_store, fatal) { Time = settings.Time, DiskReads = _reads };
         _logThread = new NodeLogThread(log);
         var replicas = new ReplicaFolders(Path.Combine(folder, "groups"), log, _resources, settings.Time);
@@ -68,32 +70,16 @@ public sealed class DiskNode : IAsyncDisposable
             Events = logging.CreateLogger("DynaCluster.Consensus"),
         };
         _supply = new ReplicaSupply(cluster, Links.Directory, log, replicas, settings.Time) { Tls = settings.Tls };
+        Encryption = new DiskEncryption(settings, log, _store, new StoreRebuilder(replicas, settings.Keys, Transfers)
+        {
+            IsTurn = () => parts.Catalog.Current.MayRebuild(_identity.Node),
+            RoomBytes = () => IsNearlyFull ? -1 : _reserve.FreeBytes - _reserve.ReserveBytes,
+        });
         try
         {
             _host = new NodeHost(
                 HostSettings(settings, parts),
-                new NodeParts
-                {
-                    Catalog = parts.Catalog,
-                    OpenEngine = replicas.OpenState,
-                    OpenLog = (replica, founding, state) => new RaftGroup(
-                        raft, replica, founding ?? new Membership(), state, replicas.Current(replica.Group)),
-                    Supply = _supply,
-                    Voters = parts.Voters(Snapshots),
-                    ReachCluster = parts.ReachCluster,
-                    AskNodesAsync = parts.AskNodesAsync,
-                    Groups = settings.Groups,
-                    Time = settings.Time,
-                    Random = settings.Random,
-                    Logging = logging,
-                    Failed = fault => fatal("A partition group failed. Restart the node.", fault),
-                    LacksRoom = members => parts.LacksRoom(members, IsNearlyFull),
-                    DiskReads = _reads,
-                    LargeReads = LargeReads,
-                    Flushing = shares.Flushing,
-                    IsDiskNearlyFull = () => IsNearlyFull,
-                    IsDiskLow = members => IsLow || parts.IsOtherDiskLow(members),
-                });
+                HostParts(settings, parts, (replicas, raft, shares), logging, fatal));
             Observe(_host.Metrics.Meter, log, settings.IsStorage);
             _host.Metrics.ObserveLinks(Links.Counters);
             DurableFile.SyncFolder(folder); // the name of groups/: the log may forget what only lies there
@@ -122,6 +108,8 @@ public sealed class DiskNode : IAsyncDisposable
 
     /// <summary>Limits the combined rate of snapshots and backups.</summary>
     public TransferThrottle Transfers { get; }
+
+    internal DiskEncryption Encryption { get; }
 
     public NodeHost Host => _host!; // set by the constructor
 
@@ -156,6 +144,33 @@ public sealed class DiskNode : IAsyncDisposable
         DiskSpace space = DiskSpace.Of(folder);
         return space with { Available = space.Available - (_host?.UnflushedBytes ?? 0), Held = _heldAtStart };
     }
+
+    private NodeParts HostParts(
+        DiskNodeSettings settings, DiskNodeParts parts,
+        (ReplicaFolders Replicas, RaftNode Raft, DiskShares Shares) own, ILoggerFactory logging, FatalStop fatal)
+        => new()
+        {
+            Catalog = parts.Catalog,
+            OpenEngine = own.Replicas.OpenState,
+            OpenLog = (replica, founding, state) => new RaftGroup(
+                own.Raft, replica, founding ?? new Membership(), state, own.Replicas.Current(replica.Group)),
+            Supply = _supply,
+            Rebuilder = Encryption.Rebuilder,
+            Voters = parts.Voters(Snapshots),
+            ReachCluster = parts.ReachCluster,
+            AskNodesAsync = parts.AskNodesAsync,
+            Groups = settings.Groups,
+            Time = settings.Time,
+            Random = settings.Random,
+            Logging = logging,
+            Failed = fault => fatal("A partition group failed. Restart the node.", fault),
+            LacksRoom = members => parts.LacksRoom(members, IsNearlyFull),
+            DiskReads = _reads,
+            LargeReads = LargeReads,
+            Flushing = own.Shares.Flushing,
+            IsDiskNearlyFull = () => IsNearlyFull,
+            IsDiskLow = members => IsLow || parts.IsOtherDiskLow(members),
+        };
 
     private NodeSettings HostSettings(DiskNodeSettings settings, DiskNodeParts parts) => new()
     {

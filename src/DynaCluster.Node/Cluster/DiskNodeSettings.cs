@@ -1,5 +1,6 @@
 using System.Net;
 using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Node.Groups;
 using DynaCluster.Protocol.Channels;
 using DynaCluster.Protocol.Security;
@@ -35,6 +36,11 @@ public sealed record DiskNodeSettings
 
     /// <inheritdoc cref="Certificates"/>
     public ChannelTls? Tls => ChannelTls.BetweenNodes(Certificates);
+
+    public NodeKeys Keys { get; init; } = NodeKeys.None;
+
+    /// <summary>The path of the keyring, which is encrypted with the other files; null if there is none.</summary>
+    public string? KeyringFile { get; init; }
 
     /// <summary>A cluster that this node makes asks for credentials from its start.</summary>
     public bool RequiresCredentials { get; init; }

@@ -51,6 +51,27 @@ internal sealed record NodeQuestions(NodeIdentity Identity, CatalogSnapshot Cata
         }
     }
 
+    public async Task<NodeEncryption> EncryptionAsync(NodeDefinition node, CancellationToken token)
+    {
+        string silence;
+        try
+        {
+            NodeEncryption survey = await To(node.Id).EncryptionAsync(Identity.Cluster, token);
+            if (survey.Node == node.Id)
+            {
+                return survey;
+            }
+
+            silence = $"node {survey.Node} now responds at its address";
+        }
+        catch (IOException e)
+        {
+            silence = e.Message;
+        }
+
+        return new NodeEncryption { Node = node.Id, Silence = silence, MasterKeys = { node.MasterKeys } };
+    }
+
     public async Task<ReplicaDigest> DigestAsync(
         PlacedReplica replica, DigestRequest request, CancellationToken token)
     {

@@ -28,7 +28,8 @@ internal sealed class CatalogAudit(CatalogView view)
         }
         else
         {
-            string service = request.Capacity is { HasMode: true } ? "dynacluster" : "dynamodb";
+            string service =
+                request is { Capacity.HasMode: true } or { Encryption: not null } ? "dynacluster" : "dynamodb";
             Note(request.Origin, service, response.Table?.Name
                 ?? request.ResourcePolicy?.Table ?? request.TagTable?.StreamTable);
         }

@@ -172,8 +172,8 @@ internal sealed class CatalogAuthority(
                 edit, request.RemoveRegion, view.Current.Tables.Select(table => table.Definition.Name))),
         CatalogRequest.ChangeOneofCase.RegisterNode => (edit, now, _)
             => OfNode(CatalogChanges.RegisterNode(edit, request.RegisterNode, now)),
-        CatalogRequest.ChangeOneofCase.RemoveNode => (edit, _, _)
-            => OfNode(CatalogChanges.RemoveNode(edit, request.RemoveNode, answers)),
+        CatalogRequest.ChangeOneofCase.RemoveNode => (edit, now, _)
+            => OfNode(CatalogChanges.RemoveNode(edit, request.RemoveNode, answers, now)),
         CatalogRequest.ChangeOneofCase.PlaceGroup => (edit, _, _)
             => OfPlacement(CatalogChanges.PlaceGroup(edit, request.PlaceGroup)),
         CatalogRequest.ChangeOneofCase.SettleGroup => (edit, _, _)
@@ -188,6 +188,8 @@ internal sealed class CatalogAuthority(
             => OfPolicy(new AccessRules(edit, now, random).ChangeResourcePolicy(request.ResourcePolicy)),
         CatalogRequest.ChangeOneofCase.Capacity => (edit, now, random)
             => CapacityRules.Apply(edit, request.Capacity, now, random),
+        CatalogRequest.ChangeOneofCase.Encryption => (edit, now, _)
+            => EncryptionRules.Apply(edit, request.Encryption, now),
         _ => throw new InvariantBrokenException("a change of the catalog is one of the known ones"),
     };
 

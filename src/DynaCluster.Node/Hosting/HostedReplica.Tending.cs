@@ -54,7 +54,9 @@ internal sealed partial class HostedReplica
 
         if (!replica.Log.NeedsSnapshot)
         {
-            return Limits.TendingPause;
+            return Parts.Rebuilder is { } rebuilder && rebuilder.TryBegin(replica)
+                ? await RebuildAsync(rebuilder, replica)
+                : Limits.TendingPause;
         }
 
         _source = replica.Log.LeaderReplica;

@@ -24,6 +24,9 @@ public sealed record NodeParts
     /// <summary>Where states and entries from other nodes come from; null: nothing comes from there.</summary>
     public ReplicaSupply? Supply { get; init; }
 
+    /// <summary>Gives stores new data keys; null if they are not on a disk.</summary>
+    public StoreRebuilder? Rebuilder { get; init; }
+
     /// <summary>Who should vote in the groups that are led here; null: who does.</summary>
     public VoterPlan? Voters { get; init; }
 

@@ -3,6 +3,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Files;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Folders;
@@ -75,12 +76,19 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
         string incoming = Path.Combine(root, name + Incoming);
         await leader.FetchStateAsync(group, identity.Replica, incoming, progress, token);
         GroupIdentity owner = OwnerOf(identity);
+        try
+        {
+            StoreKey.Find(incoming, resources.Keys.Master);
+        }
+        catch (MasterKeyException unknown)
+        {
+            throw new SnapshotException(unknown.Message);
+        }
+
         RocksEngine.Adopt(incoming, owner);
         LogPosition place = PlaceOf(incoming, owner);
         Membership members = await leader.FetchMembersAsync(group, identity.Replica, place, token);
-        long bytes = Directory.EnumerateFiles(incoming, "*", SearchOption.AllDirectories)
-            .Sum(static file => new FileInfo(file).Length);
-        return new FetchedState(name, new LogStart(place, members), bytes);
+        return new FetchedState(name, new LogStart(place, members), BytesIn(incoming));
     }
 
     /// <summary>Puts a fetched state in the place of this replica's, which must not be open. A crash at any moment
@@ -92,6 +100,34 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
         await GroupLog.InstallAsync(log, identity, state.Start, state.Name);
         Sweep(identity.Group);
     }
+
+    /// <summary>Copies a replica's own state into a new store with new data keys. It blocks.</summary>
+    /// <inheritdoc cref="StateMoment.CopyTo" path="/param"/>
+    /// <returns>The name of its folder after <see cref="TrySwitchAsync"/>.</returns>
+    public string Copy(ReplicaIdentity identity, StateMoment moment, Action<int> copied)
+    {
+        Sweep(identity.Group);
+        string name = NextName(identity.Group);
+        using RocksEngine copy = RocksEngine.Open(resources, Path.Combine(root, name + Incoming), OwnerOf(identity));
+        moment.CopyTo(copy, copied);
+        return name;
+    }
+
+    /// <summary>Puts a copy in the place of this replica's state, which must not be open, or else deletes the copy. A
+    /// crash at any moment leaves the old state or the new one.</summary>
+    /// <inheritdoc cref="GroupLog.TrySwitchFolderAsync" path="/returns"/>
+    public async Task<bool> TrySwitchAsync(uint group, string name, long applied)
+    {
+        Directory.Move(Path.Combine(root, name + Incoming), Path.Combine(root, name));
+        DurableFile.SyncFolder(root);
+        bool hasSwitched = await GroupLog.TrySwitchFolderAsync(log, group, applied, name);
+        Sweep(group);
+        return hasSwitched;
+    }
+
+    /// <summary>The size of the files below a folder. Those that are deleted meanwhile count as empty.</summary>
+    public static long BytesIn(string folder) => new DirectoryInfo(folder)
+        .EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Exists ? file.Length : 0);
 
     /// <summary>Deletes a fetched state that is not needed after all.</summary>
     public void Discard(FetchedState state)

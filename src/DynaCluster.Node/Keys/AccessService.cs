@@ -93,11 +93,11 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
     }
 
     public override Task<IdentityExport> ExportIdentities(ExportIdentitiesRequest request, ServerCallContext context)
-        => Task.FromResult(new IdentityTransfer(desk).Export());
+        => Task.FromResult(desk.Export());
 
     public override async Task<AccessChangeResponse> ImportIdentities(IdentityExport request, ServerCallContext context)
         => await AnswerAsync(
-            await new IdentityTransfer(desk).ImportAsync(request, context.FindOrigin(), context.CancellationToken),
+            await desk.ImportAsync(request, context.FindOrigin(), context.CancellationToken),
             context);
 
     public override async Task<AccessChangeResponse> RotateKeyring(

@@ -41,6 +41,13 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
             && key.Secret.Length is >= Limits.SecretLengthMin and <= Limits.KeyTextLengthMax
             && key.Secret.All(static c => c is > ' ' and <= '~');
 
+    /// <summary>All identities with the secrets of their keys, as this node's copy of the catalog has them.</summary>
+    public IdentityExport Export() => new IdentityTransfer(this).Export();
+
+    /// <returns>Null on success.</returns>
+    public Task<ApiError?> ImportAsync(IdentityExport export, RequestOrigin? origin, CancellationToken token)
+        => new IdentityTransfer(this).ImportAsync(export, origin, token);
+
     /// <summary>The same key may be added again, which also brings back a secret that was lost.</summary>
     /// <param name="change">Without its key.</param>
     /// <returns>Null: done.</returns>

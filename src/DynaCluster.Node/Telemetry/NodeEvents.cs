@@ -50,6 +50,22 @@ internal static partial class NodeEvents
     public static partial void StateReplaced(
         this ILogger log, uint group, ulong replica, ulong source, long index, long bytes, double seconds);
 
+    [LoggerMessage(EventName = "StoreRebuilt", Level = LogLevel.Information,
+        Message = "The store of group {Group} was rebuilt with new data keys in {Seconds:F1} s")]
+    public static partial void StoreRebuilt(this ILogger log, uint group, double seconds);
+
+    [LoggerMessage(EventName = "RebuildPostponed", Level = LogLevel.Warning,
+        Message = "The store of group {Group} has not got new data keys, and the node will try again. {Reason}")]
+    public static partial void RebuildPostponed(this ILogger log, uint group, string reason);
+
+    [LoggerMessage(EventName = "ConversionDelayed", Level = LogLevel.Warning,
+        Message = "Encryption is not complete, and the node will try again. {Reason}")]
+    public static partial void ConversionDelayed(this ILogger log, string reason);
+
+    [LoggerMessage(EventName = "NodeConverted", Level = LogLevel.Information,
+        Message = "All files of this node are encrypted with data keys of generation {Generation}")]
+    public static partial void NodeConverted(this ILogger log, uint generation);
+
     [LoggerMessage(EventName = "FetchFailed",
         Message = "Replica {Replica} of group {Group} could not fetch a snapshot or log entries from replica {Source} "
             + "and retries in {Pause}: {Reason}. If this persists, check the source node, the network and the free "

@@ -87,6 +87,12 @@ public static partial class CatalogChanges
             {
                 TakeTimeToLive(table, theirs, now);
             }
+            else if (name == SharedSettings.Encryption)
+            {
+                // If this region cannot encrypt after all, the table's status shows that.
+                _ = theirs.Encryption is null ? null : EncryptionRules.Require(edit);
+                table.Encryption = theirs.Encryption is null ? null : table.Encryption ?? new TableEncryption();
+            }
             else if (name.StartsWith(SharedSettings.IndexPrefix, StringComparison.Ordinal))
             {
                 TakeIndex(edit, table, theirs, name[SharedSettings.IndexPrefix.Length..]);

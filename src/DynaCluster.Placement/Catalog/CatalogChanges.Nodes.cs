@@ -13,7 +13,7 @@ public static partial class CatalogChanges
     public static Outcome<NodeDefinition> RegisterNode(CatalogEdit edit, RegisterNodeChange change, DateTimeOffset now)
     {
         NodeDefinition node = change.Node.Clone();
-        if (Check(node) is { } error)
+        if ((Check(node) ?? EncryptionRules.CheckNode(edit, node)) is { } error)
         {
             return error;
         }
@@ -38,7 +38,7 @@ public static partial class CatalogChanges
         {
             return same.State == NodeState.Removed && !HasReplicas(edit, same.Id)
                 ? ApiErrors.NodeRemoved(same.Id)
-                : Renew(edit, nodes, node);
+                : Renew(edit, nodes, node, now);
         }
 
         if (nodes.Count(known => known.State == NodeState.Active) >= Limits.NodesMax)
@@ -58,6 +58,7 @@ public static partial class CatalogChanges
         node.JoinedAtMs = now.ToUnixTimeMilliseconds();
         edit.Store([.. nodes, node]);
         edit.Store(counters);
+        EncryptionRules.FollowNodes(edit, [.. nodes, node], node.Id, now);
         return node;
     }
 
@@ -128,7 +129,8 @@ public static partial class CatalogChanges
     private static bool HasReplicas(CatalogEdit edit, ulong node)
         => ReadPlacements(edit).Any(placement => placement.Replicas.Any(replica => replica.Node == node));
 
-    private static NodeDefinition Renew(CatalogEdit edit, List<NodeDefinition> nodes, NodeDefinition said)
+    private static NodeDefinition Renew(
+        CatalogEdit edit, List<NodeDefinition> nodes, NodeDefinition said, DateTimeOffset now)
     {
         int at = nodes.FindIndex(node => node.Incarnation.Equals(said.Incarnation));
         NodeDefinition known = nodes[at];
@@ -142,6 +144,7 @@ public static partial class CatalogChanges
             edit.Store(nodes);
         }
 
+        EncryptionRules.FollowNodes(edit, nodes, 0, now);
         return renewed;
     }
 
@@ -151,6 +154,7 @@ public static partial class CatalogChanges
             : !IsAddress(node.NodeAddress) ? ApiErrors.NodeMalformed("its node address")
             : node.GrpcAddress.Length > 0 && !IsAddress(node.GrpcAddress) ? ApiErrors.NodeMalformed("its gRPC address")
             : node.HttpAddress.Length > 0 && !IsAddress(node.HttpAddress) ? ApiErrors.NodeMalformed("its HTTP address")
+            : node.MasterKeys.Count > Limits.MasterKeysMax ? ApiErrors.NodeMalformed("its master keys")
             : null;
 
     private static bool IsName(string zone) => zone.Length is > 0 and <= Limits.ZoneNameLengthMax

@@ -11,7 +11,7 @@ public static partial class CatalogChanges
     /// </summary>
     /// <param name="answers">What the nodes that answer say of themselves.</param>
     public static Outcome<NodeDefinition> RemoveNode(
-        CatalogEdit edit, RemoveNodeChange change, IReadOnlyList<NodeStatus> answers)
+        CatalogEdit edit, RemoveNodeChange change, IReadOnlyList<NodeStatus> answers, DateTimeOffset now)
     {
         List<NodeDefinition> nodes = edit.ReadNodes();
         if (nodes.Find(known => known.Id == change.Node) is not { } node)
@@ -36,6 +36,7 @@ public static partial class CatalogChanges
 
         node.State = NodeState.Removed;
         edit.Store(nodes);
+        EncryptionRules.FollowNodes(edit, nodes, 0, now);
         return node;
     }
 

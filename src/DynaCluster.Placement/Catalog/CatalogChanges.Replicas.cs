@@ -131,6 +131,7 @@ public static partial class CatalogChanges
             TableReplica first = AddReplica(table.Global, edit.Region, version);
             first.Status = TableReplicaStatus.Active;
             first.DeletionProtection = table.DeletionProtection;
+            first.KmsKey = table.Encryption?.KmsKey ?? "";
         }
 
         TableReplica made = AddReplica(table.Global, asked.Region, version);

@@ -26,7 +26,7 @@ public static partial class CatalogChanges
 
         ApiError? error = CheckAttributeDefinitions(table, change) ?? CheckThroughput(table.AsHere(), change)
             ?? CheckGlobalIndexes(table, change) ?? CheckStream(table, change)
-            ?? CheckReplicas(edit, table, change, now, seedHold)
+            ?? CheckReplicas(edit, table, change, now, seedHold) ?? EncryptionRules.CheckTable(edit, table, change)
             ?? (edit.ModeOf(table) == ThroughputMode.Strict ? UnitChanges.Check(table, change, now) : null);
         if (error is not null)
         {
@@ -35,6 +35,7 @@ public static partial class CatalogChanges
 
         TableDefinition before = table.Clone();
         DropOverrides(table, change);
+        EncryptionRules.ChangeTable(table, change);
         bool updating = ChangeBilling(table, change, now) | ChangeThroughput(table, change, now)
             | ChangeClassAndCeilings(table, change) | ChangeGlobalIndexes(edit, table, change, now)
             | ChangeStream(edit, table, change, now) | ChangeReplicas(edit, table, change, now, random);

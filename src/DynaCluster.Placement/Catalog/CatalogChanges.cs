@@ -22,6 +22,7 @@ public static partial class CatalogChanges
         }
 
         // The first replicas took the ids 1 to groups + 1; the counter issues all later ones.
+        cluster.Encryption = EncryptionRules.OfNewCluster(first, cluster.CreatedAtMs);
         edit.Define(cluster);
         edit.Store(new CatalogCounters
         {
@@ -56,7 +57,8 @@ public static partial class CatalogChanges
             return ApiErrors.TableAlreadyExists(change.Draft.Name);
         }
 
-        if (CapacityTags.CheckSupport(edit, change.Draft.Tags) is { } unsupported)
+        if ((CapacityTags.CheckSupport(edit, change.Draft.Tags)
+            ?? (change.Draft.Encryption is null ? null : EncryptionRules.Require(edit))) is { } unsupported)
         {
             return unsupported;
         }

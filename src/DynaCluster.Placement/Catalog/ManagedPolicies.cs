@@ -14,7 +14,8 @@ public static class ManagedPolicies
                 "dynacluster:ListJobs", "dynacluster:ListTransactions", "dynacluster:MetricHistory",
                 "dynacluster:RegionStatus", "dynacluster:ServerReflectionInfo", "dynacluster:VerifyGroup",
                 "dynacluster:VerifyTable", "dynacluster:CapacityStatus", "dynacluster:HeatMap", "dynacluster:Usage",
-                "application-autoscaling:Describe*", "application-autoscaling:ListTagsForResource"
+                "dynacluster:EncryptionStatus", "application-autoscaling:Describe*",
+                "application-autoscaling:ListTagsForResource"
         """;
 
     private const string StreamReads = """

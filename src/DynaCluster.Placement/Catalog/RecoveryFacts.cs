@@ -77,8 +77,8 @@ public static class RecoveryFacts
                 : ApiErrors.InvalidRecoveryTime(isExport, earliest == 0 ? latest : earliest, latest);
     }
 
-    /// <summary>The draft of a table that is restored from this one. It has the keys, indexes and capacity settings,
-    /// which are what DynamoDB restores.</summary>
+    /// <summary>The draft of a table that is restored from this one. It has the keys, indexes, capacity and encryption
+    /// settings, which are what DynamoDB restores.</summary>
     public static TableDefinition DraftOf(TableDefinition source, string name)
     {
         source = source.AsHere();
@@ -92,6 +92,7 @@ public static class RecoveryFacts
             WriteCapacityUnits = source.WriteCapacityUnits,
             MaxReadRequestUnits = source.MaxReadRequestUnits,
             MaxWriteRequestUnits = source.MaxWriteRequestUnits,
+            Encryption = source.Encryption is null ? null : new TableEncryption { KmsKey = source.KmsKeyHere() },
             LocalIndexes = { source.LocalIndexes.Select(static index => index.Clone()) },
             GlobalIndexes =
             {

@@ -11,6 +11,7 @@ public static class SharedSettings
 {
     public const string Capacity = "capacity";
     public const string TimeToLive = "ttl";
+    public const string Encryption = "encryption";
     public const string IndexPrefix = "index/";
     public const string ReplicaPrefix = "replica/";
     public const string ProtectionPrefix = "protection/";
@@ -43,6 +44,7 @@ public static class SharedSettings
         shared.RecoveryPeriodDays = 0;
         (shared.Recording, shared.RecoveryWindow, shared.BackupSchedule, shared.Restore) = (null, null, null, null);
         shared.Capacity = null;
+        shared.Encryption?.KmsKey = ""; // keys belong to one region
         foreach (GlobalIndexDefinition index in shared.GlobalIndexes)
         {
             index.Capacity = null;
@@ -94,6 +96,7 @@ public static class SharedSettings
         to.ClearReadCapacityUnits();
         to.ClearMaxReadRequestUnits();
         to.TableClass = from.TableClass;
+        to.KmsKey = from.KmsKey;
         to.Indexes.Clear();
         to.Indexes.Add(from.Indexes.Select(index => index.Clone()));
         if (from.HasReadCapacityUnits)
@@ -129,6 +132,7 @@ public static class SharedSettings
         {
             [Capacity] = capacity,
             [TimeToLive] = new TableTtl { Attribute = ExpiryAttribute(table) ?? "" },
+            [Encryption] = new UpdateTableChange { Encrypted = table.Encryption is not null },
         };
         foreach (GlobalIndexDefinition index in table.GlobalIndexes.Where(one => one.Status != IndexStatus.Deleting))
         {

@@ -18,6 +18,10 @@ public sealed record AccessState(CatalogView Catalog, Keyring Keyring, AuthMode 
     /// <summary>The key of the account's root, at this node and until it stops.</summary>
     public AccessCredentials Operator { get; } = AccessCredentials.Create();
 
+    /// <summary>The operator's key is in plaintext in the data directory. On an encrypted node, a snapshot of the
+    /// volume must not give access, so only this machine may use that key.</summary>
+    public bool IsOperatorLocal { get; init; }
+
     public RefusalTally Refusals { get; } = new(Time);
 
     /// <summary>The identities and policies of a snapshot. A table must be authorized with the directory of the

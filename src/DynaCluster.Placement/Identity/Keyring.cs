@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
-using DynaCluster.Model.Files;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 using Google.Protobuf;
@@ -25,16 +25,19 @@ public sealed class Keyring
 
     private readonly Lock _gate = new();
     private readonly string _path;
+    private readonly NodeKeys _files;
     private volatile ImmutableDictionary<ulong, byte[]> _keys = ImmutableDictionary<ulong, byte[]>.Empty;
 
     /// <param name="path">Is made with the first key.</param>
     /// <exception cref="InvalidDataException">The file is something else.</exception>
-    public Keyring(string path)
+    /// <exception cref="MasterKeyException">The file needs another master key.</exception>
+    public Keyring(string path, NodeKeys? files = null)
     {
-        _path = path;
+        (_path, _files) = (path, files ?? NodeKeys.None);
         if (File.Exists(path))
         {
-            _keys = File.ReadAllLines(path) is [Head, .. string[] lines]
+            _keys = Encoding.UTF8.GetString(_files.ReadFile(path)).TrimStart('\uFEFF')
+                .Split(['\r', '\n'], StringSplitOptions.RemoveEmptyEntries) is [Head, .. string[] lines]
                 && lines.All(static line => line.Length == 2 * KeyBytes && line.All(char.IsAsciiHexDigit))
                 ? With(lines.Select(Convert.FromHexString))
                 : throw new InvalidDataException(
@@ -71,7 +74,7 @@ public sealed class Keyring
             if (next.Count > _keys.Count)
             {
                 string lines = string.Concat(next.Values.Select(static key => Convert.ToHexStringLower(key) + "\n"));
-                DurableFile.ReplaceSecret(_path, Encoding.UTF8.GetBytes($"{Head}\n{lines}"));
+                _files.WriteFile(_path, Encoding.UTF8.GetBytes($"{Head}\n{lines}"));
                 _keys = next;
             }
         }

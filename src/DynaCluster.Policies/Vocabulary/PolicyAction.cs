@@ -43,6 +43,7 @@ public sealed class PolicyAction
         ("dynamodb", DynamoDbNames, 0), ("dynacluster", OperatorNames, 0), ("s3", "GetObject ListBucket PutObject", 0),
         ("sts", "AssumeRole TagSession", 0), ("application-autoscaling", ScalingNames, 0),
         ("dynacluster", "CapacityStatus HeatMap HotKeys SetThroughputMode Usage", 7),
+        ("dynacluster", "EncryptionStatus RotateDataKeys", 8),
     }.SelectMany(static service => service.All.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
             .Select(name => new PolicyAction(service.Id, name) { Level = service.Level }))
         .ToFrozenDictionary(static action => action.Name, StringComparer.OrdinalIgnoreCase);

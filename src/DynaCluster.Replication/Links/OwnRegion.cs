@@ -18,6 +18,7 @@ internal static class OwnRegion
             Id = RegionId.Of(catalog.Cluster.Region),
             ClusterId = catalog.Cluster.ClusterId,
             Account = catalog.Cluster.Account,
+            Encrypts = catalog.CanEncrypt(),
             Authorities = { trust?.OwnAuthorities ?? [] },
         };
         own.Endpoints.Add(catalog.Nodes.Values

@@ -90,12 +90,13 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
     {
         RegionDefinition known = link.Definition, renewed = known.Clone();
         CatalogChanges.SetEndpoints(renewed, [.. said?.Endpoints ?? [], .. known.Endpoints]);
-        if (said is null || (renewed.Endpoints.All(known.Endpoints.Contains)
+        if (said is null || (renewed.Endpoints.All(known.Endpoints.Contains) && said.Encrypts == known.Encrypts
             && (said.Authorities.Count == 0 || said.Authorities.Equals(known.Authorities))))
         {
             return;
         }
 
+        renewed.Encrypts = said.Encrypts;
         renewed.Authorities.Clear();
         renewed.Authorities.Add(said.Authorities);
         Outcome<TableDefinition> outcome = await parts.Client.ChangeCatalogAsync(

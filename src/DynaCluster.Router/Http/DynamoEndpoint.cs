@@ -6,6 +6,7 @@ using DynaCluster.Router.AutoScaling;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
+using DynaCluster.Router.Tables;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.ObjectPool;
 
@@ -116,7 +117,10 @@ public sealed partial class DynamoEndpoint
     {
         HttpRequest request = context.Request;
         string? type = MediaType(request.ContentType)
-            ?? (FindOtherService(request) + "." == ScalingOperation.Prefix ? OtherServicesType : null);
+            ?? (FindOtherService(request) is { } other
+                && (other + "." == ScalingOperation.Prefix || TargetOf(request) == DescribeKeyOperation.Target)
+                ? OtherServicesType
+                : null);
         AuthMode mode = Gate?.Mode ?? AuthMode.Off;
         SignatureClaim? claim = mode == AuthMode.Off ? null : Gate?.Inspect(request, TargetOf(request));
         ApiError? unread = mode == AuthMode.On && claim?.Error is { } stranger && !BodyReader.IsSmall(request)

@@ -54,7 +54,7 @@ public sealed class OperationTable
 
         foreach (DynamoOperation operation in served)
         {
-            bool hasPrefix = operation.Name.StartsWith(ScalingOperation.Prefix, StringComparison.Ordinal);
+            bool hasPrefix = operation.Name.Contains('.', StringComparison.Ordinal); // it belongs to another service
             byTarget[(hasPrefix ? "" : operation.IsOfStreams ? StreamsPrefix : Prefix) + operation.Name] = operation;
             _byType[operation.GetType()] = operation;
         }

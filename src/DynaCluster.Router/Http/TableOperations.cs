@@ -27,6 +27,7 @@ public static class TableOperations
             new UpdateTableOperation(context, statistics),
             new DeleteTableOperation(context),
             new DescribeLimitsOperation(),
+            new DescribeKeyOperation(context),
             new DescribeEndpointsOperation(context),
             new DescribeTimeToLiveOperation(context),
             new UpdateTimeToLiveOperation(context),

@@ -7,6 +7,7 @@ using DynaCluster.Protocol.Security;
 using DynaCluster.Router.AutoScaling;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
+using DynaCluster.Router.Tables;
 using DynaCluster.Telemetry.Audit;
 using Microsoft.AspNetCore.Http;
 
@@ -24,6 +25,7 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     private readonly SigV4Verifier _dynamo = new(options.Region, "dynamodb", state.Time);
     private readonly SigV4Verifier _sts = new(options.Region, "sts", state.Time);
     private readonly SigV4Verifier _scaling = new(options.Region, ScalingOperation.Service, state.Time);
+    private readonly SigV4Verifier _kms = new(options.Region, DescribeKeyOperation.Service, state.Time);
     private readonly SigV4Verifier _calls = new(options.Region, SigV4.CallService, state.Time);
     private volatile AccessKeys? _keys;
 
@@ -77,6 +79,7 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     internal SignatureClaim Inspect(HttpRequest request, string target)
         => (target.StartsWith(Rights.OperatorPrefix, StringComparison.Ordinal) ? _calls
             : target.StartsWith(ScalingOperation.Prefix, StringComparison.Ordinal) ? _scaling
+            : target == DescribeKeyOperation.Target ? _kms
             : _dynamo).Inspect(request, Keys);
 
     internal SignatureClaim InspectSts(HttpRequest request) => _sts.Inspect(request, Keys);
@@ -99,7 +102,7 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     {
         RequestAccess Create(Caller? proven)
             => new(permit, context) { State = state, Audit = Audit, Caller = proven, IsEnforced = isEnforced };
-        if (caller?.Error is { } unproven)
+        if ((caller?.Error ?? CheckOperator(caller?.Value, context.Connection)) is { } unproven)
         {
             RequestAccess stranger = Create(null);
             ApiError? refusal = stranger.Reject(unproven);
@@ -124,6 +127,12 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
 
         return access;
     }
+
+    private ApiError? CheckOperator(Caller? caller, ConnectionInfo connection)
+        => state.IsOperatorLocal && caller?.KeyId == state.Operator.KeyId && !Loopback.Is(connection.RemoteIpAddress)
+            && connection.RemoteIpAddress?.Equals(connection.LocalIpAddress) != true
+            ? ApiErrors.UnknownKey
+            : null;
 
     /// <summary>A client may have swapped its key id and secret, so an unknown id that could be a secret, or
     /// that a slash of the secret has cut short, is never reported in full.</summary>

@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Router.AutoScaling;
 using DynaCluster.Router.Requests;
+using DynaCluster.Router.Tables;
 using DynaCluster.Telemetry.Audit;
 
 namespace DynaCluster.Router.Identity;
@@ -20,6 +21,7 @@ public static class Rights
     private static readonly FrozenDictionary<string, Permit> s_all = DynamoDbPermits()
         .SelectMany(static permit => Keys(permit, "", Package + "Items/"))
         .Concat(ScalingPermits().SelectMany(static permit => Keys(permit, ScalingOperation.Prefix)))
+        .Append(KeyValuePair.Create(DescribeKeyOperation.Target, DescribeKeyPermit()))
         .Concat(OperatorPermits()).ToFrozenDictionary(StringComparer.Ordinal);
 
     /// <summary>By the name of an operation, or the path of a gRPC method.</summary>
@@ -73,6 +75,13 @@ public static class Rights
         ];
     }
 
+    /// <summary>It reveals only names that the operator has configured, so any authenticated caller may ask.</summary>
+    private static Permit DescribeKeyPermit()
+        => new(DescribeKeyOperation.Service, "DescribeKey", [], PermitScope.Open, AuditCategory.Read)
+        {
+            IsReadOnly = true,
+        };
+
     private static IEnumerable<Permit> ScalingPermits()
     {
         Permit read =
@@ -106,6 +115,8 @@ public static class Rights
             .. Grpc("Items", OnTable(change) with { Category = AuditCategory.Data }, "Load NoteLoad"),
             .. BothApis("Admin", read, "ClusterStatus MetricHistory VerifyGroup ListTransactions"),
             .. BothApis("Admin", change, "RemoveNode TransferLeadership ReleaseTransaction"),
+            .. Grpc("Admin", read, "EncryptionStatus"),
+            .. Grpc("Admin", change, "RotateDataKeys"),
             .. BothApis("RegionAdmin", read, "RegionStatus"),
             .. BothApis("RegionAdmin", OnTable(read), "VerifyTable"),
             .. BothApis("RegionAdmin", change, "AddRegion RemoveRegion"),
@@ -115,6 +126,9 @@ public static class Rights
             .. Grpc("Backups", change, "CancelJob SetSchedule BeginVerify ReplaceArchive"),
             .. Grpc("Backups", OnTable(change), "BeginRestore"),
             .. Grpc("Backups", OnTable(export), "ReadArchive"),
+            .. Grpc(
+                "Backups", Secret(change) with { Actions = Actions("dynacluster:ImportIdentities") },
+                "RestoreIdentities"),
             .. BothApis("CapacityAdmin", read, "CapacityStatus Usage HeatMap"),
             .. BothApis("CapacityAdmin", OnTable(export), "HotKeys"),
             .. Grpc("CapacityAdmin", change, "SetThroughputMode"),

@@ -18,10 +18,6 @@ internal static class UnsupportedMembers
         bool isRestore = owner is RestoreTableFromBackupRequest or RestoreTableToPointInTimeRequest;
         switch (name)
         {
-            case "SSESpecification" when isTable:
-            case "SSESpecificationOverride" when isRestore:
-                ReadEncryption(ref json, name, ref first);
-                break;
             case "GlobalTableSettingsReplicationMode" when isTable:
                 first ??= json.ReadString() == "DISABLED" ? null : name;
                 break;
@@ -31,26 +27,10 @@ internal static class UnsupportedMembers
             case "ResourcePolicy" or "VectorIndexes" or "VectorIndexUpdates" or "GlobalTableWitnessUpdates"
                 when isTable:
             case "VectorIndexOverride" when isRestore:
-            case "KMSMasterKeyId" when owner is ReplicationGroupMemberAction:
                 json.RefuseUnlessEmpty(ref first);
                 break;
         }
 
         json.Skip(); // does nothing if the value has been read
-    }
-
-    private static void ReadEncryption(ref RequestJson json, string name, ref string? first)
-    {
-        for (json.BeginStructure("SSESpecification"); json.NextMember(); json.Skip())
-        {
-            if (json.Is("Enabled"u8))
-            {
-                first ??= json.ReadBoolean() ? name : null;
-            }
-            else if (json.Is("SSEType"u8))
-            {
-                first ??= json.ReadString() is "KMS" or "AES256" ? null : name;
-            }
-        }
     }
 }

@@ -42,12 +42,13 @@ internal static class BackupDescriber
         };
     }
 
-    public static BackupDescription Describe(Job backup, RouterOptions options)
+    public static BackupDescription Describe(Job backup, RouterContext context)
     {
+        RouterOptions options = context.Options;
+        TableDescriber describer = new(options, context.Catalog);
         BackupDetails details = DetailsOf(backup, options);
         TableDefinition source = backup.Table;
-        TableDetails table = new TableDescriber(options).Describe(
-            RecoveryFacts.DraftOf(source, source.Name), new TableCounts());
+        TableDetails table = describer.Describe(RecoveryFacts.DraftOf(source, source.Name), new TableCounts());
         return new BackupDescription
         {
             BackupDetails = details,
@@ -64,7 +65,10 @@ internal static class BackupDescriber
                 ItemCount = backup.Items,
                 BillingMode = TableWords.Of(source.BillingMode),
             },
-            SourceTableFeatureDetails = FeaturesOf(source, table),
+            SourceTableFeatureDetails = new(FeaturesOf(source, table))
+            {
+                SseDescription = describer.DescribeKey(source),
+            },
         };
     }
 

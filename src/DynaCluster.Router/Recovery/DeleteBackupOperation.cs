@@ -33,7 +33,7 @@ internal sealed class DeleteBackupOperation(RouterContext context, JobCatalog jo
             ? error
             : new DeleteBackupResponse
             {
-                BackupDescription = BackupDescriber.Describe(deleted.Value.Job, context.Options),
+                BackupDescription = BackupDescriber.Describe(deleted.Value.Job, context),
             };
     }
 }

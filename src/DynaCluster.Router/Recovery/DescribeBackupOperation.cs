@@ -21,7 +21,7 @@ internal sealed class DescribeBackupOperation(RouterContext context, JobCatalog 
             ? error
             : new DescribeBackupResponse
             {
-                BackupDescription = BackupDescriber.Describe(backup.Value, context.Options),
+                BackupDescription = BackupDescriber.Describe(backup.Value, context),
             };
     }
 }

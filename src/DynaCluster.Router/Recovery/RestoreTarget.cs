@@ -18,6 +18,8 @@ internal sealed class RestoreTarget
 
     private OnDemandMember? OnDemand { get; init; }
 
+    private SSESpecification? Encryption { get; init; }
+
     private List<GlobalIndexMember>? GlobalIndexes { get; init; }
 
     private List<LocalIndexMember>? LocalIndexes { get; init; }
@@ -28,6 +30,7 @@ internal sealed class RestoreTarget
         Mode = request.HasBillingModeOverride ? request.BillingModeOverride : null,
         Throughput = TableMembers.Of(request.ProvisionedThroughputOverride),
         OnDemand = TableMembers.Of(request.OnDemandThroughputOverride),
+        Encryption = request.SseSpecificationOverride,
         GlobalIndexes = TableMembers.ListOf(
             request.GlobalSecondaryIndexOverride, request.GlobalSecondaryIndexOverrideIsEmpty, TableMembers.Of),
         LocalIndexes = TableMembers.ListOf(
@@ -40,6 +43,7 @@ internal sealed class RestoreTarget
         Mode = request.HasBillingModeOverride ? request.BillingModeOverride : null,
         Throughput = TableMembers.Of(request.ProvisionedThroughputOverride),
         OnDemand = TableMembers.Of(request.OnDemandThroughputOverride),
+        Encryption = request.SseSpecificationOverride,
         GlobalIndexes = TableMembers.ListOf(
             request.GlobalSecondaryIndexOverride, request.GlobalSecondaryIndexOverrideIsEmpty, TableMembers.Of),
         LocalIndexes = TableMembers.ListOf(
@@ -72,7 +76,7 @@ internal sealed class RestoreTarget
     {
         TableDefinition draft = RecoveryFacts.DraftOf(source, Name!); // required by Check
         if ((OverrideBilling(draft) ?? OverrideLocalIndexes(draft) ?? OverrideGlobalIndexes(draft)
-            ?? CheckIndexes(draft)) is { } invalid)
+            ?? CheckIndexes(draft) ?? OverrideEncryption(draft, jobs.Context)) is { } invalid)
         {
             return invalid;
         }
@@ -89,8 +93,17 @@ internal sealed class RestoreTarget
         RouterContext context = jobs.Context;
         return (begun.Value.Table ?? context.Catalog.Current.Tables.Find(begun.Value.Job.Restore.Target)?.Definition)
             is { } table
-            ? new TableDescriber(context.Options).Describe(table, new TableCounts())
+            ? new TableDescriber(context.Options, context.Catalog).Describe(table, new TableCounts())
             : ApiErrors.JobNotStarted("restore", begun.Value.Job.FailureMessage);
+    }
+
+    private ApiError? OverrideEncryption(TableDefinition draft, RouterContext context)
+    {
+        Outcome<TableEncryption?> key = Encryption is null
+            ? draft.Encryption
+            : KmsKeys.Resolve(Encryption, "sSESpecificationOverride", context.Options);
+        draft.Encryption = key.Error is null ? key.Value : null;
+        return key.Error ?? context.CheckEncryption(draft.Encryption is not null);
     }
 
     private ApiError? OverrideBilling(TableDefinition draft)

@@ -75,8 +75,15 @@ public sealed class RouterContext
         return !Catalog.Current.SupportsCapacity
             && (draft?.Tags ?? change.TagTable?.Tags ?? []).Any(static tag => CapacityTags.Includes(tag.Key))
             ? ApiErrors.NodesKnowNoCapacity
-            : null;
+            : CheckEncryption(draft?.Encryption is not null || change.UpdateTable is { Encrypted: true });
     }
+
+    /// <inheritdoc cref="CheckSupport"/>
+    internal ApiError? CheckEncryption(bool isAsked)
+        => isAsked && Catalog.Current is { Cluster.Encryption: null } catalog
+            && EncryptionFacts.ObstacleOf(catalog.Nodes.Values) is { } obstacle
+            ? ApiErrors.EncryptionUnavailable(obstacle)
+            : null;
 
     /// <summary>Changes a table's capacity settings, which an older leader of the catalog would not understand.
     /// </summary>
@@ -119,6 +126,9 @@ public sealed record RouterOptions
     public PageOrigins Origins { get; init; } = PageOrigins.OfThisMachine;
 
     public ErrorStyle ErrorStyle { get; init; }
+
+    /// <summary>The ARNs of the customer managed keys that stand for the master key, with * and ?.</summary>
+    public IReadOnlyList<string> KmsKeys { get; init; } = [];
 
     /// <summary>Rejects the requests that DynamoDB rejects although they have a correct result here.</summary>
     public bool IsStrict { get; init; }

@@ -11,7 +11,7 @@ namespace DynaCluster.Router.Tables;
 internal sealed class CreateTableOperation(RouterContext context)
     : MessageOperation<CreateTableRequest, CreateTableOutput>("CreateTable")
 {
-    private readonly TableDescriber _describer = new(context.Options);
+    private readonly TableDescriber _describer = new(context.Options, context.Catalog);
 
     protected override IEnumerable<Demand> DemandsOf(CreateTableRequest request)
         => Demand.ToCreate(Name, request);

@@ -1,4 +1,5 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Requests;
 using DynaCluster.Router.Tags;
@@ -35,6 +36,9 @@ public sealed class CreateTableWire
     /// <summary>Its Enabled is there.</summary>
     public StreamMember? Stream { get; init; }
 
+    /// <summary>Null for the AWS owned key.</summary>
+    public TableEncryption? Encryption { get; init; }
+
     public static Outcome<CreateTableWire> Of(CreateTableRequest request, RouterOptions options)
     {
         Outcome<string> name = TableNameWire.Of(request.HasTableName ? request.TableName : null, options);
@@ -43,8 +47,10 @@ public sealed class CreateTableWire
             return name.Error;
         }
 
+        Outcome<TableEncryption?> key = KmsKeys.Resolve(request.SseSpecification, "sSESpecification", options);
         CreateTableWire wire = new()
         {
+            Encryption = key.Error is null ? key.Value : null,
             Name = name.Value,
             AttributeDefinitions = TableMembers.ListOf(
                 request.AttributeDefinitions, request.AttributeDefinitionsIsEmpty, TableMembers.Of)!, // checked below
@@ -63,7 +69,7 @@ public sealed class CreateTableWire
             Tags = request.Tags,
             Warm = TableMembers.Of(request.WarmThroughput),
         };
-        return wire.Check() is { } error ? error : wire;
+        return (wire.Check() ?? key.Error) is { } error ? error : wire;
     }
 
     private ApiError? Check()

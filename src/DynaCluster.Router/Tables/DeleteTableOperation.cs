@@ -10,7 +10,7 @@ namespace DynaCluster.Router.Tables;
 internal sealed class DeleteTableOperation(RouterContext context)
     : MessageOperation<DeleteTableRequest, DeleteTableOutput>("DeleteTable")
 {
-    private readonly TableDescriber _describer = new(context.Options);
+    private readonly TableDescriber _describer = new(context.Options, context.Catalog);
 
     protected override IEnumerable<Demand> DemandsOf(DeleteTableRequest request)
         => [new(Name, request.TableName)];

@@ -9,7 +9,7 @@ namespace DynaCluster.Router.Tables;
 internal sealed class DescribeTableOperation(RouterContext context, TableStatistics statistics)
     : MessageOperation<DescribeTableRequest, DescribeTableOutput>("DescribeTable")
 {
-    private readonly TableDescriber _describer = new(context.Options);
+    private readonly TableDescriber _describer = new(context.Options, context.Catalog);
 
     protected override IEnumerable<Demand> DemandsOf(DescribeTableRequest request)
         => [new(Name, request.TableName)];

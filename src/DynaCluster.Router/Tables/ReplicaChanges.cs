@@ -84,6 +84,7 @@ internal static class ReplicaChanges
         {
             Region = member.Region, // required by the reader
             TableClass = member.TableClass ?? "",
+            KmsKey = member.KmsKey,
         };
         if (member.ReadUnits is { } units)
         {
@@ -117,5 +118,6 @@ internal static class ReplicaChanges
 
     private static bool HasOverrides(TableReplica replica)
         => replica.HasReadCapacityUnits || replica.HasMaxReadRequestUnits || replica.TableClass.Length > 0
+            || replica.KmsKey.Length > 0
             || replica.Indexes.Any(index => index.HasReadCapacityUnits || index.HasMaxReadRequestUnits);
 }

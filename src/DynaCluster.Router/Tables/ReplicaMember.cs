@@ -13,6 +13,9 @@ public sealed class ReplicaMember
 
     public string? TableClass { get; set; }
 
+    /// <summary>KMSMasterKeyId; empty if it is absent.</summary>
+    public string KmsKey { get; set; } = "";
+
     public List<ReplicaIndexMember>? Indexes { get; set; }
 }
 

@@ -6,7 +6,7 @@ using DynaCluster.Router.Requests;
 namespace DynaCluster.Router.Tables;
 
 /// <summary>The only place where a table is described, for all operations and both APIs.</summary>
-internal sealed class TableDescriber(RouterOptions options)
+internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
 {
     private const string GlobalTableVersion = "2019.11.21";
     private const string SettingsReplicationMode = "ENABLED_WITH_OVERRIDES";
@@ -62,6 +62,7 @@ internal sealed class TableDescriber(RouterOptions options)
             LatestStreamLabel = table.LastStreamLabel, // it stays when the stream is disabled
             LatestStreamArn = table.LastStreamLabel is "" ? "" : options.StreamArn(table.Name, table.LastStreamLabel),
             TableClassSummary = ClassOf(table.TableClass),
+            SseDescription = DescribeKey(table),
             DeletionProtectionEnabled = table.DeletionProtection,
             WarmThroughput = Describe(
                 WarmUnits.Of(table), table is { Status: TableStatus.Creating, WarmReadUnits: 0, WarmWriteUnits: 0 }),
@@ -71,6 +72,16 @@ internal sealed class TableDescriber(RouterOptions options)
             RestoreSummary = table is { Status: TableStatus.Creating, Restore: { } origin } ? Describe(origin) : null,
         };
     }
+
+    /// <returns>Null if the table has not chosen a key, as with the AWS owned key.</returns>
+    public SSEDescription? DescribeKey(TableDefinition table) => table.Encryption is null ? null : new()
+    {
+        Status = catalog.Current.IsEncrypted(table) ? "ENABLED" : "UPDATING",
+        SseType = "KMS",
+        KmsMasterKeyArn = table.KmsKeyHere() is { Length: > 0 } own
+            ? own
+            : KmsKeys.ManagedArn(options.Region, options.Account),
+    };
 
     /// <summary>The on-demand limits that are above 0; null if neither is.</summary>
     public static OnDemandThroughput? CeilingsOf(long read, long write) => (read > 0, write > 0) switch
@@ -148,6 +159,7 @@ internal sealed class TableDescriber(RouterOptions options)
         RegionName = replica.Region,
         ReplicaStatus = TableWords.Of(replica.Status),
         ReplicaStatusDescription = replica.Problem,
+        KmsMasterKeyId = table.Encryption is null ? "" : replica.KmsKey,
         ProvisionedThroughputOverride =
             replica.HasReadCapacityUnits ? new() { ReadCapacityUnits = replica.ReadCapacityUnits } : null,
         OnDemandThroughputOverride =

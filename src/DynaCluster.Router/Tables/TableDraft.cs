@@ -38,6 +38,7 @@ internal static partial class TableDraft
             WarmWriteUnits = wire.Warm?.Write ?? 0,
             DeletionProtection = wire.DeletionProtection,
             TableClass = wire.TableClass ?? "",
+            Encryption = wire.Encryption,
             Stream = wire.Stream is { Enabled: true, View: { } view }
                 ? new TableStream { View = StreamViews.OfWord(view) }
                 : null,

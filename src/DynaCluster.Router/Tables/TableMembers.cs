@@ -66,6 +66,7 @@ internal static class TableMembers
         ReadUnits = Of(given.ProvisionedThroughputOverride),
         ReadCeiling = Of(given.OnDemandThroughputOverride),
         TableClass = given.HasTableClassOverride ? given.TableClassOverride : null,
+        KmsKey = given.KmsMasterKeyId,
         Indexes = ListOf(given.GlobalSecondaryIndexes, given.GlobalSecondaryIndexesIsEmpty, Of),
     };
 

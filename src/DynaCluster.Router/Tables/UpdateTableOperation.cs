@@ -6,11 +6,11 @@ using DynaCluster.Router.Requests;
 namespace DynaCluster.Router.Tables;
 
 /// <summary>UpdateTable: billing mode, throughput, deletion protection, table class, global indexes, stream,
-/// replicas. Throughput is stored and reported; it does not throttle yet.</summary>
+/// replicas and the choice of key.</summary>
 internal sealed class UpdateTableOperation(RouterContext context, TableStatistics statistics)
     : MessageOperation<UpdateTableInput, UpdateTableOutput>("UpdateTable")
 {
-    private readonly TableDescriber _describer = new(context.Options);
+    private readonly TableDescriber _describer = new(context.Options, context.Catalog);
 
     protected override IEnumerable<Demand> DemandsOf(UpdateTableInput request)
         => ReplicaChanges.DemandsOf(
@@ -26,8 +26,8 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
             return wire.Error ?? ApiErrors.MemberNotSupported("MultiRegionConsistency STRONG");
         }
 
-        Outcome<UpdateTableChange> change = ToChange(wire.Value);
         TableDefinition? known = context.FindTable(access, wire.Value.Name)?.Definition;
+        Outcome<UpdateTableChange> change = ToChange(wire.Value, known);
         ApiError? error = change.Error ?? (context.Options.IsStrict ? StrictTableRules.Check(wire.Value, known) : null);
         if (error is not null || context.IsBeingRestored(wire.Value.Name))
         {
@@ -49,19 +49,25 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
     protected override ApiError? CheckMembers(UpdateTableInput request)
         => UpdateTableWire.Of(request, context.Options).Error;
 
-    private static Outcome<UpdateTableChange> ToChange(UpdateTableWire wire)
+    private static Outcome<UpdateTableChange> ToChange(UpdateTableWire wire, TableDefinition? known)
     {
         if (wire.Throughput is null && wire.BillingMode is null && wire.OnDemand is null && wire.TableClass is null
             && wire.DeletionProtection is null && wire.Stream is null && wire.GlobalIndexUpdates is not { Count: > 0 }
-            && wire.ReplicaUpdates is null && wire.Warm is null)
+            && wire.ReplicaUpdates is null && wire.Warm is null && wire.Encryption is null
+            && (!wire.HasEncryption || known is { Encryption: null }))
         {
-            return ApiErrors.NothingToUpdate;
+            return wire.HasEncryption ? ApiErrors.EncryptedByDefault : ApiErrors.NothingToUpdate;
         }
 
         var change = new UpdateTableChange { Name = wire.Name };
         if (wire.DeletionProtection is { } protection)
         {
             change.DeletionProtection = protection;
+        }
+
+        if (wire.HasEncryption)
+        {
+            (change.Encrypted, change.KmsKey) = (wire.Encryption is not null, wire.Encryption?.KmsKey ?? "");
         }
 
         if (wire.TableClass is not null)

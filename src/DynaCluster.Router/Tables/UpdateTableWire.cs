@@ -1,4 +1,5 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Protocol;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Requests;
 
@@ -30,13 +31,18 @@ public sealed class UpdateTableWire
     /// <summary>Its Enabled is there.</summary>
     public StreamMember? Stream { get; init; }
 
+    public bool HasEncryption { get; init; }
+
+    /// <summary>Null for the AWS owned key.</summary>
+    public TableEncryption? Encryption { get; init; }
+
     /// <summary>EVENTUAL, STRONG or null. STRONG is not supported.</summary>
     public string? MultiRegionConsistency { get; init; }
 
     /// <summary>Nothing else is asked for.</summary>
     internal bool HasReplicaUpdatesOnly => ReplicaUpdates is not null && BillingMode is null && Throughput is null
         && OnDemand is null && Warm is null && TableClass is null && DeletionProtection is null && Stream is null
-        && GlobalIndexUpdates is null;
+        && GlobalIndexUpdates is null && Encryption is null;
 
     public static Outcome<UpdateTableWire> Of(UpdateTableInput request, RouterOptions options)
     {
@@ -46,8 +52,11 @@ public sealed class UpdateTableWire
             return name.Error;
         }
 
+        Outcome<TableEncryption?> key = KmsKeys.Resolve(request.SseSpecification, "sSESpecification", options);
         UpdateTableWire wire = new()
         {
+            HasEncryption = request.SseSpecification is not null,
+            Encryption = key.Error is null ? key.Value : null,
             Name = name.Value,
             AttributeDefinitions = TableMembers.ListOf(
                 request.AttributeDefinitions, request.AttributeDefinitionsIsEmpty, TableMembers.Of),
@@ -64,7 +73,27 @@ public sealed class UpdateTableWire
             Stream = TableMembers.Of(request.StreamSpecification),
             MultiRegionConsistency = request.HasMultiRegionConsistency ? request.MultiRegionConsistency : null,
         };
-        return wire.Check() is { } error ? error : wire;
+        return (wire.Check() ?? key.Error ?? wire.ResolveReplicaKeys(options)) is { } error ? error : wire;
+    }
+
+    private ApiError? ResolveReplicaKeys(RouterOptions options)
+    {
+        foreach (ReplicaMember replica in (ReplicaUpdates ?? [])
+            .SelectMany(static one => new[] { one.Create, one.Update }).OfType<ReplicaMember>()
+            .Where(static one => one.KmsKey.Length > 0))
+        {
+            string region = replica.Region!; // required by Check
+            Outcome<string> key = KmsKeys.Resolve(replica.KmsKey, region, options);
+            if (key.Error is not null)
+            {
+                return key.Error;
+            }
+
+            // An empty key would leave the replica's earlier one in place.
+            replica.KmsKey = key.Value.Length > 0 ? key.Value : KmsKeys.ManagedArn(region, options.Account);
+        }
+
+        return null;
     }
 
     private ApiError? Check()

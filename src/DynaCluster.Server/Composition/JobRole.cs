@@ -1,12 +1,15 @@
 using System.Diagnostics.Metrics;
+using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Reading;
 using DynaCluster.Capacity.Services;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Services;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Items;
 using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Keys;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Imports;
@@ -44,9 +47,19 @@ internal sealed class JobRole : IAsyncDisposable
             Leads = node.Host.Leads,
             LeaderOf = node.LeaderOf,
             IsDown = other => node.IsUnreachable(other, s_takeoverDelay),
-            Store = setup.Stores.OpenArchive(() => node.IsDiskLow),
+            Store = new EncryptedStore(setup.Stores.OpenArchive(() => node.IsDiskLow), setup.Keys)
+            {
+                AcceptsPlain = path
+                    => options.Security.AllowsPlainArchive || MayBePlain(node.Host.Catalog.Current, path),
+            },
+            ExportIdentities = setup.Identities.Export,
+            ImportIdentities = setup.Identities.ImportAsync,
             IsArchiveNamed = options.Backups.Archive is not null,
-            SortSpace = new SortSpace(setup.Folder.OpenScratch) { IsDiskLow = () => node.IsDiskLow },
+            SortSpace = new SortSpace(setup.Folder.OpenScratch)
+            {
+                IsDiskLow = () => node.IsDiskLow,
+                IsEncrypted = setup.Keys.Master.Primary != 0,
+            },
             ToMessage = static item => ItemMessageWriter.Map(new MapView(item.Span)),
             Throttle = async (bytes, token) =>
             {
@@ -106,8 +119,18 @@ internal sealed class JobRole : IAsyncDisposable
         _meter.Dispose();
         await _jobs.Driver.DisposeAsync();
     }
+
+    /// <summary>An encrypted cluster reads only its own plain files, and only until the last one is gone.</summary>
+    private static bool MayBePlain(CatalogSnapshot catalog, string path)
+        => catalog.Cluster.Encryption is not { } state
+            || (state.Archive.HasPlainFiles && path.Split('/')[0] == catalog.Recovery.Timeline.Split('/')[0]);
 }
 
 /// <summary>Dependencies of <see cref="JobRole"/>.</summary>
 internal sealed record JobSetup(
-    DataFolder Folder, ArchiveStores Stores, CapacityTasks Capacity, ILoggerFactory Logging, Random Random);
+    DataFolder Folder, ArchiveStores Stores, CapacityTasks Capacity, ILoggerFactory Logging, Random Random)
+{
+    public required NodeKeys Keys { get; init; }
+
+    public required KeyEditor Identities { get; init; }
+}

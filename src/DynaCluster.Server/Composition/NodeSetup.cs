@@ -1,8 +1,7 @@
-using DynaCluster.Protocol.Security;
 using DynaCluster.Server.Folders;
+using DynaCluster.Server.Security;
 
 namespace DynaCluster.Server.Composition;
 
-/// <summary>A node's data directory, and the gRPC port that it advertises to its cluster.</summary>
-/// <param name="Certificates">Null if the node uses plaintext.</param>
-public sealed record NodeSetup(DataFolder Folder, int GrpcPort, NodeCertificates? Certificates);
+/// <summary>A node's data directory and secrets, and the gRPC port that it advertises to its cluster.</summary>
+public sealed record NodeSetup(DataFolder Folder, int GrpcPort, ServerSecrets Secrets);

@@ -6,6 +6,7 @@ using DynaCluster.Capacity.Services;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Expressions;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Groups;
@@ -43,7 +44,7 @@ public static class Roles
     public static async Task<ClusterNode> OpenNodeAsync(
         ServerOptions options, NodeSetup place, ILoggerFactory logging, Random random, CancellationToken token)
     {
-        (DataFolder folder, int grpcPort, NodeCertificates? certificates) = place;
+        (DataFolder folder, int grpcPort, ServerSecrets secrets) = place;
         DiskNodeSettings settings = new()
         {
             Folder = folder.Path,
@@ -57,11 +58,17 @@ public static class Roles
             IsStorage = options.IsStorage,
             IsReplicator = options.IsReplicator,
             AdvertisedHost = options.GrpcHost,
-            Certificates = certificates,
+            Certificates = secrets.Node,
+            Keys = secrets.Keys,
+            KeyringFile = secrets.KeyringFile,
             RequiresCredentials = options.Auth == Protocol.AuthMode.On,
             Throughput = options.Throughput ?? Protocol.ThroughputMode.Off,
             HoldsLevel = options.HoldsLevel,
-            Identified = identity => folder.Complete(identity.DataGroups),
+            Identified = identity =>
+            {
+                folder.Complete(identity.DataGroups);
+                StartupKeys.Attach(secrets.Keys, folder, options, identity.Node == DiskNode.FounderId);
+            },
             GrpcAddress = NodeAddresses.Format(options.GrpcHost, grpcPort),
             HttpAddress = options.Port == 0 || !options.IsRouter
                 ? ""
@@ -105,7 +112,10 @@ public static class Roles
 
     public static KeyEditor CreateKeys(ServerOptions options, ClusterNode node, ServerSecrets secrets, Random random)
     {
-        AccessState state = new(node.Host.Catalog, secrets.Keyring, options.Auth, TimeProvider.System);
+        AccessState state = new(node.Host.Catalog, secrets.Keyring, options.Auth, TimeProvider.System)
+        {
+            IsOperatorLocal = options.Security.MasterKeys.Count > 0,
+        };
         secrets.Meter.Observe(MetricList.AuthRefusals, () => state.Refusals.Total);
         return new KeyEditor(node.Identity, state, CreateClient(node, random), ChannelTls.BetweenNodes(secrets.Node));
     }
@@ -133,6 +143,7 @@ public static class Roles
         Account = options.Account,
         ErrorStyle = options.ErrorStyle,
         SlowRequestTime = options.SlowRequestTime,
+        KmsKeys = options.Security.KmsKeys ?? (options.IsEphemeral ? ["*"] : []),
         IsStrict = options.HasStrictValidation,
         Origins = new PageOrigins(options.Origins),
     };
@@ -204,7 +215,7 @@ public static class Roles
     /// else.</summary>
     private static StartRefusedException? RefusalOf(Exception fault, DataFolder folder) => fault switch
     {
-        FolderRefusedException or LogStoreException or NewerStateException
+        FolderRefusedException or LogStoreException or NewerStateException or MasterKeyException
             => StartRefusedException.CannotStart(fault.Message),
         IOException { InnerException: SocketException } => StartRefusedException.CannotStart(
             $"{fault.Message}{Environment.NewLine}Stop the process that uses the port, or choose another port with "

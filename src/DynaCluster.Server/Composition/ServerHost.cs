@@ -9,6 +9,7 @@ using DynaCluster.Model.Files;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Keys;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
 using DynaCluster.Protocol.Security;
@@ -127,7 +128,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
     private async Task StartAsync(CancellationToken token)
     {
-        ServerSecrets secrets = _secrets = new ServerSecrets(options, _log);
+        ServerSecrets secrets = _secrets =
+            new ServerSecrets(options, _log, await StartupKeys.ReadAsync(options, _log, token));
         ArchiveStores stores = _stores = new ArchiveStores(options);
         _folder = DataFolder.Open(options);
         PortCheck.Run(options);
@@ -136,20 +138,16 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         _grpcPort = ReservedPort.Take(
             options.GrpcBind, options.GrpcPort, ServerOptions.GrpcPortDefault, OptionTable.GrpcPort.Name);
         _node = await Roles.OpenNodeAsync(
-            options, new NodeSetup(_folder, _grpcPort.EndPoint.Port, secrets.Node), logging, random, token);
+            options, new NodeSetup(_folder, _grpcPort.EndPoint.Port, secrets), logging, random, token);
         KeyEditor keys = Roles.CreateKeys(options, _node, secrets, random);
         _node.Host.Audit = _audit = Roles.CreateAudit(options, _node, keys.State, _meter, random);
         await Roles.StartNodeAsync(_node, keys, _folder, token);
         RouterContext router = Roles.CreateRouter(options, _node, stores, logging, random);
         CapacityTasks capacity = StartCapacity(_node, random);
-        _jobs = new JobRole(options, _node, router, new JobSetup(_folder, stores, capacity, logging, random), Fail);
+        JobSetup jobs = new(_folder, stores, capacity, logging, random) { Keys = secrets.Keys, Identities = keys };
+        _jobs = new JobRole(options, _node, router, jobs, Fail);
         _jobs.Start();
-
-        // The catalog has been heard by now: no door opens with keys that were disabled while this node was away.
-        KeyringSynchronizer keeper = new(keys, secrets.FirstKey, _log, Fail);
-        _duties = [new FolderGuard(_node.Host.Catalog, _folder, Fail), keeper];
-        Array.ForEach(_duties, static duty => duty.Start());
-        await keeper.Settled.WaitAsync(token);
+        await StartKeyTasksAsync(_node, _folder, keys, secrets).WaitAsync(token);
         WriteOperatorFile(keys.State.Operator, _grpcPort.EndPoint);
         Gatekeeper gate = new(keys.State, Roles.RouterOptionsOf(options)) { Audit = _audit };
         List<GrpcListenerService> services =
@@ -192,6 +190,27 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         {
             _startupLog.ListeningToNodes(_node.Address, admin, options.Data);
         }
+    }
+
+    /// <summary>The catalog has been heard by now, so no listener opens with keys that were disabled while this node
+    /// was away.</summary>
+    /// <returns>Completes when the node has the access keys that it can get soon.</returns>
+    private Task StartKeyTasksAsync(ClusterNode node, DataFolder folder, KeyEditor keys, ServerSecrets secrets)
+    {
+        if (options.Security.MasterKeys.Count > 0 && node.Host.Catalog.Current is { Cluster.Encryption: null } catalog
+            && EncryptionFacts.ObstacleOf(catalog.Nodes.Values) is { } obstacle)
+        {
+            _log.EncryptionWaits(obstacle);
+        }
+
+        KeyringSynchronizer synchronizer = new(keys, secrets.FirstKey, _log, Fail);
+        _duties =
+        [
+            new FolderGuard(node.Host.Catalog, folder, Fail), synchronizer,
+            new EncryptionConverter(node, secrets.Keys, keys, logging.CreateLogger("DynaCluster.Node"), Fail),
+        ];
+        Array.ForEach(_duties, static duty => duty.Start());
+        return synchronizer.Settled;
     }
 
     private CapacityTasks StartCapacity(ClusterNode node, Random random)

@@ -16,6 +16,7 @@ public sealed class DataFolder : IDisposable
 
     private readonly FileStream _lock;
     private readonly System.Threading.Lock _openingScratch = new();
+    private readonly System.Threading.Lock _manifest = new();
 
     private DataFolder(string path, FileStream folderLock, bool isNew)
     {
@@ -99,13 +100,16 @@ public sealed class DataFolder : IDisposable
         }
     }
 
-    /// <summary>Makes the versions before a format reject the directory.</summary>
+    /// <summary>Makes the versions before a format reject the directory. Thread-safe.</summary>
     public void RequireReader(int reader)
     {
-        if (Read(Path) is var before && before.MinimumReader < reader)
+        lock (_manifest)
         {
-            FolderManifest manifest = new(Math.Max(before.Format, FolderManifest.FormatNow), reader, before.Groups);
-            DurableFile.Replace(System.IO.Path.Combine(Path, FolderManifest.FileName), manifest.ToJson());
+            if (Read(Path) is var before && before.MinimumReader < reader)
+            {
+                FolderManifest manifest = new(Math.Max(before.Format, FolderManifest.FormatNow), reader, before.Groups);
+                DurableFile.Replace(System.IO.Path.Combine(Path, FolderManifest.FileName), manifest.ToJson());
+            }
         }
     }
 

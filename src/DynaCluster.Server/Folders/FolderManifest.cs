@@ -14,7 +14,7 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
     public const string FileName = "dynacluster.folder";
 
     /// <summary>What this program writes and the newest that it reads.</summary>
-    public const int FormatNow = 3;
+    public const int FormatNow = 4;
 
     /// <summary>The oldest format whose programs understand what this one writes: the way back to an older build stays
     /// open.</summary>
@@ -25,6 +25,9 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
 
     /// <summary>Of a node whose cluster has stored a policy, which an older version would ignore.</summary>
     public const int PoliciesReader = 3;
+
+    /// <summary>Of a node that has begun to encrypt its files.</summary>
+    public const int EncryptionReader = 4;
 
     public byte[] ToJson()
     {

@@ -78,4 +78,13 @@ internal static partial class ServerEvents
         Message = "The cluster's throughput mode is {Mode}, because --throughput takes effect only when a cluster is "
             + "created. To change the mode, run: dyna capacity {Wanted}")]
     public static partial void ThroughputDiffers(this ILogger log, string mode, string wanted);
+
+    [LoggerMessage(EventName = "MasterKeyExposed", Level = LogLevel.Warning,
+        Message = "The master key {File} is inside {Directory}, so anyone who gets that directory can decrypt it. Move "
+            + "the key to another place")]
+    public static partial void MasterKeyExposed(this ILogger log, string file, string directory);
+
+    [LoggerMessage(EventName = "EncryptionWaits", Level = LogLevel.Warning,
+        Message = "This node has a master key, but the cluster is not encrypted yet. {Obstacle}")]
+    public static partial void EncryptionWaits(this ILogger log, string obstacle);
 }

@@ -104,6 +104,8 @@ public static class ConfigPrinter
             (OptionTable.Keyring, security.Keyring), (OptionTable.Certs, security.Certs),
             (OptionTable.PublicCerts, security.PublicCerts), (OptionTable.Proxies, string.Join(',', security.Proxies)),
             (OptionTable.MetricsToken, security.MetricsToken), (OptionTable.Archive, backups.Archive),
+            (OptionTable.MasterKey, string.Join(',', security.MasterKeys)),
+            (OptionTable.KmsKeys, string.Join(',', security.KmsKeys ?? [])),
             (OptionTable.Buckets, backups.Buckets), (OptionTable.S3Endpoint, backups.S3?.Endpoint),
             (OptionTable.S3Region, backups.S3?.Region),
             (OptionTable.S3Credentials, backups.S3 is not { } s3 ? null
@@ -115,6 +117,7 @@ public static class ConfigPrinter
         }
 
         writer.WriteBoolean(OptionTable.ClearNodePort.Name, security.ClearNodePort);
+        writer.WriteBoolean(OptionTable.AllowPlainArchive.Name, security.AllowsPlainArchive);
         writer.WriteNumber(OptionTable.JournalInterval.Name, (decimal)backups.JournalInterval.TotalSeconds);
     }
 

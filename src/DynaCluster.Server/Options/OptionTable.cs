@@ -40,6 +40,19 @@ public static class OptionTable
         new("keyring", "FILE", "The file with the keys that encrypt the secrets of access keys. Default: keyring in "
             + "the data directory.");
 
+    public static readonly OptionDefinition MasterKey =
+        new("master-key", "SOURCE,...", "Encrypts the data directory and the archive with a key from file:PATH, "
+            + "env:NAME or exec:COMMAND. `dyna encryption keygen` creates one. Losing the key loses the data. During a "
+            + "rotation, give the option twice: the first key encrypts, and both decrypt.");
+
+    public static readonly OptionDefinition KmsKeys =
+        new("kms-keys", "ARN,...", "The KMS key ARNs that tables may name in SSESpecification, with the wildcards * "
+            + "and ?. Each is only a name for the master key. Default: any key with --ephemeral, otherwise none.");
+
+    public static readonly OptionDefinition AllowPlainArchive =
+        new("allow-plain-archive", "", "Lets an encrypted cluster read unencrypted archive files that it has not "
+            + "written, such as the backups of an unencrypted cluster.");
+
     public static readonly OptionDefinition Certs =
         new("certs", "DIR", "The directory with ca.crt, tls.crt and tls.key, as written by `dyna certs create`. "
             + "Enables TLS. Changed files take effect without a restart.");
@@ -161,8 +174,8 @@ public static class OptionTable
 
     public static readonly OptionDefinition Archive =
         new("archive", "LOCATION", "Where backups and the data for point-in-time recovery are stored: a directory or "
-            + "s3://BUCKET/PREFIX. All storage nodes of a cluster must use the same archive. The archive is not "
-            + "encrypted, so anyone who can read it can read the items. Default: archive in the data directory, which "
+            + "s3://BUCKET/PREFIX. All storage nodes of a cluster must use the same archive. Without --master-key, "
+            + "anyone who can read the archive can read the items. Default: archive in the data directory, which "
             + "works for a single node only and is lost with its disk.");
 
     public static readonly OptionDefinition JournalInterval =
@@ -209,6 +222,7 @@ public static class OptionTable
                 Auth, Audit, Insecure, Certs, PublicCerts, ClearNodePort, Proxies, Origins, FirstKey, Keyring,
                 MetricsToken,
             ]),
+        new("Encryption at rest", [MasterKey, KmsKeys, AllowPlainArchive]),
         new("Cluster", [Zone, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, HoldLevel]),
         new("Region and account", [Region, Account, RegionBacklog]),
         new("Time to live (TTL)", [TtlSweepInterval, TtlChangeInterval]),

@@ -1,4 +1,6 @@
 using System.Net;
+using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Audit;
 
@@ -17,7 +19,37 @@ public sealed partial class OptionsBinder
         FirstKey = PathOf(OptionTable.FirstKey, workingFolder),
         Keyring = PathOf(OptionTable.Keyring, workingFolder),
         MetricsToken = PathOf(OptionTable.MetricsToken, workingFolder),
+        MasterKeys = MasterKeySources(workingFolder),
+        KmsKeys = KmsKeys(),
+        AllowsPlainArchive = Flag(OptionTable.AllowPlainArchive),
     };
+
+    private string[] MasterKeySources(string workingFolder)
+    {
+        string[] sources = values.Find(OptionTable.MasterKey) is { } text ? MasterKeySource.Split(text) : [];
+        if (sources.Length > Limits.MasterKeysMax || !sources.All(MasterKeySource.IsValid))
+        {
+            // The value is not quoted, because it may be the key itself.
+            _faults.Add($"The setting {OptionTable.MasterKey.Name} must be one or two of {MasterKeySource.Forms}, and "
+                + $"not the key itself (from {values.SourceOf(OptionTable.MasterKey)}).");
+            return [];
+        }
+
+        return Array.ConvertAll(sources, source
+            => MasterKeySource.PathOf(source) is { } path ? "file:" + Path.GetFullPath(path, workingFolder) : source);
+    }
+
+    private string[]? KmsKeys()
+    {
+        string[]? patterns = values.Find(OptionTable.KmsKeys)
+            ?.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        if (patterns?.All(static one => one == "*" || one.Split(':') is ["arn", _, "kms", _, ..]) == false)
+        {
+            Fault(OptionTable.KmsKeys, "must be * or comma-separated ARNs, e.g. arn:aws:kms:*:000000000000:key/*");
+        }
+
+        return patterns;
+    }
 
     private void CheckDoors(ServerOptions options)
     {

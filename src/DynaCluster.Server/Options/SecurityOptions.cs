@@ -1,4 +1,5 @@
 using System.Net;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Audit;
 
@@ -27,6 +28,15 @@ public sealed record SecurityOptions
 
     public string? MetricsToken { get; init; }
 
+    /// <summary>The sources of the master keys, with absolute paths. The first one wraps.</summary>
+    public IReadOnlyList<string> MasterKeys { get; init; } = [];
+
+    /// <summary>Null for the default.</summary>
+    public IReadOnlyList<string>? KmsKeys { get; init; }
+
+    public bool AllowsPlainArchive { get; init; }
+
     /// <summary>Of all that holds secrets.</summary>
-    public IEnumerable<string> Paths => new[] { Certs, PublicCerts, FirstKey, Keyring, MetricsToken }.OfType<string>();
+    public IEnumerable<string> Paths => new[] { Certs, PublicCerts, FirstKey, Keyring, MetricsToken }
+        .Concat(MasterKeys.Select(MasterKeySource.PathOf)).OfType<string>();
 }

@@ -11,7 +11,7 @@ namespace DynaCluster.Server.Options;
 /// </summary>
 public sealed class ServerCommand
 {
-    private readonly Dictionary<OptionDefinition, Option<string>> _options = [];
+    private readonly Dictionary<OptionDefinition, Option> _options = [];
     private readonly Option<bool> _printConfig = new("--print-config")
     {
         Description = "Prints the effective settings as a settings file and exits.",
@@ -33,12 +33,15 @@ public sealed class ServerCommand
             + "true or false.");
         foreach (OptionDefinition definition in OptionTable.All)
         {
-            Option<string> option = new("--" + definition.Name)
-            {
-                Description = definition.Description,
-                HelpName = definition.IsFlag ? "true|false" : definition.Form,
-                Arity = definition.IsFlag ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne,
-            };
+            // Only the master key may be repeated.
+            Option option = definition == OptionTable.MasterKey
+                ? new Option<string[]>("--" + definition.Name) { Arity = ArgumentArity.OneOrMore }
+                : new Option<string>("--" + definition.Name)
+                {
+                    Arity = definition.IsFlag ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne,
+                };
+            option.Description = definition.Description;
+            option.HelpName = definition.IsFlag ? "true|false" : definition.Form;
             _options.Add(definition, option);
             Root.Options.Add(option);
         }
@@ -87,11 +90,13 @@ public sealed class ServerCommand
             values.Fault(fault);
         }
 
-        foreach ((OptionDefinition definition, Option<string> option) in _options)
+        foreach ((OptionDefinition definition, Option option) in _options)
         {
             if (parsed.GetResult(option) is { Implicit: false } result && !result.Errors.Any())
             {
-                string text = result.Tokens is [] ? "true" : result.Tokens[^1].Value;
+                string text = result.Tokens is [] ? "true"
+                    : option is Option<string[]> ? string.Join(',', result.Tokens.Select(static token => token.Value))
+                    : result.Tokens[^1].Value;
                 values.Set(definition, text, "--" + definition.Name);
             }
         }

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Net.Security;
 using DynaCluster.Consensus.Ports;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Errors;
 using DynaCluster.Node.Keys;
 using DynaCluster.Placement.Identity;
@@ -19,11 +20,13 @@ public sealed class ServerSecrets : IAsyncDisposable
     private readonly CertificateMonitor[] _watches;
 
     /// <exception cref="StartRefusedException">A file cannot be used.</exception>
-    public ServerSecrets(ServerOptions options, ILogger log)
+    public ServerSecrets(ServerOptions options, ILogger log, NodeKeys? keys = null)
     {
+        Keys = keys ?? NodeKeys.None;
         SecurityOptions security = options.Security;
+        KeyringFile = security.Keyring ?? Path.Combine(options.Data, Keyring.FileName);
         Keyring = Read(OptionTable.Keyring, security.Keyring, OpenKeyring)
-            ?? Read(OptionTable.Keyring, Path.Combine(options.Data, Keyring.FileName), static at => new Keyring(at))!;
+            ?? Read(OptionTable.Keyring, KeyringFile, at => new Keyring(at, Keys))!;
         FirstKey = Read(OptionTable.FirstKey, security.FirstKey, ReadKey);
         MetricsToken = Read(OptionTable.MetricsToken, security.MetricsToken, ReadToken);
         _watches = [.. new[] { security.Certs, security.PublicCerts }.OfType<string>().Select((folder, at)
@@ -38,7 +41,11 @@ public sealed class ServerSecrets : IAsyncDisposable
 
     public Meter Meter { get; } = new("DynaCluster.Security");
 
+    public NodeKeys Keys { get; }
+
     public Keyring Keyring { get; }
+
+    public string KeyringFile { get; }
 
     public AccessCredentials? FirstKey { get; }
 
@@ -85,15 +92,16 @@ public sealed class ServerSecrets : IAsyncDisposable
         {
             return path is null ? null : read(path);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException
+            or MasterKeyException)
         {
             throw StartRefusedException.CannotStart($"Cannot use the file for --{option.Name}: {e.Message}");
         }
     }
 
-    private static Keyring OpenKeyring(string path)
+    private Keyring OpenKeyring(string path)
         => Directory.Exists(Path.GetDirectoryName(path)) && !Directory.Exists(path)
-            ? new Keyring(path)
+            ? new Keyring(path, Keys)
             : throw new IOException($"{path} must be a file in an existing directory.");
 
     private static AccessCredentials ReadKey(string path)

@@ -83,6 +83,7 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
     /// <summary>What lies in the files in it, live or not.</summary>
     private long SizeOf(DeletedRange range)
     {
+        range = Stored(range);
         ulong size = 0;
         nint error = 0;
         fixed (byte* low = range.Low, high = range.High)
@@ -106,8 +107,14 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
         return (long)size;
     }
 
+    /// <summary>Ranges are sorted and merged in plaintext, and get encrypted bounds only for RocksDB.</summary>
+    private DeletedRange Stored(DeletedRange range) => engine.Cipher is { } cipher
+        ? new(range.Family, cipher.EncryptKey(range.Family, range.Low), cipher.EncryptKey(range.Family, range.High))
+        : range;
+
     private void Compact(DeletedRange range)
     {
+        range = Stored(range);
         fixed (byte* low = range.Low, high = range.High)
         {
             RocksNative.rocksdb_compact_range_cf_opt(

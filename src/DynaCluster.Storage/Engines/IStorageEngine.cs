@@ -52,6 +52,12 @@ public interface IStorageEngine : IDisposable
     /// <summary>How far flushes and compactions are behind.</summary>
     CompactionDebt MeasureDebt();
 
+    /// <summary>The generation of the store's data keys; 0 if it is plain.</summary>
+    uint KeyGeneration => 0;
+
+    /// <summary>About how large an encrypted copy would be, in which nothing is compressed.</summary>
+    long EstimateEncryptedBytes() => 0;
+
     /// <summary>A consistent copy by hard links into a folder that must not exist.</summary>
     void Checkpoint(string folder);
 }

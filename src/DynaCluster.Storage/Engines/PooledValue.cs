@@ -11,11 +11,12 @@ public sealed class PooledValue : IDisposable
     private byte[]? _array;
 
     public PooledValue(ReadOnlySpan<byte> value)
-    {
-        _array = ArrayPool<byte>.Shared.Rent(value.Length);
-        Length = value.Length;
-        value.CopyTo(_array);
-    }
+        : this(value.Length) => value.CopyTo(_array);
+
+    /// <summary>The engine then fills <see cref="Content"/>.</summary>
+    internal PooledValue(int length) => (_array, Length) = (ArrayPool<byte>.Shared.Rent(length), length);
+
+    internal Span<byte> Content => _array.AsSpan(0, Length);
 
     public int Length { get; }
 

@@ -1,3 +1,5 @@
+using DynaCluster.Model.Encryption;
+
 namespace DynaCluster.Storage.Engines;
 
 /// <summary>Writes mutations directly into a native RocksDB batch, so they are copied only once.</summary>
@@ -24,6 +26,20 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
     private protected override void AddPut(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         ObjectDisposedException.ThrowIf(Handle == 0, this);
+        if (engine.Cipher is not { } cipher)
+        {
+            AddStored(family, key, value);
+            return;
+        }
+
+        byte[] storedKey = cipher.EncryptKey(family, key);
+        using PooledValue stored = new(value.Length + GcmCipher.OverheadBytes);
+        cipher.EncryptValue(storedKey, value, stored.Content);
+        AddStored(family, storedKey, stored.Content);
+    }
+
+    private void AddStored(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
+    {
         fixed (byte* keyBytes = key, valueBytes = value)
         {
             RocksNative.rocksdb_writebatch_put_cf(
@@ -34,6 +50,7 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
     private protected override void AddDelete(ColumnFamily family, ReadOnlySpan<byte> key)
     {
         ObjectDisposedException.ThrowIf(Handle == 0, this);
+        key = StoreCipher.Stored(engine.Cipher, family, key);
         fixed (byte* bytes = key)
         {
             RocksNative.rocksdb_writebatch_delete_cf(Handle, engine.Family(family), bytes, (nuint)key.Length);
@@ -45,6 +62,8 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
     {
         ObjectDisposedException.ThrowIf(Handle == 0, this);
         _deletedRanges.Add(new DeletedRange(family, low.ToArray(), high.ToArray()));
+        low = StoreCipher.Stored(engine.Cipher, family, low);
+        high = StoreCipher.Stored(engine.Cipher, family, high);
         fixed (byte* lowBytes = low, highBytes = high)
         {
             RocksNative.rocksdb_writebatch_delete_range_cf(

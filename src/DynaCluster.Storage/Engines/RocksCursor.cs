@@ -26,6 +26,8 @@ internal sealed unsafe class RocksCursor : IStorageCursor
     {
         _engine = engine;
         _reverse = mode.IsReverse;
+        low = low.IsEmpty ? low : StoreCipher.Stored(engine.Cipher, family, low);
+        high = high.IsEmpty ? high : StoreCipher.Stored(engine.Cipher, family, high);
         _bounds = (byte*)NativeMemory.Alloc((nuint)(low.Length + high.Length + 1));
         low.CopyTo(new Span<byte>(_bounds, low.Length));
         high.CopyTo(new Span<byte>(_bounds + low.Length, high.Length));

@@ -1,4 +1,6 @@
+using System.Globalization;
 using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Files;
 using DynaCluster.Storage.Folders;
 
@@ -26,8 +28,11 @@ public sealed unsafe class RocksEngine : IStorageEngine
     private int _cursors;
     private volatile bool _disposed;
 
-    private RocksEngine(string folder, GroupIdentity identity, RocksStore store, RocksResources resources)
+    private RocksEngine(string folder, GroupIdentity identity, bool create, RocksResources resources)
     {
+        StoreKey? key = create ? StoreKey.Create(folder, resources.Keys) : StoreKey.Open(folder, resources.Keys);
+        Cipher = key is null ? null : new StoreCipher(key);
+        RocksStore store = OpenStore(resources, GroupFolder.StateFolder(folder), create, Cipher);
         Resources = resources;
         _folder = folder;
         _identity = identity;
@@ -48,6 +53,11 @@ public sealed unsafe class RocksEngine : IStorageEngine
 
     public long UnflushedBytes => Interlocked.Read(ref _unflushedBytes);
 
+    public uint KeyGeneration => Cipher?.Key.Generation ?? 0;
+
+    /// <summary>Null if the store is plain.</summary>
+    internal StoreCipher? Cipher { get; }
+
     internal nint Handle { get; }
 
     internal RocksResources Resources { get; }
@@ -55,6 +65,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
     /// <summary>Opens a group's folder, or makes it when there is none.</summary>
     /// <exception cref="FolderRefusedException">Newer, damaged, in use, or another's; the message says what to
     /// do.</exception>
+    /// <exception cref="MasterKeyException">The store needs another master key.</exception>
     public static RocksEngine Open(RocksResources resources, string folder, GroupIdentity identity)
     {
         bool create = GroupFolder.Prepare(folder, identity);
@@ -65,7 +76,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
             Directory.Delete(state, recursive: true);
         }
 
-        RocksEngine engine = new(folder, identity, OpenStore(resources, state, create), resources);
+        RocksEngine engine = new(folder, identity, create, resources);
         if (create)
         {
             GroupFolder.Finish(folder, identity);
@@ -78,32 +89,55 @@ public sealed unsafe class RocksEngine : IStorageEngine
     /// <exception cref="FolderRefusedException">It holds no whole state.</exception>
     public static void Adopt(string folder, GroupIdentity identity) => GroupFolder.Adopt(folder, identity);
 
-    public byte[]? Get(ColumnFamily family, ReadOnlySpan<byte> key) => Copy(Pin(family, key));
+    public byte[]? Get(ColumnFamily family, ReadOnlySpan<byte> key)
+    {
+        ReadOnlySpan<byte> stored = StoreCipher.Stored(Cipher, family, key);
+        return Copy(stored, Pin(family, key, stored));
+    }
 
     public PooledValue? Read(ColumnFamily family, ReadOnlySpan<byte> key)
     {
-        nint pinned = Pin(family, key);
+        ReadOnlySpan<byte> stored = StoreCipher.Stored(Cipher, family, key);
+        nint pinned = Pin(family, key, stored);
         if (pinned == 0)
         {
             return null;
         }
 
-        PooledValue value = new(Pinned(pinned));
-        RocksNative.rocksdb_pinnableslice_destroy(pinned);
+        PooledValue value = new(LengthOf(pinned));
+        Take(stored, pinned, value.Content);
         return value;
     }
 
     public byte[]? GetFlushed(ColumnFamily family, ReadOnlySpan<byte> key)
     {
-        nint pinned = Pin(family, key, _readingFlushed, out nint error);
+        ReadOnlySpan<byte> stored = StoreCipher.Stored(Cipher, family, key);
+        nint pinned = Pin(family, stored, _readingFlushed, out nint error);
         RocksNative.Check(error);
-        return Copy(pinned);
+        return Copy(stored, pinned);
     }
 
     public void Warm(ColumnFamily family, IReadOnlyList<byte[]> keys)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        _store.MultiGet(_reading, Family(family), keys);
+        _store.MultiGet(
+            _reading, Family(family), Cipher is null ? keys : [.. keys.Select(key => Cipher.EncryptKey(family, key))]);
+    }
+
+    public long EstimateEncryptedBytes()
+    {
+        long SizeOf(ColumnFamily family)
+        {
+            string[] properties = (_store.Property(Family(family), "rocksdb.aggregated-table-properties") ?? "")
+                .Split(';', StringSplitOptions.TrimEntries);
+            long Find(string name) => properties.Where(one => one.StartsWith(name, StringComparison.Ordinal))
+                .Sum(one => long.Parse(one.AsSpan(name.Length), CultureInfo.InvariantCulture));
+            return Find("raw key size=") + Find("raw value size=")
+                + (Cipher is null ? Find("# entries=") * StoreCipher.RecordOverheadBytes : 0);
+        }
+
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        return s_families.Sum(SizeOf) + UnflushedBytes;
     }
 
     public StorageBatch CreateBatch() => new RocksBatch(this);
@@ -128,7 +162,8 @@ public sealed unsafe class RocksEngine : IStorageEngine
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
         Interlocked.Increment(ref _cursors);
-        return new RocksCursor(this, family, low, high, (reverse, use));
+        RocksCursor cursor = new(this, family, low, high, (reverse, use));
+        return Cipher is null ? cursor : new DecryptingCursor(cursor, Cipher);
     }
 
     public CompactionDebt MeasureDebt()
@@ -170,6 +205,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
     {
         Invariant.That(!Directory.Exists(folder));
         Invariant.That(GroupFolder.Prepare(folder, _identity));
+        Cipher?.Key.Save(folder, Resources.Keys.Master);
 
         // Always flush first, for without a WAL nothing else holds the newest writes.
         _store.Checkpoint(GroupFolder.StateFolder(folder), logBytes: 0);
@@ -192,6 +228,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         RocksNative.rocksdb_flushoptions_destroy(_flushing);
         _deletedRanges.Dispose();
         _store.Dispose();
+        Cipher?.Dispose();
     }
 
     /// <summary>A property of RocksDB over a family, for metrics; 0 when it has none of that name.</summary>
@@ -220,44 +257,74 @@ public sealed unsafe class RocksEngine : IStorageEngine
                 + "No data is lost.";
         }
 
+        if (reason.Contains("comparator", StringComparison.Ordinal))
+        {
+            return $"Its file {NodeKeys.FileName} is missing or belongs to another store. Put the original file back. "
+                + FolderRefusedException.GroupRemedy;
+        }
+
         return reason.Contains("LOCK", StringComparison.Ordinal) // the file's name, not "block checksum mismatch"
             ? "Another process has locked it. Stop that process."
             : "It is damaged, or a newer version wrote it. " + FolderRefusedException.GroupRemedy;
     }
 
-    private static RocksStore OpenStore(RocksResources resources, string state, bool create)
+    private static RocksStore OpenStore(RocksResources resources, string state, bool create, StoreCipher? cipher)
     {
         try
         {
             return RocksStore.Open(
                 state,
                 RocksTuning.Store(resources, create),
-                [.. s_families.Select(family => (family.ToString(), RocksTuning.Family(resources, family)))]);
+                [.. s_families.Select(family => (family.ToString(), RocksTuning.Family(resources, family, cipher)))]);
         }
         catch (RocksException failure)
         {
+            cipher?.Dispose();
             throw new FolderRefusedException(
                 $"The state in {state} cannot be opened: {failure.Message} {Advice(failure.Message)}", failure);
         }
     }
 
-    private static byte[]? Copy(nint pinned)
+    private byte[]? Copy(ReadOnlySpan<byte> storedKey, nint pinned)
     {
         if (pinned == 0)
         {
             return null;
         }
 
-        byte[] copy = Pinned(pinned).ToArray();
-        RocksNative.rocksdb_pinnableslice_destroy(pinned);
+        byte[] copy = GC.AllocateUninitializedArray<byte>(LengthOf(pinned));
+        Take(storedKey, pinned, copy);
         return copy;
     }
 
+    private int LengthOf(nint pinned)
+        => Math.Max(0, Pinned(pinned).Length - (Cipher is null ? 0 : GcmCipher.OverheadBytes));
+
+    /// <summary>Copies or decrypts a value, and releases the store's memory.</summary>
+    private void Take(ReadOnlySpan<byte> storedKey, nint pinned, Span<byte> value)
+    {
+        try
+        {
+            if (Cipher is null)
+            {
+                Pinned(pinned).CopyTo(value);
+            }
+            else
+            {
+                Cipher.DecryptValue(storedKey, Pinned(pinned), value);
+            }
+        }
+        finally
+        {
+            RocksNative.rocksdb_pinnableslice_destroy(pinned);
+        }
+    }
+
     /// <summary>The store's own memory of a value, held until it is destroyed; 0: there is none.</summary>
-    private nint Pin(ColumnFamily family, ReadOnlySpan<byte> key)
+    private nint Pin(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> storedKey)
     {
         CachedReads? cached = CachedReads.Current;
-        nint pinned = Pin(family, key, cached is null ? _reading : _readingCached, out nint error);
+        nint pinned = Pin(family, storedKey, cached is null ? _reading : _readingCached, out nint error);
         if (cached is null)
         {
             RocksNative.Check(error);

@@ -78,6 +78,9 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_options_set_compression(nint options, int value);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_options_set_comparator(nint options, nint comparator);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_options_set_level_compaction_dynamic_level_bytes(nint options, byte value);
 
     [LibraryImport(Library)]

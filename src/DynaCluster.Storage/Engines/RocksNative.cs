@@ -9,7 +9,8 @@ namespace DynaCluster.Storage.Engines;
 /// Imports the functions used from RocksDB's C API (rocksdb/c.h) under their original names. The package's own binding
 /// creates a delegate for all two thousand functions when a process opens its first store, which costs 0.4 s and 50 MB.
 /// <para>Errors are strings allocated by RocksDB, which <see cref="Check"/> throws as exceptions. Booleans are
-/// bytes.</para>
+/// bytes. A function that compares keys can call back into <see cref="StoreCipher"/>, so it must keep its GC
+/// transition.</para>
 /// </summary>
 internal static unsafe partial class RocksNative
 {
@@ -164,6 +165,16 @@ internal static unsafe partial class RocksNative
     [LibraryImport(Library)]
     public static partial void rocksdb_writebatch_delete_range_cf(
         nint batch, nint family, byte* low, nuint lowLength, byte* high, nuint highLength);
+
+    [LibraryImport(Library)]
+    public static partial nint rocksdb_comparator_create(
+        nint state,
+        delegate* unmanaged[Cdecl]<nint, void> release,
+        delegate* unmanaged[Cdecl]<nint, byte*, nuint, byte*, nuint, int> compare,
+        delegate* unmanaged[Cdecl]<nint, nint> name);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_comparator_destroy(nint comparator);
 
     private static void Throw(nint error)
     {

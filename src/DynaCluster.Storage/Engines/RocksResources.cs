@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Storage.Disks;
 
 namespace DynaCluster.Storage.Engines;
@@ -12,16 +13,25 @@ public sealed class RocksResources : IDisposable
     /// <param name="cacheBytes">Uncompressed blocks, indexes and filters of all groups.</param>
     /// <param name="writeBufferBytes">Unflushed writes of all groups: what the flusher keeps to. RocksDB itself begins
     /// to flush, the writer's own store then, only at twice that.</param>
-    public RocksResources(long cacheBytes, long writeBufferBytes)
+    public RocksResources(long cacheBytes, long writeBufferBytes, NodeKeys? keys = null)
     {
+        Keys = keys ?? NodeKeys.None;
         RocksLibrary.Register();
         GlibcMemory.KeepWriteBuffers();
         CacheBytes = cacheBytes;
         WriteBufferBytes = writeBufferBytes;
         Cache = RocksNative.rocksdb_cache_create_lru((nuint)cacheBytes);
         WriteBuffers = RocksNative.rocksdb_write_buffer_manager_create((nuint)(2 * writeBufferBytes), 0);
-        LowerCompactionPriority();
+
+        // Compactions of encrypted stores run managed code, so a starved one would hold up every garbage collection.
+        if (Keys.Master.Primary == 0 || Keys.IsThrowaway)
+        {
+            LowerCompactionPriority();
+        }
     }
+
+    /// <summary>Decides whether new stores are encrypted, and unwraps the keys of existing ones.</summary>
+    public NodeKeys Keys { get; }
 
     public long CacheBytes { get; }
 
@@ -45,8 +55,8 @@ public sealed class RocksResources : IDisposable
 
     public long CacheUsedBytes => (long)RocksNative.rocksdb_cache_get_usage(Cache);
 
-    public static RocksResources For(MemoryShares memory, DiskShares? disk = null)
-        => new(memory.CacheBytes, memory.WriteBufferBytes) { Disk = disk ?? DiskShares.Ample };
+    public static RocksResources For(MemoryShares memory, DiskShares? disk = null, NodeKeys? keys = null)
+        => new(memory.CacheBytes, memory.WriteBufferBytes, keys) { Disk = disk ?? DiskShares.Ample };
 
     public void Dispose()
     {

@@ -46,6 +46,7 @@ internal static class RocksTuning
     /// <summary>RocksDB looks for a deleted file's blocks in the cache while about one in so many is found.</summary>
     private const uint UncacheAggressiveness = 300;
 
+    private const int NoCompression = 0;
     private const int Lz4 = 4;
     private const int Warnings = 2;
 
@@ -79,14 +80,19 @@ internal static class RocksTuning
     }
 
     /// <inheritdoc cref="Store"/>
-    public static nint Family(RocksResources resources, ColumnFamily family)
+    public static nint Family(RocksResources resources, ColumnFamily family, StoreCipher? cipher)
     {
         nint options = rocksdb_options_create();
         SetTable(options, resources, family);
         rocksdb_options_set_write_buffer_size(options, FamilyWriteBufferBytes);
         rocksdb_options_set_max_write_buffer_number(options, WriteBuffersMax);
         rocksdb_options_set_arena_block_size(options, family == ColumnFamily.Items ? ItemArenaBytes : OtherArenaBytes);
-        rocksdb_options_set_compression(options, Lz4);
+        rocksdb_options_set_compression(options, cipher is null ? Lz4 : NoCompression);
+        if (cipher is not null)
+        {
+            rocksdb_options_set_comparator(options, cipher.Comparator);
+        }
+
         rocksdb_options_set_level_compaction_dynamic_level_bytes(options, 1);
         rocksdb_options_set_level0_file_num_compaction_trigger(options, Level0FilesBeforeCompaction);
         rocksdb_options_set_level0_slowdown_writes_trigger(options, Level0FilesBeforeSlowdown);

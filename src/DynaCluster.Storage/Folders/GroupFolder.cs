@@ -2,6 +2,7 @@ using System.Globalization;
 using System.IO.Hashing;
 using System.Text;
 using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Files;
 
 namespace DynaCluster.Storage.Folders;
@@ -13,12 +14,13 @@ namespace DynaCluster.Storage.Folders;
 /// </summary>
 internal static class GroupFolder
 {
-    private const int Format = 1;
-    private const int Reader = 1;
+    private const int Reader = 2;
 
-    /// <summary>The oldest reader that understands what is written: the way back to an older build stays
-    /// open.</summary>
-    private const int ReaderNeeded = 1;
+    /// <summary>The format and the oldest reader of a plain store, which older versions can still open.</summary>
+    private const int PlainFormat = 1;
+
+    /// <summary>The same of a store with data keys.</summary>
+    private const int Format = 2;
 
     private const string FileName = "dynacluster.group";
     private const string Creating = "creating";
@@ -44,7 +46,7 @@ internal static class GroupFolder
             }
 
             Directory.CreateDirectory(folder);
-            DurableFile.Replace(file, Encode(identity, Creating));
+            DurableFile.Replace(file, Encode(folder, identity, Creating));
             DurableFile.SyncFolder(Path.GetDirectoryName(Path.GetFullPath(folder)) ?? folder);
             return true;
         }
@@ -75,21 +77,22 @@ internal static class GroupFolder
             throw new FolderRefusedException($"The snapshot in {folder} contains no state and must be fetched again.");
         }
 
-        DurableFile.Replace(Path.Combine(folder, FileName), Encode(identity, Ready));
+        DurableFile.Replace(Path.Combine(folder, FileName), Encode(folder, identity, Ready));
     }
 
     /// <summary>Says durably that the state exists.</summary>
     public static void Finish(string folder, GroupIdentity identity)
     {
         DurableFile.SyncFolder(StateFolder(folder));
-        DurableFile.Replace(Path.Combine(folder, FileName), Encode(identity, Ready));
+        DurableFile.Replace(Path.Combine(folder, FileName), Encode(folder, identity, Ready));
     }
 
-    private static byte[] Encode(GroupIdentity identity, string state)
+    private static byte[] Encode(string folder, GroupIdentity identity, string state)
     {
+        int format = File.Exists(Path.Combine(folder, NodeKeys.FileName)) ? Format : PlainFormat;
         string text = string.Create(CultureInfo.InvariantCulture, $"""
-            format {Format}
-            minimum-reader {ReaderNeeded}
+            format {format}
+            minimum-reader {format}
             cluster {identity.Cluster}
             group {identity.Group}
             replica {identity.Replica}

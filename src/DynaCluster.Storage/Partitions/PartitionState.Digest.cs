@@ -87,6 +87,9 @@ public sealed partial class PartitionState
 /// <summary>A snapshot of a group's whole state at one applied index, to be read once.</summary>
 public sealed class StateMoment : IDisposable
 {
+    private const long CopyBatchBytes = 256 * 1024;
+    private const long CopyFlushBytes = 16 * 1024 * 1024;
+
     private readonly IReadOnlyList<(ColumnFamily Family, IStorageCursor Cursor)> _cursors;
 
     internal StateMoment(long index, IReadOnlyList<(ColumnFamily Family, IStorageCursor Cursor)> cursors)
@@ -122,6 +125,38 @@ public sealed class StateMoment : IDisposable
         }
 
         return new StateDigest(AppliedIndex, hash.GetCurrentHashAsUInt64(), entries);
+    }
+
+    /// <summary>Copies all records into an empty engine, and makes them durable. It blocks.</summary>
+    /// <param name="copied">Called with the bytes of each batch. It may wait, or throw to end the copy.</param>
+    public void CopyTo(IStorageEngine target, Action<int> copied)
+    {
+        using StorageBatch batch = target.CreateBatch();
+        void Write()
+        {
+            target.Write(batch);
+            copied((int)batch.Bytes);
+            batch.Clear();
+            if (target.UnflushedBytes >= CopyFlushBytes)
+            {
+                target.Flush();
+            }
+        }
+
+        foreach ((ColumnFamily family, IStorageCursor cursor) in _cursors)
+        {
+            while (cursor.MoveNext())
+            {
+                batch.Put(family, cursor.Key, cursor.Value);
+                if (batch.Bytes >= CopyBatchBytes)
+                {
+                    Write();
+                }
+            }
+        }
+
+        Write();
+        target.Flush();
     }
 
     public void Dispose()

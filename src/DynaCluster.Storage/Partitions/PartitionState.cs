@@ -87,6 +87,12 @@ public sealed partial class PartitionState : IDisposable
     /// <inheritdoc cref="IStorageEngine.Warm"/>
     public void Warm(ColumnFamily family, IReadOnlyList<byte[]> keys) => _engine.Warm(family, keys);
 
+    /// <inheritdoc cref="IStorageEngine.KeyGeneration"/>
+    public uint KeyGeneration => _engine.KeyGeneration;
+
+    /// <inheritdoc cref="IStorageEngine.EstimateEncryptedBytes"/>
+    public long EstimateEncryptedBytes() => _engine.EstimateEncryptedBytes();
+
     /// <inheritdoc cref="IStorageEngine.MeasureDebt"/>
     public CompactionDebt MeasureDebt() => _engine.MeasureDebt();
 

@@ -208,6 +208,17 @@ public static class MetricList
         Gauge, "dynacluster.disk.reads.waiting", "{read}",
         "Cache misses in the I/O queue. If this stays above 0, the disk cannot keep up."));
 
+    public static MetricDefinition KeyGeneration { get; } = Add(new(
+        Gauge, "dynacluster.encryption.generation", "{generation}",
+        "Generation of the data keys that encrypt this node's new files. It is 0 if the node is not encrypted."));
+
+    public static MetricDefinition EncryptionPending { get; } = Add(new(
+        Gauge, "dynacluster.encryption.pending", "{file}",
+        "Stores, log segments and small files of an encrypted node that are still plain or have old data keys."));
+
+    public static MetricDefinition RebuiltBytes { get; } = AddObserved(new(
+        Counter, "dynacluster.encryption.rebuilt", "By", "Bytes that were copied into stores with new data keys."));
+
     public static MetricDefinition CompactionDebt { get; } = Add(new(
         Gauge, "dynacluster.compaction.debt", "By", "Estimated bytes that compactions have yet to rewrite.", "group"));
 

@@ -89,6 +89,17 @@ public sealed class ManifestTests
     }
 
     [Fact(Explicit = true)]
+    public async Task The_encryption_overlay_mounts_the_master_key_from_a_secret()
+    {
+        Manifests manifests = await Manifests.RenderAsync("encryption");
+        V1Volume volume = manifests.Pod.Volumes.Single(one => one.Secret?.SecretName == "dynacluster-master-key");
+        V1VolumeMount mount = manifests.Container.VolumeMounts.Single(one => one.Name == volume.Name);
+        Assert.Equal(
+            $"file:{mount.MountPath}/current",
+            manifests.Container.Env.Single(one => one.Name == "DYNA_MASTER_KEY").Value);
+    }
+
+    [Fact(Explicit = true)]
     public async Task The_backups_overlay_takes_its_settings_from_a_secret_and_requires_only_the_archive()
     {
         V1EnvVar[] secrets = [.. (await Manifests.RenderAsync("backups")).Container.Env

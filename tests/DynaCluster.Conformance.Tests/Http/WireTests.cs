@@ -95,7 +95,7 @@ public sealed partial class WireTests(Target target) : ConformanceTest(target)
         using HttpRequestMessage request = new(HttpMethod.Post, Target.Endpoint)
         {
             Content = new StringContent("{}", new MediaTypeHeaderValue("application/x-amz-json-1.1")),
-            Headers = { { "X-Amz-Target", "TrentService.DescribeKey" } },
+            Headers = { { "X-Amz-Target", "TrentService.ListKeys" } },
         };
         using HttpResponseMessage answer = await Target.Http.SendAsync(request, Token);
         JsonElement error = JsonSerializer.Deserialize<JsonElement>(await answer.Content.ReadAsStringAsync(Token));
@@ -118,10 +118,10 @@ public sealed partial class WireTests(Target target) : ConformanceTest(target)
             {"TableName":"{{{table}}}","BillingMode":"PAY_PER_REQUEST",
              "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"}],
              "KeySchema":[{"AttributeName":"pk","KeyType":"HASH"}],
-             "SSESpecification":{"Enabled":true}}
+             "GlobalTableSourceArn":"arn"}
             """);
         Assert.Equal(HttpStatusCode.BadRequest, answer.StatusCode);
-        Assert.Contains("SSESpecification", await answer.Content.ReadAsStringAsync(Token), StringComparison.Ordinal);
+        Assert.Contains("GlobalTableSourceArn", await answer.Content.ReadAsStringAsync(Token));
         await Assert.ThrowsAsync<ResourceNotFoundException>(() => Client.DescribeTableAsync(table, Token));
     }
 

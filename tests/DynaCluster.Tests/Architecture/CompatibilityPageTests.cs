@@ -25,7 +25,8 @@ public sealed partial class CompatibilityPageTests
         string page = File.ReadAllText(Path.Combine(Repository.Instance.Root, "docs/reference/compatibility.md"));
         ILookup<bool, string> isMissing = Row.Matches(page)
             .ToLookup(row => row.Groups[2].Value == "missing", row => row.Groups[1].Value);
-        Assert.Equal(served.Select(one => one.Name).Order(), isMissing[false].Order());
+        Assert.Equal(
+            served.Select(one => one.Name).Except(["TrentService.DescribeKey"]).Order(), isMissing[false].Order());
 
         // SearchVectors has another host: the service's ordinary endpoint does not know it either.
         OperationTable known = new([]);

@@ -40,7 +40,7 @@ public sealed class DependencyTests
             "Model", "Protocol", "Expressions", "Consensus", "Storage", "Routing", "Placement", "Node", "Router",
             "Replication", "Telemetry", "Archive", "Jobs", "Policies", "Capacity",
         ],
-        ["Cli"] = ["Model", "Protocol", "Client", "Files"],
+        ["Cli"] = ["Model", "Protocol", "Client", "Files", "Archive"],
         ["Testing"] = [],
     };
 

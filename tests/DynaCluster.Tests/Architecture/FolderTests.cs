@@ -16,8 +16,8 @@ public sealed class FolderTests
     {
         ["DynaCluster.Model"] =
         [
-            "Numbers", "Time", "Errors", "Items", "Changes", "Keys", "Tables", "Files", "Flows", "Log", "Quantities",
-            "Topology", Root,
+            "Numbers", "Time", "Errors", "Items", "Changes", "Keys", "Tables", "Files", "Encryption", "Flows", "Log",
+            "Quantities", "Topology", Root,
         ],
         ["DynaCluster.Protocol"] = ["Api", "Security", "Channels", Root, "Safety"],
         ["DynaCluster.Telemetry"] = ["Metrics", "Graphs", "Alerts", "Traces", "Audit", Root],

@@ -20,7 +20,7 @@ public sealed class AccessDirectoryTests
         GetRecords GetResourcePolicy GetShardIterator ListBackups ListContributorInsights ListExports ListGlobalTables
         ListImports ListStreams ListTables ListTagsOfResource PartiQLSelect Query Scan :ArchiveStatus :ClusterStatus
         :DescribeLoad :ListJobs :ListTransactions :MetricHistory :RegionStatus :ServerReflectionInfo :VerifyGroup
-        :VerifyTable :CapacityStatus :HeatMap :Usage
+        :VerifyTable :CapacityStatus :HeatMap :Usage :EncryptionStatus
         """;
 
     private const string Writes = """

@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
 
 namespace DynaCluster.Consensus.Logs.Segments;
 
@@ -32,6 +33,13 @@ internal sealed class FrameBuffer
         ReadOnlySpan<byte> value = operation.Bytes.Span;
         SegmentOperations.WriteHead(Take(SegmentOperations.HeadBytes), kind, operation, value.Length);
         value.CopyTo(Take(value.Length));
+    }
+
+    public void AddEncrypted(in LogOperation append, GcmCipher cipher)
+    {
+        int length = append.Bytes.Length + GcmCipher.OverheadBytes;
+        SegmentOperations.WriteHead(Take(SegmentOperations.HeadBytes), SegmentOperation.Append, append, length);
+        LogRecord.Encrypt(append.Bytes.Span, append.Group, append.Index, cipher, Take(length));
     }
 
     /// <summary>A group's or a segment's line in a head.</summary>

@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Files;
 using Microsoft.Win32.SafeHandles;
 
@@ -22,6 +23,9 @@ internal sealed class LogSegment : IDisposable
     public string Path { get; }
 
     public int Capacity { get; }
+
+    /// <summary>The key of every entry that was ever written to the file; null if they are plain.</summary>
+    public LogKey? Key { get; set; }
 
     /// <summary>Of its present life; 0: it was never begun.</summary>
     public long Number { get; set; }

@@ -1,5 +1,6 @@
 using CsCheck;
 using DynaCluster.Consensus.Logs;
+using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Log;
 using DynaCluster.Tests.Storage;
 
@@ -19,13 +20,18 @@ public sealed class SegmentLogModelTests
 
     [Fact]
     public void Hazard11_the_log_is_what_was_committed_after_any_power_losses()
-        => Gen.Int.Sample(seed => Run(new Random(seed)), iter: 20, threads: 1);
+        => Gen.Int.Sample(seed => Run(new Random(seed), rotates: false), iter: 20, threads: 1);
 
-    private static void Run(Random random)
+    [Fact]
+    public void HazardR21_so_it_is_while_encryption_begins_and_its_keys_rotate()
+        => Gen.Int.Sample(seed => Run(new Random(seed), rotates: true), iter: 20, threads: 1);
+
+    private static void Run(Random random, bool rotates)
     {
         using TemporaryFolder folder = new();
         int life = 0;
-        SegmentLogStore store = SegmentLogStore.Open(folder["0"], sync: false, SegmentBytes);
+        NodeKeys keys = new(folder.Path, new MasterKeys([GcmCipher.NewKey()]));
+        SegmentLogStore store = SegmentLogStore.Open(folder["0"], sync: false, SegmentBytes, keys);
         MemoryLogStore model = new();
         try
         {
@@ -43,7 +49,7 @@ public sealed class SegmentLogModelTests
                     KeepSomeSectors(before, after, random);
                     store.Dispose();
                     Directory.Delete(before, recursive: true);
-                    store = SegmentLogStore.Open(after, sync: false, SegmentBytes);
+                    store = SegmentLogStore.Open(after, sync: false, SegmentBytes, keys);
                     model = Same(ahead, store) ? ahead : model;
                     Assert.True(Same(model, store), "neither with the last commit nor without it");
                 }
@@ -51,6 +57,12 @@ public sealed class SegmentLogModelTests
                 LogBatch batch = Batch(model, random);
                 store.CommitAsync(batch).AsTask().GetAwaiter().GetResult();
                 model.CommitAsync(batch).AsTask().GetAwaiter().GetResult();
+                if (rotates && random.Next(4) == 0)
+                {
+                    store.Renew();
+                    keys.AdvanceTo(random.Next(6) == 0 ? keys.CurrentGeneration() + 1 : 0);
+                }
+
                 if (random.Next(5) == 0)
                 {
                     store.Tidy();

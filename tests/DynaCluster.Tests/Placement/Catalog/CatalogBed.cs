@@ -53,7 +53,7 @@ internal sealed class CatalogBed
 
     /// <summary>By force.</summary>
     public Outcome<NodeDefinition> Remove(ulong node)
-        => Apply(edit => CatalogChanges.RemoveNode(edit, new RemoveNodeChange { Node = node, Force = true }, []));
+        => Apply(edit => CatalogChanges.RemoveNode(edit, new() { Node = node, Force = true }, [], default));
 
     /// <summary>As the cluster allows it while these nodes answer, with all replicas that are placed there.</summary>
     public Outcome<NodeDefinition> Remove(ulong node, params ulong[] living)
@@ -74,7 +74,7 @@ internal sealed class CatalogBed
                     })),
             },
         })];
-        return Apply(edit => CatalogChanges.RemoveNode(edit, new RemoveNodeChange { Node = node }, answers));
+        return Apply(edit => CatalogChanges.RemoveNode(edit, new RemoveNodeChange { Node = node }, answers, default));
     }
 
     public Outcome<GroupPlacement> Place(PlaceGroupChange change)

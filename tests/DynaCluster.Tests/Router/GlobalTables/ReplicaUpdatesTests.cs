@@ -107,7 +107,7 @@ public sealed class ReplicaUpdatesTests
         + "regions: [eu-west-1].")]
     [InlineData("{\"Create\":{\"RegionName\":\"mars\"}}", "dyna region add mars --endpoints")]
     [InlineData(
-        "{\"Create\":{\"RegionName\":\"eu-west-1\",\"KMSMasterKeyId\":\"key\"}}", "KMSMasterKeyId is not supported")]
+        "{\"Create\":{\"RegionName\":\"eu-west-1\",\"KMSMasterKeyId\":\"key\"}}", "key/key does not exist here")]
     [InlineData(
         "{\"Create\":{\"RegionName\":\"eu-west-1\",\"ProvisionedThroughputOverride\":{\"ReadCapacityUnits\":5}}}",
         "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when BillingMode is PAY_PER_REQUEST")]

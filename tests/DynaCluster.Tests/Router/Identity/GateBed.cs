@@ -24,9 +24,12 @@ internal sealed class GateBed : IDisposable
     private readonly DynamoEndpoint _door;
     private readonly Random _random = new(1);
 
-    public GateBed(AuthMode mode = AuthMode.On)
+    public GateBed(AuthMode mode = AuthMode.On, bool isEncrypted = false)
     {
-        State = new AccessState(Router.Partitions.View, new Keyring(KeyringFile), mode, Time);
+        State = new AccessState(Router.Partitions.View, new Keyring(KeyringFile), mode, Time)
+        {
+            IsOperatorLocal = isEncrypted,
+        };
         Gate = new Gatekeeper(State, Router.Context.Options);
         _door = new DynamoEndpoint(Router.Context) { Gate = Gate };
         Writer = Add("writer", ManagedPolicies.FullAccess);

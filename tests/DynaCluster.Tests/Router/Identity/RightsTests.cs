@@ -25,9 +25,11 @@ public sealed class RightsTests : IDisposable
             bool reads = new[] { "Get", "Describe", "List", "Query", "Scan" }.Any(name.Contains);
             Assert.Equal((name, reads), (name, (Rights.Find(target) ?? Rights.Find(name))?.IsReadOnly));
             Assert.Equal(Unsigned, (await _bed.SendAsync(_bed.Request(null, target))).Error);
-            if (Rights.Find(target) is { } scaling) // it is signed for its own service, which this bed does not do
+            if (Rights.Find(target) is { } other) // it is signed for its own service, which this bed does not do
             {
-                Assert.Equal($"application-autoscaling:{name}", Assert.Single(scaling.Actions).Name);
+                Assert.Equal(
+                    name == "DescribeKey" ? [] : [$"application-autoscaling:{name}"],
+                    other.Actions.Select(static action => action.Name));
                 continue;
             }
 

@@ -158,6 +158,19 @@ public sealed class SignatureTests : IDisposable
         Assert.Equal(reported, Assert.Single(bed.State.Refusals.Read()).KeyId);
     }
 
+    [Theory]
+    [InlineData(true, "192.0.2.7", 400)]
+    [InlineData(true, "127.0.0.1", 200)]
+    [InlineData(false, "192.0.2.7", 200)]
+    public async Task HazardR49_The_operator_key_of_an_encrypted_node_counts_only_on_its_machine(
+        bool isEncrypted, string address, int status)
+    {
+        using GateBed bed = new(isEncrypted: isEncrypted);
+        HttpRequest request = bed.Request(bed.State.Operator);
+        request.HttpContext.Connection.RemoteIpAddress = IPAddress.Parse(address);
+        Assert.Equal(status, (await bed.SendAsync(request)).Status);
+    }
+
     [Fact]
     public async Task Without_credentials_everybody_is_the_root()
     {

@@ -37,7 +37,7 @@ public sealed class RestoreOperationTests
     [InlineData(Indexes + "[" + Renamed + "}," + Renamed + "}]", "Index renamed does not match a secondary index")]
     [InlineData(Indexes + "[" + Renamed + ""","Projection":{"ProjectionType":"KEYS_ONLY"}}]""", "does not match")]
     [InlineData(""","LocalSecondaryIndexOverride":[""" + Renamed + "}]", "does not match")]
-    [InlineData(""","SSESpecificationOverride":{"Enabled":true}""", "SSESpecificationOverride is not supported")]
+    [InlineData(""","SSESpecificationOverride":{"Enabled":true}""", "start every node with --master-key")]
     public async Task An_invalid_override_creates_no_table(string overrides, string message)
     {
         RecoveryBed bed = await RecoveryBed.CreateAsync();

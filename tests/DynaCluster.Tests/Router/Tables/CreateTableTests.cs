@@ -211,14 +211,11 @@ public sealed class CreateTableTests
     }
 
     [Theory]
-    [InlineData(
-        "SSESpecification", "{\"Enabled\":true}",
-        ". Omit it or set Enabled to false, and keep the data directory on an encrypted volume")]
-    public async Task A_member_of_a_later_version_is_refused_by_name(string member, string value, string advice)
+    [InlineData("GlobalTableSourceArn", "\"arn\"")]
+    public async Task A_member_of_a_later_version_is_refused_by_name(string member, string value)
     {
         DoorAnswer answer = await CreateAsync($"{Simple},{OnDemand},\"{member}\":{value}");
-        Assert.Equal(
-            Invalid + $"{member} is not supported by this version of DynaCluster yet{advice}", answer.Message);
+        Assert.Equal(Invalid + $"{member} is not supported by this version of DynaCluster yet", answer.Message);
     }
 
     [Fact]

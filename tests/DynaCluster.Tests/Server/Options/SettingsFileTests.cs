@@ -144,14 +144,25 @@ public sealed class SettingsFileTests : IDisposable
               "ttl-sweep-interval": "250ms", "ttl-change-interval": "5m", "clock-offset-max": "1.5s",
               "region-backlog": "2GiB", "auth": "observe", "certs": "/c", "public-certs": "/p", "first-key": "/f",
               "keyring": "/k", "metrics-token": "/m", "clear-node-port": true, "proxies": ["10.0.0.0/8", "::1"],
-              "log-level": "debug"
+              "log-level": "debug", "master-key": ["file:/a,b", "env:KEY"], "kms-keys": ["arn:aws:kms:*"],
+              "allow-plain-archive": true
             }
             """);
         ServerOptions again = Read(Print(options));
         Assert.Equal(options.Join, again.Join);
         Assert.Equal(options.Origins, again.Origins);
         Assert.Equal(options.Security.Proxies, again.Security.Proxies);
-        again = again with { Security = again.Security with { Proxies = options.Security.Proxies } };
+        Assert.Equal(["file:/a,b", "env:KEY"], again.Security.MasterKeys);
+        Assert.Equal(["arn:aws:kms:*"], again.Security.KmsKeys);
+        again = again with
+        {
+            Security = again.Security with
+            {
+                Proxies = options.Security.Proxies,
+                MasterKeys = options.Security.MasterKeys,
+                KmsKeys = options.Security.KmsKeys,
+            },
+        };
         Assert.Equal(options with { Join = [], Origins = [] }, again with { Join = [], Origins = [] });
     }
 

@@ -57,7 +57,7 @@ public sealed class RocksEngineTests : StorageEngineContract
     public void A_folder_of_a_newer_format_is_refused_with_what_to_do()
     {
         OpenAt("group").Dispose();
-        RewriteManifest(text => text.Replace("minimum-reader 1", "minimum-reader 2", StringComparison.Ordinal));
+        RewriteManifest(text => text.Replace("minimum-reader 1", "minimum-reader 3", StringComparison.Ordinal));
         Assert.Contains("Start that version or a later one", Refusal(s_identity));
     }
 

@@ -1,0 +1,128 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using DynaCluster.Archive.Stores;
+using DynaCluster.Model.Encryption;
+
+namespace DynaCluster.Archive.Formats;
+
+/// <summary>
+/// The data keys of an archive. Each is stored as <c>CLUSTER/keys/GENERATION-KEYID-MASTERKEYID</c>, once for each
+/// master key that has wrapped it. Nodes that create a key at the same time create several, which does no harm.
+/// Thread-safe.
+/// </summary>
+public sealed class ArchiveKeys(IObjectStore store, MasterKeys master)
+{
+    private const string DirectoryName = "keys";
+
+    private readonly ConcurrentDictionary<ulong, byte[]> _unwrapped = [];
+    private volatile Writing? _writing;
+
+    /// <summary>Whether a path is that of a wrapped key, which is no encrypted file and no plain one.</summary>
+    public static bool IsKeyFile(string path) => path.Split('/') is [_, DirectoryName, _];
+
+    /// <summary>Stores a copy of each key of a cluster under the first master key.</summary>
+    /// <returns>The master keys that some of those keys need, and this process lacks.</returns>
+    public async Task<ulong[]> RewrapAsync(string cluster, CancellationToken token)
+    {
+        List<ulong> missing = [];
+        foreach (IGrouping<ulong, KeyName> copies in (await ListAsync(cluster, token)).GroupBy(static name => name.Key)
+            .Where(copies => copies.All(name => name.Master != master.Primary)))
+        {
+            if (await ReadAnyAsync(cluster, copies, token) is { } key)
+            {
+                KeyName name = copies.First() with { Master = master.Primary };
+                await store.PutAsync(name.PathIn(cluster), master.Wrap(key), token);
+            }
+            else
+            {
+                missing.AddRange(copies.Select(static name => name.Master));
+            }
+        }
+
+        return [.. missing.Distinct()];
+    }
+
+    /// <summary>The key for a new file. It is in the archive before any file that uses it.</summary>
+    internal async Task<ArchiveKey> ForWritingAsync(string path, uint generation, CancellationToken token)
+    {
+        // A replaced archive has a new timeline, and none of the old keys.
+        (string cluster, string timeline) = (path.Split('/')[0], string.Join('/', path.Split('/').Take(2)));
+        if (_writing is { } known && known.Timeline == timeline && known.Generation == generation)
+        {
+            return known.Key;
+        }
+
+        KeyName[] names = await ListAsync(cluster, token);
+        byte[]? bytes = await ReadAnyAsync(
+            cluster, names.Where(one => one.Generation == generation && one.Master == master.Primary), token);
+        bool isNew = bytes is null;
+        bytes ??= GcmCipher.NewKey();
+        ArchiveKey key = new(MasterKeys.IdOf(bytes), bytes, master.Wrap(bytes));
+        if (isNew)
+        {
+            await store.PutAsync(new KeyName(generation, key.Id, master.Primary).PathIn(cluster), key.Wrapped, token);
+        }
+
+        _writing = new Writing(timeline, generation, key);
+        return key;
+    }
+
+    /// <exception cref="ArchiveDamagedException">None of the master keys unwraps the file's data key.</exception>
+    internal async Task<byte[]> ForReadingAsync(EncryptedFile file, string path, CancellationToken token)
+    {
+        string cluster = path.Split('/')[0];
+        ulong wrapper = MasterKeys.WrapperOf(file.WrappedKey.Span);
+        return _unwrapped.GetValueOrDefault(file.KeyId) ?? Unwrap(file.WrappedKey.Span, file.KeyId)
+            ?? await ReadAnyAsync(cluster, (await ListAsync(cluster, token)).Where(one => one.Key == file.KeyId), token)
+            ?? throw (wrapper == 0 || master.Ids.Contains(wrapper)
+                ? ArchiveDamagedException.Damaged(path)
+                : new ArchiveDamagedException(master.Missing(wrapper, $"The archive file {path}")));
+    }
+
+    private async Task<KeyName[]> ListAsync(string cluster, CancellationToken token) =>
+        [.. (await store.ListAsync($"{cluster}/{DirectoryName}", token)).Select(KeyName.Parse).OfType<KeyName>()];
+
+    /// <returns>The first of these keys that can be unwrapped; null if none can.</returns>
+    private async Task<byte[]?> ReadAnyAsync(string cluster, IEnumerable<KeyName> names, CancellationToken token)
+    {
+        foreach (KeyName name in names.Where(name => master.Ids.Contains(name.Master)))
+        {
+            if (await store.GetAsync(name.PathIn(cluster), 0, EncryptedFile.HeaderBytes, token) is { } wrapped
+                && Unwrap(wrapped, name.Key) is { } key)
+            {
+                return key;
+            }
+        }
+
+        return null;
+    }
+
+    private byte[]? Unwrap(ReadOnlySpan<byte> wrapped, ulong id)
+    {
+        try
+        {
+            return master.Unwrap(wrapped, "") is var key && MasterKeys.IdOf(key) == id ? _unwrapped[id] = key : null;
+        }
+        catch (MasterKeyException)
+        {
+            return null; // another copy may do
+        }
+    }
+
+    private sealed record Writing(string Timeline, uint Generation, ArchiveKey Key);
+
+    private sealed record KeyName(uint Generation, ulong Key, ulong Master)
+    {
+        public static KeyName? Parse(string name) => name.Split('-') is [var first, var second, var third]
+            && uint.TryParse(first, NumberStyles.None, CultureInfo.InvariantCulture, out uint generation)
+            && ulong.TryParse(second, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong key)
+            && ulong.TryParse(third, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out ulong master)
+            ? new KeyName(generation, key, master)
+            : null;
+
+        public string PathIn(string cluster) => $"{cluster}/{DirectoryName}/{Generation}-{Key:x16}-{Master:x16}";
+    }
+}
+
+/// <param name="Wrapped">The key under the first master key.</param>
+internal sealed record ArchiveKey(ulong Id, byte[] Bytes, byte[] Wrapped);

@@ -1,0 +1,68 @@
+using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using DynaCluster.Routing;
+
+namespace DynaCluster.Node.Cluster;
+
+/// <summary>The operator's calls for encryption at rest.</summary>
+internal sealed class EncryptionAdmin(AdminServiceParts parts)
+{
+    public async Task<EncryptionStatusResponse> StatusAsync(CancellationToken token)
+    {
+        CatalogSnapshot catalog = await RefreshAsync(token);
+        NodeQuestions questions = new(parts.Identity, catalog, parts.Clients);
+        NodeEncryption[] nodes = await Task.WhenAll(catalog.Nodes.Values.Where(questions.TakesPart)
+            .OrderBy(static node => node.Id).Select(node => questions.EncryptionAsync(node, token)));
+        if (catalog.Cluster.Encryption is not { } state)
+        {
+            return new EncryptionStatusResponse { Obstacle = ObstacleOf(catalog), Nodes = { nodes } };
+        }
+
+        ArchiveEncryption? archive = catalog.Recovery.ArchiveId == 0 ? null : state.Archive;
+        bool areConverted = nodes.All(static node => node is { Silence: "", Pending.Count: 0 })
+            && state.HaveReached(catalog.Nodes.Values, state.Generation);
+        return new EncryptionStatusResponse
+        {
+            Generation = state.Generation,
+            Nodes = { nodes },
+            Archive = archive,
+            KeyringNeedsRotation = catalog.NeedsKeyringRotation(),
+            NodesConverted = areConverted,
+            Complete = areConverted && archive is not { HasPlainFiles: true } && !catalog.NeedsKeyringRotation(),
+            NeededMasterKeys =
+            {
+                nodes.Select(static node => node.MasterKeys.FirstOrDefault()).Append(archive?.MasterKey ?? 0)
+                    .Concat(archive?.MissingMasterKeys ?? []).Where(static id => id != 0).Distinct(),
+            },
+            ArchiveNeedsRewrap = archive is not null
+                && (archive.MasterKey == 0 || archive.MasterKey != catalog.CommonMasterKey()),
+        };
+    }
+
+    public async Task<RotateDataKeysResponse> RotateAsync(RequestOrigin? origin, CancellationToken token)
+    {
+        CatalogSnapshot catalog = await RefreshAsync(token);
+        if (catalog.Cluster.Encryption is not { } state) // the leader may be too old to know the change
+        {
+            return new RotateDataKeysResponse { Refusal = ApiErrors.NotEncrypted(ObstacleOf(catalog)).Message };
+        }
+
+        CatalogResponse response = await parts.Cluster.AskAsync(
+            new CatalogRequest { Encryption = new() { RotateFrom = state.Generation }, Origin = origin }, token);
+        return response.ErrorType.Length == 0 ? new() { Generation = state.Generation + 1 }
+            : response.ErrorStatus < 500 ? new() { Refusal = response.ErrorMessage }
+            : new() { Refusal = "The catalog's leader did not answer. See `dyna encryption status` before you retry." };
+    }
+
+    private static string ObstacleOf(CatalogSnapshot catalog) => EncryptionFacts.ObstacleOf(catalog.Nodes.Values)
+        ?? "This temporary database encrypts its files as soon as a table has an SSESpecification.";
+
+    /// <summary>Without a leader of the catalog, this node's copy has to do.</summary>
+    private async Task<CatalogSnapshot> RefreshAsync(CancellationToken token)
+    {
+        CatalogResponse response = await parts.Cluster.AskAsync(new CatalogRequest { Refresh = new() }, token);
+        await parts.View.WaitForAsync(response.Revision, token);
+        return parts.View.Current;
+    }
+}

@@ -1,0 +1,72 @@
+using DynaCluster.Model.Encryption;
+using DynaCluster.Server.Folders;
+using DynaCluster.Server.Logging;
+using DynaCluster.Server.Options;
+using DynaCluster.Storage.Folders;
+using Microsoft.Extensions.Logging;
+
+namespace DynaCluster.Server.Security;
+
+/// <summary>Reads the master keys and checks them against the data directory, before anything is opened or written.
+/// </summary>
+internal static class StartupKeys
+{
+    /// <exception cref="StartRefusedException">A key cannot be read, or a file needs another one.</exception>
+    public static async Task<NodeKeys> ReadAsync(ServerOptions options, ILogger log, CancellationToken token)
+    {
+        IReadOnlyList<string> sources = options.Security.MasterKeys;
+
+        // An archive elsewhere outlives the process, so it must not depend on a key that does not.
+        bool isThrowaway = sources.Count == 0 && options is { IsEphemeral: true, Backups.Archive: null };
+        try
+        {
+            MasterKeys master = isThrowaway
+                ? new MasterKeys([GcmCipher.NewKey()])
+                : await MasterKeySource.ReadAsync(sources, TimeProvider.System, token);
+            NodeKeys keys = new(options.Data, master) { IsThrowaway = isThrowaway };
+            string groups = Path.Combine(options.Data, "groups");
+            foreach (string folder in (Directory.Exists(groups) ? Directory.GetDirectories(groups) : [])
+                .Where(static folder => !folder.EndsWith(".incoming", StringComparison.Ordinal)))
+            {
+                StoreKey.Find(folder, master);
+            }
+
+            WarnOfExposedKeys(options, log);
+            return keys;
+        }
+        catch (MasterKeyException e)
+        {
+            throw StartRefusedException.CannotStart(e.Message);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw StartRefusedException.CannotStart($"Cannot use the data directory {options.Data}: {e.Message}"
+                + $"{Environment.NewLine}Give this user write access, or choose another directory with --data DIR.");
+        }
+    }
+
+    /// <summary>Called when the node knows its identity, before its log and its stores are created.</summary>
+    /// <param name="isFounder">The node creates the cluster, so no catalog can tell it to encrypt.</param>
+    public static void Attach(NodeKeys keys, DataFolder folder, ServerOptions options, bool isFounder)
+    {
+        keys.BeforeNewKey = () => folder.RequireReader(FolderManifest.EncryptionReader);
+        if (folder.IsNew && isFounder && !options.HoldsLevel && !keys.IsThrowaway)
+        {
+            keys.AdvanceTo(1);
+        }
+    }
+
+    private static void WarnOfExposedKeys(ServerOptions options, ILogger log)
+    {
+        foreach (string path in options.Security.MasterKeys.Select(MasterKeySource.PathOf).OfType<string>())
+        {
+            if (new[] { options.Data, options.Backups.ArchiveDirectory }.OfType<string>().FirstOrDefault(folder
+                => path.StartsWith(
+                    Path.TrimEndingDirectorySeparator(folder) + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+                is { } exposed)
+            {
+                log.MasterKeyExposed(path, exposed);
+            }
+        }
+    }
+}
