@@ -11,6 +11,10 @@ internal sealed class HttpConnection(Uri server) : IDisposable
 {
     private readonly Socket _socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
     private readonly byte[] _buffer = new byte[64 * 1024];
+    private Range _body;
+
+    /// <summary>The body of the last response, if it was short.</summary>
+    public string Body => Encoding.UTF8.GetString(_buffer.AsSpan(_body));
 
     public static byte[] Request(string operation, string body) => Encoding.UTF8.GetBytes(
         $"POST / HTTP/1.1\r\nHost: localhost\r\nX-Amz-Target: DynamoDB_20120810.{operation}\r\n"
@@ -50,7 +54,9 @@ internal sealed class HttpConnection(Uri server) : IDisposable
     private (int Status, int Left) ReadHead(int count)
     {
         ReadOnlySpan<byte> text = _buffer.AsSpan(0, count), name = "Content-Length: "u8;
-        return text.IndexOf("\r\n\r\n"u8) is > 0 and var end
+        int end = text.IndexOf("\r\n\r\n"u8);
+        _body = (end + 4)..count;
+        return end > 0
             && Utf8Parser.TryParse(text["HTTP/1.1 ".Length..], out int status, out _)
             && Utf8Parser.TryParse(text[(text.IndexOf(name) + name.Length)..], out int length, out _)
             ? (status, end + 4 + length - count)

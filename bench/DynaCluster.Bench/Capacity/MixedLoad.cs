@@ -30,6 +30,9 @@ internal sealed class MixedLoad(Target target, int keys) : IDisposable
     private readonly (byte[] Bytes, int Units)[] _requests =
         [.. Enumerable.Range(0, 2003).Select(at => Make(at, keys))];
 
+    /// <summary>How often each server error was returned.</summary>
+    public ConcurrentDictionary<string, int> Errors { get; } = [];
+
     /// <param name="seconds">The first third of them is not measured.</param>
     public async Task<MixedResult> RunAsync(double rate, double seconds)
     {
@@ -101,6 +104,10 @@ internal sealed class MixedLoad(Target target, int keys) : IDisposable
             counts.Add(ref status == 200 ? ref counts.Served : ref status == 400 ? ref counts.Throttled
                 : ref counts.Failed, 1);
             counts.Add(ref counts.Units, status == 200 && counts.Now - begun <= 1 ? units : 0);
+            if (status >= 500)
+            {
+                Errors.AddOrUpdate(connection.Body, 1, static (_, count) => count + 1);
+            }
         }
         catch (Exception e) when (e is IOException or System.Net.Sockets.SocketException)
         {

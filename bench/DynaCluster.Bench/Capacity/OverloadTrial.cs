@@ -32,6 +32,11 @@ internal static class OverloadTrial
         MixedResult most = steps.LastOrDefault(static one => one.Served >= 0.99 * one.Offered) ?? steps[0];
         MixedResult over = Print(await load.RunAsync(Overload * steps.Max(static one => one.Served), 5 * seconds));
         int elections = trio.CountEndedLeaderships() - ended;
+        foreach ((string error, int count) in load.Errors)
+        {
+            Console.WriteLine($"      {count} times: {error}");
+        }
+
         return Footprint.Judge(over.Goodput >= GoodputMin * best.Goodput,
                 $"goodput: {over.Goodput / best.Goodput:P0} of the best (target {GoodputMin:P0})")
             & Footprint.Judge(

@@ -52,6 +52,27 @@ public sealed class FolderTests
         Assert.Contains("resource-based", await session.DeniedAsync("DeleteItem", item));
     }
 
+    [Fact]
+    public async Task A_folder_of_format_4_and_its_archive_open_with_the_master_key()
+    {
+        string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-4.zip");
+        using TemporaryFolder folder = new();
+        (string data, string key) = (Path.Combine(folder.Path, "data"), Path.Combine(folder.Path, "key"));
+        await ZipFile.ExtractToDirectoryAsync(archive, data, Token);
+        await File.WriteAllBytesAsync(key, [.. Enumerable.Repeat((byte)4, 32)], Token);
+        await using ServerProcess server = await ServerProcess.StartAsync(
+            data, ["--disk-reserve", "0", "--auth", "on", "--master-key", "file:" + key]);
+        using AmazonDynamoDBClient stranger = Clients.Create(server.Endpoint);
+        using AmazonDynamoDBClient owner = new("EXAMPLE", "of-this-test-folder", (AmazonDynamoDBConfig)stranger.Config);
+        async Task<string[]> ReadAsync(string table) =>
+            [.. (await owner.ScanAsync(table, ["v"], Token)).Items.Select(static item => item["v"].S).Order()];
+        Assert.Equal(["flushed", "logged"], await ReadAsync("orders"));
+        string backup = Assert.Single((await owner.ListBackupsAsync(new(), Token)).BackupSummaries).BackupArn;
+        await owner.RestoreTableFromBackupAsync(new() { BackupArn = backup, TargetTableName = "restored" }, Token);
+        await Clients.WaitForActiveAsync(owner, "restored");
+        Assert.Equal(["flushed"], await ReadAsync("restored"));
+    }
+
     /// <summary>The folder stays as an archive beside the former build.</summary>
     [Fact(Explicit = true)]
     [Trait("Suite", "upgrade")]
