@@ -57,7 +57,13 @@ public sealed class LocalCluster(IReadOnlyList<NodeSetup> places, RunFolder fold
         }
 
         _processes[node]?.Dispose();
-        NodeSetup place = places[node] with { Server = server };
+        _processes[node] = NodeProcess.Start(places[node] with { Server = server }, ArgumentsOf(node, more));
+        folder.NoteProcess(_processes[node]!.Id); // just started
+    }
+
+    public List<string> ArgumentsOf(int node, params string[] more)
+    {
+        NodeSetup place = places[node];
         List<string> options =
         [
             "--data", place.Data, "--port", Text(place.Port), "--node-port", Text(place.NodePort),
@@ -71,8 +77,7 @@ public sealed class LocalCluster(IReadOnlyList<NodeSetup> places, RunFolder fold
             options.AddRange(["--bind", place.Host, "--insecure"]);
         }
 
-        _processes[node] = NodeProcess.Start(place, options);
-        folder.NoteProcess(_processes[node]!.Id); // just started
+        return options;
     }
 
     /// <summary>kill -9, also of a stopped process; completes when it is gone.</summary>

@@ -16,8 +16,11 @@ internal sealed class RestorePlan
     {
         if (cluster.WrittenAtMs == 0)
         {
-            throw new CliException($"The archive has no table definitions of {cluster.Timeline}. Restore its backups "
-                + "one by one; `dyna backup list --lost` shows them.");
+            throw new CliException(cluster.Problems is [var problem, ..]
+                ? $"The table definitions of {cluster.Timeline} cannot be read. {Terminal.Plain(problem)} "
+                    + "`dyna backup list --lost` shows the backups that can be restored one by one."
+                : $"The archive has no table definitions of {cluster.Timeline}. Restore its backups one by one; "
+                    + "`dyna backup list --lost` shows them.");
         }
 
         // A system backup shows a deletion that the last catalog file may have missed.

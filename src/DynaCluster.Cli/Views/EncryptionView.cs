@@ -82,8 +82,8 @@ internal static class EncryptionView
     [
         .. status.Archive switch
         {
-            null => ["Archive: not used yet."],
-            { HasPlainFiles: false } => ["Archive: all files are encrypted."],
+            null => ["Archive: none."],
+            { HasPlainFiles: false } => ["Archive: all files of this cluster are encrypted."],
             { PlainFiles: 0 } => ["Archive: earlier files are plaintext, and are counted when the nodes are done."],
             { } archive => archive.PlainDirectories.Select(static directory => $"  {directory}").Prepend(
                 $"Archive: {archive.PlainFiles:N0} files are plaintext, in directories such as these. Delete the old "

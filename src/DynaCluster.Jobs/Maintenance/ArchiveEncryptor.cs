@@ -17,7 +17,7 @@ internal sealed class ArchiveEncryptor(JobContext context, ClusterArchive archiv
     private const int DirectoriesMax = 20;
 
     public IEnumerable<JobTask> Tasks(CatalogSnapshot catalog)
-        => context.Store is EncryptedStore store && catalog.Recovery.ArchiveId != 0
+        => context.Store is EncryptedStore store && catalog.HasArchive()
             && catalog.Cluster.Encryption is { } state && state.HaveReached(catalog.Nodes.Values, 1)
             && catalog.CommonMasterKey() is > 0 and var key
             && (state.Archive.HasPlainFiles || state.Archive.MasterKey != key)

@@ -38,12 +38,16 @@ public sealed class MasterKeys(IEnumerable<byte[]> keys)
         ? BinaryPrimitives.ReadUInt64BigEndian(bytes[Magic.Length..])
         : 0;
 
-    public byte[] Wrap(ReadOnlySpan<byte> content)
+    public byte[] Wrap(ReadOnlySpan<byte> content) => Wrap(content, Primary);
+
+    /// <param name="id">One of <see cref="Ids"/>.</param>
+    public byte[] Wrap(ReadOnlySpan<byte> content, ulong id)
     {
         byte[] wrapped = new byte[content.Length + OverheadBytes];
         Magic.CopyTo(wrapped);
-        BinaryPrimitives.WriteUInt64BigEndian(wrapped.AsSpan(Magic.Length), Primary);
-        _keys[0].Cipher.Encrypt(content, wrapped.AsSpan(0, HeaderBytes), wrapped.AsSpan(HeaderBytes));
+        BinaryPrimitives.WriteUInt64BigEndian(wrapped.AsSpan(Magic.Length), id);
+        Array.Find(_keys, key => key.Id == id).Cipher
+            .Encrypt(content, wrapped.AsSpan(0, HeaderBytes), wrapped.AsSpan(HeaderBytes));
         return wrapped;
     }
 

@@ -18,16 +18,20 @@ public sealed class NodeKeys
 
     private readonly Lock _lock = new();
     private readonly string _path;
+    private readonly ulong _foundWrapper;
+    private volatile bool _isAccepted = true;
     private volatile ImmutableList<LogKey> _logKeys = [];
 
     /// <summary>Reads the keys, and changes nothing.</summary>
     /// <exception cref="MasterKeyException">The directory needs another master key.</exception>
     public NodeKeys(string folder, MasterKeys master)
     {
-        (Master, _path) = (master, Path.Combine(folder, FileName));
+        (Master, _path, _foundWrapper) = (master, Path.Combine(folder, FileName), master.Primary);
         if (folder.Length > 0 && File.Exists(_path))
         {
-            _logKeys = [.. master.Unwrap(File.ReadAllBytes(_path), _path).Chunk(EntryBytes).Select(static entry
+            byte[] wrapped = File.ReadAllBytes(_path);
+            _foundWrapper = MasterKeys.WrapperOf(wrapped);
+            _logKeys = [.. master.Unwrap(wrapped, _path).Chunk(EntryBytes).Select(static entry
                 => new LogKey(BinaryPrimitives.ReadUInt32LittleEndian(entry), entry[sizeof(uint)..]))];
         }
     }
@@ -39,6 +43,11 @@ public sealed class NodeKeys
 
     /// <summary>The master key was made up for a temporary database, which stays plain until a table asks.</summary>
     public bool IsThrowaway { get; init; }
+
+    /// <summary>False while the cluster may still reject the node's master keys. Until then no file depends on a key
+    /// that the directory did not need before, so a start with a wrong key leaves it usable with the right one.
+    /// </summary>
+    public bool IsAccepted { get => _isAccepted; set => _isAccepted = value; }
 
     /// <summary>The generation that the cluster requires, as far as this node knows.</summary>
     public Func<uint> Required { get; set; } = static () => 0;
@@ -63,13 +72,19 @@ public sealed class NodeKeys
                 if (generation > (NewestLogKey?.Generation ?? 0))
                 {
                     BeforeNewKey();
-                    Store(_logKeys.Add(new LogKey(generation, GcmCipher.NewKey())));
+                    if (IsAccepted)
+                    {
+                        Store(_logKeys.Add(new LogKey(generation, GcmCipher.NewKey())));
+                    }
                 }
             }
         }
 
         return NewestLogKey?.Generation ?? 0;
     }
+
+    /// <summary>Wraps the content of a file in the data directory.</summary>
+    public byte[] Wrap(ReadOnlySpan<byte> content) => Master.Wrap(content, IsAccepted ? Master.Primary : _foundWrapper);
 
     public LogKey? FindLogKey(uint generation) => _logKeys.Find(key => key.Generation == generation);
 
@@ -98,7 +113,7 @@ public sealed class NodeKeys
     {
         lock (_lock)
         {
-            DurableFile.ReplaceSecret(path, CurrentGeneration() == 0 ? content : Master.Wrap(content));
+            DurableFile.ReplaceSecret(path, CurrentGeneration() == 0 ? content : Wrap(content));
         }
     }
 
@@ -108,7 +123,7 @@ public sealed class NodeKeys
     {
         lock (_lock)
         {
-            if (CurrentGeneration() > 0 && File.Exists(path)
+            if (IsAccepted && CurrentGeneration() > 0 && File.Exists(path)
                 && MasterKeys.WrapperOf(File.ReadAllBytes(path)) != Master.Primary)
             {
                 WriteFile(path, ReadFile(path));
@@ -125,7 +140,7 @@ public sealed class NodeKeys
             keys[at].Key.CopyTo(entries, (at * EntryBytes) + sizeof(uint));
         }
 
-        DurableFile.ReplaceSecret(_path, Master.Wrap(entries));
+        DurableFile.ReplaceSecret(_path, Wrap(entries));
         _logKeys = keys;
     }
 }

@@ -3,6 +3,12 @@ namespace DynaCluster.Model.Errors;
 /// <summary>The errors of encryption at rest.</summary>
 public static partial class ApiErrors
 {
+    /// <summary>Only nodes get this error, when they register.</summary>
+    public const string MasterKeyRejectedType = "MasterKeyRejected";
+
+    public static ApiError KmsKeyNotEnabled { get; } = InvalidParameter(
+        "KMSMasterKeyId can not be specified if Enabled is false. Set Enabled to true, or omit the key");
+
     public static ApiError SseTypeUnsupported { get; } = InvalidParameter("SSEType AES256 is not supported");
 
     public static ApiError EncryptedByDefault { get; } = InvalidParameter("Table is already encrypted by default");
@@ -30,11 +36,13 @@ public static partial class ApiErrors
         $"A table with SSESpecification cannot have a replica in {region}, because that region does not report "
         + "encryption at rest. Start its nodes with --master-key.");
 
-    public static ApiError NodeLacksMasterKey(string id) => Validation(
+    public static ApiError NodeLacksMasterKey(string id) => new(
+        MasterKeyRejectedType, 400,
         $"The cluster is encrypted with the master key {id}. Start this node with that --master-key, with a version "
         + "that supports encryption.");
 
-    public static ApiError MasterKeyNotShared(string id, ulong node) => Validation(
+    public static ApiError MasterKeyNotShared(string id, ulong node) => new(
+        MasterKeyRejectedType, 400,
         $"Node {node} does not have the master key {id}, which is this node's first --master-key. Put the cluster's "
         + "current key first. Make a new key the first one only after every node was restarted with both.");
 }

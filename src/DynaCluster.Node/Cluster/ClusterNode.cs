@@ -54,6 +54,7 @@ public sealed class ClusterNode : IAsyncDisposable
         (_settings, _logging, _fatal) = (settings, logging, fatal);
         _begun = settings.Time.GetTimestamp();
         settings.Keys.Required = () => _catalog.Current.Cluster.Encryption?.Generation ?? 0;
+        settings.Keys.IsAccepted = entered.Port is not null; // the node has just joined
         _heard = new LastHeard(settings.Time);
         History = new MetricHistory(settings.Time);
         Memory = MemoryBudget.OfProcess(settings.Memory.HeapBytes, settings.Time);
@@ -413,6 +414,7 @@ public sealed class ClusterNode : IAsyncDisposable
     private async Task WaitForCatalogAsync(CancellationToken token)
     {
         await _catalog.WaitForAsync(await _announcer.Heard.WaitAsync(token), token);
+        Encryption.NoteAccepted();
         while (true)
         {
             Task replaced = _catalog.Replaced;

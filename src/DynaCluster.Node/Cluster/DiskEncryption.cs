@@ -31,6 +31,19 @@ internal sealed class DiskEncryption(
     /// <exception cref="IOException">A file cannot be written.</exception>
     public void RewrapSmallFiles() => Array.ForEach(SmallFiles, Keys.Rewrap);
 
+    /// <summary>Called when the cluster has accepted the node's master keys. Stores that are opened later wrap their
+    /// own keys.</summary>
+    /// <inheritdoc cref="RewrapSmallFiles" path="/exception"/>
+    public void NoteAccepted()
+    {
+        Keys.IsAccepted = true;
+        RewrapSmallFiles();
+        foreach (string folder in ReplicaFolders.CompleteIn(Path.Combine(settings.Folder, "groups")))
+        {
+            Keys.Rewrap(Path.Combine(folder, NodeKeys.FileName));
+        }
+    }
+
     /// <summary>Takes one step towards a log without older keys.</summary>
     /// <returns>Whether there was anything to do.</returns>
     public async Task<bool> RenewLogAsync(uint generation, CancellationToken token)

@@ -19,7 +19,7 @@ internal sealed class EncryptionAdmin(AdminServiceParts parts)
             return new EncryptionStatusResponse { Obstacle = ObstacleOf(catalog), Nodes = { nodes } };
         }
 
-        ArchiveEncryption? archive = catalog.Recovery.ArchiveId == 0 ? null : state.Archive;
+        ArchiveEncryption? archive = catalog.HasArchive() ? state.Archive : null;
         bool areConverted = nodes.All(static node => node is { Silence: "", Pending.Count: 0 })
             && state.HaveReached(catalog.Nodes.Values, state.Generation);
         return new EncryptionStatusResponse

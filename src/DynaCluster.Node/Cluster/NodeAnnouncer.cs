@@ -1,4 +1,6 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
@@ -23,7 +25,7 @@ internal sealed class NodeAnnouncer(
     private Task _running = Task.CompletedTask;
 
     /// <summary>Completes when the catalog has heard it, with a revision that shows all that was acknowledged before.
-    /// </summary>
+    /// It fails with a <see cref="MasterKeyException"/> if the cluster rejects the node's master keys.</summary>
     public Task<long> Heard => _heard.Task.OnContext();
 
     /// <summary>Set for --hold-level: the node announces the level that the cluster has in this catalog.</summary>
@@ -54,6 +56,12 @@ internal sealed class NodeAnnouncer(
                 if (response.ErrorType.Length == 0)
                 {
                     _heard.TrySetResult(response.Revision);
+                    return;
+                }
+
+                if (response.ErrorType == ApiErrors.MasterKeyRejectedType)
+                {
+                    _heard.TrySetException(new MasterKeyException(response.ErrorMessage));
                     return;
                 }
 

@@ -125,6 +125,11 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
         return hasSwitched;
     }
 
+    /// <summary>The directories under a root, without the copies that are still being made.</summary>
+    public static IEnumerable<string> CompleteIn(string root)
+        => (Directory.Exists(root) ? Directory.GetDirectories(root) : [])
+            .Where(static folder => !folder.EndsWith(Incoming, StringComparison.Ordinal));
+
     /// <summary>The size of the files below a folder. Those that are deleted meanwhile count as empty.</summary>
     public static long BytesIn(string folder) => new DirectoryInfo(folder)
         .EnumerateFiles("*", SearchOption.AllDirectories).Sum(static file => file.Exists ? file.Length : 0);

@@ -35,10 +35,13 @@ public static class EncryptionFacts
         => catalog.Cluster.Encryption is { } state
             && state.HaveReached(catalog.Nodes.Values.Where(other => other.Id < node), state.Generation);
 
-    /// <summary>Whether no plaintext of a table is left, on the nodes or in the archive.</summary>
-    public static bool IsEncrypted(this CatalogSnapshot catalog, TableDefinition table)
-        => catalog.Cluster.Encryption is { } state && state.HaveReached(catalog.Nodes.Values, 1)
-            && !(state.Archive.HasPlainFiles && table.Recording is not null && table.Id <= state.LastPlainTable);
+    /// <summary>Whether no plaintext is left on the nodes. As in DynamoDB, earlier backups do not count.</summary>
+    public static bool IsEncrypted(this CatalogSnapshot catalog)
+        => catalog.Cluster.Encryption is { } state && state.HaveReached(catalog.Nodes.Values, 1);
+
+    /// <summary>Whether there is an archive, which may hold lost clusters although this one has not used it.</summary>
+    public static bool HasArchive(this CatalogSnapshot catalog)
+        => RecoveryFacts.ArchiveIdOf(catalog.Recovery, catalog.Nodes.Values) != 0;
 
     /// <returns>The ARN of the table's customer managed key in this region; empty if it has none.</returns>
     public static string KmsKeyHere(this TableDefinition table)

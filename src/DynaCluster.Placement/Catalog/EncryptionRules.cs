@@ -146,7 +146,6 @@ public static class EncryptionRules
         cluster.Encryption = new EncryptionState
         {
             Generation = 1,
-            LastPlainTable = edit.ReadCounters().LastTableId,
             PlainSealingKey = edit.ReadIdentities().SealingKey,
             Archive = new ArchiveEncryption { HasPlainFiles = edit.ReadRecovery().ArchiveId != 0 },
         };

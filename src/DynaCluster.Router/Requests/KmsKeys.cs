@@ -57,7 +57,7 @@ internal static class KmsKeys
 
         if (asked is not { Enabled: true })
         {
-            return (TableEncryption?)null;
+            return asked is { KmsMasterKeyId.Length: > 0 } ? ApiErrors.KmsKeyNotEnabled : (TableEncryption?)null;
         }
 
         Outcome<string> key = asked.SseType == "AES256"

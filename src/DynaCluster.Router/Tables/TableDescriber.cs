@@ -76,7 +76,7 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
     /// <returns>Null if the table has not chosen a key, as with the AWS owned key.</returns>
     public SSEDescription? DescribeKey(TableDefinition table) => table.Encryption is null ? null : new()
     {
-        Status = catalog.Current.IsEncrypted(table) ? "ENABLED" : "UPDATING",
+        Status = catalog.Current.IsEncrypted() ? "ENABLED" : "UPDATING",
         SseType = "KMS",
         KmsMasterKeyArn = table.KmsKeyHere() is { Length: > 0 } own
             ? own

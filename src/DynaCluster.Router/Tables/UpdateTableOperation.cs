@@ -1,4 +1,5 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Requests;
@@ -49,14 +50,16 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
     protected override ApiError? CheckMembers(UpdateTableInput request)
         => UpdateTableWire.Of(request, context.Options).Error;
 
-    private static Outcome<UpdateTableChange> ToChange(UpdateTableWire wire, TableDefinition? known)
+    private Outcome<UpdateTableChange> ToChange(UpdateTableWire wire, TableDefinition? known)
     {
         if (wire.Throughput is null && wire.BillingMode is null && wire.OnDemand is null && wire.TableClass is null
             && wire.DeletionProtection is null && wire.Stream is null && wire.GlobalIndexUpdates is not { Count: > 0 }
             && wire.ReplicaUpdates is null && wire.Warm is null && wire.Encryption is null
             && (!wire.HasEncryption || known is { Encryption: null }))
         {
-            return wire.HasEncryption ? ApiErrors.EncryptedByDefault : ApiErrors.NothingToUpdate;
+            return wire.HasEncryption && context.Catalog.Current.CanEncrypt()
+                ? ApiErrors.EncryptedByDefault
+                : ApiErrors.NothingToUpdate;
         }
 
         var change = new UpdateTableChange { Name = wire.Name };

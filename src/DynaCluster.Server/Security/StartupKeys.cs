@@ -1,4 +1,5 @@
 using DynaCluster.Model.Encryption;
+using DynaCluster.Node.Hosting;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Logging;
 using DynaCluster.Server.Options;
@@ -24,9 +25,7 @@ internal static class StartupKeys
                 ? new MasterKeys([GcmCipher.NewKey()])
                 : await MasterKeySource.ReadAsync(sources, TimeProvider.System, token);
             NodeKeys keys = new(options.Data, master) { IsThrowaway = isThrowaway };
-            string groups = Path.Combine(options.Data, "groups");
-            foreach (string folder in (Directory.Exists(groups) ? Directory.GetDirectories(groups) : [])
-                .Where(static folder => !folder.EndsWith(".incoming", StringComparison.Ordinal)))
+            foreach (string folder in ReplicaFolders.CompleteIn(Path.Combine(options.Data, "groups")))
             {
                 StoreKey.Find(folder, master);
             }

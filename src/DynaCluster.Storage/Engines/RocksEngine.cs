@@ -205,7 +205,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
     {
         Invariant.That(!Directory.Exists(folder));
         Invariant.That(GroupFolder.Prepare(folder, _identity));
-        Cipher?.Key.Save(folder, Resources.Keys.Master);
+        Cipher?.Key.Save(folder, Resources.Keys);
 
         // Always flush first, for without a WAL nothing else holds the newest writes.
         _store.Checkpoint(GroupFolder.StateFolder(folder), logBytes: 0);

@@ -43,7 +43,7 @@ public sealed class StoreKey
 
         StoreKey key = new(RandomNumberGenerator.GetBytes(sizeof(uint) + SivKeyBytes + GcmCipher.KeyBytes));
         BinaryPrimitives.WriteUInt32LittleEndian(key._bytes, generation);
-        key.Save(folder, keys.Master);
+        key.Save(folder, keys);
         return key;
     }
 
@@ -57,6 +57,6 @@ public sealed class StoreKey
         return key;
     }
 
-    internal void Save(string folder, MasterKeys master)
-        => DurableFile.ReplaceSecret(Path.Combine(folder, NodeKeys.FileName), master.Wrap(_bytes));
+    internal void Save(string folder, NodeKeys keys)
+        => DurableFile.ReplaceSecret(Path.Combine(folder, NodeKeys.FileName), keys.Wrap(_bytes));
 }

@@ -59,7 +59,7 @@ public sealed class FolderTests
         using TemporaryFolder folder = new();
         (string data, string key) = (Path.Combine(folder.Path, "data"), Path.Combine(folder.Path, "key"));
         await ZipFile.ExtractToDirectoryAsync(archive, data, Token);
-        await File.WriteAllBytesAsync(key, [.. Enumerable.Repeat((byte)4, 32)], Token);
+        await File.WriteAllTextAsync(key, string.Concat(Enumerable.Repeat("04", 32)), Token);
         await using ServerProcess server = await ServerProcess.StartAsync(
             data, ["--disk-reserve", "0", "--auth", "on", "--master-key", "file:" + key]);
         using AmazonDynamoDBClient stranger = Clients.Create(server.Endpoint);

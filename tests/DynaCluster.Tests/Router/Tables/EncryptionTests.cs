@@ -47,6 +47,13 @@ public sealed class EncryptionTests
     }
 
     [Fact]
+    public async Task A_plain_cluster_does_not_claim_that_a_table_is_encrypted_by_default()
+    {
+        await CreateAsync(Owned);
+        Assert.Equal(ApiErrors.NothingToUpdate.Message, (await UpdateAsync(Owned)).Message);
+    }
+
+    [Fact]
     public async Task UpdateTable_moves_between_all_three_choices_of_key()
     {
         Register(1, 5);
@@ -67,6 +74,7 @@ public sealed class EncryptionTests
     [Theory]
     [InlineData("""{"Enabled":true,"KMSMasterKeyId":"app-12"}""", "key/app-12 does not exist here")]
     [InlineData("""{"Enabled":true,"KMSMasterKeyId":"alias/mine"}""", "--kms-keys")]
+    [InlineData("""{"SSEType":"KMS","KMSMasterKeyId":"app-1"}""", "Set Enabled to true")]
     [InlineData("""{"Enabled":true,"SSEType":"AES256"}""", "SSEType AES256 is not supported")]
     [InlineData("""{"Enabled":true,"SSEType":"rot13"}""", "sSESpecification.sSEType")]
     public async Task An_unknown_key_or_type_creates_nothing(string specification, string message)

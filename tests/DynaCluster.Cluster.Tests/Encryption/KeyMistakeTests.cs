@@ -1,0 +1,114 @@
+using Amazon.DynamoDBv2;
+using DynaCluster.Client.Admin;
+using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Cluster.Tests.Jobs;
+using DynaCluster.Model.Encryption;
+using DynaCluster.Processes;
+
+namespace DynaCluster.Cluster.Tests.Encryption;
+
+/// <summary>An operator who gives a wrong key, or follows the status, loses nothing.</summary>
+public sealed class KeyMistakeTests : IDisposable
+{
+    private readonly EncryptedSite _site = new();
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact(Explicit = true)]
+    public async Task A_node_that_the_cluster_rejects_has_wrapped_nothing_with_the_rejected_key()
+    {
+        await using ServerTrio trio = await ServerTrio.StartAsync(Token, groups: 1);
+        using AdminClient admin = new(trio.Nodes.Places[1].GrpcAddress);
+        async Task RestartAsync(int node)
+        {
+            await trio.Nodes.KillAsync(node);
+            trio.Nodes.Start(node, ServerBinary.Path, _site.Keys("a"));
+        }
+
+        async Task RejectAsync(params string[] keys)
+        {
+            await trio.Nodes.KillAsync(0);
+            (int code, string output) = await ServerProcess.RunAsync(
+                [.. trio.Nodes.ArgumentsOf(0), .. _site.Keys(keys)]);
+            Assert.True(code == 1 && output.Contains("--master-key"), output);
+            Assert.DoesNotContain(
+                Directory.GetFiles(trio.Nodes.Places[0].Data, "*", SearchOption.AllDirectories)
+                    .Where(static file => new FileInfo(file).Length is > 0 and < 1 << 20),
+                file => MasterKeys.WrapperOf(File.ReadAllBytes(file)) == _site.IdOf("b"));
+            await RestartAsync(0);
+            await trio.WaitUntilWholeAsync(Token);
+            await EncryptedSite.UntilAsync(admin, static status => status.Complete);
+        }
+
+        for (int node = 0; node < 2; node++)
+        {
+            await RestartAsync(node);
+            await trio.WaitUntilWholeAsync(Token);
+        }
+
+        await EncryptedSite.UntilAsync(admin, static status => status.Obstacle.Contains("Start node")
+            && status.Nodes.Count(static node => node.MasterKeys.Count > 0) == 2 && !status.Obstacle.Contains(','));
+        await trio.Nodes.KillAsync(0);
+        await RestartAsync(2);
+        await EncryptedSite.UntilAsync(admin, static status => status.Generation == 1);
+        await RejectAsync("b"); // it has not converted yet
+        await RejectAsync("b", "a"); // it skips a step of a rotation
+    }
+
+    [Fact(Explicit = true)]
+    public async Task HazardR52_A_cluster_that_has_not_used_the_archive_rewraps_the_keys_of_a_lost_one()
+    {
+        string[] archive = ["--archive", _site.At("archive")];
+        await using (ServerProcess lost = await _site.StartAsync([.. archive, .. _site.Keys("a")]))
+        {
+            using BackupClient client = new(lost.Endpoint, new Uri(lost.Grpc).Authority);
+            await client.CreateAsync("orders", count: 3, amount: 1);
+            await client.BackUpAsync("orders");
+        }
+
+        Directory.Delete(_site.Data, recursive: true);
+        await using (ServerProcess wrong = await _site.StartAsync([.. archive, .. _site.Keys("b")]))
+        {
+            string cluster = Path.GetFileName(Directory.GetDirectories(_site.At("archive")).Single());
+            Assert.Contains(
+                MasterKeys.Format(_site.IdOf("a")),
+                (await _site.DynaAsync("backup", "restore", "--cluster", cluster, "--all", "--data", "data")).Errors);
+        }
+
+        Directory.Delete(_site.Data, recursive: true);
+        await (await _site.StartAsync([.. archive, .. _site.Keys("a")])).DisposeAsync();
+        await using (ServerProcess server = await _site.StartAsync([.. archive, .. _site.Keys("b", "a")]))
+        {
+            using AdminClient admin = EncryptedSite.Operate(server);
+            await EncryptedSite.UntilAsync(admin, status
+                => !status.ArchiveNeedsRewrap && status.NeededMasterKeys.SequenceEqual([_site.IdOf("b")]));
+        }
+
+        Assert.Contains(
+            "decrypts all",
+            (await _site.DynaAsync(["backup", "verify", "--archive", "archive", .. _site.Keys("b")])).Output);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Plain_recovery_data_does_not_keep_a_table_from_ENABLED()
+    {
+        await using (ServerProcess plain = await _site.StartAsync())
+        {
+            using BackupClient writer = new(plain.Endpoint, new Uri(plain.Grpc).Authority);
+            await writer.CreateAsync("orders", count: 3, amount: 1);
+            await writer.EnableRecoveryAsync("orders");
+            await writer.WaitUntilArchivedAsync("orders");
+        }
+
+        await using ServerProcess server = await _site.StartAsync(_site.Keys("a"));
+        using AmazonDynamoDBClient client = Clients.Create(server.Endpoint);
+        using AdminClient admin = EncryptedSite.Operate(server);
+        await EncryptedSite.UntilAsync(
+            admin, static status => status is { NodesConverted: true, Archive.PlainFiles: > 0, Complete: false });
+        await client.UpdateTableAsync(
+            new() { TableName = "orders", SSESpecification = new() { Enabled = true } }, Token);
+        Assert.Equal("ENABLED", (await client.DescribeTableAsync("orders", Token)).Table.SSEDescription.Status.Value);
+    }
+
+    public void Dispose() => _site.Dispose();
+}
