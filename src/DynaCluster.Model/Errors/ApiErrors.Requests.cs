@@ -77,6 +77,11 @@ public static partial class ApiErrors
     public static ApiError OperationNotSupported(string operation)
         => Validation($"{operation} is not supported by this version of DynaCluster yet");
 
+    /// <param name="service">The prefix of the request's target.</param>
     public static ApiError ServiceNotSupported(string service) => UnknownOperation(
-        $"The service {service} is not supported by DynaCluster. Send its requests to another endpoint.");
+        $"The service {service} is not supported by DynaCluster" + service switch
+        {
+            "TrentService" => ", except for DescribeKey. Send other KMS requests to another endpoint.",
+            _ => ". Send its requests to another endpoint.",
+        });
 }

@@ -226,7 +226,7 @@ public sealed partial class DynamoEndpoint
         return request.ContentType?.StartsWith(OtherServicesType, StringComparison.OrdinalIgnoreCase) == true
             && target.LastIndexOf('.') is > 0 and <= ServiceNameLengthMax and var end
             && !target.StartsWith("DynamoDB", StringComparison.Ordinal)
-            ? target[..end] == "TrentService" ? "KMS, except for DescribeKey," : target[..end]
+            ? target[..end]
             : null;
     }
 

@@ -28,7 +28,7 @@ public sealed class TenantTests(PolicyServer server)
 
     /// <summary>They need no permission, or are not called by users.</summary>
     private const string Open =
-        "DescribePartitions GetCallerIdentity GetSessionToken Hello Deliver Sync Digest Versions";
+        "DescribePartitions GetCallerIdentity GetSessionToken Hello Deliver Sync Digest Versions DescribeKey";
 
     /// <summary>They name no partition key. RoleTests covers AssumeRole, and reflection reveals only the API.</summary>
     private const string Denied = """
@@ -43,6 +43,7 @@ public sealed class TenantTests(PolicyServer server)
         RemoveRegion InviteRegion AcceptInvitation ArchiveStatus ListJobs ListLostClusters CancelJob SetSchedule
         BeginVerify ReplaceArchive BeginRestore ReadArchive ListKeys AuthReport ListAccess CheckAccess ExportIdentities
         CreateKey DisableKey EnableKey DeleteKey RequireCredentials ChangeAccess ImportIdentities RotateKeyring
+        EncryptionStatus RotateDataKeys
         DescribeContributorInsights ListContributorInsights UpdateContributorInsights DescribeTableReplicaAutoScaling
         UpdateTableReplicaAutoScaling CapacityStatus SetThroughputMode Usage HotKeys HeatMap RegisterScalableTarget
         DeregisterScalableTarget DescribeScalableTargets PutScalingPolicy DeleteScalingPolicy DescribeScalingPolicies
