@@ -48,7 +48,7 @@ internal sealed class DynamoCalls(Uri door, TimeSpan patience) : IDisposable
         {
             return new Answer(Fate.NotApplied, NotReached, default); // nothing was sent
         }
-        catch (HttpRequestException)
+        catch (Exception failure) when (failure is HttpRequestException or System.Net.Sockets.SocketException)
         {
             return new Answer(Fate.Unknown, "connection lost", default);
         }

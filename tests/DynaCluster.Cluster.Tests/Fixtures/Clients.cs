@@ -20,7 +20,8 @@ internal static class Clients
 
     /// <summary>What the SDK throws when a request has failed in the end: refused, or no answer.</summary>
     public static bool IsFailure(Exception e) => e is AmazonDynamoDBException or AmazonClientException
-        or HttpRequestException or OperationCanceledException or IOException or TimeoutException;
+        or HttpRequestException or OperationCanceledException or IOException or TimeoutException
+        or System.Net.Sockets.SocketException;
 
     public static async Task CreateTableAsync(AmazonDynamoDBClient client, string table)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using System.Net.Sockets;
 using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
 using Amazon.Runtime;
@@ -83,7 +84,7 @@ internal sealed class WriteHistory(string table, int writers, int keysOfWriter)
                 continue;
             }
             catch (Exception e) when (e is AmazonServiceException or AmazonClientException or HttpRequestException
-                or OperationCanceledException)
+                or OperationCanceledException or SocketException)
             {
                 return; // unknown: the server is going, and this writer with it
             }
@@ -112,7 +113,7 @@ internal sealed class WriteHistory(string table, int writers, int keysOfWriter)
             }
         }
         catch (Exception e) when (e is AmazonServiceException or AmazonClientException or HttpRequestException
-            or OperationCanceledException)
+            or OperationCanceledException or SocketException)
         {
             return; // the server is going
         }

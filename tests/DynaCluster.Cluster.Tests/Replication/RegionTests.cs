@@ -120,7 +120,8 @@ public sealed class RegionTests(RegionPair pair) : IClassFixture<RegionPair>
                 acknowledged[key] = true;
                 moved += client == pair.Second.Client ? 1 : 0;
             }
-            catch (Exception e) when (e is HttpRequestException or AmazonClientException)
+            catch (Exception e) when (e is HttpRequestException or AmazonClientException
+                or System.Net.Sockets.SocketException)
             {
                 client = pair.Second.Client;
             }
