@@ -19,6 +19,7 @@ public static class FeatureLevels
         (NodeDefinition.PoliciesLevel, "policies, groups, roles and networks"),
         (NodeDefinition.CapacityLevel, "capacity limits, auto scaling and usage records"),
         (NodeDefinition.EncryptionLevel, "encryption at rest"),
+        (NodeDefinition.DaxLevel, "the DAX protocol"),
     ];
 
     /// <summary>The level that this version supports.</summary>

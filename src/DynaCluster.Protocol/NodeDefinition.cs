@@ -24,6 +24,9 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that encrypt their files.</summary>
     public const uint EncryptionLevel = 8;
 
+    /// <summary>The level of versions that hide the system table of DAX.</summary>
+    public const uint DaxLevel = 9;
+
     /// <summary>Whether the cluster can do something because of this node: also one that is away comes back.</summary>
     public bool Reaches(uint level) => State == NodeState.Removed || Level >= level;
 }

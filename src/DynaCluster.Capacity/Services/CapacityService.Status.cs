@@ -38,7 +38,7 @@ public sealed partial class CapacityService
         }
 
         status.Resources.Add(
-            from table in only is null ? catalog.Tables.Select(static one => one.Definition) : [only]
+            from table in only is null ? catalog.UserTables() : [only]
             from resource in CapacityResource.AllOf(table)
             select new ResourceStatus
             {

@@ -30,7 +30,7 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
 
         TableDefinition[] tables =
         [
-            .. context.Catalog.Current.Tables.Select(static one => one.Definition)
+            .. context.Catalog.Current.UserTables()
                 .Where(one => table.Length == 0 || one.Name == table),
         ];
         foreach (TableDefinition[] some in tables.Chunk(TablesPerChange))

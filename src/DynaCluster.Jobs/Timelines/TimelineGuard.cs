@@ -104,7 +104,7 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
             MinimumReader = ArchiveIdentity.Format,
             Cluster = catalog.Cluster,
             WrittenAtMs = context.NowMs,
-            Tables = { catalog.Tables.Select(static table => table.Definition) },
+            Tables = { catalog.UserTables() },
             Identities = context.Store is EncryptedStore { Encrypts: true } ? context.ExportIdentities?.Invoke() : null,
             ResourcePolicies =
                 { catalog.Access.Of(AccessKind.TablePolicy), catalog.Access.Of(AccessKind.StreamPolicy) },

@@ -82,6 +82,7 @@ public static partial class ApiErrors
         $"The service {service} is not supported by DynaCluster" + service switch
         {
             "TrentService" => ", except for DescribeKey. Send other KMS requests to another endpoint.",
+            "AmazonDAXV3" => ", which has no DAX clusters to manage. To serve DAX clients, start it with --dax-port.",
             _ => ". Send its requests to another endpoint.",
         });
 }

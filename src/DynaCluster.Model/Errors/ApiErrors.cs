@@ -13,6 +13,8 @@ public static partial class ApiErrors
 
     public static ApiError LimitExceeded(string message) => new("LimitExceededException", 400, message);
 
+    public const string ConditionFailedType = "ConditionalCheckFailedException";
+
     public static ApiError Serialization(string message) => new("SerializationException", 400, message);
 
     public static ApiError UnknownOperation(string message) => new("UnknownOperationException", 400, message);
@@ -24,7 +26,7 @@ public static partial class ApiErrors
     public static ApiError Throttling(string message) => new("ThrottlingException", 400, message);
 
     public static ApiError ConditionalCheckFailed(ReadOnlyMemory<byte> item)
-        => new("ConditionalCheckFailedException", 400, "The conditional request failed") { Item = item };
+        => new(ConditionFailedType, 400, "The conditional request failed") { Item = item };
 
     public static ApiError ItemCollectionTooLarge()
         => new("ItemCollectionSizeLimitExceededException", 400, "Collection size exceeded.");

@@ -49,6 +49,9 @@ public sealed partial class ItemWriter : IDisposable
 
     public byte[] ToArray() => Written.ToArray();
 
+    /// <summary>Drops an unfinished outermost value, which began at this length.</summary>
+    public void Truncate(int length) => (_length, _depth, _startsCount) = (length, 0, 0);
+
     /// <summary>Drops what was written; arrays that an unusual request made large are not kept.</summary>
     public void Reset()
     {

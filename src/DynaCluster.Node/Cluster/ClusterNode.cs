@@ -57,6 +57,7 @@ public sealed class ClusterNode : IAsyncDisposable
         settings.Keys.IsAccepted = entered.Port is not null; // the node has just joined
         _heard = new LastHeard(settings.Time);
         History = new MetricHistory(settings.Time);
+        Dax = new DaxNodes(AskNodesAsync, settings.Time);
         Memory = MemoryBudget.OfProcess(settings.Memory.HeapBytes, settings.Time);
         _events = logging.CreateLogger("DynaCluster.Node");
         _links = new NodeLinks(
@@ -136,6 +137,8 @@ public sealed class ClusterNode : IAsyncDisposable
 
     /// <summary>Empty until it is started.</summary>
     public MetricHistory History { get; }
+
+    public DaxNodes Dax { get; }
 
     internal DiskEncryption Encryption => _disk.Encryption;
 
@@ -338,8 +341,11 @@ public sealed class ClusterNode : IAsyncDisposable
         {
             Heard = group => _disk?.Host.LeaderOf(group) ?? 0, // null only while composing
         },
-        AskNodesAsync = token => new NodeQuestions(Identity, _catalog.Current, _clients).StatusesAsync(token),
+        AskNodesAsync = AskNodesAsync,
     };
+
+    private Task<IReadOnlyList<NodeStatus>> AskNodesAsync(CancellationToken token)
+        => new NodeQuestions(Identity, _catalog.Current, _clients).StatusesAsync(token);
 
     private void Observe(Meter meter)
     {
@@ -380,7 +386,10 @@ public sealed class ClusterNode : IAsyncDisposable
         Unreached = () => _links.Lost,
         Time = _settings.Time,
         Clients = _clients,
-        Status = () => NodeStatuses.Of(Identity, Host, _fitness, _readiness, _settings.Time.GetElapsedTime(_begun)),
+        Status = () => new(NodeStatuses.Of(Identity, Host, _fitness, _readiness, _settings.Time.GetElapsedTime(_begun)))
+        {
+            DaxAddress = Dax.OwnAddress,
+        },
         History = History,
         Encryption = Encryption.Survey,
         TransferAsync = Host.TransferLeadershipAsync,

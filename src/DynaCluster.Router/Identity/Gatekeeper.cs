@@ -27,6 +27,7 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     private readonly SigV4Verifier _scaling = new(options.Region, ScalingOperation.Service, state.Time);
     private readonly SigV4Verifier _kms = new(options.Region, DescribeKeyOperation.Service, state.Time);
     private readonly SigV4Verifier _calls = new(options.Region, SigV4.CallService, state.Time);
+    private readonly SigV4Verifier _dax = new(options.Region, "dax", state.Time);
     private volatile AccessKeys? _keys;
 
     public AuthMode Mode => state.Mode;
@@ -58,6 +59,17 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         }
 
         return access.Error;
+    }
+
+    /// <summary>Admits a DAX request. A signature is not bound to its connection, so it must not travel in plaintext.
+    /// </summary>
+    /// <param name="peer">Has the connection's latest <see cref="ConnectionSignature"/> as a feature.</param>
+    internal Outcome<RequestAccess> AdmitDax(HttpContext peer, Permit permit, bool isConfidential)
+    {
+        Outcome<Caller>? caller = Mode == AuthMode.Off ? default(Outcome<Caller>?)
+            : isConfidential ? VerifyConnection(peer.Features.Get<ConnectionSignature>())
+            : (Outcome<Caller>)ApiErrors.DaxInClearText;
+        return Admit(peer, permit, caller, Mode == AuthMode.On);
     }
 
     /// <summary>Admits an HTTP request whose body has been read.</summary>
@@ -139,14 +151,39 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     private string ClaimedKeyOf(HttpRequest request)
     {
         SignatureFields fields = SignatureFields.Of(request);
-        string id = fields.KeyId.ToString();
+        string? ofConnection = request.HttpContext.Features.Get<ConnectionSignature>()?.KeyId;
+        string id = ofConnection ?? fields.KeyId.ToString();
         bool isNoSecret = id.Length < Limits.SecretLengthMin
             || (id.Length == UsualKeyIdLength
                 && id.All(static c => char.IsAsciiLetterUpper(c) || char.IsAsciiDigit(c)));
-        return id.Length <= ShownKeyIdLength || (isNoSecret && fields.Scope.Count('/') == 3)
+        return id.Length <= ShownKeyIdLength
+            || (isNoSecret && (ofConnection is not null || fields.Scope.Count('/') == 3))
             || state.Catalog.Current.Identities.Users.Any(user => user.Keys.Any(key => key.Id == id))
             ? id
             : id[..ShownKeyIdLength] + "...";
+    }
+
+    private Outcome<Caller> VerifyConnection(ConnectionSignature? signature)
+    {
+        (AccessKeys keys, DateTimeOffset now) = (Keys, state.Time.GetUtcNow());
+        if (signature is null || now - signature.ReceivedAt > Limits.DaxSignatureDuration)
+        {
+            return ApiErrors.MissingSignature;
+        }
+
+        if (signature.Verified is var (known, caller, ends) && known == keys && now <= ends)
+        {
+            return caller;
+        }
+
+        SignatureClaim claim = _dax.Verify(signature, keys);
+        if (claim.Signer is not { } signer)
+        {
+            return claim.Error ?? ApiErrors.MissingSignature;
+        }
+
+        signature.Verified = (keys, signer.Caller, claim.Ends);
+        return signer.Caller;
     }
 
     private Outcome<Caller> VerifyCall(HttpRequest request)

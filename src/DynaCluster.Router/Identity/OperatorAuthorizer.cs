@@ -44,7 +44,7 @@ internal sealed class OperatorAuthorizer(RouterContext context)
         const string action = "dynacluster:HotKeys";
         return request.Table.Length > 0
             ? Demand.ToCopy(action, request.Table)
-            : context.Catalog.Current.Tables.SelectMany(static one => Demand.ToCopy(action, one.Definition.Name))
+            : context.Catalog.Current.UserTables().SelectMany(static one => Demand.ToCopy(action, one.Name))
                 .Select(static demand => demand with { NeedsNoAllow = true })
                 .Prepend(new Demand(action, context.Options.TableArn("*")));
     }

@@ -16,6 +16,9 @@ public static class Rights
     /// <summary>Precedes the name of an action of the Security Token Service.</summary>
     internal const string StsPrefix = "sts:";
 
+    /// <summary>Precedes the name of a DAX method that DynamoDB does not have.</summary>
+    internal const string DaxPrefix = "dax:";
+
     private const string Package = "/dynacluster.v1.";
 
     private static readonly FrozenDictionary<string, Permit> s_all = DynamoDbPermits()
@@ -144,6 +147,11 @@ public static class Rights
                 "Hello Deliver Sync Digest Versions"),
             .. Named(read, "ServerReflectionInfo").SelectMany(static permit => Keys(
                 permit, "/grpc.reflection.v1.ServerReflection/", "/grpc.reflection.v1alpha.ServerReflection/")),
+            // They reveal or store only names, and check permissions for items themselves where that matters.
+            .. Named(
+                    new("dax", "", [], PermitScope.Open, AuditCategory.Data) { IsReadOnly = true },
+                    "Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId")
+                .SelectMany(static permit => Keys(permit, DaxPrefix)),
             .. Named(OnTable(sts), "AssumeRole").Concat(Named(sts, "GetSessionToken"))
                 .Concat(Named(sts with { Category = AuditCategory.Read, IsReadOnly = true }, "GetCallerIdentity"))
                 .SelectMany(static permit => Keys(permit, StsPrefix)),

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Globalization;
 using System.Security.Cryptography;
+using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol.Security;
@@ -59,6 +60,33 @@ internal sealed class SigV4Verifier(string region, string service, TimeProvider 
 
         // The signer may have been remembered from a request with another token, or with none.
         return TokenOf(request) == signer.Token ? null : ApiErrors.UnknownKey;
+    }
+
+    /// <summary>A DAX client sends the string that it has signed, whose hash covers only a constant and the time.
+    /// </summary>
+    /// <returns>An error, or a claim that has been verified.</returns>
+    public SignatureClaim Verify(ConnectionSignature signature, AccessKeys keys)
+    {
+        if (signature.StringToSign.Split('\n') is not [SigV4.Algorithm, var said, var scope, _]
+            || scope.AsSpan().Count('/') != 3)
+        {
+            return ApiErrors.WrongSignature;
+        }
+
+        ApiError? error = CheckTime(said, Limits.SignatureSkewMax, out DateTimeOffset ends) ?? CheckScope(scope, said);
+        Outcome<AccessKey> key = error is null ? keys.Find(signature.KeyId, signature.Token) : error;
+        if (key.Error is not null || key.Value.Token != signature.Token)
+        {
+            return key.Error ?? ApiErrors.UnknownKey;
+        }
+
+        Signer signer = new(key.Value, scope, signedHeaders: "");
+        Span<byte> right = stackalloc byte[SHA256.HashSizeInBytes], given = stackalloc byte[SHA256.HashSizeInBytes];
+        signer.SigningKey.Hmac(Encoding.UTF8.GetBytes(signature.StringToSign), right);
+        return Convert.FromHexString(signature.Signature, given, out _, out int length) == OperationStatus.Done
+            && CryptographicOperations.FixedTimeEquals(given[..length], right)
+            ? ClaimOf(new(signer, default, said, ends))
+            : ApiErrors.WrongSignature;
     }
 
     /// <returns>Empty if the request has no session token.</returns>

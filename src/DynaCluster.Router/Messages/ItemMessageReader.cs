@@ -188,7 +188,7 @@ internal static class ItemMessageReader
             : ApiErrors.BinarySetDuplicates([.. members.Select(member => member.ToBase64())]);
     }
 
-    private static void ReadNumber(string number, ItemWriter target, bool member, ref ApiError? fault)
+    public static void ReadNumber(string number, ItemWriter target, bool member, ref ApiError? fault)
     {
         using Utf8Text text = new(number);
         Span<byte> encoded = stackalloc byte[NumberCodec.EncodedLengthMax];

@@ -9,6 +9,9 @@ namespace DynaCluster.Router.Requests;
 /// <summary>A member of a request that is a map of attribute values: an item, a key, a starting key.</summary>
 internal struct EncodedMember
 {
+    /// <summary>A member that has been encoded already.</summary>
+    public EncodedMember(EncodedSlice slice, ApiError? error) => (Slice, Error, Given) = (slice, error, true);
+
     public EncodedSlice Slice { get; private set; }
 
     /// <summary>The first value that DynamoDB does not take; reported at its place in the order of checks.</summary>

@@ -172,6 +172,10 @@ internal struct ExpressionMembers
         }
     }
 
+    /// <summary>Takes substitutions that have been encoded already, and are valid.</summary>
+    public void Substitute(EncodedSlice names, EncodedSlice values)
+        => (_names, _namesGiven, _values, _valuesGiven) = (names, names.Exists, values, values.Exists);
+
     /// <summary>Adds what the expressions say to a digest of the request. Names and values are in order, however the
     /// request wrote them.</summary>
     public readonly void AddTo(RequestDigest digest, ItemWriter scratch)

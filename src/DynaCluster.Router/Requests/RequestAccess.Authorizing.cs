@@ -99,13 +99,16 @@ public sealed partial class RequestAccess
 
     /// <summary>Finds a table if some request for its items could be allowed. It records no denial.</summary>
     internal TableEntry? FindUsable(CatalogSnapshot catalog, string name)
-        => catalog.Find(name) is { } table && (Caller is null || !IsEnforced
-            || (State!.DirectoryOf(catalog) is var directory && Caller.In(directory) is { } principal
-                && ItemActions.All.Any(action => directory.EvaluatorOf(principal, action, table.Definition, null)
-                    .Decide(FactsOf(principal, directory, table.Definition.Tags, null, isPreliminary: true))
-                    .IsAllowed)))
+        => catalog.Find(name) is { } table && name != SystemTables.AttributeLists
+            && (Caller is null || !IsEnforced || MayUse(catalog, table.Definition, ItemActions.All))
             ? table
             : null;
+
+    /// <summary>For a request that prepares one of these actions, and names no table.</summary>
+    internal ApiError? AuthorizeOnAnyTable(CatalogSnapshot catalog, IReadOnlyList<PolicyAction> actions)
+        => Caller is null || catalog.UserTables().Any(table => MayUse(catalog, table, actions))
+            ? null
+            : Reject(Caller.Deny(actions[0], "*"), actions[0]);
 
     /// <summary>Whether a new resource policy would keep the caller from replacing it. If nobody is authenticated, the
     /// caller counts as the root.</summary>
@@ -162,6 +165,20 @@ public sealed partial class RequestAccess
     {
         _denial ??= (error, action);
         return IsEnforced ? error : null;
+    }
+
+    /// <summary>Whether one of the actions could be allowed on some items of the table, or of one of its indexes.
+    /// </summary>
+    private bool MayUse(CatalogSnapshot catalog, TableDefinition table, IReadOnlyList<PolicyAction> actions)
+    {
+        AccessDirectory directory = State!.DirectoryOf(catalog); // a caller comes from a gatekeeper
+        string?[] indexes = actions.Contains(ItemActions.Query)
+            ? [null, .. table.GlobalIndexes.Select(static one => one.Name),
+                .. table.LocalIndexes.Select(static one => one.Name)]
+            : [null];
+        return Caller?.In(directory) is { } principal && indexes.Any(index => actions.Any(action
+            => directory.EvaluatorOf(principal, action, table, index)
+                .Decide(FactsOf(principal, directory, table.Tags, null, isPreliminary: true)).IsAllowed));
     }
 
     private PolicyAction ActionFor(PolicyAction action)

@@ -48,6 +48,7 @@ public sealed partial class RequestAccess
             : error == ApiErrors.UnknownKey ? "unknown or disabled key"
             : error == ApiErrors.WrongSignature ? "wrong secret, or request modified in transit"
             : error == ApiErrors.SignedInClearText ? "gRPC without TLS"
+            : error == ApiErrors.DaxInClearText ? "DAX without TLS"
             : error == ApiErrors.SessionExpired ? "session expired"
             : error == ApiErrors.SessionRevoked ? "session revoked"
             : error.Type == ApiErrors.AccessDeniedType ? "not allowed by its policy"

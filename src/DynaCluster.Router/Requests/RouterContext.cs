@@ -56,6 +56,11 @@ public sealed class RouterContext
     internal TableEntry? FindTable(RequestAccess access, string name)
         => Catalog.Current.Find(name) is { } table && access.Covers(table.Definition) ? table : null;
 
+    /// <summary>For decoding keys that have no names. It authorizes nothing, so the caller must learn nothing from it
+    /// before the request is authorized.</summary>
+    internal TableLookup FindKeysOf(ReadOnlyMemory<byte> name)
+        => TableLookup.Find(Catalog.Current, Options, name, all: false);
+
     /// <inheritdoc cref="FindTable"/>
     internal StreamDefinition? FindStream(RequestAccess access, string table, string label)
         => Catalog.Current.FindStream(table, label) is { } stream && access.Covers(stream) ? stream : null;

@@ -41,7 +41,7 @@ internal sealed class ListTablesOperation(RouterContext context) : DynamoOperati
     internal (ArraySegment<TableEntry> Page, bool HasMore) PageOf(ListTablesWire wire)
     {
         CatalogTables tables = context.Catalog.Current.Tables;
-        int first = wire.After is { } after ? FirstBehind(tables, after) : 0;
+        int first = FirstBehind(tables, wire.After ?? SystemTables.AttributeLists);
         int end = Math.Min(tables.Count, first + wire.Limit);
         TableEntry[] page = new TableEntry[Math.Max(0, end - first)];
         for (int i = 0; i < page.Length; i++)

@@ -35,7 +35,7 @@ public static class Banner
     }
 
     /// <summary>For the program that started an ephemeral server.</summary>
-    public static string Addresses(string endpoint, string grpc)
+    public static string Addresses(string endpoint, string grpc, string? dax)
     {
         ArrayBufferWriter<byte> line = new();
         using (Utf8JsonWriter json = new(line))
@@ -43,6 +43,11 @@ public static class Banner
             json.WriteStartObject();
             json.WriteString("endpoint", endpoint);
             json.WriteString("grpc", grpc);
+            if (dax is not null)
+            {
+                json.WriteString("dax", dax);
+            }
+
             json.WriteEndObject();
         }
 

@@ -31,7 +31,7 @@ namespace DynaCluster.Server.Composition;
 
 /// <summary>
 /// One running server. Start order: secrets, data directory lock, admin listener, node, capacity, jobs, keys, DynamoDB
-/// listener, gRPC listener, replicator. Stop order: both API listeners (requests in progress may finish), replicator,
+/// listener, gRPC listener, replicator. Stop order: the API listeners (requests in progress may finish), replicator,
 /// jobs, capacity, node, admin listener, data directory lock.
 /// </summary>
 public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : IAsyncDisposable
@@ -54,6 +54,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     private WebApplication? _door;
     private WebApplication? _grpc;
     private ReservedPort? _grpcPort;
+    private DaxListener? _dax;
+    private string? _daxUrl;
     private volatile bool _ready;
 
     /// <summary>Runs until a signal or a fault of the node.</summary>
@@ -81,6 +83,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         string reason = await _stop.Task;
         _ready = false;
         _log.Stopping(reason);
+        await (_dax?.LeaveAsync() ?? Task.CompletedTask);
         Task stopping = DisposeAsync().AsTask();
         if (await Task.WhenAny(stopping, Task.Delay(Limits.StopDuration, TimeProvider.System)) != stopping)
         {
@@ -97,8 +100,9 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     {
         _node?.BeginStop();
         await Task.WhenAll(
-            StopDoorAsync(Interlocked.Exchange(ref _door, null)),
-            StopDoorAsync(Interlocked.Exchange(ref _grpc, null)));
+            Interlocked.Exchange(ref _dax, null)?.DisposeAsync().AsTask() ?? Task.CompletedTask,
+            HttpHost.StopAsync(Interlocked.Exchange(ref _door, null)),
+            HttpHost.StopAsync(Interlocked.Exchange(ref _grpc, null)));
         Interlocked.Exchange(ref _grpcPort, null)?.Dispose();
         if (Interlocked.Exchange(ref _replicator, null) is { } replicator)
         {
@@ -119,7 +123,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
 
         Interlocked.Exchange(ref _audit, null)?.Dispose();
-        await StopDoorAsync(Interlocked.Exchange(ref _admin, null));
+        await HttpHost.StopAsync(Interlocked.Exchange(ref _admin, null));
         Interlocked.Exchange(ref _folder, null)?.Dispose();
         await (Interlocked.Exchange(ref _secrets, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
         _meter.Dispose();
@@ -253,6 +257,12 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         GrpcLocation grpc = new(
             _grpcPort!.EndPoint.Port, // reserved before the node started
             GrpcLocation.FingerprintOf(router.Catalog.Current.Cluster.ClusterId));
+        if (options.DaxPort is not null)
+        {
+            _dax = new DaxListener(options, node);
+            _daxUrl = await _dax.StartAsync(router, operations, gate, logging, secrets.ForClients);
+        }
+
         _door = DynamoListener.Build(
             options, logging, secrets, new DynamoEndpoint(router, operations) { Gate = gate }, (WhyNotReady, grpc));
         return await HttpHost.StartAsync(_door, new IPEndPoint(options.Bind, options.Port), OptionTable.Port.Name);
@@ -284,7 +294,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         string firstTable = Banner.FirstTable(endpoint, options, asksForCredentials);
         if (options.IsEphemeral)
         {
-            Console.Out.WriteLine(Banner.Addresses(endpoint, grpc));
+            Console.Out.WriteLine(Banner.Addresses(endpoint, grpc, _daxUrl));
         }
         else if (Console.IsOutputRedirected)
         {
@@ -294,6 +304,11 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         else
         {
             Console.Out.WriteLine(Banner.Terminal(endpoint, grpc, admin, options, firstTable));
+        }
+
+        if (_daxUrl is not null && !options.IsEphemeral)
+        {
+            _startupLog.ListeningToDax(_daxUrl);
         }
 
         if (!IPAddress.IsLoopback(options.Bind) && !asksForCredentials)
@@ -321,17 +336,5 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
 
         return _stop.TrySetResult(reason);
-    }
-
-    private static async Task StopDoorAsync(WebApplication? door)
-    {
-        if (door is null)
-        {
-            return;
-        }
-
-        using CancellationTokenSource drain = new(Limits.StopDrainDuration, TimeProvider.System);
-        await door.StopAsync(drain.Token);
-        await door.DisposeAsync();
     }
 }

@@ -19,9 +19,10 @@ public static class HttpHost
     /// <summary>Kestrel with one version of HTTP on one address, with the bounds of <see cref="Limits"/> and nothing
     /// else.</summary>
     /// <param name="tls">Null: clear text only. Else both come in: the door tells those that it does not take.</param>
+    /// <param name="serve">Handles each connection in the place of HTTP; null for HTTP.</param>
     public static WebApplicationBuilder CreateBuilder(
         IPEndPoint address, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls,
-        HttpProtocols protocols = HttpProtocols.Http1)
+        HttpProtocols protocols = HttpProtocols.Http1, ConnectionDelegate? serve = null)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logging).AddSingleton<IHostLifetime, SignalFreeLifetime>();
@@ -57,7 +58,11 @@ public static class HttpHost
                     TlsListener.Use(listen, tls, passesClearText: true);
                 }
 
-                if (protocols == HttpProtocols.Http1)
+                if (serve is not null)
+                {
+                    listen.Use(_ => serve);
+                }
+                else if (protocols == HttpProtocols.Http1)
                 {
                     listen.Use(next => connection =>
                     {
@@ -68,6 +73,19 @@ public static class HttpHost
             });
         });
         return builder;
+    }
+
+    /// <summary>Lets the requests in progress finish for a while.</summary>
+    public static async Task StopAsync(WebApplication? listener)
+    {
+        if (listener is null)
+        {
+            return;
+        }
+
+        using CancellationTokenSource drain = new(Limits.StopDrainDuration, TimeProvider.System);
+        await listener.StopAsync(drain.Token);
+        await listener.DisposeAsync();
     }
 
     /// <summary>Makes requests a part of their callers' traces. Adds nothing to the door while tracing is off.

@@ -27,6 +27,11 @@ public static class PortCheck
             doors.Insert(0, new(OptionTable.Port, new(options.Bind, options.Port), IsNeeded: true));
         }
 
+        if (options.DaxPort is { } dax)
+        {
+            doors.Add(new(OptionTable.DaxPort, new(options.GrpcBind, dax), IsNeeded: true));
+        }
+
         (Binding Door, SocketException? Fault)[] taken = doors
             .Select(static door => (Door: door, Fault: FindFault(door.Address)))
             .Where(static one => one.Fault is not null)

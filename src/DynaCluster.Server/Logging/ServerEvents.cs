@@ -35,6 +35,10 @@ internal static partial class ServerEvents
             + "the DynamoDB API, because it has no router role")]
     public static partial void ListeningToNodes(this ILogger logger, string address, string admin, string data);
 
+    [LoggerMessage(EventId = 15, EventName = "ListeningToDax", Level = LogLevel.Information,
+        Message = "Listening for DAX clients on {Url}")]
+    public static partial void ListeningToDax(this ILogger logger, string url);
+
     [LoggerMessage(EventId = 8, EventName = "CertificateLoaded", Level = LogLevel.Information,
         Message = "The certificate in {Folder} is now in use. It expires at {Expires:u}")]
     public static partial void CertificateLoaded(this ILogger logger, string folder, DateTimeOffset expires);

@@ -41,6 +41,7 @@ public static class ConfigPrinter
         }
 
         WriteForBrowsers(writer, options);
+        WriteDax(writer, options);
         writer.WriteString(OptionTable.Zone.Name, options.Zone);
         writer.WriteString(
             OptionTable.Roles.Name,
@@ -119,6 +120,19 @@ public static class ConfigPrinter
         writer.WriteBoolean(OptionTable.ClearNodePort.Name, security.ClearNodePort);
         writer.WriteBoolean(OptionTable.AllowPlainArchive.Name, security.AllowsPlainArchive);
         writer.WriteNumber(OptionTable.JournalInterval.Name, (decimal)backups.JournalInterval.TotalSeconds);
+    }
+
+    private static void WriteDax(Utf8JsonWriter writer, ServerOptions options)
+    {
+        if (options.DaxPort is { } port)
+        {
+            writer.WriteNumber(OptionTable.DaxPort.Name, port);
+        }
+
+        if (options.DaxAdvertise is { } address)
+        {
+            writer.WriteString(OptionTable.DaxAdvertise.Name, address.ToString());
+        }
     }
 
     private static void WriteForBrowsers(Utf8JsonWriter writer, ServerOptions options)

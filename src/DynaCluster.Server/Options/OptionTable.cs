@@ -135,6 +135,14 @@ public static class OptionTable
         new("grpc-port", "N", "The port of the gRPC API, used by DynaCluster.Client, dyna and other regions. 0 selects "
             + "a free port. Default: 8001, or a free port if that is in use.");
 
+    public static readonly OptionDefinition DaxPort =
+        new("dax-port", "N", "The port for DAX clients, usually 8111, or 9111 with TLS. 0 selects a free port. "
+            + "Default: no DAX listener.");
+
+    public static readonly OptionDefinition DaxAdvertise =
+        new("dax-advertise", "IP:PORT", "Where DAX clients reach this node, for example behind a port mapping. "
+            + "Default: the IP address of --advertise or --bind, and --dax-port.");
+
     public static readonly OptionDefinition Advertise =
         new("advertise", "HOST", "The host name or address at which other nodes and clients reach this node. Default: "
             + "the --bind address, or the machine's name if that address is a wildcard.");
@@ -222,6 +230,7 @@ public static class OptionTable
                 Auth, Audit, Insecure, Certs, PublicCerts, ClearNodePort, Proxies, Origins, FirstKey, Keyring,
                 MetricsToken,
             ]),
+        new("DAX", [DaxPort, DaxAdvertise]),
         new("Encryption at rest", [MasterKey, KmsKeys, AllowPlainArchive]),
         new("Cluster", [Zone, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, HoldLevel]),
         new("Region and account", [Region, Account, RegionBacklog]),

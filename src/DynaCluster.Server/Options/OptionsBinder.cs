@@ -72,7 +72,9 @@ public sealed partial class OptionsBinder(OptionValues values)
             HoldsLevel = Flag(OptionTable.HoldLevel),
             LogLevel = Level(),
         };
+        options = WithDax(options);
         CheckPorts(
+            (OptionTable.DaxPort, options.DaxPort ?? 0),
             (OptionTable.Port, options.Port),
             (OptionTable.GrpcPort, options.GrpcPort ?? ServerOptions.GrpcPortDefault),
             (OptionTable.NodePort, options.NodePort ?? ServerOptions.NodePortDefault),

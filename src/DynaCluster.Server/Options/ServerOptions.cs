@@ -51,6 +51,12 @@ public sealed record ServerOptions
     /// <inheritdoc cref="NodePort"/>
     public required int? GrpcPort { get; init; }
 
+    /// <summary>Null for no DAX listener, and 0 for any free port.</summary>
+    public int? DaxPort { get; init; }
+
+    /// <summary>Null for the node's own address and <see cref="DaxPort"/>.</summary>
+    public IPEndPoint? DaxAdvertise { get; init; }
+
     public const int GrpcPortDefault = 8001;
 
     public const int NodePortDefault = 8002;

@@ -369,6 +369,13 @@ public static class MetricList
     public static MetricDefinition BytesReceived { get; } = AddObserved(new(
         Counter, "dynacluster.links.received", "By", "Total size of the frames received from other nodes."));
 
+    public static MetricDefinition DaxConnections { get; } = AddObserved(new(
+        Gauge, "dynacluster.dax.connections", "{connection}", "Open connections of DAX clients."));
+
+    public static MetricDefinition DaxMalformed { get; } = AddObserved(new(
+        Counter, "dynacluster.dax.malformed", "{connection}",
+        "DAX connections that were closed because a request was malformed or too large."));
+
     public static MetricDefinition AuthRefusals { get; } = AddObserved(new(
         Counter, "dynacluster.auth.refusals", "{request}",
         "Requests without a valid signature or the required permission. With `--auth observe`, they are counted "

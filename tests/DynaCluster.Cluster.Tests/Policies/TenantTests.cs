@@ -26,9 +26,12 @@ public sealed class TenantTests(PolicyServer server)
     private const string Delete =
         $"{{`TableName`:`$T`,`Key`:{NewKey},`ConditionExpression`:`attribute_not_exists(#a)`,{Names}}}";
 
-    /// <summary>They need no permission, or are not called by users.</summary>
-    private const string Open =
-        "DescribePartitions GetCallerIdentity GetSessionToken Hello Deliver Sync Digest Versions DescribeKey";
+    /// <summary>They need no permission, or are not called by users. The DAX client tests cover the last four.
+    /// </summary>
+    private const string Open = """
+        DescribePartitions GetCallerIdentity GetSessionToken Hello Deliver Sync Digest Versions DescribeKey
+        Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
+        """;
 
     /// <summary>They name no partition key. RoleTests covers AssumeRole, and reflection reveals only the API.</summary>
     private const string Denied = """

@@ -85,7 +85,7 @@ internal sealed class RouterHost
         });
 
     /// <summary>What it answers when nothing else ends for as long as it waits.</summary>
-    public async Task<DoorAnswer> StallAsync(Task<DoorAnswer> call)
+    public async Task<T> StallAsync<T>(Task<T> call)
     {
         while (!call.IsCompleted)
         {
