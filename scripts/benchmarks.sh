@@ -22,6 +22,7 @@ usage: ./dev bench NAME [options]
   overload  Five times the load that three nodes can serve, and its effect on a quiet table.
   auth      The cost of signatures, TLS and policies for GetItem. Needs wrk.
   encryption  The cost of encryption at rest for GetItem, PutItem, Query and Scan. Needs wrk.
+  cache     Hits, misses and memory of a router with --cache, and the cost for PutItem. Needs wrk.
   trace     The cost of tracing for GetItem, off and on. Needs wrk.
   rest      Time to the first response, and memory when idle. The targets are for the native server.
   starts    Start-up time of an empty test database compared with dynalite and moto. Needs node.

@@ -47,6 +47,10 @@ Command encryption = new("encryption", "Compare an encrypted server's CPU time p
 encryption.SetAction(async (parsed, _) => Exit(parsed,
     await EncryptionCost.RunAsync(parsed.GetValue(stored), parsed.GetValue(pairs), parsed.GetValue(seconds))));
 
+Command cache = new("cache", "Compare routers with and without a cache.") { stored, pairs, seconds };
+cache.SetAction(async (parsed, _) => Exit(parsed,
+    await CacheCost.RunAsync(parsed.GetValue(stored), parsed.GetValue(pairs), parsed.GetValue(seconds))));
+
 Command overload = new("overload", "Apply five times the load that three nodes can serve.") { seconds };
 overload.SetAction(async (parsed, _) => Exit(parsed, await OverloadTrial.RunAsync(parsed.GetValue(seconds))));
 
@@ -231,7 +235,7 @@ logNode.SetAction((parsed, _) => new LogNode(
 
 RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared with a baseline or a target.")
 {
-    unjudged, authBench, traceBench, importBench, metering, overload, encryption,
+    unjudged, authBench, traceBench, importBench, metering, overload, encryption, cache,
     compare, idle, starts, amplify, soak, large, ladder, links, linkNode, logBench, logNode, clusterBench,
     clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog,
     DiskCommand.Create(pairs, seconds, Exit, GraphFile),

@@ -18,6 +18,10 @@ public sealed record MemoryShares(long HeapBytes, long CacheBytes, long WriteBuf
     /// <summary>The part of the cache's memory that is left after the allocator's fragmentation.</summary>
     private const double CacheEfficiency = 0.85;
 
+    /// <summary>The heap that a read cache takes, with the evicted entries that have not been collected yet.</summary>
+    public static long OfReadCache(long cacheBytes)
+        => cacheBytes + Math.Min(cacheBytes / 2, long.MaxValue - cacheBytes);
+
     /// <summary>For a process that must stay within a limit, and may use all of it.</summary>
     public static MemoryShares Within(long limit)
     {

@@ -4,6 +4,9 @@ public sealed partial class GetResponse : IGroupAnswer, IDisposable
 {
     private IDisposable? _borrowed;
 
+    /// <summary>It came from the router's cache, and consumes no capacity. Not serialized.</summary>
+    public bool IsCached { get; set; }
+
     int IGroupAnswer.ValueBytes => Item.Length;
 
     /// <summary>The item stands in memory that belongs to <paramref name="owner"/> until this is disposed of.</summary>

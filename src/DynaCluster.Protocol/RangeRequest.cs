@@ -18,5 +18,8 @@ public sealed partial class RangeResponse : IGroupAnswer
     /// continues, and the bytes of the base items that it has fetched. Not serialized.</summary>
     public (byte[] After, long FetchedBytes)? Rest { get; set; }
 
+    /// <inheritdoc cref="GetResponse.IsCached"/>
+    public bool IsCached { get; set; }
+
     int IGroupAnswer.ValueBytes => Items.Length;
 }

@@ -8,6 +8,9 @@ public sealed partial class SettleRequest : IGroupRequest<SettleResponse>
     string IGroupRequest.Name => "settle";
 
     bool IGroupRequest.IsRepeatable => true;
+
+    /// <summary>The writes that were prepared, for the sender's cache (hazard D10). Not serialized.</summary>
+    public IEnumerable<WriteRequest> Writes { get; set; } = [];
 }
 
 public sealed partial class SettleResponse : IGroupAnswer;

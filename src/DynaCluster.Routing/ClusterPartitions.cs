@@ -93,7 +93,7 @@ public sealed class ClusterPartitions(Func<RoutingTable> table, NodeLinks links,
         int count = now.NodesOf(group).Length;
         if (_answered.TryGetValue(group, out AnsweredIndex? answered))
         {
-            request.LeastIndex = answered.Highest;
+            request.LeastIndex = Math.Max(request.LeastIndex, answered.Highest);
         }
 
         for (int i = 0; i < count; i++)

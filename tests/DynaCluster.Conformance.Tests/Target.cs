@@ -9,7 +9,8 @@ namespace DynaCluster.Conformance.Tests;
 
 /// <summary>What the tests talk to: the endpoint in DYNACLUSTER_ENDPOINT, or a server of this build on an empty folder.
 /// DYNACLUSTER_CREDENTIALS names a file with the key that signs; a server of this build then asks for it.
-/// DYNACLUSTER_ROLE names a role that the clients assume with that key.</summary>
+/// DYNACLUSTER_ROLE names a role that the clients assume with that key. DYNACLUSTER_CACHE gives a server of this
+/// build a cache of that size.</summary>
 public sealed class Target : IAsyncLifetime
 {
     private static readonly string? s_keyFile = Environment.GetEnvironmentVariable("DYNACLUSTER_CREDENTIALS");
@@ -40,8 +41,12 @@ public sealed class Target : IAsyncLifetime
         {
             _folder = new TemporaryFolder();
             string[] auth = s_keyFile is null ? [] : ["--auth", "on", "--first-key", s_keyFile];
+            string[] cache = Environment.GetEnvironmentVariable("DYNACLUSTER_CACHE") is { } size
+                ? ["--cache", size]
+                : [];
             _server = await ServerProcess.StartAsync(
-                _folder.Path, ["--groups", "4", "--disk-reserve", "0", "--ttl-sweep-interval", "0.2", .. auth]);
+                _folder.Path,
+                ["--groups", "4", "--disk-reserve", "0", "--ttl-sweep-interval", "0.2", .. auth, .. cache]);
             Endpoint = _server.Endpoint;
         }
 

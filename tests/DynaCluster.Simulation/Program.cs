@@ -24,9 +24,10 @@ const string Usage = """
       --large-transactions  Add a table with large transactions.
       --backups             Add backups and point-in-time recovery, and check restores. One region only.
       --slow-reads          Let some reads miss the cache and wait for the disk.
+      --cache               Add routers that read through caches.
       --mutant NAME         Use a deliberately faulty implementation, which the checks should detect.
 
-    --nodes and --slow-writers reset the four options that follow them here, so put them first.
+    --nodes and --slow-writers reset the five options that follow them here, so put them first.
     """;
 
 int operations = SimulationRun.OperationsDefault;
@@ -72,6 +73,9 @@ for (int at = 0; at < args.Length; at++)
             break;
         case "--slow-reads":
             forms = forms with { HasSlowReads = true };
+            break;
+        case "--cache":
+            forms = forms with { Caching = new CacheForms() };
             break;
         case "--backups":
             forms = forms.WithBackups();
@@ -131,6 +135,7 @@ foreach ((int seed, NodeForms right) in runs)
             + (form.Expires ? " --expires" : "")
             + (form.HasLargeTransactions ? " --large-transactions" : "")
             + (form.Backups is null ? "" : " --backups") + (form.HasSlowReads ? " --slow-reads" : "")
+            + (form.Caching is null ? "" : " --cache")
             + (mutant.Length > 0 ? $" --mutant {mutant}" : ""));
     }
 

@@ -22,5 +22,7 @@ for (const overlay of readdirSync(FOLDER).filter((name) => existsSync(`${FOLDER}
   test(overlay, () => validate(render(overlay)))
 }
 
+test('addons/cache', () => validate(render('addons/cache')))
+
 test('a wrong type is found', () =>
   assert.rejects(validate(render('base').replace('replicas: 3', 'replicas: "3"')), /replicas/))

@@ -11,8 +11,9 @@ internal static class Slots
     public const int RemoteLoad = 4;
     public const int FailedConditions = 5;
     public const int ReturnedItems = 6;
-    public const int Count = FirstOperation + (4 * Operations);
+    public const int Count = FirstOperation + (SlotsPerOperation * Operations);
 
+    private const int SlotsPerOperation = 5;
     private const int FirstThrottle = 7;
     private const int FirstOperation = FirstThrottle + (2 * (int)ThrottleCause.Overload);
 
@@ -24,11 +25,13 @@ internal static class Slots
     public static int Throttled(ThrottleCause cause, bool isWrite)
         => FirstThrottle + (2 * ((int)cause - 1)) + (isWrite ? 1 : 0);
 
-    public static int Requests(MeteredOperation operation) => FirstOperation + (4 * (int)operation);
+    public static int Requests(MeteredOperation operation) => FirstOperation + (SlotsPerOperation * (int)operation);
 
     public static int Throttled(MeteredOperation operation) => Requests(operation) + 1;
 
     public static int Halves(MeteredOperation operation, bool isWrite) => Requests(operation) + (isWrite ? 3 : 2);
+
+    public static int SavedHalves(MeteredOperation operation) => Requests(operation) + 4;
 }
 
 /// <summary>

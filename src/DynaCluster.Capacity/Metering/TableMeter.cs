@@ -110,6 +110,15 @@ public sealed partial class TableMeter
         }
     }
 
+    /// <summary>Counts read units that the cache has saved.</summary>
+    public void Save(MeteredOperation operation, uint index, double units)
+    {
+        if (units > 0)
+        {
+            Of(index).Cells.Add(Slots.SavedHalves(operation), (long)(2 * units));
+        }
+    }
+
     public void CountReturned(uint index, long items) => Of(index).Cells.Add(Slots.ReturnedItems, items);
 
     public void CountFailedCondition() => _resources[0].Cells.Add(Slots.FailedConditions, 1);

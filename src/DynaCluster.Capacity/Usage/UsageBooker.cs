@@ -71,6 +71,7 @@ internal sealed class UsageBooker(TableMeters meters, CapacityContext context) :
                 Throttled = Take(Slots.Throttled(operation)),
                 ReadHalves = Take(Slots.Halves(operation, isWrite: false)),
                 WriteHalves = Take(Slots.Halves(operation, isWrite: true)),
+                SavedReadHalves = Take(Slots.SavedHalves(operation)),
             };
             if (added.CalculateSize() > 0)
             {

@@ -99,6 +99,7 @@ internal static class UsageRecords
         row.Requests += usage.Requests;
         row.Throttled += usage.Throttled;
         row.ReadUnits += usage.ReadHalves / 2.0;
+        row.SavedReadUnits += usage.SavedReadHalves / 2.0;
         row.WriteUnits += isReplicated ? 0 : usage.WriteHalves / 2.0;
         row.ReplicatedWriteUnits += isReplicated ? usage.WriteHalves / 2.0 : 0;
         row.StreamReads += usage.Operation == nameof(MeteredOperation.GetRecords) ? usage.Requests : 0;

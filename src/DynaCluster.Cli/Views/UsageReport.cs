@@ -100,6 +100,7 @@ internal sealed record UsageReport(UsageRequest Request, IReadOnlyList<UsageResp
         Requests = rows.Sum(static row => row.Requests),
         Throttled = rows.Sum(static row => row.Throttled),
         ReadUnits = rows.Sum(static row => row.ReadUnits),
+        SavedReadUnits = rows.Sum(static row => row.SavedReadUnits),
         WriteUnits = rows.Sum(static row => row.WriteUnits),
         ReplicatedWriteUnits = rows.Sum(static row => row.ReplicatedWriteUnits),
         StreamReads = rows.Sum(static row => row.StreamReads),
@@ -144,6 +145,7 @@ internal sealed record UsageReport(UsageRequest Request, IReadOnlyList<UsageResp
             ["recoveryByteHours"] = row.Held.RecoveryBytes,
             ["provisionedReadUnitHours"] = row.Held.ReadUnits,
             ["provisionedWriteUnitHours"] = row.Held.WriteUnits,
+            ["savedReadUnits"] = row.SavedReadUnits,
             ["neededReadUnitHours"] = row.NeededReadUnitHours,
             ["neededWriteUnitHours"] = row.NeededWriteUnitHours,
         };

@@ -23,6 +23,9 @@ internal static class UsageView
                 .Number("Requests", static one => Count(one.Usage.Requests))
                 .Number("Throttled", static one => Count(one.Usage.Throttled))
                 .Number("Read units", static one => Units(one.Usage.ReadUnits))
+                .Number(
+                    "Saved by cache", static one
+                        => Units(one.Usage.SavedReadUnits), report.Total.Usage.SavedReadUnits > 0)
                 .Number("Write units", static one => Units(one.Usage.WriteUnits))
                 .Number("Replicated", static one => Units(one.Usage.ReplicatedWriteUnits))
                 .Number("Stream reads", static one => Count(one.Usage.StreamReads))

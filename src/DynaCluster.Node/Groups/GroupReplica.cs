@@ -105,6 +105,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         ReplicationRequest replication => AnswerAsync(Regions.AnswerAsync(replication, token).AsTask()),
         JournalRequest journal => AnswerAsync(GroupJournal.AnswerAsync(core, journal, token)),
         ItemPageRequest page => ReadPageAsync(page, token),
+        WatchRequest watch => WatchAsync(watch, token),
         _ => throw new InvariantBrokenException("every kind of request has a handler"),
     };
 
@@ -240,6 +241,26 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
             ? await ReadAsync(request.Table, request, ItemPageRead.Read)
             : new ItemPageResponse { Error = RequestErrors.NotApplied() };
 
+    /// <summary>The read barrier keeps a deposed leader from reporting that nothing has changed (hazard D6).</summary>
+    private async ValueTask<IGroupAnswer> WatchAsync(WatchRequest request, CancellationToken token)
+    {
+        if (IsServing && State.AppliedIndex == request.After)
+        {
+            await WaitForAsync(request.After + 1, Limits.CacheWatchHold, token);
+        }
+
+        if (!await ConfirmAsync(token))
+        {
+            return new WatchResponse { Error = RequestErrors.NotApplied() };
+        }
+
+        HashSet<uint> tags = [];
+        (long through, bool isComplete) = State.Recent.Read(request.After > 0 ? request.After : -1, tags);
+        return State.Meta.RangeEpoch is var epoch && request.RangeEpoch != 0 && request.RangeEpoch != epoch
+            ? new WatchResponse { Error = RequestErrors.StaleRange(epoch) }
+            : new WatchResponse { Through = through, Tags = { tags }, Reset = !isComplete };
+    }
+
     private ValueTask<IGroupAnswer> ListShardsAsync(ShardsRequest request) => IsServing
         ? ReadAsync(request.Table, request, ShardsRead.Read)
         : new(new ShardsResponse { Error = RequestErrors.NotApplied() });
@@ -294,12 +315,12 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
     private async ValueTask<bool> IsFreshAsync(long least, CancellationToken token)
         => (IsServing || Log.IsFresh || (IsAlone && Sequencer.HasCaughtUp))
-            && (State.AppliedIndex >= least || await WaitForAsync(least, token));
+            && (State.AppliedIndex >= least || await WaitForAsync(least, Limits.FollowerWait, token));
 
-    /// <summary>What is committed comes soon: a short wait spares a way to another node.</summary>
-    private async ValueTask<bool> WaitForAsync(long index, CancellationToken token)
+    /// <returns>False if the index was not applied in time.</returns>
+    private async ValueTask<bool> WaitForAsync(long index, TimeSpan patience, CancellationToken token)
     {
-        using CancellationTokenSource late = new(Limits.FollowerWait, core.Time);
+        using CancellationTokenSource late = new(patience, core.Time);
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
         try
         {

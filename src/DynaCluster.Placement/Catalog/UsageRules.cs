@@ -126,6 +126,7 @@ public static class UsageRules
             own.Throttled += one.Throttled;
             own.ReadHalves += one.ReadHalves;
             own.WriteHalves += one.WriteHalves;
+            own.SavedReadHalves += one.SavedReadHalves;
         }
 
         sum.Reads = Add(sum.Reads, added.Operations.Sum(static one => one.ReadHalves), atMs);

@@ -19,7 +19,10 @@ internal sealed record BatchGetTable(
     /// <summary>For each key, null if it has been admitted.</summary>
     public ApiError?[] Throttled { get; } = new ApiError?[Keys.Length];
 
-    public GetRequest RequestFor(ItemKey key) => new()
+    /// <summary>For each key, its request.</summary>
+    public GetRequest[] Requests => field ??= [.. Keys.Select(RequestFor)];
+
+    private GetRequest RequestFor(ItemKey key) => new()
     {
         Target = ItemKey.TargetOf(Schema),
         Key = UnsafeByteOperations.UnsafeWrap(key.StorageKey),
@@ -34,12 +37,13 @@ internal sealed record BatchGetTable(
 internal readonly record struct BatchGetDone(BatchGetCall Call, GetResponse?[][] Answers)
 {
     /// <summary>Of what was processed, each item rounded alone.</summary>
-    public ConsumedUnits UnitsOf(int table)
+    /// <param name="ofHits">True for what the items from the cache would have consumed.</param>
+    public ConsumedUnits UnitsOf(int table, bool ofHits = false)
     {
         ConsumedUnits units = default;
         foreach (GetResponse? answer in Answers[table])
         {
-            if (answer is not null)
+            if (answer?.IsCached == ofHits)
             {
                 units.AddTable(CapacityUnits.OfRead(answer.Size, Call.Tables[table].Input.Consistent));
             }

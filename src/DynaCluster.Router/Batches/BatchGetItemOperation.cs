@@ -38,7 +38,7 @@ internal sealed class BatchGetItemOperation(ItemContext context)
             {
                 // The sizes are not known yet, so each item is assumed to be small.
                 table.Throttled[i] = charges.AdmitRead(
-                    table.Keys[i].StorageKey, admitted * CapacityUnits.Share(table.Input.Consistent));
+                    table.Keys[i].Hash, table.Requests[i], admitted * CapacityUnits.Share(table.Input.Consistent));
                 admitted += table.Throttled[i] is null ? 1 : 0;
             }
         }
@@ -98,7 +98,7 @@ internal sealed class BatchGetItemOperation(ItemContext context)
                 ItemKey key = table.Keys[i];
                 reads[next++] = table.Throttled[i] is { } throttled
                     ? Task.FromResult<Outcome<GetResponse>>(throttled)
-                    : Context.Router.Partitions.AskAsync(key.Hash, table.RequestFor(key), token).AsTask();
+                    : Context.Router.Partitions.AskAsync(key.Hash, table.Requests[i], token).AsTask();
             }
         }
 
@@ -113,7 +113,9 @@ internal sealed class BatchGetItemOperation(ItemContext context)
         NoteSizes(call, outcomes);
         for (int i = 0; i < call.Tables.Count; i++)
         {
-            Context.Router.Charges(access, call.Tables[i].Schema).Charge(done.Value.UnitsOf(i), isWrite: false);
+            TableCharges charges = Context.Router.Charges(access, call.Tables[i].Schema);
+            charges.Charge(done.Value.UnitsOf(i), isWrite: false);
+            charges.Save(done.Value.UnitsOf(i, ofHits: true).Table);
         }
 
         return null;

@@ -54,8 +54,10 @@ internal sealed class DaxExpressions(ItemWriter scratch)
     public static ExpressionMembers Read(DaxPart part, ItemWriter scratch, ExpressionCompiler compiler)
     {
         if (part is
-            { Condition.IsEmpty: true, Update.IsEmpty: true, Filter.IsEmpty: true, KeyCondition.IsEmpty: true,
-                Projection: null })
+            {
+                Condition.IsEmpty: true, Update.IsEmpty: true, Filter.IsEmpty: true, KeyCondition.IsEmpty: true,
+                Projection: null
+            })
         {
             return default;
         }

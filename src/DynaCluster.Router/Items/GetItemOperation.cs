@@ -37,7 +37,7 @@ internal sealed class GetItemOperation(ItemContext context)
     {
         TableCharges charges = Context.Router.Charges(access, call.Table);
         charges.Count();
-        return charges.AdmitRead(call.Request.Key.Memory);
+        return charges.AdmitRead(call.Hash, call.Request);
     }
 
     protected override async ValueTask<ApiError?> ActAsync<TTarget>(
@@ -53,8 +53,10 @@ internal sealed class GetItemOperation(ItemContext context)
 
         using GetResponse answer = outcome.Value;
         ConsumedUnits units = default;
-        units.AddTable(CapacityUnits.OfRead(answer.Size, call.Request.Consistent));
+        double cost = CapacityUnits.OfRead(answer.Size, call.Request.Consistent);
+        units.AddTable(answer.IsCached ? 0 : cost);
         charges.Charge(units.Table, isWrite: false);
+        charges.Save(cost - units.Table);
         write(target, new GetItemDone(call, answer, units));
         return null;
     }

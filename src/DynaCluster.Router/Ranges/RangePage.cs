@@ -10,6 +10,7 @@ internal sealed class RangePage
 {
     private readonly List<ByteString> _items = [];
     private bool _visited;
+    private (long Bytes, double FetchUnits)? _uncached;
 
     /// <summary>No group has answered yet.</summary>
     public bool IsEmpty => !_visited;
@@ -39,6 +40,12 @@ internal sealed class RangePage
         Scanned += answer.Scanned;
         ScannedBytes += (long)answer.ScannedBytes;
         FetchUnits += answer.FetchUnits;
+        if (!answer.IsCached)
+        {
+            (long bytes, double fetchUnits) = _uncached.GetValueOrDefault();
+            _uncached = (bytes + (long)answer.ScannedBytes, fetchUnits + answer.FetchUnits);
+        }
+
         if (!answer.Items.IsEmpty)
         {
             _items.Add(answer.Items);
@@ -53,10 +60,18 @@ internal sealed class RangePage
         return answer.Stopped;
     }
 
+    /// <summary>What the page has consumed, which leaves out the parts from the cache.</summary>
     public ConsumedUnits Units(in RangeSource source, bool consistent)
+        => _visited && _uncached is null ? default : UnitsOf(source, consistent, _uncached.GetValueOrDefault());
+
+    /// <summary>What the page would have consumed without the cache.</summary>
+    public ConsumedUnits FullUnits(in RangeSource source, bool consistent)
+        => UnitsOf(source, consistent, (ScannedBytes, FetchUnits));
+
+    private static ConsumedUnits UnitsOf(in RangeSource source, bool consistent, (long Bytes, double FetchUnits) read)
     {
         ConsumedUnits units = default;
-        double scan = CapacityUnits.OfPage(ScannedBytes, consistent);
+        double scan = CapacityUnits.OfPage(read.Bytes, consistent);
         if (!source.IsIndex)
         {
             units.AddTable(scan);
@@ -64,7 +79,7 @@ internal sealed class RangePage
         else
         {
             units.AddIndex(source.IndexId, scan);
-            units.AddTable(FetchUnits * CapacityUnits.Share(consistent));
+            units.AddTable(read.FetchUnits * CapacityUnits.Share(consistent));
         }
 
         return units;

@@ -55,7 +55,9 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
         }
 
         charges.Count(index);
-        return charges.Meter.Admit(index, isWrite: false) is { } throttle ? Throttled(call, charges, throttle) : null;
+        return charges.Meter.Admit(index, isWrite: false) is { } throttle && !IsFree(call, throttle)
+            ? Throttled(call, charges, throttle)
+            : null;
     }
 
     protected sealed override async ValueTask<ApiError?> ActAsync<TTarget>(
@@ -90,9 +92,11 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
             }
         }
 
-        ConsumedUnits units = call.IsFreeIfEmpty
-            && page.Scanned == 0 ? default : page.Units(call.Source, call.Consistent);
+        bool isFree = call.IsFreeIfEmpty && page.Scanned == 0;
+        ConsumedUnits units = isFree ? default : page.Units(call.Source, call.Consistent);
         charges.Charge(units, isWrite: false);
+        charges.Save(
+            isFree ? 0 : page.FullUnits(call.Source, call.Consistent).Total - units.Total, call.Source.IndexId);
         charges.Meter.CountReturned(call.Source.IndexId, page.Count);
         await WriteAsync(new RangeReadDone(call, page, units), write, target);
         return null;
@@ -119,6 +123,12 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
             write(target, done);
             return true;
         });
+
+    /// <summary>Only the page's first group is known in advance. Further ones are charged if they miss.</summary>
+    private bool IsFree(RangeReadCall call, Throttle throttle)
+        => Context.Router.Partitions.Map is { } map && map.At(map.PositionOf(call.Hashes.Low)) is var (group, low, high)
+            && Context.Router.IsFree(
+                throttle, low, call.RequestTo(group, call.Hashes.Intersect(low, high), new RangePage()));
 
     private ApiError Throttled(RangeReadCall call, TableCharges charges, Throttle throttle)
     {

@@ -7,6 +7,7 @@ using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Routing.Caching;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -20,6 +21,9 @@ public sealed class RouterContext
     public required CatalogView Catalog { get; init; }
 
     public required PartitionClient Partitions { get; init; }
+
+    /// <summary>The cache through which <see cref="Partitions"/> sends; null if there is none.</summary>
+    public CachingChannel? Cache { get; init; }
 
     public required ExpressionCompiler Expressions { get; init; }
 
@@ -104,6 +108,21 @@ public sealed class RouterContext
     /// <summary>The meter of a request for a table's items.</summary>
     internal TableCharges Charges(RequestAccess access, TableSchema table)
         => new(this, Capacity.Meters.Of(table), access.Permit.Metered);
+
+    /// <summary>Whether a throttled read may run nevertheless, because it would be a hit. An overloaded node throttles
+    /// those too.</summary>
+    /// <param name="hash">A hash in the range of the request's group.</param>
+    internal bool IsFree(Throttle throttle, ulong hash, IReplicaRead read)
+    {
+        if (Cache is null || throttle.Cause == ThrottleCause.Overload || Partitions.Map is not { } map
+            || read.Target is not { } target)
+        {
+            return false;
+        }
+
+        (target.Group, target.RangeEpoch) = (map.GroupOf(hash), map.EpochOf(map.GroupOf(hash)));
+        return Cache.Holds(read);
+    }
 
     /// <summary>While a restore creates a table, DynamoDB hides it from UpdateTable and from tag and TTL operations.
     /// </summary>

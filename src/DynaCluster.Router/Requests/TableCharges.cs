@@ -17,8 +17,10 @@ internal readonly struct TableCharges(RouterContext router, TableMeter meter, Me
 
     /// <param name="pendingUnits">What the earlier items of the same batch will cost.</param>
     /// <returns>Null if the read may start.</returns>
-    public ApiError? AdmitRead(ReadOnlyMemory<byte> key, double pendingUnits = 0)
-        => meter.Admit(0, isWrite: false, pendingUnits) is { } throttle ? Throttled(throttle, false, key) : null;
+    public ApiError? AdmitRead(ulong hash, GetRequest get, double pendingUnits = 0)
+        => meter.Admit(0, isWrite: false, pendingUnits) is { } throttle && !router.IsFree(throttle, hash, get)
+            ? Throttled(throttle, false, get.Key.Memory)
+            : null;
 
     /// <summary>Also notes in the write which GSIs have no capacity left.</summary>
     /// <inheritdoc cref="AdmitRead"/>
@@ -46,6 +48,9 @@ internal readonly struct TableCharges(RouterContext router, TableMeter meter, Me
     }
 
     public void Charge(double units, bool isWrite) => meter.Charge(operation, 0, isWrite, units);
+
+    /// <summary>Counts the read units that hits in the cache would have consumed.</summary>
+    public void Save(double units, uint index = 0) => meter.Save(operation, index, units);
 
     /// <summary>Words and counts a group's error if it has throttled the request, and otherwise returns it.</summary>
     public ApiError Explain(ApiError error, bool isWrite, ByteString key)

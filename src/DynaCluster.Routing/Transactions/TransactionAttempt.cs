@@ -196,7 +196,7 @@ internal sealed class TransactionAttempt(
         Others.Select(async part =>
         {
             SettleRequest request = new() { Group = part.Group, TryId = tryId, Committed = true, Time = time };
-            request.DecidedAt = decidedAt;
+            (request.DecidedAt, request.Writes) = (decidedAt, part.Places.Select(place => whole.Actions[place]));
             while ((await partitions.AskAsync(request, token)).Error is not null)
             {
                 await Task.Delay(Limits.TransactionPause, partitions.Time, token);

@@ -14,14 +14,23 @@ internal static class ProcessMemory
 
     /// <summary>Also lowers the limit of the managed heap to its share.</summary>
     /// <param name="limit">Null to size the caches from the machine or the container, and leave the heap alone.</param>
+    /// <param name="cacheBytes">The read cache, which is not included in the shares.</param>
     /// <exception cref="StartRefusedException">The limit is higher than the memory.</exception>
-    public static MemoryShares Divide(long? limit)
+    public static MemoryShares Divide(long? limit, long cacheBytes)
     {
         GCMemoryInfo memory = GC.GetGCMemoryInfo();
         long available = memory.TotalAvailableMemoryBytes;
+        long cache = MemoryShares.OfReadCache(cacheBytes);
+        if (cache > available - (available / 4))
+        {
+            throw StartRefusedException.CannotStart(
+                $"--cache is {cacheBytes >> 20} MiB, but the heap can have only {available >> 20} MiB here."
+                + $"{Environment.NewLine}Give the cache at most half of that.");
+        }
+
         if (limit is null)
         {
-            return MemoryShares.Of(available);
+            return MemoryShares.Of(available - cache);
         }
 
         long physical = Math.Max(available, (long)(memory.HighMemoryLoadThresholdBytes / HighMemoryLoadShare));
@@ -32,14 +41,14 @@ internal static class ProcessMemory
                 + $"{Environment.NewLine}Give the server at most 85% of that.");
         }
 
-        MemoryShares shares = MemoryShares.Within(limit.Value);
-        if (shares.HeapBytes < available)
+        MemoryShares shares = MemoryShares.Within(limit.Value - cache);
+        if (shares.HeapBytes + cache < available)
         {
-            AppContext.SetData("GCHeapHardLimit", (ulong)shares.HeapBytes);
+            AppContext.SetData("GCHeapHardLimit", (ulong)(shares.HeapBytes + cache));
             GC.RefreshMemoryLimit();
         }
 
-        return shares with { HeapBytes = Math.Min(shares.HeapBytes, available) };
+        return shares with { HeapBytes = Math.Min(shares.HeapBytes, available - cache) };
     }
 
     /// <summary>The start leaves about 30 MB of garbage, which an idle process would never collect. The collection

@@ -21,6 +21,7 @@ using DynaCluster.Replication;
 using DynaCluster.Replication.Links;
 using DynaCluster.Router.Requests;
 using DynaCluster.Routing;
+using DynaCluster.Routing.Caching;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
@@ -73,7 +74,7 @@ public static class Roles
             HttpAddress = options.Port == 0 || !options.IsRouter
                 ? ""
                 : NodeAddresses.Format(options.Host, options.Port),
-            Memory = ProcessMemory.Divide(options.MemoryBytes),
+            Memory = ProcessMemory.Divide(options.MemoryBytes, options.CacheBytes ?? 0),
             Groups = new GroupSettings
             {
                 Ttl = options.Ttl,
@@ -149,24 +150,49 @@ public static class Roles
     };
 
     internal static RouterContext CreateRouter(
-        ServerOptions options, ClusterNode node, ArchiveStores stores, ILoggerFactory logging, Random random)
+        ServerOptions options, ClusterNode node, (ArchiveStores Stores, CachingChannel? Cache) parts,
+        ILoggerFactory logging, Random random)
         => new()
         {
             Options = RouterOptionsOf(options),
             Node = node.Identity.Node,
             Catalog = node.Host.Catalog,
-            Partitions = CreateClient(node, random),
+            Partitions = CreateClient(node, random, parts.Cache),
+            Cache = parts.Cache,
             Expressions = new ExpressionCompiler(),
             LeaderOf = node.LeaderOf,
             Memory = node.Memory,
             Capacity = node.Host.Capacity,
             LargeReads = node.LargeReads,
-            Buckets = stores.OpenBuckets(() => node.IsDiskLow),
+            Buckets = parts.Stores.OpenBuckets(() => node.IsDiskLow),
             HasArchive = options.IsStorage || options.Backups.Archive is not null,
             Time = TimeProvider.System,
             Random = random,
             Log = logging.CreateLogger("DynaCluster.Router"),
         };
+
+    /// <returns>Null without --cache.</returns>
+    internal static CachingChannel? CreateCache(
+        ServerOptions options, ClusterNode node, Meter meter, Random random, Action<Exception> failed)
+    {
+        if (options.CacheBytes is not { } bytes)
+        {
+            return null;
+        }
+
+        CachingChannel cache = new(node.Partitions, new CacheSettings(bytes, new BootTime(), failed)
+        {
+            CountGroups = () => node.Host.Catalog.Current.Map?.Count ?? 1,
+            IsAlone = group
+                => node.Host.Catalog.Current.Placements.GetValueOrDefault(group) is not { Replicas.Count: > 1 },
+            Seed = random.NextInt64(),
+        });
+        meter.Observe(MetricList.CacheReads, () =>
+            [Instruments.Of(cache.Hits, "hit"), Instruments.Of(cache.Misses, "miss"),
+                Instruments.Of(cache.Bypasses, "bypass")]);
+        meter.Observe(MetricList.CacheSize, () => cache.Bytes);
+        return cache;
+    }
 
     public static CapacityTasks CreateCapacity(
         ClusterNode node, ILoggerFactory logging, Random random, Action<Exception> failed)
@@ -203,13 +229,14 @@ public static class Roles
             Log = logging.CreateLogger("DynaCluster.Replication"),
         }, trust);
 
-    public static PartitionClient CreateClient(ClusterNode node, Random random) => new(
-        node.Partitions, () => node.Host.Catalog.Current.Map, TimeProvider.System, new Random(random.Next()))
-    {
-        Follow = node.Host.Catalog.WaitForAsync,
-        SchemaVersion = table => node.Host.Catalog.Current.Find(table)?.Schema.Version ?? 0,
-        FindTable = name => node.Host.Catalog.Current.Find(name)?.Definition,
-    };
+    public static PartitionClient CreateClient(ClusterNode node, Random random, IPartitionChannel? through = null)
+        => new(
+        through ?? node.Partitions, () => node.Host.Catalog.Current.Map, TimeProvider.System, new Random(random.Next()))
+        {
+            Follow = node.Host.Catalog.WaitForAsync,
+            SchemaVersion = table => node.Host.Catalog.Current.Find(table)?.Schema.Version ?? 0,
+            FindTable = name => node.Host.Catalog.Current.Find(name)?.Definition,
+        };
 
     /// <summary>What of the folder's content prevents a start, in words for the operator; null: something
     /// else.</summary>

@@ -19,6 +19,7 @@ using DynaCluster.Router.Grpc;
 using DynaCluster.Router.Http;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Requests;
+using DynaCluster.Routing.Caching;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Listeners;
 using DynaCluster.Server.Logging;
@@ -54,6 +55,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     private WebApplication? _door;
     private WebApplication? _grpc;
     private ReservedPort? _grpcPort;
+    private CachingChannel? _cache;
     private DaxListener? _dax;
     private string? _daxUrl;
     private volatile bool _ready;
@@ -111,6 +113,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
         await (Interlocked.Exchange(ref _jobs, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (Interlocked.Exchange(ref _capacity, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (Interlocked.Exchange(ref _cache, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
         Interlocked.Exchange(ref _stores, null)?.Dispose();
         foreach (BackgroundTask duty in Interlocked.Exchange(ref _duties, []))
         {
@@ -146,7 +149,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         KeyEditor keys = Roles.CreateKeys(options, _node, secrets, random);
         _node.Host.Audit = _audit = Roles.CreateAudit(options, _node, keys.State, _meter, random);
         await Roles.StartNodeAsync(_node, keys, _folder, token);
-        RouterContext router = Roles.CreateRouter(options, _node, stores, logging, random);
+        _cache = Roles.CreateCache(options, _node, _meter, random, Fail);
+        RouterContext router = Roles.CreateRouter(options, _node, (stores, _cache), logging, random);
         CapacityTasks capacity = StartCapacity(_node, random);
         JobSetup jobs = new(_folder, stores, capacity, logging, random) { Keys = secrets.Keys, Identities = keys };
         _jobs = new JobRole(options, _node, router, jobs, Fail);

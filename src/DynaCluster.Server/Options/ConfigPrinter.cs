@@ -41,7 +41,7 @@ public static class ConfigPrinter
         }
 
         WriteForBrowsers(writer, options);
-        WriteDax(writer, options);
+        WriteCacheAndDax(writer, options);
         writer.WriteString(OptionTable.Zone.Name, options.Zone);
         writer.WriteString(
             OptionTable.Roles.Name,
@@ -122,8 +122,13 @@ public static class ConfigPrinter
         writer.WriteNumber(OptionTable.JournalInterval.Name, (decimal)backups.JournalInterval.TotalSeconds);
     }
 
-    private static void WriteDax(Utf8JsonWriter writer, ServerOptions options)
+    private static void WriteCacheAndDax(Utf8JsonWriter writer, ServerOptions options)
     {
+        if (options.CacheBytes is { } cache)
+        {
+            writer.WriteNumber(OptionTable.Cache.Name, cache);
+        }
+
         if (options.DaxPort is { } port)
         {
             writer.WriteNumber(OptionTable.DaxPort.Name, port);

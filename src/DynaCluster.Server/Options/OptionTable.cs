@@ -135,6 +135,10 @@ public static class OptionTable
         new("grpc-port", "N", "The port of the gRPC API, used by DynaCluster.Client, dyna and other regions. 0 selects "
             + "a free port. Default: 8001, or a free port if that is in use.");
 
+    public static readonly OptionDefinition Cache =
+        new("cache", "SIZE", "The size of a cache for eventually consistent reads, at least 1MiB, for example 256MiB. "
+            + "It follows every write within a second. Default: no cache.");
+
     public static readonly OptionDefinition DaxPort =
         new("dax-port", "N", "The port for DAX clients, usually 8111, or 9111 with TLS. 0 selects a free port. "
             + "Default: no DAX listener.");
@@ -230,7 +234,7 @@ public static class OptionTable
                 Auth, Audit, Insecure, Certs, PublicCerts, ClearNodePort, Proxies, Origins, FirstKey, Keyring,
                 MetricsToken,
             ]),
-        new("DAX", [DaxPort, DaxAdvertise]),
+        new("Cache and DAX", [Cache, DaxPort, DaxAdvertise]),
         new("Encryption at rest", [MasterKey, KmsKeys, AllowPlainArchive]),
         new("Cluster", [Zone, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, HoldLevel]),
         new("Region and account", [Region, Account, RegionBacklog]),

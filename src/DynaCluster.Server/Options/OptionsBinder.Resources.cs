@@ -12,8 +12,23 @@ public sealed partial class OptionsBinder
             Fault(OptionTable.Memory, "must be at least 512MiB");
         }
 
+        long? cache = Size(OptionTable.Cache);
+        if (cache < Limits.CacheBytesMin)
+        {
+            Fault(OptionTable.Cache, "must be at least 1MiB");
+        }
+        else if (cache is not null && !options.IsRouter)
+        {
+            _faults.Add("--cache needs the router role. Add router to --roles, or remove --cache.");
+        }
+        else if (cache is { } bytes && memory - MemoryShares.OfReadCache(bytes) < MemoryShares.LimitMin)
+        {
+            _faults.Add("--memory must be at least 512MiB more than 1.5 times --cache. Raise it, or lower --cache.");
+        }
+
         return options with
         {
+            CacheBytes = cache,
             MemoryBytes = memory,
             SlowRequestTime = Time(
                 OptionTable.SlowRequestTime, options.SlowRequestTime, TimeSpan.FromMilliseconds(1),

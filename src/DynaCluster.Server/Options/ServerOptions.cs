@@ -51,6 +51,9 @@ public sealed record ServerOptions
     /// <inheritdoc cref="NodePort"/>
     public required int? GrpcPort { get; init; }
 
+    /// <summary>The size of the read cache; null for none.</summary>
+    public long? CacheBytes { get; init; }
+
     /// <summary>Null for no DAX listener, and 0 for any free port.</summary>
     public int? DaxPort { get; init; }
 

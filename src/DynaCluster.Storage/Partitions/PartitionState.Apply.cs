@@ -4,6 +4,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Log;
+using DynaCluster.Model.Keys;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Records;
@@ -91,6 +92,7 @@ public sealed partial class PartitionState
             _newestChanges[table] = place; // before the applied index: who sees that has seen this
         }
 
+        Recent.Cover(meta.AppliedIndex);
         WriteAndTakeMoment(meta, tables);
         foreach (uint table in _changed.Keys)
         {
@@ -148,6 +150,11 @@ public sealed partial class PartitionState
                 _batch.Delete(ColumnFamily.Meta, MetaKeys.Of(RecordKind.Schema, reader.Table.Table));
                 _batch.Put(ColumnFamily.Meta, MetaKeys.Of(RecordKind.DroppedTable, reader.Table.Table), []);
                 break;
+        }
+
+        if (reader.Kind is not (EntryKind.Barrier or EntryKind.Effects))
+        {
+            Recent.Clear(entry.Index);
         }
 
         AddMutations(ref reader, entry.Index);
@@ -228,12 +235,33 @@ public sealed partial class PartitionState
                     break;
             }
 
+            NoteTags(reader.Mutation, reader.Family, reader.Key, index);
             if (reader.Family == ColumnFamily.Catalog)
             {
                 CatalogChanged?.Invoke(reader.Key, reader.Mutation == MutationKind.Put ? reader.Value.ToArray() : null);
             }
 
             previousKey = reader.Key;
+        }
+    }
+
+    private void NoteTags(MutationKind mutation, ColumnFamily family, ReadOnlySpan<byte> key, long index)
+    {
+        foreach (RecordKind kind in RecordKinds.Tagged)
+        {
+            if (kind.Family() != family || (key.Length > sizeof(uint) && !kind.Holds(key)))
+            {
+                continue;
+            }
+
+            if (mutation == MutationKind.DeleteRange || key.Length < ChangeTags.KeyLengthMin)
+            {
+                Recent.Clear(index);
+            }
+            else
+            {
+                Recent.Add(index, ChangeTags.Of(key));
+            }
         }
     }
 

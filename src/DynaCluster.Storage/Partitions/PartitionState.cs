@@ -35,6 +35,7 @@ public sealed partial class PartitionState : IDisposable
         _batch = engine.CreateBatch();
         _meta = GroupMeta.Decode(engine.Get(ColumnFamily.Meta, MetaKeys.State), group);
         _tables = LoadTables(engine);
+        Recent = new RecentTags(_meta.AppliedIndex, Limits.RecentTagsMax);
         _flushedIndex = ReadFlushedIndex();
         Invariant.That(_flushedIndex <= _meta.AppliedIndex);
         Invariant.That(_meta.LastEffectIndex >= _meta.Epoch && _meta.LastEffectIndex <= _meta.AppliedIndex);
@@ -47,6 +48,9 @@ public sealed partial class PartitionState : IDisposable
     public GroupMeta Meta => _meta;
 
     public GroupTables Tables => _tables;
+
+    /// <summary>What caches need to know of the latest entries.</summary>
+    public RecentTags Recent { get; }
 
     public long AppliedIndex => _meta.AppliedIndex;
 

@@ -56,6 +56,10 @@ public static class RecordKinds
 
     private const int MarkAt = sizeof(uint);
 
+    /// <summary>The kinds whose changes invalidate caches. GetItem, Query and Scan show no others, except for LSI
+    /// entries, which change only with their items.</summary>
+    public static ReadOnlySpan<RecordKind> Tagged => [RecordKind.Item, RecordKind.GlobalIndexEntry];
+
     public static ColumnFamily Family(this RecordKind kind) => (ColumnFamily)((uint)kind >> 16);
 
     /// <summary>What the keys of the kind have of their own; where, its key class says.</summary>

@@ -112,6 +112,19 @@ public sealed class ManifestTests
     }
 
     [Fact(Explicit = true)]
+    public async Task The_cache_tier_joins_the_base_with_its_image_and_is_not_among_its_pods()
+    {
+        (Manifests tier, Manifests storage) =
+            (await Manifests.RenderAsync("addons/cache"), await Manifests.RenderAsync("base"));
+        Assert.Equal(storage.Container.Image, tier.Container.Image);
+        Assert.Contains($"--join={storage.Container.Args[^1]}", tier.Container.Args);
+        Assert.NotEqual(storage.Set.Spec.Selector.MatchLabels, tier.Set.Spec.Selector.MatchLabels);
+        Assert.All(
+            tier.Objects.OfType<V1Service>().SelectMany(static service => service.Spec.Ports),
+            port => Assert.Equal(port.Port, tier.PortOf(port.TargetPort.Value)));
+    }
+
+    [Fact(Explicit = true)]
     public async Task A_misspelt_field_is_found()
     {
         string text = (await Manifests.RenderAsync("base")).Text.Replace("minReadySeconds", "minReadySecond");

@@ -76,6 +76,9 @@ public sealed record NodeForms
     /// </summary>
     public BackupForms? Backups { get; init; }
 
+    /// <summary>If set, routers with caches read and write one more table.</summary>
+    public CacheForms? Caching { get; init; }
+
     /// <summary>Some reads miss the cache and wait for the disk.</summary>
     public bool HasSlowReads { get; init; }
 

@@ -26,6 +26,9 @@ public sealed class RunReport
     /// <summary>Backups and exact points in time that were compared with what the clients saw.</summary>
     public int RestoredCount { get; set; }
 
+    /// <summary>Reads that a cache has served.</summary>
+    public long HitCount { get; set; }
+
     public int LifeCount { get; private set; }
 
     public int CrashCount { get; private set; }
@@ -85,6 +88,7 @@ public sealed class RunReport
             + $"{JudgedCount} checked, {EntryCount} entries, {LifeCount} starts, {CrashCount} crashes, "
             + $"{SnapshotCount} snapshots, {LeadershipCount} leaderships, {ComparedCount} states compared, "
             + (RestoredCount > 0 ? $"{RestoredCount} restores, " : "")
+                + (HitCount > 0 ? $"{HitCount} cache hits, " : "")
             + $"{StepCount} steps, {VirtualTime.TotalSeconds:F1} s of virtual time, hash {Hash}"
             + string.Concat(_findings.Select(finding => $"{Environment.NewLine}  {finding}"));
 }

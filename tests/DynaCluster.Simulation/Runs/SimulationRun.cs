@@ -47,7 +47,10 @@ public static class SimulationRun
         cluster.Start();
         Sites sites = new(cluster);
         Connection Connect() => sites.Connect();
-        RowTable table = await CreateTableAsync(Connect());
+        RowTable table = await CreateTableAsync(Connect(), "rows");
+        CachedRows? cached = cluster.Forms.Caching is null
+            ? null
+            : new(cluster, await CreateTableAsync(Connect(), "cached"), report);
         Nemesis nemesis = new(cluster);
         NetworkNemesis networkNemesis = new(cluster);
         Operator keeper = new(cluster);
@@ -78,7 +81,8 @@ public static class SimulationRun
         LargeTransactions? large = cluster.Forms.HasLargeTransactions ? new(cluster, Connect(), report) : null;
         await Task.WhenAll(
             [leases?.RunAsync(Connect(), operations) ?? Task.CompletedTask, large?.RunAsync() ?? Task.CompletedTask,
-            churn.RunAsync(operations / OperationsPerTable), .. clients.Select(client => client.RunAsync(operations)),
+            cached?.RunAsync(operations / 2) ?? Task.CompletedTask, churn.RunAsync(operations / OperationsPerTable),
+            .. clients.Select(client => client.RunAsync(operations)),
             .. Enumerable.Range(0, CounterClientCount).Select(_ => counter.RunAsync(Connect(), operations)),
             .. Enumerable.Range(1, SharingClientCount)
                 .Select(id => shared.WorkAsync(Connect(), id, operations / 2)),
@@ -106,19 +110,18 @@ public static class SimulationRun
         await keeping;
     }
 
-    private static async Task<RowTable> CreateTableAsync(Connection connection)
+    private static async Task<RowTable> CreateTableAsync(Connection connection, string name)
     {
-        const string Name = "rows";
         while (true)
         {
             Placement.Catalog.CatalogSnapshot catalog = await connection.CatalogAsync(revisionMin: 0);
             if (catalog is { Map: { } map }
-                && catalog.Find(Name) is { Definition.Status: Protocol.TableStatus.Active } made)
+                && catalog.Find(name) is { Definition.Status: Protocol.TableStatus.Active } made)
             {
                 return new RowTable(made.Definition, map);
             }
 
-            await connection.ChangeCatalogAsync(RowTable.Create(Name));
+            await connection.ChangeCatalogAsync(RowTable.Create(name));
         }
     }
 

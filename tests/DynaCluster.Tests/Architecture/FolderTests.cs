@@ -26,7 +26,7 @@ public sealed class FolderTests
         ["DynaCluster.Consensus"] =
             ["Faults", "Links", "Frames", "Logs", "Replication", "Snapshots", "Engine", "Ports", Root],
         ["DynaCluster.Storage"] = ["Folders", "Disks", "Engines", "Records", "Entries", "Partitions", Root],
-        ["DynaCluster.Routing"] = ["Links", Root, "Transactions"],
+        ["DynaCluster.Routing"] = ["Links", Root, "Caching", "Transactions"],
         ["DynaCluster.Client"] = ["Errors", "Admin", "Routing", "Objects", "Telemetry", Root, "Streams"],
         ["DynaCluster.Files"] = ["Text", "Json", "Csv", "Ion", "Sources", Root],
         ["DynaCluster.Testing"] = [Root],

@@ -112,6 +112,20 @@ public sealed class MutantTests
     public void HazardR26_mutant_that_commits_at_the_time_of_the_entry_is_found()
         => AssertFound(NodeForms.Three.WithBackups(), BackupMutants.CommitsAtEntryTime);
 
+    [Theory(Explicit = true)]
+    [Trait("Suite", "cache")]
+    [InlineData("cache-joins-earlier-fills")]
+    [InlineData("cache-fills-from-any-replica")]
+    [InlineData("cache-loses-tags")]
+    [InlineData("cache-skips-entries")]
+    [InlineData("cache-watches-without-barrier")]
+    [InlineData("cache-counts-from-arrival")]
+    [InlineData("cache-lowers-own-marks")]
+    [InlineData("cache-settles-without-keys")]
+    [InlineData("cache-ignores-resets")]
+    public void HazardD01_to_D14_mutant_of_the_cache_is_found(string name)
+        => AssertFound(NodeForms.Three with { Caching = new() }, Mutant.All[name]);
+
     /// <param name="control">The same without the fault; null: the forms as they are.</param>
     private static void AssertFound(
         NodeForms forms, Func<NodeForms, NodeForms> mutant, Func<NodeForms, NodeForms>? control = null)
