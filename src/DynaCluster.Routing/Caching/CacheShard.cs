@@ -46,6 +46,9 @@ internal sealed class CacheShard(long bytesMax)
 
     public long Bytes { get; private set; }
 
+    /// <summary>The sum of all entries that were ever stored.</summary>
+    public long StoredBytes { get; private set; }
+
     public long Hits { get; private set; }
 
     public long Misses { get; private set; }
@@ -106,6 +109,7 @@ internal sealed class CacheShard(long bytesMax)
             {
                 entry.Read = bytes is null ? null : read;
                 Resize(entry, bytes ?? 0);
+                StoredBytes += entry.Bytes;
             }
         }
     }

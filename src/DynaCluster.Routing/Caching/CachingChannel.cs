@@ -44,6 +44,9 @@ IAsyncDisposable
     /// <summary>The memory of the entries.</summary>
     public long Bytes => _shards.Sum(static shard => shard.Bytes);
 
+    /// <summary>The sum of all entries that were evicted or replaced.</summary>
+    public long DiscardedBytes => _shards.Sum(static shard => shard.StoredBytes - shard.Bytes);
+
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token) => request switch
     {
         GetRequest { Consistent: false } or RangeRequest { Consistent: false }

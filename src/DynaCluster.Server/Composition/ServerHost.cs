@@ -56,6 +56,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     private WebApplication? _grpc;
     private ReservedPort? _grpcPort;
     private CachingChannel? _cache;
+    private CacheCollector? _collector;
     private DaxListener? _dax;
     private string? _daxUrl;
     private volatile bool _ready;
@@ -113,6 +114,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
         await (Interlocked.Exchange(ref _jobs, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (Interlocked.Exchange(ref _capacity, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await (Interlocked.Exchange(ref _collector, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
         await (Interlocked.Exchange(ref _cache, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
         Interlocked.Exchange(ref _stores, null)?.Dispose();
         foreach (BackgroundTask duty in Interlocked.Exchange(ref _duties, []))
@@ -150,6 +152,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         _node.Host.Audit = _audit = Roles.CreateAudit(options, _node, keys.State, _meter, random);
         await Roles.StartNodeAsync(_node, keys, _folder, token);
         _cache = Roles.CreateCache(options, _node, _meter, random, Fail);
+        _collector = _cache is null ? null : new CacheCollector(_cache, options.CacheBytes ?? 0, Fail);
+        _collector?.Start();
         RouterContext router = Roles.CreateRouter(options, _node, (stores, _cache), logging, random);
         CapacityTasks capacity = StartCapacity(_node, random);
         JobSetup jobs = new(_folder, stores, capacity, logging, random) { Keys = secrets.Keys, Identities = keys };
