@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Amazon.DynamoDBv2;
+using Amazon.DynamoDBv2.Model;
 using DynaCluster.Client.Admin;
+using DynaCluster.Cluster.Tests.Capacity;
 using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Cluster.Tests.Replication;
 using DynaCluster.Cluster.Tests.Server.Security;
@@ -35,6 +37,7 @@ public sealed class PrometheusTests : IAsyncLifetime
     {
         _folder = await RunFolder.CreateAsync();
         string[] options = ["--certs", _site.At("certs"), "--clear-node-port", "--archive", _folder.At("archive")];
+        options = [.. options, "--cache", "8MiB", "--dax-port", "0"];
         _trio = await ServerTrio.StartAsync(Token, refine: place => place with { Options = options });
         _client = _trio.CreateClient();
         await _other.StartAsync();
@@ -58,6 +61,7 @@ public sealed class PrometheusTests : IAsyncLifetime
         await using PrometheusServer prometheus = new(_folder, new() { [Job] = Targets });
         SampleLoad load = new(_client);
         await load.PrepareAsync();
+        await ExceedLimitsAsync();
         await Eventually.IsSoAsync("point-in-time recovery has its first base copy", async () =>
         {
             await _client.UpdateContinuousBackupsAsync(new()
@@ -80,13 +84,15 @@ public sealed class PrometheusTests : IAsyncLifetime
             });
         }
 
-        foreach (MetricDefinition metric in MetricList.All.Except(s_rare))
+        await Assert.AllAsync(MetricList.All.Except(s_rare), async metric =>
         {
             JsonObject[] series = await prometheus.QueryAsync(
                 $"last_over_time({metric}{(metric.Kind == MetricKind.Histogram ? "_count" : "")}[5m])");
             Assert.True(series.Length > 0, $"{metric} is missing");
-            Assert.Equal(metric.Labels.Order(), series[0].Select(static one => one.Key).Except(s_addedLabels).Order());
-        }
+            Assert.Equal(
+                metric.Labels.Order(),
+                series.SelectMany(static one => one).Select(static one => one.Key).Except(s_addedLabels).Order());
+        });
     }
 
     [Fact(Explicit = true)]
@@ -122,6 +128,20 @@ public sealed class PrometheusTests : IAsyncLifetime
         _trio.Nodes.Start(2);
         await _other.StartAsync();
         await IsQuietAsync(prometheus);
+    }
+
+    /// <summary>Only a provisioned table, a failed condition and a throttled write produce some of the metrics.
+    /// </summary>
+    private async Task ExceedLimitsAsync()
+    {
+        using CapacityTable table = await CapacityTable.CreateAsync(_trio.Nodes.Places[0].Door.ToString());
+        await Assert.ThrowsAsync<ConditionalCheckFailedException>(() => table.Sdk.PutItemAsync(
+            new(table.Name, CapacityTable.Item("a")) { ConditionExpression = "attribute_exists(pk)" }, Token));
+        await table.TagAsync(CapacityTable.RefuseTag, "2");
+        await Eventually.IsSoAsync(
+            "a write is throttled", async () => await CapacityTable.ThrottlingOfAsync(table.PutAsync("a")) is not null);
+        await Eventually.IsSoAsync("a read of the GSI is throttled", async () => await CapacityTable.ThrottlingOfAsync(
+            table.Sdk.QueryAsync(table.Query("all", CapacityTable.Gsi), Token)) is not null);
     }
 
     private static Task IsQuietAsync(PrometheusServer prometheus) => Eventually.IsSoAsync(
