@@ -81,7 +81,7 @@ internal static class CacheCost
         await Wrk.RunAsync(cached, load, 4 * run.Seconds);
         double growth =
             ProcessMeter.PeakResidentBytes(cached.ProcessId) - ProcessMeter.PeakResidentBytes(plain.ProcessId);
-        double full = await cached.MetricAsync("dynacluster_cache_size") / LargeCacheBytes;
+        double full = await cached.MetricAsync("dynacluster_read_cache_size") / LargeCacheBytes;
         return Footprint.Judge(
             growth <= 1.5 * LargeCacheBytes,
             $"memory: grows by {growth / LargeCacheBytes:F2} x the cache, which is {full:P0} full (target 1.5)");

@@ -22,6 +22,9 @@ public static partial class ApiErrors
     public static ApiError DaxListUnknown { get; } = Validation(
         "The attribute list of this request is unknown. Restart the DAX client if it has used another cluster.");
 
+    public static ApiError DaxListEvicted { get; } = Unavailable(
+        "This node no longer has the attribute names of an item that it has returned. Retry the request.");
+
     public static ApiError DaxListCollides { get; } = Validation(
         "This item's attribute names have the same DAX id as other names. Use the DynamoDB endpoint for it.");
 

@@ -125,7 +125,8 @@ public sealed class CatalogSnapshot
     public StreamDefinition? FindStream(string tableName, string label)
         => Streams.FirstOrDefault(stream => stream.Label == label && stream.TableName == tableName);
 
-    public TableEntry? Find(ReadOnlySpan<char> name) => Tables.Find(name);
+    /// <summary>Does not find the <see cref="SystemTables"/>.</summary>
+    public TableEntry? Find(ReadOnlySpan<char> name) => name is SystemTables.AttributeLists ? null : Tables.Find(name);
 
     public TableEntry? Find(uint id) => Tables.Find(id);
 }

@@ -216,7 +216,8 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
 
     private Outcome<JobResponse> ChangeSchedule(ScheduleChange change)
     {
-        if (FindTable(change.TableName) is not { Status: TableStatus.Active or TableStatus.Updating } table)
+        if (FindTable(change.TableName) is not { Status: TableStatus.Active or TableStatus.Updating } table
+            || table.Name == SystemTables.AttributeLists)
         {
             return ApiErrors.BackupTableNotFound(change.TableName);
         }

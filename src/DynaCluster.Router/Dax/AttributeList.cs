@@ -1,7 +1,9 @@
 using System.Buffers.Binary;
 using System.Formats.Cbor;
 using System.Security.Cryptography;
+using System.Text;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 
 namespace DynaCluster.Router.Dax;
 
@@ -11,6 +13,9 @@ namespace DynaCluster.Router.Dax;
 /// </summary>
 internal sealed class AttributeList
 {
+    /// <summary>The memory for each name, besides its text.</summary>
+    public const int NameBytes = 16;
+
     private const long EmptyId = 1;
 
     /// <summary>JavaScript's integers have 53 bits.</summary>
@@ -37,7 +42,7 @@ internal sealed class AttributeList
     public bool IsStored { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>About the memory that it takes.</summary>
-    public int Bytes => 200 + Encoded.Length + (16 * Names.Length);
+    public int Bytes => 200 + Encoded.Length + (NameBytes * Names.Length);
 
     public static long IdOf(ReadOnlySpan<byte> encoded)
     {
@@ -49,18 +54,21 @@ internal sealed class AttributeList
     }
 
     /// <summary>The list that a client has sent, in one form however the client encodes lengths.</summary>
-    /// <returns>Null if no item can have these names.</returns>
-    public static AttributeList? Of(CborReader names)
+    /// <exception cref="ApiException">No item can have these names.</exception>
+    public static AttributeList Of(CborReader names)
     {
         CborWriter writer = new(CborConformanceMode.Lax, convertIndefiniteLengthEncodings: true);
+        HashSet<string> seen = [];
         writer.WriteStartArray(null);
         for (names.ReadStartArray(); names.HasNext();)
         {
-            writer.WriteUtf8(names.ReadUtf8().Span);
-            if (writer.BytesWritten > Limits.ItemBytesMax)
-            {
-                return null;
-            }
+            ReadOnlyMemory<byte> name = names.ReadUtf8();
+            ApiError? error = name.IsEmpty ? ApiErrors.AttributeNameEmpty
+                : name.Length > Limits.AttributeNameBytesMax ? ApiErrors.AttributeNameTooLong
+                : writer.BytesWritten > Limits.ItemBytesMax ? ApiErrors.ItemTooLarge()
+                : seen.Add(Encoding.UTF8.GetString(name.Span)) ? null
+                : ApiErrors.DaxMalformed("An attribute list has a name twice.");
+            writer.WriteUtf8(error is null ? name.Span : throw new ApiException(error));
         }
 
         writer.WriteEndArray();

@@ -25,9 +25,10 @@ internal sealed class AttributeListStore(RouterContext context)
 
     public AttributeLists Recent { get; } = new();
 
-    /// <exception cref="ApiException">There is no such list, or it cannot be read now.</exception>
-    public async ValueTask<AttributeList> FindAsync(long id, CancellationToken token)
-        => Recent.Find(id) ?? await ReadAsync(id, token) ?? throw new ApiException(ApiErrors.DaxListUnknown);
+    /// <returns>Null if there is no such list.</returns>
+    /// <exception cref="ApiException">It cannot be read now.</exception>
+    public async ValueTask<AttributeList?> FindAsync(long id, CancellationToken token)
+        => Recent.Find(id) ?? await ReadAsync(id, token);
 
     /// <summary>Completes when the list is durable.</summary>
     /// <exception cref="ApiException">It was not stored, or other names have its id.</exception>

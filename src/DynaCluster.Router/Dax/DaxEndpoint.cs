@@ -179,7 +179,11 @@ public sealed class DaxEndpoint(RouterContext context, OperationTable operations
             return;
         }
 
-        DaxCall call = new(_operations, framer.Method, exchange.Body.Memory, exchange.Response);
+        DaxCall call = new(_operations, framer.Method, exchange.Body.Memory, exchange.Response)
+        {
+            IsOfJavaScript =
+                connection.Peer.Request.Headers.UserAgent.ToString().StartsWith("DaxJS", StringComparison.Ordinal),
+        };
         Permit permit = Rights.Find(call.Operation) ?? Rights.All[Rights.DaxPrefix + call.Operation];
         Outcome<RequestAccess> access = connection.Refusal is { } refusal ? refusal
             : Gate?.AdmitDax(connection.Peer, permit, connection.IsConfidential) ?? new RequestAccess(permit);

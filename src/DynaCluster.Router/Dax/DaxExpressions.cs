@@ -62,7 +62,7 @@ internal sealed class DaxExpressions(ItemWriter scratch)
             return default;
         }
 
-        List<List<DaxStep>>? paths = part.Projection?.Paths;
+        List<List<DaxStep>>? paths = part.Projection?.Parse();
         List<List<DaxStep>>? tops = paths?.DistinctBy(static path => Encoding.UTF8.GetString(path[0].Name.Span))
             .Select(static path => path[..1]).ToList();
         if (paths?.Sum(static path => path.Count) > tops?.Count

@@ -38,8 +38,8 @@ internal sealed class DaxInputs(RouterContext context)
         (input.Backward, input.ReturnConsumedCapacity) = (request.Backward, request.ReturnConsumedCapacity);
         input.Expressions = ExpressionsOf(part, scratch);
 
-        // The Go client sends ALL_ATTRIBUTES if its caller has given nothing.
-        bool isDefault = request.Select?.Span.SequenceEqual("ALL_ATTRIBUTES"u8) == true && (part.Projection is not null
+        bool isDefault = !request.MeansSelect && request.Select?.Span.SequenceEqual("ALL_ATTRIBUTES"u8) == true
+            && (part.Projection is not null
             || FindSchema(part)?.GlobalIndexes.Any(index => index.Name == request.IndexName) == true);
         input.Select = isDefault ? null : request.Select;
         if (request.StartKey is { } start)

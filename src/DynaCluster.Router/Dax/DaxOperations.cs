@@ -38,23 +38,22 @@ internal sealed class DaxOperations(RouterContext context, OperationTable operat
         }
 
         DaxRequest request = call.Request = Parse(call.Arguments, bytes => new DaxRequest(call.Method, bytes));
+        request.MeansSelect = call.IsOfJavaScript;
         long held = 0;
-        foreach (DaxPart part in request.Parts.Where(static part => !part.Values.IsEmpty))
-        {
-            long id = Parse(part.Values, static bytes => CborExtensions.ReaderOf(bytes).ReadInt64());
-            part.List = await _lists.FindAsync(id, token);
-            held += part.List.Encoded.Length;
-        }
-
-        // The names are not in the request, so its own share does not cover them.
-        held = held > Limits.UncountedBytesMax ? held * Limits.RequestMemoryFactor : 0;
-        if (held > 0 && !context.Memory.TryTake(held))
-        {
-            return ApiErrors.LargeBodies;
-        }
-
         try
         {
+            foreach (DaxPart part in request.Parts.Where(static part => !part.Values.IsEmpty))
+            {
+                long id = Parse(part.Values, static bytes => CborExtensions.ReaderOf(bytes).ReadInt64());
+                part.List = await _lists.FindAsync(id, token) ?? throw new ApiException(ApiErrors.DaxListUnknown);
+
+                // The names are not in the request, so its own share does not cover them.
+                long bytes = part.List.Bytes + ((long)Limits.RequestMemoryFactor * part.List.Encoded.Length);
+                held += bytes <= Limits.UncountedBytesMax ? 0
+                    : context.Memory.TryTake(bytes) ? bytes
+                    : throw new ApiException(ApiErrors.LargeBodies);
+            }
+
             response.MustAnswer = !access.Permit.IsReadOnly;
             return await ExecuteAsync(call, request, access, token);
         }
@@ -127,16 +126,12 @@ internal sealed class DaxOperations(RouterContext context, OperationTable operat
                     Parse(call.Arguments, static bytes => CborExtensions.ReaderOf(bytes).ReadName()), writer, access);
             case DaxMethod.DefineAttributeList:
                 long id = Parse(call.Arguments, static bytes => CborExtensions.ReaderOf(bytes).ReadInt64());
-                writer.WriteEncodedValue((await _lists.FindAsync(id, token)).Encoded);
+                writer.WriteEncodedValue(
+                    (await _lists.FindAsync(id, token))?.Encoded ?? throw new ApiException(ApiErrors.DaxListEvicted));
                 return null;
             default:
-                AttributeList? list =
+                AttributeList list =
                     Parse(call.Arguments, static bytes => AttributeList.Of(CborExtensions.ReaderOf(bytes)));
-                if (list is null)
-                {
-                    return ApiErrors.ItemTooLarge();
-                }
-
                 if (_lists.Recent.Find(list.Id) is not { IsStored: true }
                     && access.AuthorizeOnAnyTable(context.Catalog.Current, s_writes) is { } denial)
                 {
@@ -192,6 +187,9 @@ internal sealed class DaxCall(
     public ReadOnlyMemory<byte> Arguments => arguments;
 
     public ResponseWriter Response => response;
+
+    /// <summary>Whether one of the JavaScript clients has sent it.</summary>
+    public bool IsOfJavaScript { get; init; }
 
     /// <summary>Null until an item operation has been parsed.</summary>
     public DaxRequest? Request { get; set; }

@@ -11,28 +11,31 @@ internal readonly record struct DaxStep(ReadOnlyMemory<byte> Name, int Index);
 /// The paths of a projection. A response has the value of each path under its position, and the client builds the item.
 /// The operation reads whole top-level attributes, because its own projection would move the elements of lists.
 /// </summary>
-internal sealed class DaxProjection
+internal sealed class DaxProjection(ReadOnlyMemory<byte> encoded)
 {
     private const CborTag ListIndex = (CborTag)3324;
 
+    /// <summary>Parsed paths take many times their bytes, so they are kept only while a response is written.</summary>
+    private List<List<DaxStep>> Paths => field ??= Parse();
+
     /// <inheritdoc cref="DaxRequest(DaxMethod, ReadOnlyMemory{byte})" path="/exception"/>
-    public DaxProjection(ReadOnlyMemory<byte> encoded)
+    public List<List<DaxStep>> Parse()
     {
-        CborReader reader = DaxExpressions.Open(encoded);
-        int steps = 0;
+        (CborReader reader, int steps) = (DaxExpressions.Open(encoded), 0);
+        List<List<DaxStep>> paths = [];
         for (reader.ReadStartArray(); reader.HasNext();)
         {
             reader.ReadStartArray();
-            Paths.Add(reader.ReadInt32() == DaxExpressions.PathCode ? ReadSteps(reader) : throw Malformed());
-            steps += Paths[^1].Count;
-            if (steps > Limits.ExpressionBytesMax)
+            paths.Add(reader.ReadInt32() == DaxExpressions.PathCode ? ReadSteps(reader) : throw Malformed());
+            steps += paths[^1].Count;
+            if (steps > Limits.ExpressionBytesMax / 2) // a step and its separator take two characters
             {
                 throw Malformed();
             }
         }
-    }
 
-    public List<List<DaxStep>> Paths { get; } = [];
+        return paths;
+    }
 
     /// <summary>Reads the rest of a path's array.</summary>
     public static List<DaxStep> ReadSteps(CborReader reader)

@@ -40,7 +40,7 @@ internal sealed class DaxPart(ReadOnlyMemory<byte> table)
 internal sealed class DaxRequest
 {
     /// <summary>More than any operation accepts, so the operations report their own limits below it.</summary>
-    private const int PartsMax = 1000;
+    private const int PartsMax = 128;
 
     private static readonly byte[][] s_capacity = Words("NONE TOTAL INDEXES");
     private static readonly byte[][] s_metrics = Words("NONE SIZE");
@@ -86,6 +86,10 @@ internal sealed class DaxRequest
     public ReadOnlyMemory<byte>? ReturnValues { get; private set; }
 
     public ReadOnlyMemory<byte>? Select { get; private set; }
+
+    /// <summary>False if the client may have sent ALL_ATTRIBUTES without being asked to, as the Go client does.
+    /// </summary>
+    public bool MeansSelect { get; set; }
 
     public ReadOnlyMemory<byte>? ClientRequestToken { get; private set; }
 

@@ -181,17 +181,22 @@ internal sealed class DaxResults
     private static CollectionSize SizeOf(WriteItemCall call, long bytes)
         => new(call.TableName, call.Table, call.Request.Item.Memory, bytes);
 
-    /// <summary>Items beyond the size of a response become unprocessed.</summary>
+    /// <summary>Items beyond the size of a response become unprocessed. So do those whose attribute lists could evict
+    /// the earlier ones before the client has asked for them.</summary>
     private static void DropExcess(GetResponse?[][] tables)
     {
-        long bytes = 0;
+        (long bytes, long listBytes) = (0, 0);
         foreach (GetResponse?[] answers in tables)
         {
             for (int at = 0; at < answers.Length; at++)
             {
-                answers[at] = answers[at] is { Found: true }
-                    && bytes > Limits.BatchGetAnswerBytesMax ? null : answers[at];
+                bool isFull = bytes > Limits.BatchGetAnswerBytesMax || listBytes > Limits.DaxListBytesMax / 4;
+                answers[at] = isFull && answers[at] is { Found: true } ? null : answers[at];
                 bytes += answers[at]?.Item.Length ?? 0;
+                foreach (MapEntry entry in new MapView(answers[at] is { } kept ? kept.Item.Span : default))
+                {
+                    listBytes += entry.Name.Length + AttributeList.NameBytes;
+                }
             }
         }
     }

@@ -150,7 +150,8 @@ public static class Rights
             // They reveal or store only names, and check permissions for items themselves where that matters.
             .. Named(
                     new("dax", "", [], PermitScope.Open, AuditCategory.Data) { IsReadOnly = true },
-                    "Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId")
+                    "Endpoints DefineKeySchema DefineAttributeList")
+                .Concat(Named(new("dax", "", [], PermitScope.Open, AuditCategory.Data), "DefineAttributeListId"))
                 .SelectMany(static permit => Keys(permit, DaxPrefix)),
             .. Named(OnTable(sts), "AssumeRole").Concat(Named(sts, "GetSessionToken"))
                 .Concat(Named(sts with { Category = AuditCategory.Read, IsReadOnly = true }, "GetCallerIdentity"))

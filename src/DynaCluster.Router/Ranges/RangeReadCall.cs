@@ -1,5 +1,6 @@
 using DynaCluster.Expressions;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
@@ -54,6 +55,9 @@ internal sealed class RangeReadCall
     /// <summary>A statement resumes a key range, and has further ones. If this range has no more items, that was paid
     /// for with its last page.</summary>
     public bool IsFreeIfEmpty { get; init; }
+
+    /// <summary>The limit that the request has met. It then runs only as far as the cache holds its page.</summary>
+    public Throttle? Throttle { get; set; }
 
     /// <param name="statementKeys">All partition keys of the statement that the Query is a part of, or null.</param>
     public ItemUse Use(IReadOnlyList<string>? statementKeys)

@@ -55,9 +55,9 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
         }
 
         charges.Count(index);
-        return charges.Meter.Admit(index, isWrite: false) is { } throttle && !IsFree(call, throttle)
-            ? Throttled(call, charges, throttle)
-            : null;
+        call.Throttle = charges.Meter.Admit(index, isWrite: false);
+        return call.Throttle is { } throttle
+            && Context.Router.Cache is null ? Throttled(call, charges, throttle) : null;
     }
 
     protected sealed override async ValueTask<ApiError?> ActAsync<TTarget>(
@@ -80,6 +80,11 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
             }
 
             RangeRequest request = call.RequestTo(group, call.Hashes.Intersect(low, high), page);
+            if (call.Throttle is { } limit && !Context.Router.IsFree(limit, low, request))
+            {
+                return Throttled(call, charges, limit);
+            }
+
             Outcome<RangeResponse> outcome = await Context.Router.Partitions.AskAsync(request, token);
             if (outcome.Error is { } error)
             {
@@ -123,12 +128,6 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
             write(target, done);
             return true;
         });
-
-    /// <summary>Only the page's first group is known in advance. Further ones are charged if they miss.</summary>
-    private bool IsFree(RangeReadCall call, Throttle throttle)
-        => Context.Router.Partitions.Map is { } map && map.At(map.PositionOf(call.Hashes.Low)) is var (group, low, high)
-            && Context.Router.IsFree(
-                throttle, low, call.RequestTo(group, call.Hashes.Intersect(low, high), new RangePage()));
 
     private ApiError Throttled(RangeReadCall call, TableCharges charges, Throttle throttle)
     {

@@ -17,6 +17,8 @@ public sealed partial class RequestAccess
         [PolicyAction.Of("GetResourcePolicy"), PolicyAction.Of("PutResourcePolicy"),
             PolicyAction.Of("DeleteResourcePolicy")];
 
+    private static readonly string?[] s_enclosing = [null, "TransactGetItems", "TransactWriteItems"];
+
     private List<AccessResource>? _resources;
     private (ApiError Error, PolicyAction? Action)? _denial;
     private bool _hasAuthorized;
@@ -99,7 +101,7 @@ public sealed partial class RequestAccess
 
     /// <summary>Finds a table if some request for its items could be allowed. It records no denial.</summary>
     internal TableEntry? FindUsable(CatalogSnapshot catalog, string name)
-        => catalog.Find(name) is { } table && name != SystemTables.AttributeLists
+        => catalog.Find(name) is { } table
             && (Caller is null || !IsEnforced || MayUse(catalog, table.Definition, ItemActions.All))
             ? table
             : null;
@@ -176,9 +178,14 @@ public sealed partial class RequestAccess
             ? [null, .. table.GlobalIndexes.Select(static one => one.Name),
                 .. table.LocalIndexes.Select(static one => one.Name)]
             : [null];
-        return Caller?.In(directory) is { } principal && indexes.Any(index => actions.Any(action
+        if (Caller?.In(directory) is not { } principal)
+        {
+            return false;
+        }
+
+        return s_enclosing.Any(enclosing => indexes.Any(index => actions.Any(action
             => directory.EvaluatorOf(principal, action, table, index)
-                .Decide(FactsOf(principal, directory, table.Tags, null, isPreliminary: true)).IsAllowed));
+                .Decide(FactsOf(principal, directory, table.Tags, null, (true, enclosing))).IsAllowed)));
     }
 
     private PolicyAction ActionFor(PolicyAction action)
@@ -261,13 +268,19 @@ public sealed partial class RequestAccess
     private RequestFacts FactsOf(
         Principal principal, AccessDirectory directory, IReadOnlyList<TableTag> tags, ConditionContext? details,
         bool isPreliminary)
+        => FactsOf(
+            principal, directory, tags, details, (isPreliminary, permit.IsTransaction ? permit.Operation : null));
+
+    private RequestFacts FactsOf(
+        Principal principal, AccessDirectory directory, IReadOnlyList<TableTag> tags, ConditionContext? details,
+        (bool IsPreliminary, string? Transaction) stage)
         => new(principal, directory, State?.Time ?? TimeProvider.System)
         {
             Source = Source,
             IsSecure = IsSecure,
-            EnclosingOperation = permit.IsTransaction ? permit.Operation : null,
+            EnclosingOperation = stage.Transaction,
             ResourceTags = tags,
             Details = details,
-            IsPreliminary = isPreliminary,
+            IsPreliminary = stage.IsPreliminary,
         };
 }

@@ -9,7 +9,7 @@ namespace DynaCluster.Router.Requests;
 internal sealed class SystemTable(RouterContext context, TableDefinition draft)
 {
     private TableSchema? Active
-        => context.Catalog.Current.Find(draft.Name) is { Definition.Status: TableStatus.Active } table
+        => context.Catalog.Current.Tables.Find(draft.Name) is { Definition.Status: TableStatus.Active } table
             ? table.Schema
             : null;
 
@@ -24,7 +24,7 @@ internal sealed class SystemTable(RouterContext context, TableDefinition draft)
     public async Task<TableSchema> FindOrCreateAsync(CancellationToken token)
     {
         CatalogRequest create = new() { CreateTable = new CreateTableChange { Draft = draft } };
-        if (context.Catalog.Current.Find(draft.Name) is null
+        if (context.Catalog.Current.Tables.Find(draft.Name) is null
             && (await context.Partitions.ChangeTableAsync(draft.Name, create, token)).Error
                 is { Type: not "ResourceInUseException" } error)
         {

@@ -370,12 +370,12 @@ public static class MetricList
         Counter, "dynacluster.links.received", "By", "Total size of the frames received from other nodes."));
 
     public static MetricDefinition CacheReads { get; } = AddObserved(new(
-        Counter, "dynacluster.cache.reads", "{read}",
+        Counter, "dynacluster.read_cache.reads", "{read}",
         "Eventually consistent reads of one key, or of one group's part of a page, on a node with `--cache`. "
             + "The result is hit, miss, or bypass if the cache could not be used.", "result"));
 
     public static MetricDefinition CacheSize { get; } = AddObserved(new(
-        Gauge, "dynacluster.cache.size", "By", "Memory of the entries in the cache of `--cache`."));
+        Gauge, "dynacluster.read_cache.size", "By", "Memory of the entries in the cache of `--cache`."));
 
     public static MetricDefinition DaxConnections { get; } = AddObserved(new(
         Gauge, "dynacluster.dax.connections", "{connection}", "Open connections of DAX clients."));

@@ -3,6 +3,8 @@ using Amazon.DynamoDBv2.Model;
 using DynaCluster.Client.Admin;
 using DynaCluster.Cluster.Tests.Capacity;
 using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Model.Items;
+using DynaCluster.Model.Keys;
 using DynaCluster.Processes;
 using static DynaCluster.Cluster.Tests.Capacity.CapacityTable;
 
@@ -44,14 +46,15 @@ public sealed class CacheTests
             await ThrottlingOfAsync(ReadAsync(table)) is null
                 && await ThrottlingOfAsync(table.GetAsync("a")) is not null);
         Assert.NotNull(await ThrottlingOfAsync(table.Sdk.GetItemAsync(table.Name, Key("uncached"), Token)));
+        await ThrottleScanAfterItsFirstGroupAsync(router.Endpoint);
         Protocol.UsageResponse usage =
             await admin.UsageAsync(new() { Days = 2, By = Protocol.UsageGrouping.Operation }, Token);
         Assert.Equal(
-            ["BatchGetItem", "ExecuteStatement", "GetItem", "Query"],
+            ["BatchGetItem", "ExecuteStatement", "GetItem", "Query", "Scan"],
             usage.Rows.Where(static row => row.SavedReadUnits >= 2).Select(static row => row.Operation).Order());
         using HttpClient http = new();
         Assert.Matches(
-            "dynacluster_cache_reads_total{[^}]*result=\"hit\"[^}]*} [1-9]",
+            "dynacluster_read_cache_reads_total{[^}]*result=\"hit\"[^}]*} [1-9]",
             await http.GetStringAsync(new Uri(router.Admin + "/metrics"), Token));
     }
 
@@ -67,6 +70,25 @@ public sealed class CacheTests
     {
         (int code, string output) = await ServerProcess.RunAsync(["--ephemeral", .. options.Split(' ')]);
         Assert.True(code != 0 && output.Contains(message), output);
+    }
+
+    private static async Task ThrottleScanAfterItsFirstGroupAsync(string endpoint)
+    {
+        using CapacityTable table =
+            await CreateAsync(endpoint, refine: static request => request.ProvisionedThroughput = new(1, 30_000));
+        await table.PutAsync("large", LargeBytes);
+        await table.EnforceAsync();
+        ScanRequest scan = new(table.Name) { Select = Select.COUNT };
+        await Eventually.IsSoAsync(
+            "a Scan is cached", async () => await ThrottlingOfAsync(table.Sdk.ScanAsync(scan, Token)) is null);
+        await Eventually.IsSoAsync(
+            "the table is in debt", async () => await ThrottlingOfAsync(table.GetAsync("large")) is not null);
+        await Eventually.IsSoAsync(
+            "the Scan is free", async () => await ThrottlingOfAsync(table.Sdk.ScanAsync(scan, Token)) is null);
+        char inLastGroup = "abcdefghijklmnop".First(static key =>
+            KeyCodec.Hash(new AttributeView([(byte)AttributeType.String, 1, (byte)key])) > ulong.MaxValue / 2);
+        await table.PutAsync($"{inLastGroup}");
+        Assert.NotNull(await ThrottlingOfAsync(table.Sdk.ScanAsync(scan, Token)));
     }
 
     private static int SizeOf(Dictionary<string, AttributeValue> item) => item["pad"].S.Length;

@@ -103,6 +103,7 @@ function ranges(TableName) {
     ['scan', { TableName, ConsistentRead: true, Limit: 4, ...units }],
     ['scan', { TableName, ConsistentRead: true, FilterExpression: 'sk < :zero', ...withValues({ ':zero': N(0) }) }],
     ...[0, 1].map((Segment) => ['scan', { TableName, ConsistentRead: true, Segment, TotalSegments: 2, Select: 'COUNT' }]),
+    ['scan', { TableName, IndexName: 'global', Select: 'ALL_ATTRIBUTES' }],
     ['scan', { TableName, Segment: 2, TotalSegments: 2 }],
     ['scan', { TableName, IndexName: 'global', Limit: 3 }, 'after the index has caught up'],
   ]

@@ -65,6 +65,25 @@ test('one node', async (context) => {
     assert.deepEqual((await cluster.http.listTables({})).TableNames.filter((name) => !/^(dax|http)\d-/.test(name)), [])
   })
 
+  await context.test('an operator cannot name the system table', () => {
+    for (const words of [['hot-keys'], ['backup', 'schedule', '--every', '1d', '--keep', '1']]) {
+      assert.throws(() => execFileSync(process.env.DYNA, [...words, '#dax-attribute-lists', '--data', cluster.data], { stdio: 'pipe' }), /not found|no table|does not exist/i)
+    }
+  })
+
+  await context.test('a batch of items with many names of their own is returned in parts', async () => {
+    await createTable(cluster.http, 'names')
+    const Keys = [...Array(100).keys()].map((at) => ({ pk: { S: `${at}` } }))
+    for (const [at, key] of Keys.entries()) {
+      const names = [...Array(7000).keys()].map((name) => [`${at}-${name}`, { NULL: true }])
+      await cluster.http.putItem({ TableName: 'names', Item: { ...key, ...Object.fromEntries(names) } })
+    }
+    const dax = cluster.dax(3)
+    const { Responses, UnprocessedKeys } = await dax('batchGetItem', { RequestItems: { names: { Keys, ConsistentRead: true } } })
+    assert.ok(Responses.names.length > 10 && Responses.names.length + UnprocessedKeys.names.Keys.length === 100)
+    dax.close()
+  })
+
   await context.test('another protocol gets an explanation', async () => {
     assert.match(`${await cluster.send('GET / HTTP/1.1\r\n\r\n')}`, /This port serves the DAX protocol/)
   })
@@ -112,7 +131,11 @@ test('three nodes with TLS and keys', async (context) => {
     const policy = `${cluster.data}.json`
     const Condition = { 'ForAllValues:StringEquals': { 'dynamodb:LeadingKeys': ['own'] } }
     const Statement = { Effect: 'Allow', Action: 'dynamodb:GetItem', Resource: 'arn:aws:dynamodb:*:*:table/orders', Condition }
-    writeFileSync(policy, JSON.stringify({ Version: '2012-10-17', Statement }))
+    const transactions = {
+      Effect: 'Allow', Action: 'dynamodb:GetItem', Resource: 'arn:aws:dynamodb:*:*:table/dax2-S',
+      Condition: { StringEquals: { 'dynamodb:EnclosingOperation': 'TransactGetItems' } },
+    }
+    writeFileSync(policy, JSON.stringify({ Version: '2012-10-17', Statement: [Statement, transactions] }))
     dyna('policies', 'create', 'own', policy)
     const [, accessKeyId, secretAccessKey] = /id = (\S+)\s+\S+ = (\S+)/.exec(dyna('keys', 'create', '--user', 'tenant', '--policy', 'own'))
     const dax = cluster.dax(3, { accessKeyId, secretAccessKey })
@@ -121,6 +144,8 @@ test('three nodes with TLS and keys', async (context) => {
     await assert.rejects(dax('getItem', { ...get('own'), TableName: 'dax3-S' }), /not authorized/)
     await assert.rejects(dax('getItem', { ...get('own'), TableName: 'absent' }), /not authorized/)
     await assert.rejects(dax('putItem', { TableName: 'orders', Item: { pk: { S: 'own' }, unheard: { N: '1' } } }), /not authorized to perform: dynamodb:PutItem on resource: \*/)
+    assert.equal((await dax('transactGetItems', { TransactItems: [{ Get: { TableName: 'dax2-S', Key: get('t').Key } }] })).Responses[0].Item.v.N, '1')
+    await assert.rejects(dax('getItem', { ...get('t'), TableName: 'dax2-S' }), /not authorized/)
     dyna('keys', 'disable', accessKeyId)
     await assert.rejects(dax('getItem', get('own')), /security token included in the request is invalid/)
   })

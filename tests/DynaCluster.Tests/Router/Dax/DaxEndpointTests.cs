@@ -97,6 +97,33 @@ public sealed class DaxEndpointTests
     }
 
     [Fact]
+    public async Task Attribute_lists_must_be_valid_and_count_in_the_memory_budget()
+    {
+        DaxBed bed = await StartAsync();
+        Assert.Contains(
+            "twice", ErrorOf(await bed.SendAsync(Request(DaxMethod.DefineAttributeListId, [List("a", "a")]))));
+        Assert.NotEqual("", ErrorOf(await bed.SendAsync(Request(DaxMethod.DefineAttributeListId, [List("")]))));
+        object?[] names = [.. Enumerable.Range(0, 10_000).Select(static at => $"{at}")];
+        long id = CborExtensions.ReaderOf(
+            (await bed.SendAsync(Request(DaxMethod.DefineAttributeListId, [names]))).AsMemory(1)).ReadInt64();
+        object?[] puts = [.. Enumerable.Range(0, 20).SelectMany(_ => List(Key, Cbor(id)))];
+        Assert.StartsWith(
+            "1 37 ", ErrorOf(await bed.SendAsync(Request(DaxMethod.BatchWriteItem, Map("things", puts), null))));
+        Assert.Equal(0, _host.Memory.Held);
+    }
+
+    [Fact]
+    public void Projections_take_no_memory_until_they_are_used()
+    {
+        byte[] projection = Cbor([List(1, Enumerable.Repeat<object?>(List(18, "a"), 2000).ToArray())]);
+        byte[] arguments = Cbor([.. new[] { Table, Key, projection }.Select(
+            static one => Enumerable.Repeat<object?>(one, 100).ToArray()), null]);
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        Assert.Equal(100, new DaxRequest(DaxMethod.TransactGetItems, arguments).Parts.Count);
+        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, arguments.Length);
+    }
+
+    [Fact]
     public void The_lists_in_memory_are_bounded_and_the_one_in_use_stays()
     {
         AttributeLists lists = new();
