@@ -272,14 +272,14 @@ suite_image() {
 suite_containers() {
   local exercise lab=(docker compose --file deploy/compose/compose.yaml)
   suite_image "$@"
-  trap 'docker compose -f deploy/compose/compose.yaml -f deploy/compose/compose.auth.yaml down --volumes --timeout 1' EXIT
+  trap 'docker compose -f deploy/compose/compose.yaml -f deploy/compose/compose.auth.yaml down -v --remove-orphans -t 1' EXIT
   if [ $# -gt 0 ]; then "${lab[@]}" build wan; else "${lab[@]}" build; fi
   "${lab[@]}" up --detach --wait
   for exercise in deploy/compose/exercises/*-*.sh; do
     say "$exercise"
     "$exercise"
   done
-  "${lab[@]}" down --volumes --timeout 1
+  "${lab[@]}" --file deploy/compose/compose.cache.yaml down --volumes --timeout 1
   deploy/compose/exercises/protect.sh
   ./dev test pods
 }

@@ -16,13 +16,14 @@ run() {
 db() {
   local region port
   case $1 in
-    us-?) region=us-east-1 port=810 ;;
+    us-*) region=us-east-1 port=810 ;;
     eu-?) region=eu-west-1 port=820 ;;
   esac
   case $1 in
     *-a) port+=1 ;;
     *-b) port+=2 ;;
     *-c) port+=3 ;;
+    *-cache) port+=4 ;;
   esac
   aws dynamodb --region "$region" --endpoint-url "${scheme:-http}://127.0.0.1:$port" "${@:2}"
 }

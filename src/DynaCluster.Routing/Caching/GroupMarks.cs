@@ -4,8 +4,7 @@ namespace DynaCluster.Routing.Caching;
 
 /// <summary>
 /// For each tag of one group, a log index at or after its last change that this router knows of. Tags share marks,
-/// which
-/// only invalidates more than necessary. Marks never fall (hazard D9). Thread-safe.
+/// which only invalidates more than necessary. Marks never fall (hazard D9). Thread-safe.
 /// </summary>
 /// <param name="count">A power of two.</param>
 internal sealed class GroupMarks(int count)

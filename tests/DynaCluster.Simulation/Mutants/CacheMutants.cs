@@ -1,3 +1,5 @@
+using DynaCluster.Model.Keys;
+using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Nodes;
@@ -65,6 +67,26 @@ public static class CacheMutants
     /// <summary>Hazard D6: a leader that has become unreachable goes on reporting that nothing has changed.</summary>
     public static NodeForms WatchesWithoutBarrier(NodeForms forms)
         => forms with { Caching = new() { Below = static (channel, world) => new DeposedLeader(channel, world) } };
+
+    /// <summary>Hazard D15: the entries of a GSI have no tags for its Queries.</summary>
+    public static NodeForms OmitsIndexTags(NodeForms forms)
+    {
+        HashSet<uint> omitted = [];
+        return Forge(forms, request =>
+        {
+            if (request is RangeRequest { Index: >= GlobalIndexSchema.FirstId } range
+                && KeyCodec.HaveSameHash(range.Low.Span, range.High.Span))
+            {
+                omitted.Add(ChangeTags.OfRange(range.Low.Span, range.High.Span, isLocalIndex: false));
+            }
+        }, response =>
+        {
+            foreach (uint tag in omitted)
+            {
+                (response as WatchResponse)?.Tags.Remove(tag);
+            }
+        });
+    }
 
     private static NodeForms Forge(NodeForms forms, Action<IGroupRequest> change, Action<IGroupAnswer>? hear = null)
         => forms with

@@ -21,6 +21,7 @@ public static class Mutant
             ["cache-joins-earlier-fills"] = CacheMutants.JoinsEarlierFills,
             ["cache-loses-tags"] = CacheMutants.LosesTags,
             ["cache-lowers-own-marks"] = CacheMutants.LowersOwnMarks,
+            ["cache-omits-index-tags"] = CacheMutants.OmitsIndexTags,
             ["cache-settles-without-keys"] = CacheMutants.SettlesWithoutKeys,
             ["cache-skips-entries"] = CacheMutants.SkipsEntries,
             ["cache-watches-without-barrier"] = CacheMutants.WatchesWithoutBarrier,

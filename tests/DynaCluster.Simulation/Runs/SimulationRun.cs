@@ -47,10 +47,10 @@ public static class SimulationRun
         cluster.Start();
         Sites sites = new(cluster);
         Connection Connect() => sites.Connect();
-        RowTable table = await CreateTableAsync(Connect(), "rows");
+        RowTable table = await CreateTableAsync(Connect(), RowTable.Create("rows"));
         CachedRows? cached = cluster.Forms.Caching is null
             ? null
-            : new(cluster, await CreateTableAsync(Connect(), "cached"), report);
+            : new(cluster, await CreateTableAsync(Connect(), RowTable.CreateWithFixedIndex("cached")), report);
         Nemesis nemesis = new(cluster);
         NetworkNemesis networkNemesis = new(cluster);
         Operator keeper = new(cluster);
@@ -110,8 +110,9 @@ public static class SimulationRun
         await keeping;
     }
 
-    private static async Task<RowTable> CreateTableAsync(Connection connection, string name)
+    private static async Task<RowTable> CreateTableAsync(Connection connection, Protocol.CatalogRequest request)
     {
+        string name = request.CreateTable.Draft.Name;
         while (true)
         {
             Placement.Catalog.CatalogSnapshot catalog = await connection.CatalogAsync(revisionMin: 0);
@@ -121,7 +122,7 @@ public static class SimulationRun
                 return new RowTable(made.Definition, map);
             }
 
-            await connection.ChangeCatalogAsync(RowTable.Create(name));
+            await connection.ChangeCatalogAsync(request.Clone());
         }
     }
 

@@ -13,8 +13,8 @@ namespace DynaCluster.Simulation.Workloads;
 
 /// <summary>
 /// Routers with small caches count up rows, alone and in transactions, and read them with GetItem, Query and Scan.
-/// Every
-/// read from a cache must show what its router was told, and what any router was told more than a second earlier.
+/// Every read from a cache must show what its router was told, and what any router was told more than a second earlier.
+/// A cached read of the GSI must show what an uncached one showed more than a second earlier.
 /// </summary>
 public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunReport report)
 {
@@ -36,6 +36,9 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
     private readonly Dictionary<RowKey, List<(long At, long Count)>> _told = s_keys.ToDictionary(
         static key => key, static _ => new List<(long, long)>());
 
+    /// <summary>When uncached reads showed which sum of the counts in the GSI.</summary>
+    private readonly List<(long At, long Sum)> _indexed = [];
+
     private SimulatedWorld World => cluster.World;
 
     private RowTable Table => table;
@@ -48,6 +51,7 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
     {
         Router[] routers = [.. Enumerable.Range(0, cluster.Nodes.Count + 1).Select(site => new Router(this, site))];
         bool isOver = false;
+        Task readingIndex = ReadIndexAsync(routers, () => isOver);
         Task reading = Task.WhenAll(
             from router in routers
             from reader in Enumerable.Range(0, ReadersPerRouter)
@@ -60,11 +64,45 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
         }
 
         isOver = true;
-        await reading;
+        await Task.WhenAll(reading, readingIndex);
         foreach (Router router in routers)
         {
             report.HitCount += router.Cache.Hits;
             await router.Cache.DisposeAsync();
+        }
+    }
+
+    private static long SumOf(IGroupAnswer page)
+        => RowTable.RowsOf((RangeResponse)page).Sum(static one => one.Row.Count);
+
+    private async Task ReadIndexAsync(Router[] routers, Func<bool> isOver)
+    {
+        ClusterChannel uncached = new(cluster, World.Time, 0) { Patience = Limits.CacheLagMax };
+        while (!isOver())
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(World.Random.Next(60)), World.Time);
+            RangeRequest request = table.ReadGlobalIndex(value: 0, isScan: World.Random.Next(2) == 0);
+            if (World.Random.Next(4) > 0)
+            {
+                await CheckIndexAsync(routers[World.Random.Next(routers.Length)].Cache, request);
+            }
+            else if (await uncached.SendAsync(request, CancellationToken.None) is { Error: null } page)
+            {
+                _indexed.Add((World.Now, SumOf(page)));
+            }
+        }
+    }
+
+    private async Task CheckIndexAsync(CachingChannel cache, RangeRequest request)
+    {
+        long least = _indexed.Where(one => one.At < World.Now - Limits.CacheLagMax.Ticks)
+            .Select(static one => one.Sum).DefaultIfEmpty().Max();
+        long bypasses = cache.Bypasses;
+        ValueTask<IGroupAnswer> reading = cache.SendAsync(request, CancellationToken.None);
+        bool isCached = cache.Bypasses == bypasses;
+        if (await reading is { Error: null } page && isCached && SumOf(page) < least)
+        {
+            report.Find($"cache: a read of the GSI showed the sum {SumOf(page)}, not {least}");
         }
     }
 

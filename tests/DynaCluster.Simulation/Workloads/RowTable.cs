@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using DynaCluster.Expressions;
+using DynaCluster.Model;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Numbers;
@@ -64,6 +65,15 @@ public sealed class RowTable(TableDefinition definition, PartitionMap map)
         CatalogRequest request = Create(name);
         request.CreateTable.Draft.GlobalIndexes.Add(GlobalIndex("by-value-and-count", "v", "n"));
         request.CreateTable.Draft.Stream = new TableStream { View = StreamView.NewAndOldImages };
+        return request;
+    }
+
+    /// <summary>The same table with a GSI on value and sort key, whose entries do not move when a row is counted up.
+    /// </summary>
+    public static CatalogRequest CreateWithFixedIndex(string name)
+    {
+        CatalogRequest request = Create(name);
+        request.CreateTable.Draft.GlobalIndexes.Add(GlobalIndex("by-value-and-key", "v", "sk"));
         return request;
     }
 
@@ -174,6 +184,26 @@ public sealed class RowTable(TableDefinition definition, PartitionMap map)
             High = Wrap(KeyCodec.PrefixEnd(prefix)),
             Consistent = true,
             Select = RangeSelect.All,
+        };
+    }
+
+    /// <summary>The first GSI's entries with a value, or all of its entries in their group.</summary>
+    public RangeRequest ReadGlobalIndex(long value, bool isScan)
+    {
+        uint index = Schema.GlobalIndexes[0].Id;
+        AttributeView key = new(NumberValue(value));
+        (uint group, ulong low, ulong high) = map.At(map.PositionOf(KeyCodec.Hash(key)));
+        byte[] prefix = KeyCodec.BasePrefix(index, key);
+        return new RangeRequest
+        {
+            Target = Target(group),
+            Index = index,
+            Low = Wrap(isScan ? KeyCodec.HashEdge(index, low) : prefix),
+            High = Wrap(!isScan ? KeyCodec.PrefixEnd(prefix)
+                : high == ulong.MaxValue ? KeyCodec.TableEnd(index)
+                : KeyCodec.HashEdge(index, high + 1)),
+            Select = RangeSelect.All,
+            MaxBytes = Limits.PageBytesMax,
         };
     }
 

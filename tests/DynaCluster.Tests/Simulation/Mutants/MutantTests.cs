@@ -123,7 +123,8 @@ public sealed class MutantTests
     [InlineData("cache-lowers-own-marks")]
     [InlineData("cache-settles-without-keys")]
     [InlineData("cache-ignores-resets")]
-    public void HazardD01_to_D14_mutant_of_the_cache_is_found(string name)
+    [InlineData("cache-omits-index-tags")]
+    public void HazardD01_to_D15_mutant_of_the_cache_is_found(string name)
         => AssertFound(NodeForms.Three with { Caching = new() }, Mutant.All[name]);
 
     /// <param name="control">The same without the fault; null: the forms as they are.</param>
