@@ -6,7 +6,7 @@ test_usage() {
 usage: ./dev test [options of dotnet test]
        ./dev test SUITE [arguments]
 
-One test project; the arguments are xunit options, such as -class '*KillTests'
+One test project; the arguments are xunit options, such as -class '*.KillTests'
   unit                Unit, property and architecture tests. ./dev test unit '*Name*' selects classes.
   unit-slow           The simulations and mutants of DynaCluster.Tests, which dotnet test leaves out.
   conformance         Black-box tests through the AWS SDK. DYNACLUSTER_ENDPOINT=URL selects another target.
@@ -295,7 +295,7 @@ suite_failpoints() {
     run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=failpoints
 }
 
-suite_kill_loop() { DYNA_KILL_ROUNDS=${1:-100} cluster_tests -class '*KillTests'; }
+suite_kill_loop() { DYNA_KILL_ROUNDS=${1:-100} cluster_tests -class '*.KillTests'; }
 
 suite_power_loss() { DYNA_POWER_ROUNDS=${1:-3} cluster_tests -class '*PowerLossTests'; }
 
