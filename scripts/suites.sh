@@ -260,7 +260,8 @@ suite_image() {
     return 75
   fi
   if [ $# -gt 0 ]; then
-    mkdir -p "$stage"/image/{app,data}
+    mkdir -p "$stage"/image/{app,data} "$stage/usr/share"
+    cp -R /usr/share/zoneinfo "$stage/usr/share"
     cp "$1"/{dynacluster,librocksdb.so,dyna} "$stage/image/app"
     context=(--build-context "build=$stage")
   fi
