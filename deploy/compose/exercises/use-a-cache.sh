@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Adds a cache tier. Repeated reads are free, and they show writes that went through other nodes.
+# shellcheck source=deploy/compose/exercises/lab.sh
 . "$(dirname "$0")/lab.sh"
 
 # is_hit TITLE: succeeds if a read through the cache tier returns this title and consumes no capacity.
