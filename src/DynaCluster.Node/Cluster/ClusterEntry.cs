@@ -15,7 +15,19 @@ namespace DynaCluster.Node.Cluster;
 /// bootstrapping nodes list each other as seeds, the one with the smallest incarnation creates it and the others
 /// join.</param>
 /// <param name="DataGroups">Number of data groups, if this node creates the cluster.</param>
-public sealed record ClusterEntrySettings(IReadOnlyList<string> Seeds, bool Bootstraps, int DataGroups);
+public sealed record ClusterEntrySettings(IReadOnlyList<string> Seeds, bool Bootstraps, int DataGroups)
+{
+    /// <summary>Adapts a new incarnation so that nodes that are among their own seeds come before all others. Seeds do
+    /// not ask the other nodes, so if one of those came first, both it and a seed would create a cluster.
+    /// </summary>
+    public Guid Rank(Guid incarnation, string ownAddress)
+    {
+        const byte last = 0x80;
+        byte[] bytes = incarnation.ToByteArray(bigEndian: true);
+        bytes[0] = (byte)(Seeds.Contains(ownAddress) ? bytes[0] & ~last : bytes[0] | last);
+        return new Guid(bytes, bigEndian: true);
+    }
+}
 
 /// <summary>
 /// Determines a node's identity: reads it from the data directory, or else creates or joins a cluster.

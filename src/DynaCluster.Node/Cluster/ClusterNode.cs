@@ -281,6 +281,8 @@ public sealed class ClusterNode : IAsyncDisposable
         HeldPort port = TakePort(settings);
         try
         {
+            incarnation = settings.Entry.Rank(incarnation, AddressOf(settings, port));
+
             // Whoever makes the cluster waits until every other node says that it knows none.
             await using NodePort door = await NodePort.OpenAsync(
                 port, logging,

@@ -84,6 +84,16 @@ public sealed class ClusterEntryTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_node_that_is_no_seed_leaves_the_creation_of_the_cluster_to_the_seeds()
+    {
+        ClusterEntrySettings settings = new(["seed:8002"], Bootstraps: true, DataGroups: 4);
+        await BootstrapBesideAsync(settings.Rank(Guid.AllBitsSet, "seed:8002"));
+        using CancellationTokenSource late = new(s_aWhile, TimeProvider.System);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => EntryOf([Other], bootstraps: true).FindAsync(settings.Rank(Guid.Empty, "fourth:8002"), late.Token));
+    }
+
+    [Fact]
     public async Task A_node_that_has_itself_as_a_seed_under_another_name_makes_the_cluster()
     {
         await BootstrapBesideAsync(s_incarnation);
