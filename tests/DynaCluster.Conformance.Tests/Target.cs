@@ -18,6 +18,8 @@ public sealed class Target : IAsyncLifetime
     private TemporaryFolder? _folder;
     private ServerProcess? _server;
 
+    public static string? CacheSize => Environment.GetEnvironmentVariable("DYNACLUSTER_CACHE");
+
     public static AccessCredentials Key { get; }
         = s_keyFile is null ? new("local", "local") : CredentialsFile.Read(s_keyFile).RequireCredentials();
 
@@ -41,9 +43,7 @@ public sealed class Target : IAsyncLifetime
         {
             _folder = new TemporaryFolder();
             string[] auth = s_keyFile is null ? [] : ["--auth", "on", "--first-key", s_keyFile];
-            string[] cache = Environment.GetEnvironmentVariable("DYNACLUSTER_CACHE") is { } size
-                ? ["--cache", size]
-                : [];
+            string[] cache = CacheSize is { } size ? ["--cache", size] : [];
             _server = await ServerProcess.StartAsync(
                 _folder.Path,
                 ["--groups", "4", "--disk-reserve", "0", "--ttl-sweep-interval", "0.2", .. auth, .. cache]);

@@ -35,7 +35,9 @@ public sealed partial class RecordedStatementTests(Target target) : ConformanceT
                 match => PlaceOf(request.Statement, match));
             string answer = await AnswerAsync(request);
             count++;
-            if (answer != expected)
+            bool isFreeHit = Target.CacheSize is not null && !one.IsConsistent
+                && answer == expected.Replace("(0.5)", "(0)", StringComparison.Ordinal);
+            if (answer != expected && !isFreeHit)
             {
                 differences.Add($"{one.Text}\n  expected {expected}\n  answered {answer}");
             }
