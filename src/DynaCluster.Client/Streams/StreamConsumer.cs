@@ -15,6 +15,7 @@ public sealed class StreamConsumer
     private readonly Func<StreamBatch, CancellationToken, Task> _react;
     private readonly Dictionary<string, (long Counter, long Since)> _seen = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Task> _reading = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _undeletable = new(StringComparer.Ordinal);
 
     /// <summary>Creates a worker. Call <see cref="RunAsync"/> to start it.</summary>
     /// <param name="react">The batch handler. A batch counts as processed when the handler completes. If the handler
@@ -51,11 +52,17 @@ public sealed class StreamConsumer
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(token);
         try
         {
-            if (await FindRecordedAsync(leases, table.TableId, ending.Token) is var earlier && earlier != arn)
+            string earlier = await RetryAsync(() => leases.EnterAsync(table.TableId, replaces: false, token), token);
+            if (earlier != arn)
             {
                 await FinishEarlierAsync(earlier, ending.Token);
-                await leases.ProposeStartAsync(new(), ending.Token); // the new stream is read from its beginning
-                await leases.EnterAsync(table.TableId, replaces: true, ending.Token);
+                await RetryAsync(
+                    async () =>
+                    {
+                        await leases.ProposeStartAsync(new(), token); // the new stream is read from its beginning
+                        return await leases.EnterAsync(table.TableId, replaces: true, token);
+                    },
+                    token);
             }
 
             await ReadToEndAsync(arn, leases, ending.Token);
@@ -71,13 +78,13 @@ public sealed class StreamConsumer
         }
     }
 
-    private async Task<string> FindRecordedAsync(LeaseTable leases, string tableId, CancellationToken token)
+    private async Task<string> RetryAsync(Func<Task<string>> call, CancellationToken token)
     {
         while (true)
         {
             try
             {
-                return await leases.EnterAsync(tableId, replaces: false, token);
+                return await call();
             }
             catch (DynaException failure) when (failure is not ResourceNotFoundException)
             {
@@ -129,22 +136,34 @@ public sealed class StreamConsumer
 
             await BalanceAsync(stream, leases, readable, token);
             _options.Polled(_reading.Count);
-            foreach (string expired in before.Keys.Except(stream.Shards.Select(static shard => shard.ShardId)))
-            {
-                if (!before[expired].Position.IsEnd)
-                {
-                    _options.Lost(expired);
-                }
-
-                await leases.DeleteAsync(before[expired], token);
-            }
-
+            await RemoveExpiredAsync(
+                leases, before.Values.ExceptBy(stream.Shards.Select(one => one.ShardId), one => one.ShardId), token);
             return stream.StreamStatus == "DISABLED" && readable.Count == 0 && _reading.Count == 0;
         }
         catch (DynaException failure) when (failure is not ResourceNotFoundException)
         {
             _options.Failed(failure);
             return false;
+        }
+    }
+
+    private async Task RemoveExpiredAsync(LeaseTable leases, IEnumerable<ShardLease> expired, CancellationToken token)
+    {
+        foreach (ShardLease lease in expired.Where(one => !_undeletable.Contains(one.ShardId)))
+        {
+            if (!lease.Position.IsEnd)
+            {
+                _options.Lost(lease.ShardId);
+            }
+
+            try
+            {
+                await leases.DeleteAsync(lease, token);
+            }
+            catch (DynaException denied) when (denied.Name == "AccessDeniedException")
+            {
+                _undeletable.Add(lease.ShardId); // the permission is optional: the lease only takes up space
+            }
         }
     }
 
