@@ -31,6 +31,11 @@ public interface IReplicatedLog : IAsyncDisposable
     /// durably first, so that (index, term) never names two entries.</summary>
     Task StartAsync(CancellationToken token);
 
+    /// <summary>For a started replica that a split has just created, which has never promised its vote (hazard E15).
+    /// </summary>
+    /// <param name="campaigns">Starts an election as soon as a majority has opened the group.</param>
+    Task HastenFirstElectionAsync(bool campaigns, CancellationToken token) => Task.CompletedTask;
+
     /// <summary>Completes when this replica leads, with the leadership to append under.</summary>
     ValueTask<Leadership> WaitForLeadershipAsync(CancellationToken token);
 
@@ -89,6 +94,13 @@ public abstract class ReplicatedState
 
     /// <summary>Index up to which the applied state is on stable storage: the log may be truncated up to it.</summary>
     public abstract long FlushedIndex { get; }
+
+    /// <summary>How much a snapshot would have to copy.</summary>
+    public virtual long MeasureBytes() => 0;
+
+    /// <summary>Does what must be durable elsewhere before the first of these committed entries is applied.</summary>
+    /// <returns>How many of them may be applied now. With 0, the replica stops leading and calls this again.</returns>
+    public virtual ValueTask<int> PrepareAsync(ReadOnlyMemory<LogEntry> entries) => new(entries.Length);
 
     /// <param name="entries">Contiguous, the first at AppliedIndex + 1; all kinds. The payloads are valid during the
     /// call.</param>

@@ -70,7 +70,7 @@ public sealed partial class RaftGroup
     {
         if (TimeoutNow.Decode(frame.Body.Span) is { } request && _engine is { } engine)
         {
-            bool isFit = _node.MayLead() && request.Term == Log.Term && Log.Last == request.Last;
+            bool isFit = _node.MayLead() && !Log.IsStalled && request.Term == Log.Term && Log.Last == request.Last;
             frame.Reply(new TermAnswer(isFit, Log.Term, Log.AppliedIndex));
             if (isFit)
             {

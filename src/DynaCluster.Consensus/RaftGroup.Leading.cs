@@ -40,7 +40,7 @@ public sealed partial class RaftGroup
             Links = _node.Links,
             Time = _node.Time,
             Events = _node.Events,
-            MayLead = _node.MayLead,
+            MayLead = () => _node.MayLead() && !Log.IsStalled,
             Folder = EngineFolder,
         };
         return _engine = await EngineRun.StartAsync(parts, token);
@@ -96,7 +96,8 @@ public sealed partial class RaftGroup
     private async Task<bool> WatchAsync(EngineRun engine, CancellationToken lost)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(lost, _stopping.Token);
-        while (await engine.FinishesRoundAsync())
+        // A handover would wait for a stalled state, so its engine ends and the others elect (hazard E12).
+        while ((!Log.IsStalled || Log.Members.IsAlone(_identity.Replica)) && await engine.FinishesRoundAsync())
         {
             try
             {

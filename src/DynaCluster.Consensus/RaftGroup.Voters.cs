@@ -55,6 +55,24 @@ public sealed partial class RaftGroup
         return isReached;
     }
 
+    public async Task HastenFirstElectionAsync(bool campaigns, CancellationToken token)
+    {
+        Log.NoteFirstRun();
+        (long term, long begun) = (Log.Start.Term, _node.Time.GetTimestamp());
+        ulong[] others = [.. Log.Members.Voters.Where(voter => voter != _identity.Replica)];
+        while (campaigns && Log.Term == term && _node.Time.GetElapsedTime(begun) < EngineTiming.Watch)
+        {
+            bool[] reached = await Task.WhenAll(others.Select(async voter => await ReachesAsync(voter, token)));
+            if (2 * reached.Count(static one => one) >= others.Length && Log.Term == term && _engine is { } engine)
+            {
+                await engine.Cluster.StandAsync(term);
+                return;
+            }
+
+            await Task.Delay(EngineTiming.RoundEnd, _node.Time, token);
+        }
+    }
+
     public ValueTask<MembershipRefusal> AddVoterAsync(ulong replica, CancellationToken token)
         => ChangeVotersAsync(Log.Members.With(replica), token);
 

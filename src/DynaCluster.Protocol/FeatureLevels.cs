@@ -21,6 +21,7 @@ public static class FeatureLevels
         (NodeDefinition.EncryptionLevel, "encryption at rest"),
         (NodeDefinition.DaxLevel, "the DAX protocol"),
         (NodeDefinition.KinesisLevel, "Kinesis destinations"),
+        (NodeDefinition.ElasticityLevel, "splits, drains and the automatic replacement of nodes"),
     ];
 
     /// <summary>The level that this version supports.</summary>

@@ -22,6 +22,10 @@ public interface IGroupRequest : IMessage
 
     uint Group { get; }
 
+    /// <summary>The epoch of the group's range for which the request was made; 0 if any range will do. If all groups
+    /// of one map respond under their epochs, the responses cover the ring.</summary>
+    ulong RangeEpoch => Target?.RangeEpoch ?? 0;
+
     /// <summary>Changes nothing.</summary>
     bool IsRead => false;
 

@@ -30,6 +30,18 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that deliver changes to Kinesis destinations.</summary>
     public const uint KinesisLevel = 10;
 
+    /// <summary>The level of versions that drain nodes and split groups.</summary>
+    public const uint ElasticityLevel = 11;
+
+    public Evacuation Evacuation => Standing?.Evacuation ?? Evacuation.None;
+
+    /// <summary>Whether replicas may be placed on the node.</summary>
+    public bool TakesReplicas => this is { State: NodeState.Active, Storage: true, Evacuation: Evacuation.None };
+
+    /// <summary>Whether the node is being evacuated, or has recently returned.</summary>
+    public bool DeclinesLeadership(DateTimeOffset now)
+        => Evacuation != Evacuation.None || Standing?.LeadsFromMs > now.ToUnixTimeMilliseconds();
+
     /// <summary>Whether the cluster can do something because of this node: also one that is away comes back.</summary>
     public bool Reaches(uint level) => State == NodeState.Removed || Level >= level;
 }

@@ -7,6 +7,8 @@ public sealed partial class ReplicationRequest : IGroupRequest<ReplicationRespon
 
     string IGroupRequest.Name => "replication";
 
+    ulong IGroupRequest.RangeEpoch => Batch?.Target?.RangeEpoch ?? RangeEpoch;
+
     /// <summary>Of two versions of an item the later one wins, however often they come.</summary>
     bool IGroupRequest.IsRepeatable => true;
 

@@ -28,6 +28,9 @@ public sealed class ClusterPartitions(Func<RoutingTable> table, NodeLinks links,
     /// nobody since the last election began.</summary>
     public Func<uint, ulong> Heard { get; init; } = static _ => 0;
 
+    /// <summary>Receives the splits that a group names when it rejects an older range epoch (hazard E6).</summary>
+    public Action<IEnumerable<GroupSplit>> Learn { get; init; } = static _ => { };
+
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
         => Spans.Current is null ? RouteAsync(request, token) : TraceAsync(request, token);
 
@@ -69,9 +72,9 @@ public sealed class ClusterPartitions(Func<RoutingTable> table, NodeLinks links,
                 return answer;
             }
 
-            if (error.Type == PartitionClient.BusyType)
+            if (HasSplit(error) || error.Type == PartitionClient.BusyType)
             {
-                return answer; // it leads, and has no room at the moment
+                return answer; // no other node would accept it now
             }
 
             if (error.LeaderNode == 0 || error.LeaderNode == node || hop == HopsMax)
@@ -101,7 +104,7 @@ public sealed class ClusterPartitions(Func<RoutingTable> table, NodeLinks links,
             if (Find(now.NodesOf(group)[i], now) is { } channel)
             {
                 IGroupAnswer answer = await channel.SendAsync(request, token);
-                if (answer.Error is not { Fate: RequestFate.NotApplied } || i == count - 1)
+                if (answer.Error is not { Fate: RequestFate.NotApplied } error || HasSplit(error) || i == count - 1)
                 {
                     return answer;
                 }
@@ -118,6 +121,16 @@ public sealed class ClusterPartitions(Func<RoutingTable> table, NodeLinks links,
     public IPartitionChannel? To(ulong node) => Find(node, table());
 
     private static RequestError NotApplied() => new() { Fate = RequestFate.NotApplied };
+
+    private bool HasSplit(RequestError error)
+    {
+        if (error.Splits.Count > 0)
+        {
+            Learn(error.Splits);
+        }
+
+        return error.Splits.Count > 0;
+    }
 
     /// <summary>What was answered is shown by every later read through this node.</summary>
     private void Note(uint group, IGroupAnswer answer)

@@ -14,11 +14,19 @@ public sealed class JournalStatus
 
     public static async Task<JournalStatus> ReadAsync(
         PartitionClient partitions, RecoveryState state, CancellationToken token)
-        => new(state.ArchiveId == 0 || partitions.Map is not { } map
-            ? [null]
-            : await Task.WhenAll(Enumerable.Range(0, map.Count).Select(async at =>
-                await partitions.AskAsync(new JournalRequest { Group = map.At(at).Group }, token) is
-                { Error: null } response ? response.Value.State : null)));
+    {
+        while (state.ArchiveId != 0 && partitions.Map is { } map)
+        {
+            Outcome<JournalResponse>[] all = await Task.WhenAll(map.Owners.Select(async one
+                => await partitions.AskAsync(new JournalRequest { Group = one.Group, RangeEpoch = one.Epoch }, token)));
+            if (!all.Any(static one => one.Error == ApiErrors.RangeChanged))
+            {
+                return new([.. all.Select(static one => one.Error is null ? one.Value.State : null)]);
+            }
+        }
+
+        return new([null]);
+    }
 
     /// <returns>LatestRestorableDateTime in Unix milliseconds: the time up to which the archive alone is enough. It is
     /// 0 while a group is unavailable, and if the earliest time is 0.</returns>

@@ -1,4 +1,5 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
 using DynaCluster.Model.Topology;
 using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Traces;
@@ -50,10 +51,36 @@ public sealed class PartitionClient
         where TAnswer : class, IGroupAnswer, new()
         => AskAsync(new Route(request, hash), request, token);
 
-    /// <summary>The request names its group.</summary>
+    /// <summary>The request names its group. If the group has split since the request's range epoch, the error is
+    /// <see cref="ApiErrors.RangeChanged"/>, and <see cref="Map"/> shows the split.</summary>
     public ValueTask<Outcome<TAnswer>> AskAsync<TAnswer>(IGroupRequest<TAnswer> request, CancellationToken token)
         where TAnswer : class, IGroupAnswer, new()
         => AskAsync(new Route(request, null), request, token);
+
+    /// <summary>Sends one request to each group. If a group has split meanwhile, it starts again.</summary>
+    /// <param name="request">Makes the request for a group and the epoch of its range.</param>
+    /// <returns>Responses whose ranges cover the ring, in ring order; or the first error.</returns>
+    public async Task<Outcome<(uint Group, TAnswer Response)[]>> AskAllAsync<TAnswer>(
+        Func<uint, ulong, IGroupRequest<TAnswer>> request, CancellationToken token)
+        where TAnswer : class, IGroupAnswer, new()
+    {
+        while (Map is { } map) // each repetition has a map with more groups
+        {
+            Outcome<TAnswer>[] all = await Task.WhenAll(
+                map.Owners.Select(async one => await AskAsync(request(one.Group, one.Epoch), token))).OnContext();
+            if (Array.Find(all, static one => one.Error is not null).Error is not { } error)
+            {
+                return map.Owners.Zip(all, static (owner, one) => (owner.Group, one.Value)).ToArray();
+            }
+
+            if (error != ApiErrors.RangeChanged)
+            {
+                return error;
+            }
+        }
+
+        return ApiErrors.NotApplied;
+    }
 
     /// <summary>The newest version of a table's schema that this node knows; 0: it does not know the table.</summary>
     public Func<uint, uint> SchemaVersion { get; init; } = static _ => 0;
@@ -162,6 +189,7 @@ public sealed class PartitionClient
 
     private static ApiError ToApiError(RequestError error, IGroupAnswer answer) => error.Fate switch
     {
+        RequestFate.Refused when error.Type == StaleRangeType => ApiErrors.RangeChanged,
         RequestFate.Refused => new ApiError(error.Type, ApiErrors.StatusOf(error.Type), error.Message)
         {
             Item = error.Item.Memory,
@@ -204,6 +232,11 @@ public sealed class PartitionClient
                 {
                     (PartitionClient client, Route route) = state;
                     client.TryRoute(route);
+                    if (route.Hash is null && client.IsOutdated(route.Request))
+                    {
+                        return route.Request.Refused(new() { Fate = RequestFate.Refused, Type = StaleRangeType });
+                    }
+
                     IGroupAnswer answer = await client._channel.SendAsync(route.Request, context.CancellationToken);
                     await client.RenewAsync(answer.Error, route.Request, context.CancellationToken);
                     return answer;
@@ -221,13 +254,18 @@ public sealed class PartitionClient
     /// copy is brought up to date before the next attempt, which is the one to fail if that cannot be done.</summary>
     private async ValueTask RenewAsync(RequestError? error, IGroupRequest request, CancellationToken token)
     {
-        if (error?.Type is not (StaleRangeType or StaleSchemaType) || request.Target is not { } first)
+        if (error?.Type == StaleRangeType && !IsOutdated(request) && !(error.Range?.Epoch < request.RangeEpoch))
+        {
+            await RefreshCatalogAsync(token);
+        }
+
+        if (error?.Type != StaleSchemaType || request.Target is not { } first)
         {
             return;
         }
 
         await RefreshCatalogAsync(token);
-        foreach (Target target in error.Type == StaleSchemaType ? request.OtherTargets.Prepend(first) : [])
+        foreach (Target target in request.OtherTargets.Prepend(first))
         {
             uint version = SchemaVersion(target.Table);
             if (version > target.SchemaVersion)
@@ -237,6 +275,9 @@ public sealed class PartitionClient
             }
         }
     }
+
+    private bool IsOutdated(IGroupRequest request)
+        => request.RangeEpoch != 0 && _map()?.EpochOf(request.Group) > request.RangeEpoch;
 
     private bool TryRoute(Route route)
     {
@@ -262,8 +303,7 @@ public sealed class PartitionClient
             return false;
         }
 
-        target.Group = map.GroupOf(hash);
-        target.RangeEpoch = map.EpochOf(target.Group);
+        (target.Group, target.RangeEpoch) = map.OwnerOf(hash);
         return true;
     }
 

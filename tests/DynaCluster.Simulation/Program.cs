@@ -26,6 +26,7 @@ const string Usage = """
       --slow-reads          Let some reads miss the cache and wait for the disk.
       --cache               Add routers that read through caches.
       --kinesis             Add a table with a Kinesis destination.
+      --elastic             Split groups, move replicas and drain nodes. A cluster gets one spare node.
       --mutant NAME         Use a deliberately faulty implementation, which the checks should detect.
 
     --nodes and --slow-writers reset the options that follow them here, so put them first.
@@ -77,6 +78,9 @@ for (int at = 0; at < args.Length; at++)
             break;
         case "--kinesis":
             forms = forms with { HasKinesis = true };
+            break;
+        case "--elastic":
+            forms = forms with { Elastic = new ElasticForms() };
             break;
         case "--cache":
             forms = forms with { Caching = new CacheForms() };
@@ -140,6 +144,7 @@ foreach ((int seed, NodeForms right) in runs)
             + (form.HasLargeTransactions ? " --large-transactions" : "")
             + (form.Backups is null ? "" : " --backups") + (form.HasSlowReads ? " --slow-reads" : "")
             + (form.Caching is null ? "" : " --cache") + (form.HasKinesis ? " --kinesis" : "")
+            + (form.Elastic is null ? "" : " --elastic")
             + (mutant.Length > 0 ? $" --mutant {mutant}" : ""));
     }
 

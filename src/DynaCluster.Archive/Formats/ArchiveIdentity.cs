@@ -9,8 +9,11 @@ namespace DynaCluster.Archive.Formats;
 /// a share is mounted.</summary>
 public static partial class ArchiveIdentity
 {
-    /// <summary>The format of all files that this version writes, and the newest one that it reads.</summary>
+    /// <summary>The format of all files other than the journal files of a group that has split.</summary>
     public const uint Format = 1;
+
+    /// <summary>The format of those journal files, and the newest one that this version reads.</summary>
+    public const uint SplitFormat = 2;
 
     public const string FileName = ObjectStores.IdentityFile;
 

@@ -46,4 +46,18 @@ public static class JournalChain
             : $"The journal file in {directory} that contains log index {range.StartIndex:x} (hexadecimal) is "
                 + "missing. Put it back from a copy of the archive, or use another backup.");
     }
+
+    /// <summary>The groups that split off after the copy began, and whose journals are needed as well.</summary>
+    /// <param name="splits">The group's splits before the end of its chain.</param>
+    public static IEnumerable<ArchiveRange> ChildrenOf(ArchiveRange range, IEnumerable<JournalSplit> splits, ulong time)
+        => from split in splits
+           where split.Index >= range.StartIndex
+               && (split.Resolved < time || range.ChildEndIndexes.ContainsKey(split.Child))
+           select new ArchiveRange
+           {
+               Group = split.Child,
+               StartIndex = split.Index,
+               EndIndex = range.ChildEndIndexes.GetValueOrDefault(split.Child),
+               ChildEndIndexes = { range.ChildEndIndexes },
+           };
 }

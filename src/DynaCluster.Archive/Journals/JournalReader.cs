@@ -26,13 +26,15 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
         string directory = JournalName.DirectoryOf(timeline, range.Group);
         JournalName[] all = await JournalName.ListAsync(store, directory, token);
         long end = long.MaxValue;
+        IEnumerable<JournalSplit> splits = [];
         foreach (JournalName name in JournalChain.Find(all, directory, range, time)
             .Where(name => name.To.Time >= skipsBefore))
         {
-            byte[] start = await LoadStartAsync(name, token);
+            byte[] start = await LoadStartAsync(store, name, token);
             int headerBytes = Blocks.LengthOf(start, name.Key);
             JournalHeader header = JournalHeader.Parser.ParseFrom(Blocks.Decode(start, name.Key));
             end = Math.Min(end, Check(header, name, time));
+            splits = header.Splits;
             foreach (JournalSection section in header.Sections.Where(section => section.Table == table.Id))
             {
                 string key = name.KeyOf(section.Part);
@@ -53,10 +55,26 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
                 }
             }
         }
+
+        // A key's changes in the parent all come before those in the child.
+        foreach (ArchiveRange child in JournalChain.ChildrenOf(range, splits.Where(one => one.Index < end), time))
+        {
+            JournalReader reader = new(store, timeline, table, child) { AllowsInexact = AllowsInexact };
+            await foreach (ArchiveRecord change in reader.ReadAsync(time, skipsBefore, token))
+            {
+                yield return change;
+            }
+        }
     }
 
+    /// <summary>The splits of a file's group up to the end of the file.</summary>
+    /// <exception cref="ArchiveDamagedException">The file is missing or damaged.</exception>
+    public static async Task<IReadOnlyList<JournalSplit>> ReadSplitsAsync(
+        IObjectStore store, JournalName name, CancellationToken token)
+        => JournalHeader.Parser.ParseFrom(Blocks.Decode(await LoadStartAsync(store, name, token), name.Key)).Splits;
+
     /// <summary>Reads at least the header.</summary>
-    private async Task<byte[]> LoadStartAsync(JournalName name, CancellationToken token)
+    private static async Task<byte[]> LoadStartAsync(IObjectStore store, JournalName name, CancellationToken token)
     {
         byte[]? start = await store.GetAsync(name.Key, 0, FirstReadBytes, token);
         if (start is not null && Blocks.LengthOf(start, name.Key) is var length && length > start.Length)

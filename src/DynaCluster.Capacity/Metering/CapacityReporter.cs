@@ -106,6 +106,7 @@ internal sealed class CapacityReporter(TableMeters meters, CapacityContext conte
         CapacityRequest request = new()
         {
             Group = group,
+            RangeEpoch = context.Catalog.Current.Map?.EpochOf(group) ?? 0, // a rejection names the group's splits
             Reports = new CapacityReports { Process = context.Process, Tables = { reports } },
         };
         Outcome<CapacityResponse> answer = await context.WithDeadlineAsync<CapacityResponse>(

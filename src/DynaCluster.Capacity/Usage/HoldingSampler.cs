@@ -78,12 +78,19 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
     /// <returns>Null if a group did not answer. The next sample then covers this one's time too.</returns>
     private async Task<TableHoldings?> SampleAsync(TableDefinition table, long backupBytes, CancellationToken token)
     {
-        IEnumerable<GroupRange> groups =
-            table.Status is TableStatus.Active or TableStatus.Updating ? context.Catalog.Current.Cluster.Groups : [];
+        IEnumerable<(uint Group, ulong Epoch)> groups = table.Status is TableStatus.Active or TableStatus.Updating
+            ? context.Catalog.Current.Map!.Owners // there is a table
+            : [];
         Outcome<TableStatisticsResponse>[] answers = await Task.WhenAll(groups.Select(range => context.AskAsync(
             new TableStatisticsRequest
             {
-                Target = new Target { Group = range.Group, Table = table.Id, SchemaVersion = table.Version },
+                Target = new Target
+                {
+                    Group = range.Group,
+                    RangeEpoch = range.Epoch,
+                    Table = table.Id,
+                    SchemaVersion = table.Version,
+                },
                 AcceptsStale = true,
             },
             token)));

@@ -7,6 +7,7 @@ namespace DynaCluster.Consensus.Logs;
 
 public sealed partial class GroupLog
 {
+    private static readonly TimeSpan s_stallPause = TimeSpan.FromMilliseconds(500);
     private readonly AsyncSignal _applySignal = new();
     private readonly List<LogEntry> _stored = [];
     private readonly LogEntry[] _turn = new LogEntry[Limits.ApplyEntriesMax];
@@ -15,6 +16,9 @@ public sealed partial class GroupLog
 
     /// <summary>Record bytes of the newest entries that are held in memory.</summary>
     public long RecentBytes => Read(() => _recent.Bytes);
+
+    /// <summary>The state cannot take the next committed entry for now.</summary>
+    public bool IsStalled { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Completes when the state has applied the index.</summary>
     /// <exception cref="OperationCanceledException">The token, or this log is closed.</exception>
@@ -52,6 +56,14 @@ public sealed partial class GroupLog
                 while (TakeTurn() is var count && count > 0)
                 {
                     FailPoints.Reach(FailPoint.CommittedBeforeApplied);
+                    count = await _state.PrepareAsync(_turn.AsMemory(0, count));
+                    IsStalled = count == 0;
+                    if (IsStalled)
+                    {
+                        await Task.Delay(s_stallPause, Time);
+                        continue;
+                    }
+
                     _state.Apply(_turn.AsSpan(0, count));
                     Invariant.That(_state.FlushedIndex <= _state.AppliedIndex);
                     TruncateFlushed();

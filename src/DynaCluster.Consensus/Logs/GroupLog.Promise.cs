@@ -52,6 +52,15 @@ public sealed partial class GroupLog
         }
     }
 
+    /// <summary>The replica has never run before, so there is no earlier promise to wait out.</summary>
+    internal void NoteFirstRun()
+    {
+        lock (_gate)
+        {
+            _forgottenUntil = 0;
+        }
+    }
+
     /// <summary>Before a vote in a term. From here on no leader of an earlier one is promised anything. Whoever votes
     /// alone has nobody to keep a promise to.</summary>
     private async Task OutlastPromiseAsync(long term)

@@ -11,6 +11,7 @@ public sealed partial class GroupLog
     private readonly SortedDictionary<long, int> _held = [];
 
     private long _appendedBytes;
+    private long _heldBytesMax = Limits.GroupLogHeldBytesMax;
     private long _flushAsked; // what was applied then
     private long _floor; // every voter was known to have everything up to here
     private long _pinned;
@@ -60,6 +61,12 @@ public sealed partial class GroupLog
             if (first <= _start.Position.Index)
             {
                 return null;
+            }
+
+            if (_held.Count == 0 && !_disposed)
+            {
+                // A larger state takes longer to copy (hazard E32).
+                _heldBytesMax = Math.Max(Limits.GroupLogHeldBytesMax, _state.MeasureBytes() / 8);
             }
 
             _held[first] = _held.GetValueOrDefault(first) + 1;
@@ -145,7 +152,7 @@ public sealed partial class GroupLog
         {
             long cut = 0;
             long flushed = Math.Min(_state.FlushedIndex, _applied); // the entries of a turn are still in use
-            long unneeded = _held.Count > 0 && _appendedBytes - _truncatedBytes <= Limits.GroupLogHeldBytesMax
+            long unneeded = _held.Count > 0 && _appendedBytes - _truncatedBytes <= _heldBytesMax
                 ? Math.Min(flushed, _held.First().Key - 1)
                 : flushed;
             long common = Members.Voters.Count == 1 ? long.MaxValue

@@ -30,7 +30,7 @@ internal sealed class CopyComparison(JobContext context, ClusterArchive archive,
         try
         {
             Job earlier = new(job) { Source = new JobSource { Timeline = TimelineOf(job), AllowsInexact = true } };
-            TableAsOf archived = await sources.OpenAsync(earlier, part.Group, token);
+            HashRangeAsOf archived = await sources.OpenAsync(earlier, part.LowHash, part.HighHash, token);
             return await context.PaceAsync(live.ReadAsync(default, token), token).SequenceEqualAsync(
                 archived.ReadAsync(default, token),
                 EqualityComparer<ArchiveRecord>.Create(static (x, y) => x.New.Span.SequenceEqual(y.New.Span)),

@@ -6,6 +6,9 @@ using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Journals;
 using DynaCluster.Jobs.Running;
 using DynaCluster.Jobs.Timelines;
+using DynaCluster.Model.Errors;
+using DynaCluster.Model.Topology;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using Google.Protobuf;
 
@@ -33,7 +36,7 @@ internal sealed class CopyHandler(
         using DataFileWriter files = NewWriter(job, $"{part.Group}-data");
         IAsyncEnumerable<ArchiveRecord> items = job.Source is null
             ? ReadLiveAsync(job, part, range, token)
-            : (await sources.OpenAsync(job, part.Group, token)).ReadAsync(part.LastKey.Memory, token);
+            : (await sources.OpenAsync(job, part.LowHash, part.HighHash, token)).ReadAsync(part.LastKey.Memory, token);
         await foreach (ArchiveRecord item in context.PaceAsync(items, token))
         {
             files.Add(item);
@@ -52,8 +55,7 @@ internal sealed class CopyHandler(
         await files.FlushAsync(range.Files, token);
         if (job.Source is null)
         {
-            await journals.FlushAsync(part.Group, job.Time, range.EndIndex, token);
-            await journals.WaitForChainAsync(CopyComparison.TimelineOf(job), range, job.Time, token);
+            await journals.FlushAsync(CopyComparison.TimelineOf(job), range, job.Time, isNewCopy: true, token);
         }
 
         if (job is { Source: null, Backup: not null })
@@ -98,24 +100,53 @@ internal sealed class CopyHandler(
     private async IAsyncEnumerable<ArchiveRecord> ReadLiveAsync(
         Job job, JobPart part, ArchiveRange range, [EnumeratorCancellation] CancellationToken token)
     {
-        for (ByteString? after = part.LastKey; after is not null;)
+        (ByteString after, ulong from) = (part.LastKey, part.LowHash);
+        while (true)
         {
+            // The group may split during the copy, so the next page comes from the owner of the next hash (hazard E45).
+            CatalogSnapshot catalog = context.Catalog.Current;
+            PartitionMap map = catalog.Map!; // the catalog has a job
+            (uint group, ulong low, ulong high) = map.At(map.PositionOf(from));
+            if (low < part.LowHash || high > part.HighHash)
+            {
+                throw new ApiException(ApiErrors.RangeChanged); // the job began with a newer map than this node has
+            }
+
             ItemPageRequest request = new()
             {
-                Group = part.Group,
+                Group = group,
+                RangeEpoch = map.EpochOf(group),
                 Table = job.Table.Id,
                 AfterKey = after,
                 MarkerIndex = part.StartIndex,
             };
             ItemPageResponse page = await context.AskAsync(request, token);
-            range.EndIndex = Math.Max(range.EndIndex, page.AppliedIndex);
+            NoteRead(range, catalog.Cluster, group, page.AppliedIndex);
             for (int at = 0; at < page.Keys.Count; at++)
             {
                 yield return new ArchiveRecord(page.Keys[at].Memory, page.Items[at].Memory);
             }
 
-            after = page.Keys.LastOrDefault();
+            if (page.Keys.Count == 0 && high >= part.HighHash)
+            {
+                yield break;
+            }
+
+            (after, from) = page.Keys is [.., var last] ? (last, from) : (after, high + 1);
         }
+    }
+
+    /// <summary>A page of a child also shows everything that its ancestors did before their splits.</summary>
+    private static void NoteRead(ArchiveRange range, ClusterDefinition cluster, uint group, long index)
+    {
+        while (group != range.Group)
+        {
+            range.ChildEndIndexes[group] = Math.Max(range.ChildEndIndexes.GetValueOrDefault(group), index);
+            GroupSplit origin = cluster.Splits.Single(split => split.Child == group);
+            (group, index) = (origin.Parent, origin.Index);
+        }
+
+        range.EndIndex = Math.Max(range.EndIndex, index);
     }
 
     private async Task CorrectAsync(PartRun run, ArchiveRange range, CancellationToken token)

@@ -31,7 +31,7 @@ internal sealed class RestoreHandler(JobContext context, ArchiveSources sources)
 
     public override async Task RunPartAsync(PartRun run, CancellationToken token)
     {
-        TableAsOf source = await sources.OpenAsync(run.Job, run.Part.Group, token);
+        HashRangeAsOf source = await sources.OpenAsync(run.Job, run.Part.LowHash, run.Part.HighHash, token);
         if (run.Job.Phase == JobPhase.Checking)
         {
             await source.CheckAsync(token);
@@ -60,7 +60,7 @@ internal sealed class RestoreHandler(JobContext context, ArchiveSources sources)
                 is >= 0 and <= Limits.TtlAgeMaxSeconds;
     }
 
-    private async Task LoadAsync(PartRun run, TableAsOf source, Queue<Task> sent, CancellationToken token)
+    private async Task LoadAsync(PartRun run, HashRangeAsOf source, Queue<Task> sent, CancellationToken token)
     {
         TableDefinition table = context.Catalog.Current.Find(run.Job.Restore.Target)?.Definition
             ?? throw new JobFailedException("", "The new table was deleted.");

@@ -10,7 +10,7 @@ internal sealed class VerifyHandler(JobContext context, ArchiveSources sources) 
 {
     public override async Task RunPartAsync(PartRun run, CancellationToken token)
     {
-        TableAsOf source = await sources.OpenAsync(run.Job, run.Part.Group, token);
+        HashRangeAsOf source = await sources.OpenAsync(run.Job, run.Part.LowHash, run.Part.HighHash, token);
         await foreach (ArchiveRecord item in context.PaceAsync(source.ReadAsync(run.Part.LastKey.Memory, token), token))
         {
             run.Count(item);

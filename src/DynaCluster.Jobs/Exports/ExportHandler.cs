@@ -20,7 +20,7 @@ internal sealed class ExportHandler(
         await WriteAsync(job, async writer =>
         {
             await writer.StartAsync(token);
-            TableAsOf source = await sources.OpenAsync(job, part.Group, token);
+            HashRangeAsOf source = await sources.OpenAsync(job, part.LowHash, part.HighHash, token);
             IAsyncEnumerable<ArchiveRecord> records = job.Export.FromMs == 0
                 ? source.ReadAsync(part.LastKey.Memory, token)
                 : source.ReadChangesAsync(HybridTime.Of(job.Export.FromMs), part.LastKey.Memory, token);

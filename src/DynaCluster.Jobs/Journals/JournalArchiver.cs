@@ -33,29 +33,39 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
            where catalog.Recovery.ArchiveId != 0 && context.Leads(range.Group)
            select new JobTask($"journal of group {range.Group}", context.Node, token => RunAsync(range.Group, token));
 
-    /// <summary>Completes when the archived journal is resolved past a time and includes a log index.</summary>
-    /// <returns>False if it already was.</returns>
-    public async Task<bool> FlushAsync(uint group, ulong time, long index, CancellationToken token)
+    /// <summary>Completes when the archive leads from a copy's range to a time, also through later splits.</summary>
+    /// <param name="isNewCopy">Waits for the listing even if nothing had to be written.</param>
+    /// <inheritdoc cref="WaitForChainAsync" path="/exception"/>
+    public async Task FlushAsync(
+        string timeline, ArchiveRange range, ulong time, bool isNewCopy, CancellationToken token)
     {
-        bool Suffices(JournalMarker marker) => marker.Resolved >= time && marker.Index > index;
-        for (bool wasBehind = false; ; wasBehind = true)
+        bool Suffices(JournalMarker marker) => marker.Resolved >= time && marker.Index > range.EndIndex;
+        bool wasBehind = false;
+        JournalResponse status;
+        while ((status = await context.AskAsync(new JournalRequest { Group = range.Group }, token)).State is null
+            || !Suffices(status.State.Archived))
         {
-            JournalResponse status = await context.AskAsync(new JournalRequest { Group = group }, token);
-            if (status.State is { } state && Suffices(state.Archived))
-            {
-                return wasBehind;
-            }
-
+            wasBehind = true;
             await (status.State?.Pending.Any(Suffices) == true
-                ? ArchiveNextAsync(group, status, token)
-                : ResolveAsync(group, time, token));
+                ? ArchiveNextAsync(range.Group, status, token)
+                : ResolveAsync(range.Group, rangeEpoch: 0, time, token));
+        }
+
+        if (wasBehind || isNewCopy)
+        {
+            await WaitForChainAsync(timeline, range, time, token);
+        }
+
+        foreach (ArchiveRange child in JournalChain.ChildrenOf(range, status.State.Splits, time))
+        {
+            await FlushAsync(timeline, child, time, isNewCopy, token);
         }
     }
 
     /// <summary>Completes when the archive lists the files that lead from a copy to a time. A listing may lack a file
     /// that was just written.</summary>
     /// <exception cref="ArchiveDamagedException">A file stays missing.</exception>
-    public async Task WaitForChainAsync(string timeline, ArchiveRange range, ulong time, CancellationToken token)
+    private async Task WaitForChainAsync(string timeline, ArchiveRange range, ulong time, CancellationToken token)
     {
         string directory = JournalName.DirectoryOf(timeline, range.Group);
         for (int attempt = 1; ; attempt++)
@@ -74,9 +84,9 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
 
     /// <summary>Writes markers until one is resolved past a time. A prepared transaction delays that until it ends.
     /// </summary>
-    public async Task ResolveAsync(uint group, ulong time, CancellationToken token)
+    public async Task ResolveAsync(uint group, ulong rangeEpoch, ulong time, CancellationToken token)
     {
-        JournalRequest mark = new() { Group = group, Mark = new JournalMark() };
+        JournalRequest mark = new() { Group = group, RangeEpoch = rangeEpoch, Mark = new JournalMark() };
         TimeSpan pause = context.Settings.Tick / 64;
         while ((await context.AskAsync(mark, token)).Marker.Resolved < time)
         {
@@ -121,7 +131,8 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
     private async Task ArchiveNextAsync(uint group, JournalResponse status, CancellationToken token)
     {
         (JournalMarker from, JournalMarker to) = (status.State.Archived, status.State.Pending[0]);
-        (ulong low, ulong high) = context.Catalog.Current.Map!.Find(group)!.Value; // the group has responded
+        (ulong low, ulong high) = context.Catalog.Current.Map?.Find(group)
+            ?? throw new ApiException(ApiErrors.RangeChanged);
         JournalHeader header = new()
         {
             Group = group,
@@ -131,6 +142,7 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
             To = to,
             Ended = { status.Recordings.Where(one => one.EndIndex != 0 && one.EndIndex < to.Index) },
             Inexact = { status.State.Inexact },
+            Splits = { status.State.Splits.Where(split => split.Index < to.Index) },
         };
         string directory = JournalName.DirectoryOf(await guard.ConfirmAsync(token), group);
         using JournalFileWriter writer = new(

@@ -46,6 +46,14 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
                 || copies.Exists(copy => copy.Table.Id == table.Id && copy.Time <= window.Since));
         needed.AddRange(
             copies.SelectMany(static copy => copy.Ranges).Select(static range => (range.Group, range.StartIndex)));
+        foreach (GroupSplit split in catalog.Cluster.Splits)
+        {
+            if (needed.Exists(one => one.Group == split.Parent && one.Index <= split.Index))
+            {
+                needed.Add((split.Child, split.Index));
+            }
+        }
+
         foreach (uint group in areWindowsKnown ? catalog.Cluster.Groups.Select(static range => range.Group) : [])
         {
             long first = needed.Where(one => one.Group == group).Select(static one => one.Index)

@@ -33,9 +33,11 @@ internal sealed class RecoveryScheduler(JobContext context)
     {
         while (true)
         {
-            JournalResponse[] all = await Task.WhenAll(context.Catalog.Current.Cluster.Groups.Select(
-                range => context.AskAsync(new JournalRequest { Group = range.Group }, token)));
-            _journals = [.. all.Select(static response => response.State).OfType<JournalState>()];
+            (uint, JournalResponse Response)[] all = await context.WithDeadlineAsync(
+                async deadline => await context.Partitions.AskAllAsync(
+                    static (group, epoch) => new JournalRequest { Group = group, RangeEpoch = epoch }, deadline),
+                token);
+            _journals = [.. all.Select(static one => one.Response.State).OfType<JournalState>()];
             await context.DelayAsync(StatusPollTicks * context.Settings.Tick, token);
         }
     }

@@ -30,25 +30,27 @@ internal sealed class ArchiveSources(JobContext context, ClusterArchive archive,
             token);
     }
 
-    /// <summary>Opens the hash range of a source group. For a point in time of this cluster, it first brings the
-    /// group's journal up to that time.</summary>
+    /// <summary>Opens a range of hashes. For a point in time of this cluster, it first brings the journals up to that
+    /// time.</summary>
     /// <inheritdoc cref="FindAsync" path="/exception"/>
-    public async Task<TableAsOf> OpenAsync(Job job, uint group, CancellationToken token)
+    public async Task<HashRangeAsOf> OpenAsync(Job job, ulong low, ulong high, CancellationToken token)
     {
         (string directory, ArchiveManifest manifest) = await FindAsync(job, token);
-        ArchiveRange range = manifest.Ranges.Single(range => range.Group == group);
         JobSource source = job.Source;
-        if (source is { Timeline.Length: > 0, IsLost: false }
-            && await journals.FlushAsync(group, job.Time, range.EndIndex, token))
+        PointInTime? point = source.Timeline.Length == 0
+            ? null
+            : new PointInTime(source.Timeline, manifest.Table, job.Time, source.AllowsInexact);
+        List<TableAsOf> parts = [];
+        foreach (ArchiveRange range in manifest.Ranges.Where(one => one.LowHash <= high && one.HighHash >= low))
         {
-            await journals.WaitForChainAsync(source.Timeline, range, job.Time, token);
+            if (point is not null && !source.IsLost)
+            {
+                await journals.FlushAsync(source.Timeline, range, job.Time, isNewCopy: false, token);
+            }
+
+            parts.Add(new TableAsOf(archive, context.SortSpace, directory, range) { Point = point });
         }
 
-        return new TableAsOf(archive, context.SortSpace, directory, range)
-        {
-            Point = source.Timeline.Length == 0
-                ? null
-                : new PointInTime(source.Timeline, manifest.Table, job.Time, source.AllowsInexact),
-        };
+        return new HashRangeAsOf(parts, low, high);
     }
 }

@@ -55,12 +55,12 @@ internal sealed class PartRun(JobContext context, Job job, JobPart part)
     }
 
     /// <summary>Checks that a backup gave as many items as its manifest counts.</summary>
-    public void CheckCount(TableAsOf source)
+    public void CheckCount(HashRangeAsOf source)
     {
-        if (source.Point is null && part.Items != source.Range.Items)
+        if (source.ExpectedItems is { } expected && part.Items != expected)
         {
             throw new ArchiveDamagedException(
-                $"The manifest in {job.Source.Directory} counts {source.Range.Items} items for group {part.Group}, "
+                $"The manifest in {job.Source.Directory} counts {expected} items for group {part.Group}, "
                 + $"but its files contain {part.Items}. Use another backup.");
         }
     }

@@ -8,15 +8,16 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Jobs.Running;
 
-/// <summary>The STARTING phase of a job: fixes its time and assigns its parts. Only a job that reads a lost cluster
-/// needs the archive for this, so neither CreateBackup nor DeleteTable waits for the archive.</summary>
+/// <summary>The STARTING phase of a job: fixes its time and assigns its parts. Only a job that reads a backup
+/// or a lost cluster may need the archive for this, so neither CreateBackup nor DeleteTable waits for it.</summary>
 internal sealed class JobStarter(JobContext context, JournalArchiver journals, ArchiveSources sources)
 {
     /// <returns>The job with its time and parts.</returns>
     public async Task<Job> StartAsync(Job job, CancellationToken token)
     {
         Job next = job.Clone();
-        if (job.Source is { IsLost: true })
+        if (job.Source is { IsLost: true }
+            || (job.Source is { Timeline.Length: 0 } && context.Catalog.Current.Cluster.Splits.Count > 0))
         {
             ArchiveManifest manifest = (await sources.FindAsync(job, token)).Manifest;
             next.Parts.Add(manifest.Ranges.Select(static range
@@ -30,8 +31,8 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
                 => new JobPart { Group = range.Group, LowHash = range.Low, HighHash = range.High }));
             await (job.Source switch
             {
-                null => StartLiveAsync(next, token),
-                { Timeline.Length: > 0 } => StartPointInTimeAsync(next, token),
+                null => StartLiveAsync(next, map, token),
+                { Timeline.Length: > 0 } => StartPointInTimeAsync(next, map, token),
                 _ => Task.CompletedTask,
             });
         }
@@ -40,9 +41,9 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
         return next;
     }
 
-    private async Task StartLiveAsync(Job job, CancellationToken token)
+    private async Task StartLiveAsync(Job job, PartitionMap map, CancellationToken token)
     {
-        JournalResponse[] first = await FixTimeAsync(job, token);
+        JournalResponse[] first = await FixTimeAsync(job, map, token);
         foreach ((JobPart part, JournalResponse response) in job.Parts.Zip(first))
         {
             part.StartIndex = response.Marker.Index;
@@ -53,7 +54,7 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
         job.ExpectedBytes = await EstimateAsync(job, token);
     }
 
-    private async Task StartPointInTimeAsync(Job job, CancellationToken token)
+    private async Task StartPointInTimeAsync(Job job, PartitionMap map, CancellationToken token)
     {
         if (job.Backup is not null
             && context.Catalog.Current.Find(job.Table.Id)?.Definition.RecoveryWindow is { CopiedAtMs: 0 })
@@ -69,8 +70,8 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
         if (job.Backup is not null)
         {
             // The table is dropped when this phase ends. A transaction that is settled after the drop writes nothing.
-            await FixTimeAsync(job, token);
-            await Task.WhenAll(job.Parts.Select(part => journals.ResolveAsync(part.Group, job.Time, token)));
+            await FixTimeAsync(job, map, token);
+            await Task.WhenAll(map.Owners.Select(one => journals.ResolveAsync(one.Group, one.Epoch, job.Time, token)));
         }
         else if (job.Source.IsLatest)
         {
@@ -81,10 +82,10 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
     /// <summary>The job's time is above every change that was acknowledged before. The second round of markers moves
     /// every group's clock past it, so that no later write can count as earlier.</summary>
     /// <returns>The responses of the first round.</returns>
-    private async Task<JournalResponse[]> FixTimeAsync(Job job, CancellationToken token)
+    private async Task<JournalResponse[]> FixTimeAsync(Job job, PartitionMap map, CancellationToken token)
     {
-        Task<JournalResponse[]> MarkAsync(JournalMark mark) => Task.WhenAll(job.Parts.Select(
-            part => context.AskAsync(new JournalRequest { Group = part.Group, Mark = mark }, token)));
+        Task<JournalResponse[]> MarkAsync(JournalMark mark) => Task.WhenAll(map.Owners.Select(one
+            => context.AskAsync(new JournalRequest { Group = one.Group, RangeEpoch = one.Epoch, Mark = mark }, token)));
 
         JournalResponse[] first = await MarkAsync(new JournalMark { Table = job.Table });
         job.Time = first.Max(static response => response.Marker.Time);

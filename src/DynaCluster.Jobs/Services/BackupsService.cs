@@ -168,8 +168,8 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                 int bytes = Limits.ArchivePageBytes;
                 foreach (ArchiveRange range in manifest.Ranges)
                 {
-                    await foreach (ArchiveRecord item in (await sources.OpenAsync(job, range.Group, token))
-                        .ReadAsync(default, token))
+                    await foreach (ArchiveRecord item in
+                        (await sources.OpenAsync(job, range.LowHash, range.HighHash, token)).ReadAsync(default, token))
                     {
                         if (bytes >= Limits.ArchivePageBytes)
                         {

@@ -190,21 +190,44 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
         ulong latest = ulong.MaxValue;
         foreach (ArchiveRange range in (await BaseCopies.FindAsync(archive, point, [], token)).Manifest.Ranges)
         {
-            string directory = JournalName.DirectoryOf(timeline, range.Group);
-            if (!_resolved.TryGetValue(directory, out ulong resolved))
-            {
-                JournalName[] files = await JournalName.ListAsync(archive, directory, token);
-                resolved = _resolved[directory] = files.Length > 0
-                    ? files.Max(static file => file.To.Resolved)
-                    : throw ArchiveDamagedException.Missing(directory + "/*");
-            }
-
-            latest = Math.Min(latest, resolved);
+            latest = Math.Min(latest, await FindResolvedAsync(timeline, range.Group, token)
+                ?? throw ArchiveDamagedException.Missing(JournalName.DirectoryOf(timeline, range.Group) + "/*"));
         }
 
         lost.EarliestMs = HybridTime.CeilingMilliseconds(window.Since);
         lost.LatestMs = Math.Max(lost.EarliestMs, HybridTime.Milliseconds(latest));
         return lost;
+    }
+
+    /// <returns>The time that the journals of a group and its descendants reach; null if it has no file.</returns>
+    private async Task<ulong?> FindResolvedAsync(string timeline, uint group, CancellationToken token)
+    {
+        string directory = JournalName.DirectoryOf(timeline, group);
+        if (_resolved.TryGetValue(directory, out ulong resolved))
+        {
+            return resolved;
+        }
+
+        JournalName[] files = await JournalName.ListAsync(archive, directory, token);
+        if (files.MaxBy(static file => file.To.Resolved) is not { } last)
+        {
+            return null;
+        }
+
+        resolved = last.To.Resolved;
+        try
+        {
+            foreach (JournalSplit split in await JournalReader.ReadSplitsAsync(archive, last, token))
+            {
+                resolved = Math.Min(resolved, await FindResolvedAsync(timeline, split.Child, token) ?? split.Resolved);
+            }
+        }
+        catch (ArchiveDamagedException)
+        {
+            // Earlier times can still be restored. A restore that needs this file names it.
+        }
+
+        return _resolved[directory] = resolved;
     }
 
     /// <summary>Reads the newest catalog file that is intact.</summary>

@@ -31,6 +31,15 @@ public sealed class PartitionMap
 
     public int Count => _groups.Length;
 
+    /// <summary>The groups in ring order, with the epochs of their ranges.</summary>
+    public IEnumerable<(uint Group, ulong Epoch)> Owners => _groups.Zip(_epochs);
+
+    public (uint Group, ulong Epoch) OwnerOf(ulong hash)
+    {
+        int at = PositionOf(hash);
+        return (_groups[at], _epochs[at]);
+    }
+
     public uint GroupOf(ulong hash)
     {
         int at = Array.BinarySearch(_lows, hash);

@@ -18,10 +18,6 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
 {
     private const int UtcOffsetMinutesMax = 14 * 60;
 
-    /// <summary>A node is often removed just after it died, and then another one has to lead the catalog first.
-    /// </summary>
-    private static readonly TimeSpan s_electionWait = TimeSpan.FromSeconds(5);
-
     private readonly TransactionAdmin _transactions = new(parts.View, parts.Cluster, parts.Events);
     private readonly ClusterSurvey _survey = new(parts.Identity, parts.View, parts.Clients, parts.Heard);
 
@@ -63,14 +59,7 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
         {
             RemoveNode = new RemoveNodeChange { Node = request.Node, Force = request.Force },
         };
-        long begun = parts.Time.GetTimestamp();
-        CatalogResponse response = await parts.Cluster.AskAsync(change, context.CancellationToken);
-        while (response.NotApplied && parts.Time.GetElapsedTime(begun) < s_electionWait)
-        {
-            await Task.Delay(Limits.JoinPause, parts.Time, context.CancellationToken);
-            response = await parts.Cluster.AskAsync(change, context.CancellationToken);
-        }
-
+        CatalogResponse response = await parts.ChangeCatalogAsync(change, context.CancellationToken);
         return response.ErrorType.Length > 0
             ? new RemoveNodeResponse { Refusal = response.ErrorMessage }
             : new RemoveNodeResponse { Node = response.Node };
@@ -101,6 +90,13 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
     public override Task<RotateDataKeysResponse> RotateDataKeys(
         RotateDataKeysRequest request, ServerCallContext context)
         => new EncryptionAdmin(parts).RotateAsync(context.FindOrigin(), context.CancellationToken);
+
+    public override Task<TaskResponse> BeginTask(BeginTaskRequest request, ServerCallContext context)
+        => new TaskAdmin(parts, context.FindOrigin()).BeginAsync(request, context.CancellationToken);
+
+    public override Task<TaskResponse> CancelTask(CancelTaskRequest request, ServerCallContext context)
+        => new TaskAdmin(parts, context.FindOrigin())
+            .ChangeAsync(new TopologyChange { Cancel = request.Id }, context.CancellationToken);
 
     private static string NoGroup(uint group) => $"there is no group {group}";
 
@@ -136,6 +132,8 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
                 return string.Create(
                     CultureInfo.InvariantCulture,
                     $"node {request.Node} cannot lead: its clock is off by {off.ClockAheadUs / 1e6:F3} s");
+            case var node when node.Definition.DeclinesLeadership(parts.Time.GetUtcNow()):
+                return $"node {request.Node} cannot lead: it is being drained, or has only just returned";
             case { DiskGivesWay: true }:
                 return $"node {request.Node} cannot lead: its disk is nearly full";
         }
@@ -174,4 +172,18 @@ internal sealed record AdminServiceParts(
     public required LastHeard Heard { get; init; }
 
     public required ILogger Events { get; init; }
+
+    /// <summary>Operators often act just after a node has died, so this waits a few seconds for an election.</summary>
+    public async Task<CatalogResponse> ChangeCatalogAsync(CatalogRequest change, CancellationToken token)
+    {
+        long begun = Time.GetTimestamp();
+        CatalogResponse response = await Cluster.AskAsync(change, token);
+        while (response.NotApplied && Time.GetElapsedTime(begun) < TimeSpan.FromSeconds(5))
+        {
+            await Task.Delay(Limits.JoinPause, Time, token);
+            response = await Cluster.AskAsync(change, token);
+        }
+
+        return response;
+    }
 }

@@ -156,7 +156,7 @@ public sealed class ClusterEntry(
             : response.Node is null ? null
             : new NodeIdentity(
                 new Guid(response.ClusterId.Span, bigEndian: true), response.Node.Id, incarnation,
-                response.Catalog.Cluster.Groups.Count);
+                response.Catalog.Cluster.FoundingGroups());
     }
 }
 

@@ -43,6 +43,7 @@ public sealed class ClusterNode : IAsyncDisposable
     private readonly FitnessMonitor _fitness;
     private readonly ReadinessMonitor _readiness;
     private readonly LastHeard _heard;
+    private readonly NodeMeter _meter;
     private HeldPort? _held;
     private NodePort? _port;
     private ClusterPartitions? _cluster;
@@ -63,6 +64,7 @@ public sealed class ClusterNode : IAsyncDisposable
         _links = new NodeLinks(
             Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls);
         _disk = DiskNode.Open(settings, DiskParts(), logging, fatal);
+        _meter = new NodeMeter(_disk, settings, _heard);
         _directory = new NodeDirectory(Identity.Node, _disk.Links.Directory, _links);
         _replicas = new PlacementFollower(
             _catalog, _directory, new ReplicaReconciler(Identity, Host, _events), settings.Time, Fail);
@@ -76,7 +78,12 @@ public sealed class ClusterNode : IAsyncDisposable
             _events,
             Fail);
         _placement = new PlacementDriver(
-            new PlacementParts(Identity, _clients, () => Host.LeadsCatalog, Fail),
+            new PlacementParts(Identity, _clients, () => Host.LeadsCatalog, Fail)
+            {
+                Settings = settings.Elasticity,
+                OwnStatus = ReportStatus,
+                To = ChannelTo,
+            },
             _catalog, Partitions, settings.Time, _events);
         _announcer = new NodeAnnouncer(_definition, Partitions, Refuse, settings.Time, _events)
         {
@@ -342,6 +349,7 @@ public sealed class ClusterNode : IAsyncDisposable
         Voters = shelf => new CatalogVoterPlan(_catalog, shelf),
         ReachCluster = own => _cluster = new ClusterPartitions(() => Table, _links, own)
         {
+            Learn = _catalog.Learn,
             Heard = group => _disk?.Host.LeaderOf(group) ?? 0, // null only while composing
         },
         AskNodesAsync = AskNodesAsync,
@@ -358,6 +366,9 @@ public sealed class ClusterNode : IAsyncDisposable
             .Select(static peer => Instruments.Of(peer.IsSilent, peer.Address)));
         meter.Observe(MetricList.Leading, () => _catalog.Current.Placements.Keys
             .Select(group => Instruments.Of(Host.Leads(group), group)));
+        meter.Observe(MetricList.ClusterTasks, () => ((bool[])[false, true]).Select(waits => Instruments.Of(
+            TaskDriver.Running(_catalog.Current).Count(task => task.Note.Length > 0 == waits),
+            waits ? "waiting" : "running")));
         meter.Observe(MetricList.ReplicaBehind, () => _readiness.Look()
             .Select(static replica => Instruments.Of(replica.IsBehind, replica.Group)));
     }
@@ -380,6 +391,14 @@ public sealed class ClusterNode : IAsyncDisposable
         }
     }
 
+    private NodeStatus ReportStatus()
+    {
+        NodeStatus status =
+            NodeStatuses.Of(Identity, Host, _fitness, _readiness, _settings.Time.GetElapsedTime(_begun));
+        status.DaxAddress = Dax.OwnAddress;
+        return _meter.Complete(status);
+    }
+
     private ClusterServiceParts ServiceParts() => new(Identity, _catalog, Partitions)
     {
         HasCatalog = () => Host.HasCatalog,
@@ -389,10 +408,7 @@ public sealed class ClusterNode : IAsyncDisposable
         Unreached = () => _links.Lost,
         Time = _settings.Time,
         Clients = _clients,
-        Status = () => new(NodeStatuses.Of(Identity, Host, _fitness, _readiness, _settings.Time.GetElapsedTime(_begun)))
-        {
-            DaxAddress = Dax.OwnAddress,
-        },
+        Status = ReportStatus,
         History = History,
         Encryption = Encryption.Survey,
         TransferAsync = Host.TransferLeadershipAsync,
@@ -412,6 +428,7 @@ public sealed class ClusterNode : IAsyncDisposable
                     AppliedIndex = digest.AppliedIndex,
                     Digest = digest.Digest,
                     Entries = digest.Entries,
+                    RangeProblem = digest.RangeProblem,
                 }
                 : new DigestResponse { Refusal = "this node has no open replica of the group" };
         }

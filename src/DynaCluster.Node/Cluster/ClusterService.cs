@@ -63,7 +63,7 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
             {
                 ClusterId = OwnCluster,
                 Node = response.Node,
-                Catalog = CatalogCopies.Of(parts.View.Current, null),
+                Catalog = CatalogCopies.Of(parts.View.Stored, null),
             };
     }
 
@@ -104,7 +104,7 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
             while (parts.HasCatalog())
             {
                 Task replaced = parts.View.Replaced;
-                CatalogSnapshot now = parts.View.Current;
+                CatalogSnapshot now = parts.View.Stored;
                 if (now.Map is not null && !ReferenceEquals(now, sent))
                 {
                     await copies.WriteAsync(CatalogCopies.Of(now, sent, request.AcceptsKeptStreams), ending.Token);

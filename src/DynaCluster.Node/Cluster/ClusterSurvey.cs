@@ -1,4 +1,5 @@
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Cluster;
@@ -27,6 +28,7 @@ internal sealed class ClusterSurvey(
                 Definition = node,
                 Alive = said is not null,
                 Silence = silence,
+                Load = said?.Load,
                 UptimeMs = said?.UptimeMs ?? 0,
                 CatalogRevision = said?.CatalogRevision ?? 0,
                 ClockAheadUs = said?.ClockAheadUs ?? 0,
@@ -52,6 +54,12 @@ internal sealed class ClusterSurvey(
         };
         status.Groups.Add(catalog.Placements.Values.OrderBy(placement => placement.Group)
             .Select(placement => ReportOf(placement, catalog.Cluster, answers)));
+        ClusterLoad load = new(catalog, answers);
+        status.Tasks.Add(
+            from task in catalog.Cluster.Tasks
+            let left = task.State == ClusterTaskState.Running ? load.GroupsOn(task.Node).ToArray() : []
+            let bytes = left.Sum(one => load.BytesOf(one.Group))
+            select new TaskReport { Task = task, ReplicasLeft = (uint)left.Length, BytesLeft = bytes });
         status.Indexes.Add(catalog.Tables.SelectMany(static table => table.Definition.GlobalIndexes
             .Where(static index => index.Status != IndexStatus.Active)
             .Select(index => new IndexReport

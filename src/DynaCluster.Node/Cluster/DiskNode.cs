@@ -59,7 +59,10 @@ public sealed class DiskNode : IAsyncDisposable
             Path.Combine(folder, "raftlog"), sync: true, shares.LogSegmentBytes, settings.Keys);
         var log = new NodeLog(_store, fatal) { Time = settings.Time, DiskReads = _reads };
         _logThread = new NodeLogThread(log);
-        var replicas = new ReplicaFolders(Path.Combine(folder, "groups"), log, _resources, settings.Time);
+        var replicas = new ReplicaFolders(Path.Combine(folder, "groups"), log, _resources, settings.Time)
+        {
+            Installing = group => (group > _identity.DataGroups ? settings.TakingSplitGroup : null)?.Invoke(),
+        };
         Links = new PeerLinks(
             cluster, _identity.Node, settings.Time, logging.CreateLogger<PeerLinks>(), settings.Certificates);
         Transfers = new TransferThrottle(Limits.SnapshotBytesPerSecond, settings.Time);
@@ -73,12 +76,12 @@ public sealed class DiskNode : IAsyncDisposable
         Encryption = new DiskEncryption(settings, log, _store, new StoreRebuilder(replicas, settings.Keys, Transfers)
         {
             IsTurn = () => parts.Catalog.Current.MayRebuild(_identity.Node),
-            RoomBytes = () => IsNearlyFull ? -1 : _reserve.FreeBytes - _reserve.ReserveBytes,
+            RoomBytes = () => RoomBytes,
         });
         try
         {
             _host = new NodeHost(
-                HostSettings(settings, parts),
+                HostSettings(settings, parts, replicas),
                 HostParts(settings, parts, (replicas, raft, shares), logging, fatal));
             Observe(_host.Metrics.Meter, log, settings.IsStorage);
             _host.Metrics.ObserveLinks(Links.Counters);
@@ -96,6 +99,9 @@ public sealed class DiskNode : IAsyncDisposable
 
     /// <summary>Free space is at most twice the reserve, so backups must stop taking more of it.</summary>
     public bool IsLow => IsNearlyFull || _reserve.FreeBytes <= 2 * _reserve.ReserveBytes;
+
+    /// <summary>The free space above the reserve; negative if there is none.</summary>
+    public long RoomBytes => IsNearlyFull ? -1 : _reserve.FreeBytes - _reserve.ReserveBytes;
 
     /// <summary>The fair queue in which long pages are read and encoded.</summary>
     public ReadScheduler LargeReads { get; }
@@ -155,6 +161,7 @@ public sealed class DiskNode : IAsyncDisposable
             OpenLog = (replica, founding, state) => new RaftGroup(
                 own.Raft, replica, founding ?? new Membership(), state, own.Replicas.Current(replica.Group)),
             Supply = _supply,
+            CreateChildAsync = own.Replicas.CreateChildAsync,
             Rebuilder = Encryption.Rebuilder,
             Voters = parts.Voters(Snapshots),
             ReachCluster = parts.ReachCluster,
@@ -172,7 +179,7 @@ public sealed class DiskNode : IAsyncDisposable
             IsDiskLow = members => IsLow || parts.IsOtherDiskLow(members),
         };
 
-    private NodeSettings HostSettings(DiskNodeSettings settings, DiskNodeParts parts) => new()
+    private NodeSettings HostSettings(DiskNodeSettings settings, DiskNodeParts parts, ReplicaFolders folders) => new()
     {
         ClusterId = _identity.Cluster,
         Region = settings.Region,
@@ -181,8 +188,8 @@ public sealed class DiskNode : IAsyncDisposable
         RequiresCredentials = settings.RequiresCredentials,
         Throughput = settings.Throughput,
         First = _identity.Node == FounderId ? parts.Definition : null,
-        Replicas = [.. Enumerable.Range(0, _identity.DataGroups + 1)
-            .Select(group => FindReplica((uint)group)).OfType<ReplicaPlacement>()],
+        Replicas = [.. Enumerable.Range(0, _identity.DataGroups + 1).Select(static group => (uint)group)
+            .Union(folders.Groups).Select(group => FindReplica(group, folders)).OfType<ReplicaPlacement>()],
     };
 
     private void Observe(Meter meter, NodeLog log, bool isStorage)
@@ -231,11 +238,17 @@ public sealed class DiskNode : IAsyncDisposable
     /// <summary>What the node has of a group when it starts: what its log knows; else, on the node that made the
     /// cluster, a first replica, unless that was taken away. The catalog's counter of replica ids begins behind
     /// those.</summary>
-    private ReplicaPlacement? FindReplica(uint group)
+    private ReplicaPlacement? FindReplica(uint group, ReplicaFolders folders)
     {
         if (GroupLog.FindIdentity(_store, group) is { } known)
         {
             return new ReplicaPlacement(known);
+        }
+
+        if (group > _identity.DataGroups)
+        {
+            folders.Sweep(group); // the links of an interrupted split
+            return null;
         }
 
         ulong first = group + 1UL;

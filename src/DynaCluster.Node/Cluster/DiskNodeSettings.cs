@@ -2,6 +2,7 @@ using System.Net;
 using DynaCluster.Model;
 using DynaCluster.Model.Encryption;
 using DynaCluster.Node.Groups;
+using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol.Channels;
 using DynaCluster.Protocol.Security;
 
@@ -53,6 +54,14 @@ public sealed record DiskNodeSettings
 
     /// <summary>Called when it is known who the node is, before anything in its folder is made.</summary>
     public Action<NodeIdentity> Identified { get; init; } = static _ => { };
+
+    /// <summary>Called before the node takes a group that an earlier version would ignore (hazard E22).</summary>
+    public Action? TakingSplitGroup { get; init; }
+
+    public ElasticitySettings Elasticity { get; init; } = new();
+
+    /// <summary>The memory of the whole process, which bounds the number of its replicas.</summary>
+    public long MemoryBytes { get; init; } = long.MaxValue;
 
     /// <summary>host:port of the doors of applications, as they are told; empty: there is none.</summary>
     public string HttpAddress { get; init; } = "";

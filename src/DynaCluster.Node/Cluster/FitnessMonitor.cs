@@ -39,7 +39,8 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
     /// <summary>One of them has said that it has no way to this node, or the first look has not ended.</summary>
     public bool IsUnreached => _isUnreached;
 
-    private bool IsFit => !_clock.IsOff && !Disks.GivesWay;
+    private bool IsFit => !_clock.IsOff && !Disks.GivesWay
+        && view.Current.Nodes.GetValueOrDefault(parts.Identity.Node)?.DeclinesLeadership(time.GetUtcNow()) != true;
 
     /// <summary>The node takes no leadership any more: else it would get back what it has just given away.</summary>
     public void NoteNodeStop() => _isNodeStopping = true;

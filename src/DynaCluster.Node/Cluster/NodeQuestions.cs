@@ -84,6 +84,7 @@ internal sealed record NodeQuestions(NodeIdentity Identity, CatalogSnapshot Cata
             digest.Digest = response.Digest;
             digest.Entries = response.Entries;
             digest.Late = response.Late;
+            digest.RangeProblem = response.RangeProblem;
         }
         catch (IOException e)
         {

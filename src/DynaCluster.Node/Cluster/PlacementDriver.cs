@@ -17,38 +17,65 @@ internal sealed class PlacementDriver(
     PlacementParts parts, CatalogView view, IPartitionChannel cluster, TimeProvider time, ILogger events)
     : BackgroundTask(parts.Failed)
 {
+    /// <summary>A larger cluster is asked less often, so the leader's work does not grow (hazard E33).</summary>
+    private const int NodesPerPause = 10;
+
+    /// <summary>A single node only looks for a group to split.</summary>
+    private static readonly TimeSpan s_alonePause = TimeSpan.FromSeconds(2);
+
     private readonly Dictionary<uint, long> _moved = [];
+    private readonly Dictionary<(uint Group, ulong Node), long> _resting = [];
+    private TaskDriver? _tasks;
+    private long _steppedAt = time.GetTimestamp();
 
     private static bool IsSettled(CatalogSnapshot catalog)
         => catalog.Placements.Values.All(placement => placement.Replicas.All(replica => !replica.Leaving));
 
     protected override async Task ActAsync()
     {
-        if (parts.IsLed() && view.Current.Nodes.Count > 1)
+        int nodes = view.Current.Nodes.Values.Count(static node => node.State == NodeState.Active);
+        _tasks = parts.IsLed() ? _tasks ?? new TaskDriver(parts, view, cluster, time, events) : null;
+        if (_tasks is not null && (view.Current.Nodes.Count > 1 || TaskDriver.Running(view.Current).Any()
+            || time.GetElapsedTime(_steppedAt) >= s_alonePause))
         {
-            await StepAsync();
+            _steppedAt = time.GetTimestamp();
+            await StepAsync(_tasks);
         }
 
-        await Task.Delay(Limits.PlacementPause, time, Stopping);
+        await Task.Delay(Math.Max(1, nodes / NodesPerPause) * Limits.PlacementPause, time, Stopping);
     }
 
-    private async Task StepAsync()
+    private async Task StepAsync(TaskDriver tasks)
     {
         CatalogSnapshot catalog = view.Current;
         NodeStatus[] statuses = await AskAllAsync(catalog);
+        view.Learn(statuses.SelectMany(static status => status.UnrecordedSplits));
         await SettleAsync(catalog, statuses); // before others are placed: who has left already may not be asked to stay
-        await PlaceAsync();
+        await PlaceAsync(statuses);
         if (IsSettled(catalog) && LeaderPlan.Next(LedGroups(catalog, statuses)) is { } move)
         {
             await TransferAsync(catalog, statuses, move);
         }
+
+        await tasks.StepAsync(new ClusterLoad(view.Current, statuses), Stopping);
     }
 
     /// <summary>All groups that can be placed now, one after the other: each change counts for the next.</summary>
-    private async Task PlaceAsync()
+    private async Task PlaceAsync(NodeStatus[] statuses)
     {
-        while (PlacementPlan.Next(view.Current) is { } place)
+        foreach (((uint, ulong) replica, _) in _resting.Where(one => time.GetElapsedTime(one.Value) > Limits.MoveRest))
         {
+            _resting.Remove(replica);
+        }
+
+        while (PlacementPlan.Next(view.Current, statuses, _resting.Keys) is { } place)
+        {
+            if (view.Current.Placements[place.Group].Replicas is { Count: PlacementPlan.Replicas } before
+                && before.All(replica => view.Current.Nodes[replica.Node].TakesReplicas))
+            {
+                _resting[(place.Group, place.Nodes[^1])] = time.GetTimestamp(); // only balancing moves such a group
+            }
+
             Task replaced = view.Replaced;
             if (!await ChangeAsync(new CatalogRequest { PlaceGroup = place }))
             {
@@ -77,8 +104,9 @@ internal sealed class PlacementDriver(
     {
         try
         {
-            NodeStatus status = await parts.Clients.To(node.NodeAddress)
-                .StatusAsync(parts.Identity.Cluster, Stopping);
+            NodeStatus status = node.Id == parts.Identity.Node
+                ? parts.OwnStatus()
+                : await parts.Clients.To(node.NodeAddress).StatusAsync(parts.Identity.Cluster, Stopping);
             return status.Node == node.Id ? status : null;
         }
         catch (IOException)
@@ -115,25 +143,27 @@ internal sealed class PlacementDriver(
         List<LedGroup> groups = [];
         HashSet<ulong> mayLead = [.. statuses
             .Where(static status => status is { ClockOff: false, DiskGivesWay: false, NotReady: false })
-            .Select(static status => status.Node)];
+            .Select(static status => status.Node)
+            .Where(node => !catalog.Nodes[node].DeclinesLeadership(time.GetUtcNow()))];
+        ClusterLoad load = new(catalog, statuses);
         foreach (uint group in catalog.Placements.Keys)
         {
-            (ulong Node, ReplicaState State)[] replicas = [.. statuses.SelectMany(status => status.Replicas
-                .Where(replica => replica.Group == group).Select(replica => (status.Node, replica)))];
-            (ulong Node, ReplicaState State)[] leaders =
-                [.. replicas.Where(replica => replica.State.Role == ReplicaRole.Leader)];
-            if (leaders is not [var leader])
+            if (load.LeaderOf(group) is not { } leader)
             {
                 continue; // nobody leads, or a deposed leader does not know it yet
             }
 
-            bool rests = _moved.TryGetValue(group, out long at) && time.GetElapsedTime(at) < Limits.LeaderRest;
-            groups.Add(new LedGroup(group, leader.Node, rests ? [leader.Node] : [.. replicas
+            bool rests = load.IsSplitting(group)
+                || (_moved.TryGetValue(group, out long at) && time.GetElapsedTime(at) < Limits.LeaderRest);
+            groups.Add(new LedGroup(group, leader.Node, rests ? [leader.Node] : [.. load.ReplicasOf(group)
                 .Where(replica => leader.State.Voters.Contains(replica.State.Replica)
                     && mayLead.Contains(replica.Node)
                     && replica.State.Role is ReplicaRole.Leader or ReplicaRole.Follower
                     && leader.State.CommitIndex - replica.State.AppliedIndex <= Limits.CatchUpLagMax)
-                .Select(replica => replica.Node)]));
+                .Select(replica => replica.Node)])
+            {
+                Processors = leader.State.Load?.Processors ?? 0,
+            });
         }
 
         return groups;
@@ -174,4 +204,12 @@ internal sealed class PlacementDriver(
 /// <param name="IsLed">Whether this node leads the catalog.</param>
 /// <param name="Failed">Called if the driver ends with an exception.</param>
 internal sealed record PlacementParts(
-    NodeIdentity Identity, ClusterClients Clients, Func<bool> IsLed, Action<Exception> Failed);
+    NodeIdentity Identity, ClusterClients Clients, Func<bool> IsLed, Action<Exception> Failed)
+{
+    public required ElasticitySettings Settings { get; init; }
+
+    public required Func<NodeStatus> OwnStatus { get; init; }
+
+    /// <inheritdoc cref="ClusterPartitions.To"/>
+    public required Func<ulong, IPartitionChannel?> To { get; init; }
+}

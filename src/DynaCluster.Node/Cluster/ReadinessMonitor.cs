@@ -69,7 +69,7 @@ internal sealed class ReadinessMonitor(
             [.. Placed(catalog).Where(one => !_caughtUp.Contains(one.Replica)).Select(static one => one.Group)];
 
         // A node with an emptied disk has nothing yet that could be behind, while groups lack its copies.
-        if (PlacementPlan.Next(catalog) is { } next && next.Nodes.Contains(node)
+        if (PlacementPlan.NextRepair(new ClusterLoad(catalog)) is { } next && next.Nodes.Contains(node)
             && Placed(catalog).All(one => one.Group != next.Group))
         {
             awaited.Add(next.Group);

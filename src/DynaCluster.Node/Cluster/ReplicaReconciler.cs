@@ -27,7 +27,8 @@ internal sealed class ReplicaReconciler(NodeIdentity identity, NodeHost host, IL
                 && placement.Identity == own;
 
             // An older copy of the catalog may not know a new replica yet: it knows which ids were issued.
-            if (!isWanted && own.Replica <= catalog.LastReplicaId)
+            // The ids of a split are issued before its group is known (hazard E7).
+            if (!isWanted && own.Replica <= catalog.LastReplicaId && catalog.Placements.ContainsKey(own.Group))
             {
                 events.ReplicaRetired(own.Group, own.Replica);
                 await host.CloseReplicaAsync(own.Group, retires: true);
@@ -35,12 +36,21 @@ internal sealed class ReplicaReconciler(NodeIdentity identity, NodeHost host, IL
         }
 
         HashSet<uint> held = [.. host.Replicas.Select(status => status.Identity.Group)];
-        foreach (ReplicaPlacement placement in wanted.Values.Where(one => !held.Contains(one.Identity.Group)))
+        foreach (ReplicaPlacement placement in wanted.Values
+            .Where(one => !held.Contains(one.Identity.Group) && !AwaitsSplit(catalog, one.Identity.Group, wanted)))
         {
             events.ReplicaPlaced(placement.Identity.Group, placement.Identity.Replica);
             await host.OpenReplicaAsync(placement, token);
         }
     }
+
+    /// <summary>Whether the parent's replica here may yet create the group, which a snapshot must then not do as well
+    /// (hazard E13).</summary>
+    private bool AwaitsSplit(CatalogSnapshot catalog, uint group, Dictionary<uint, ReplicaPlacement> wanted)
+        => catalog.Cluster.Splits.FirstOrDefault(split => split.Child == group) is { } origin
+            && wanted.GetValueOrDefault(origin.Parent)?.Identity is { } parent
+            && origin.Founders.Any(founder => founder.ParentReplica == parent.Replica)
+            && !host.Replicas.Any(status => status.Identity == parent && status.AppliedIndex >= origin.Index);
 
     private Dictionary<uint, ReplicaPlacement> WantedBy(CatalogSnapshot catalog)
     {
@@ -55,6 +65,8 @@ internal sealed class ReplicaReconciler(NodeIdentity identity, NodeHost host, IL
                 wanted[placement.Group] = new ReplicaPlacement(
                     new ReplicaIdentity(identity.Cluster, placement.Group, own.Replica))
                 {
+                    IsSplitFounder = catalog.Cluster.Splits.FirstOrDefault(split => split.Child == placement.Group)
+                        ?.Founders.Any(founder => founder.Replica == own.Replica) == true,
                     Others = [.. placement.Replicas.Where(replica => replica != own)
                         .Select(replica => replica.Replica)],
                 };

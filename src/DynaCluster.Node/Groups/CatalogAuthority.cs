@@ -195,6 +195,7 @@ internal sealed class CatalogAuthority(
         CatalogRequest.ChangeOneofCase.Capacity => (edit, now, random)
             => CapacityRules.Apply(edit, request.Capacity, now, random),
         CatalogRequest.ChangeOneofCase.Kinesis => (edit, _, _) => OfTable(KinesisRules.Apply(edit, request.Kinesis)),
+        CatalogRequest.ChangeOneofCase.Topology => (edit, now, _) => new TaskRules(edit, now).Apply(request.Topology),
         CatalogRequest.ChangeOneofCase.Encryption => (edit, now, _)
             => EncryptionRules.Apply(edit, request.Encryption, now),
         _ => throw new InvariantBrokenException("a change of the catalog is one of the known ones"),

@@ -8,6 +8,7 @@ using DynaCluster.Node.Items;
 using DynaCluster.Node.Recovery;
 using DynaCluster.Node.Regions;
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Node.Splitting;
 using DynaCluster.Node.Streams;
 using DynaCluster.Node.Transactions;
 using DynaCluster.Protocol;
@@ -40,6 +41,10 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     /// <summary>Answers replicators while this replica leads.</summary>
     public required GroupReplication Regions { get; init; }
 
+    public required GroupSplitter Splitter { get; init; }
+
+    public ReplicaMeter Meter { get; } = new(core);
+
     /// <summary>Bring changes to global indexes while this replica leads; null before the start, and for the catalog.
     /// </summary>
     public GroupConsumers? Consumers { get; set; }
@@ -58,6 +63,24 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
     /// <summary>A table's schema as the group has applied it, or null.</summary>
     public TableSchema? FindSchema(uint table) => core.Schemas.Find(table);
+
+    /// <returns>Null if the replica is closing.</returns>
+    public ReplicaLoad? MeasureLoad()
+    {
+        if (!Gate.TryEnter())
+        {
+            return null;
+        }
+
+        try
+        {
+            return Meter.Measure(Duties.OfType<SpaceReclaimer>().FirstOrDefault());
+        }
+        finally
+        {
+            Gate.Exit();
+        }
+    }
 
     /// <summary>The read barrier: what is applied here now is everything that was committed before the call.</summary>
     public async ValueTask<bool> ConfirmAsync(CancellationToken token)
@@ -106,6 +129,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         JournalRequest journal => AnswerAsync(GroupJournal.AnswerAsync(core, journal, token)),
         ItemPageRequest page => ReadPageAsync(page, token),
         WatchRequest watch => WatchAsync(watch, token),
+        SplitRequest split => AnswerAsync(Splitter.AnswerAsync(split.Split).WaitAsync(token)),
         _ => throw new InvariantBrokenException("every kind of request has a handler"),
     };
 
@@ -168,7 +192,9 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
     private BackfillResponse ReportBackfill(BackfillRequest request)
         => !IsServing ? new BackfillResponse { Error = RequestErrors.NotApplied() }
-            : Consumers?.Report(request.Table, request.Index) ?? new BackfillResponse();
+            : request.DeliveredIndex > 0
+            ? new BackfillResponse { Finished = Consumers?.HasDelivered(request.Table, request.DeliveredIndex) == true }
+        : Consumers?.Report(request.Table, request.Index) ?? new BackfillResponse();
 
     private async ValueTask<IGroupAnswer> GetAsync(GetRequest request, CancellationToken token)
         => await AdmitAsync(request.Target, request.Consistent, request.LeastIndex, token) is { } error
@@ -256,9 +282,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
         HashSet<uint> tags = [];
         (long through, bool isComplete) = State.Recent.Read(request.After > 0 ? request.After : -1, tags);
-        return State.Meta.RangeEpoch is var epoch && request.RangeEpoch != 0 && request.RangeEpoch != epoch
-            ? new WatchResponse { Error = RequestErrors.StaleRange(epoch) }
-            : new WatchResponse { Through = through, Tags = { tags }, Reset = !isComplete };
+        return new WatchResponse { Through = through, Tags = { tags }, Reset = !isComplete };
     }
 
     private ValueTask<IGroupAnswer> ListShardsAsync(ShardsRequest request) => IsServing
@@ -302,12 +326,6 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         else if (!await IsFreshAsync(least, token))
         {
             return RequestErrors.NotApplied();
-        }
-
-        ulong epoch = State.Meta.RangeEpoch;
-        if (target.RangeEpoch != 0 && target.RangeEpoch != epoch)
-        {
-            return RequestErrors.StaleRange(epoch);
         }
 
         return State.IsDropped(target.Table) ? RequestErrors.Refused(ApiErrors.ResourceMissing()) : null;

@@ -42,6 +42,12 @@ internal sealed class PartitionService(
 
         try
         {
+            ulong epoch = request.RangeEpoch;
+            if (epoch != 0 && epoch != replica.State.Meta.RangeEpoch)
+            {
+                return RejectRange(replica, request);
+            }
+
             if (request.NeedsRoom && MayNotGrow(replica))
             {
                 return request.Refused(RequestErrors.Refused(ApiErrors.DiskNearlyFull()));
@@ -63,10 +69,21 @@ internal sealed class PartitionService(
                     ? request.Refused(RequestErrors.Refused(ApiErrors.Throttled(throttle)))
                     : await replica.AnswerAsync(request, token),
             };
+
+            // A split during a read may have deleted keys, so the range is checked last (hazard E1). The sequencer has
+            // checked the requests that must not be repeated.
+            if (epoch != 0 && epoch != replica.State.NextRangeEpoch
+                && request is not (WriteRequest or TransactRequest or SplitRequest))
+            {
+                (answer as IDisposable)?.Dispose();
+                return RejectRange(replica, request);
+            }
+
+            replica.Meter.Heat.Note(request, answer);
             Capacity.Requests.NoteServed(request, answer);
             if (answer.Error is { } error)
             {
-                Explain(replica, error);
+                Explain(replica, request, error);
             }
 
             return answer;
@@ -100,14 +117,22 @@ internal sealed class PartitionService(
     /// <summary>One that does not lead refuses nothing: whoever asked it is sent on.</summary>
     private bool MayNotGrow(GroupReplica replica) => replica.IsServing && lacksRoom(replica.Log.Members);
 
+    private IGroupAnswer RejectRange(GroupReplica replica, IGroupRequest request)
+    {
+        RequestError error = RequestErrors.StaleRange(replica.State.NextRangeEpoch);
+        Explain(replica, request, error);
+        return request.Refused(error);
+    }
+
     /// <summary>Whoever asked the wrong node learns where to ask, and whoever asked for another range which one the
     /// group has.</summary>
-    private void Explain(GroupReplica replica, RequestError error)
+    private void Explain(GroupReplica replica, IGroupRequest request, RequestError error)
     {
         if (error.Range is { } range && view.Current.Map?.Find(replica.Group) is { } owned)
         {
-            // Before groups are split their range is the one that they were founded with, which the catalog knows.
             (range.LowHash, range.HighHash) = owned;
+            error.Splits.Add(view.Current.Cluster.Splits
+                .Where(split => split.Parent == replica.Group && split.RangeEpoch >= request.RangeEpoch));
         }
 
         if (error.Fate == RequestFate.NotApplied && !replica.IsServing)

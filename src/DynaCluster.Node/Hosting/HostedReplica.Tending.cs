@@ -69,8 +69,9 @@ internal sealed partial class HostedReplica
     {
         if (!supply.Knows(Identity))
         {
-            (CatchUpOutcome outcome, Membership? founding) = await supply.FindFoundingAsync(
-                Identity, Source(), Stopping);
+            (CatchUpOutcome outcome, Membership? founding) = placement.IsSplitFounder
+                ? (CatchUpOutcome.SnapshotNeeded, null)
+                : await supply.FindFoundingAsync(Identity, Source(), Stopping);
             switch (outcome)
             {
                 case CatchUpOutcome.Advanced:

@@ -87,6 +87,7 @@ public sealed class NodeHost : IAsyncDisposable
         };
         IPartitionChannel cluster = parts.ReachCluster(Partitions);
         _composer.Cluster = cluster;
+        _composer.Children.OpenAsync = (child, token) => OpenAsync(child, isChild: true, token);
         _composer.ObserveReplicas();
         BackgroundTask[] voters =
             parts.Voters is { } plan ? [new VoterDriver(_composer.Replicas, plan, parts, events)] : [];
@@ -95,6 +96,8 @@ public sealed class NodeHost : IAsyncDisposable
             .. voters,
             new TableLifecycle(cluster, _catalog, Catalog, parts, events),
             new ChangeLogMaintainer(_composer.Replicas, _catalog, Catalog, parts),
+            new SplitRecorder(_catalog, parts),
+            _composer.Children,
         ];
     }
 
@@ -132,6 +135,9 @@ public sealed class NodeHost : IAsyncDisposable
         => _composer.Replicas.Find(group) is { } replica
             ? Catalog.Current.NodesByReplica.GetValueOrDefault(replica.Log.LeaderReplica)
             : 0;
+
+    /// <returns>Null if the node has no open replica of the group.</returns>
+    public ReplicaLoad? MeasureLoad(uint group) => _composer.Replicas.Find(group)?.MeasureLoad();
 
     public bool Leads(uint group) => _composer.Replicas.Find(group) is { IsServing: true };
 
@@ -177,16 +183,27 @@ public sealed class NodeHost : IAsyncDisposable
     /// <exception cref="InvalidOperationException">The node has another replica of the group, which must be closed
     /// first, or it stops.</exception>
     /// <exception cref="DynaCluster.Consensus.Logs.LogStoreException">The message says what to do.</exception>
-    public async Task OpenReplicaAsync(ReplicaPlacement placement, CancellationToken token)
+    public Task OpenReplicaAsync(ReplicaPlacement placement, CancellationToken token)
+        => OpenAsync(placement, isChild: false, token);
+
+    /// <returns>Null unless this call has opened the replica's state.</returns>
+    private async Task<GroupReplica?> OpenAsync(ReplicaPlacement placement, bool isChild, CancellationToken token)
     {
         await _changing.WaitAsync(token);
         try
         {
             ReplicaIdentity identity = placement.Identity;
             if ((_hosted.TryGetValue(identity.Group, out HostedReplica? known) && known.Identity == identity)
-                || _parts.Supply?.GaveUp(identity) == true)
+                || _parts.Supply?.GaveUp(identity) == true || (isChild && _stopped))
             {
-                return;
+                return null;
+            }
+
+            ulong? stored = _parts.Supply?.Find(identity.Group)?.Replica;
+            if (stored != identity.Replica
+                && Catalog.Current.Cluster.Splits.Any(split => split.Founders.Any(one => one.Replica == stored)))
+            {
+                return null; // a late split has just created an earlier replica, which is opened and retired first
             }
 
             if (known is not null || _stopped)
@@ -200,6 +217,7 @@ public sealed class NodeHost : IAsyncDisposable
             await hosted.StartAsync(token);
             _hosted = _hosted.Add(identity.Group, hosted);
             hosted.Tend();
+            return hosted.Open;
         }
         finally
         {
@@ -268,7 +286,8 @@ public sealed class NodeHost : IAsyncDisposable
             using StateMoment moment = await replica.State.TakeMomentAsync(index)
                 .WaitAsync(patience, _parts.Time, token);
             return await Task.Factory.StartNew(
-                () => moment.Digest(token), token, TaskCreationOptions.LongRunning, _parts.FlushScheduler);
+                () => moment.Digest(token) with { RangeProblem = FindRangeProblem(replica.State) },
+                token, TaskCreationOptions.LongRunning, _parts.FlushScheduler);
         }
         finally
         {
@@ -309,6 +328,14 @@ public sealed class NodeHost : IAsyncDisposable
         _composer.Dispose();
     }
 
+    private string FindRangeProblem(PartitionState state)
+        => (state.Meta, Catalog.Current.Map) is not (var meta, { } map) || map.EpochOf(state.Group) != meta.RangeEpoch
+            || map.Find(state.Group) is not var (low, high) ? ""
+        : meta.HasSplit && meta.Hashes != (low, high) ? "its range differs from the catalog's"
+        : KeyPrefix.FindAll(state).Exists(prefix => prefix.HasKeyOutside(state, low, high))
+            ? "it holds keys of another group"
+        : "";
+
     private (GroupReplica Replica, Task Served)[] ShutGates()
         => [.. _hosted.Values.Select(static hosted => hosted.Open).OfType<GroupReplica>().Select(replica =>
         {
@@ -345,6 +372,6 @@ public sealed class NodeHost : IAsyncDisposable
             }
         }
 
-        Invariant.That(Catalog.Current.Cluster.Groups.Count == _settings.DataGroups);
+        Invariant.That(Catalog.Current.Cluster.FoundingGroups() == _settings.DataGroups);
     }
 }

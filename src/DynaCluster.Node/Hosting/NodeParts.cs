@@ -21,6 +21,11 @@ public sealed record NodeParts
 
     public required OpenReplicaLog OpenLog { get; init; }
 
+    /// <summary>Stores the state and the log of a replica that splits off. It returns false if the node has or had the
+    /// replica already.</summary>
+    public Func<ChildReplica, Task<bool>> CreateChildAsync { get; init; } =
+        static _ => throw new NotSupportedException("This node cannot copy a state.");
+
     /// <summary>Where states and entries from other nodes come from; null: nothing comes from there.</summary>
     public ReplicaSupply? Supply { get; init; }
 
@@ -89,7 +94,7 @@ public sealed record NodeSettings
     /// <inheritdoc cref="RequiresCredentials"/>
     public ThroughputMode Throughput { get; init; }
 
-    /// <summary>Groups 1..N beside the catalog's; fixed when the cluster is made.</summary>
+    /// <summary>The number of data groups that the cluster was created with.</summary>
     public required int DataGroups { get; init; }
 
     /// <summary>The replicas that the node has from its start on; others come by <see

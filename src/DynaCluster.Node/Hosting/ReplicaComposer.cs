@@ -10,6 +10,7 @@ using DynaCluster.Node.Kinesis;
 using DynaCluster.Node.Recovery;
 using DynaCluster.Node.Regions;
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Node.Splitting;
 using DynaCluster.Node.Streams;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Node.Transactions;
@@ -35,12 +36,15 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     ];
 
     private readonly Lock _chance = new();
+    private readonly SemaphoreSlim _reclaiming = new(1);
 
     /// <summary>What all groups stamp writes by.</summary>
     private readonly SteadyTime _steady = new(parts.Time, parts.Groups.ClockOffsetMax);
 
     /// <summary>Those that are open and started.</summary>
     public ReplicaTable Replicas { get; } = new();
+
+    public ChildReplicas Children => field ??= new(parts, Replicas, events);
 
     public NodeParts Parts => parts;
 
@@ -73,7 +77,11 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             applied();
         }
 
-        IReplicatedLog log = parts.OpenLog(identity, founding, new GroupState(state, inFlight, applied));
+        catalog.Learn(GroupSplitter.HistoryOf(state));
+        IReplicatedLog log = parts.OpenLog(identity, founding, new GroupState(state, inFlight, applied)
+        {
+            CreateChildAsync = entry => Children.CreateAsync(identity, state, entry),
+        });
         var sequencer = new GroupSequencer(new SequencerParts
         {
             Log = log,
@@ -109,15 +117,21 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Events = events,
             Failed = parts.Failed,
         };
+        return Assemble(identity, core);
+    }
+
+    private GroupReplica Assemble(ReplicaIdentity identity, GroupCore core)
+    {
         GroupReplica? replica = null;
         return replica = new GroupReplica(identity, core)
         {
-            Retention = new ChangeRetention(state, parts.Time)
+            Retention = new ChangeRetention(core.State, parts.Time)
             {
                 Kept = parts.Groups.Streams.Retention,
                 Confirmed = table => Confirmed(replica, core, table),
             },
             Regions = new GroupReplication(core, parts.Groups.Regions),
+            Splitter = new GroupSplitter(core, NextRandom, () => parts.Rebuilder?.Progress?.Group == identity.Group),
         };
     }
 
@@ -161,6 +175,8 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             new LedgerTrimmer(replica.Core, cluster, () => catalog.Current.Map),
             new TransactionResolver(replica.Core, cluster, () => catalog.Current.Map),
             new JournalMarkerTask(replica.Core, parts.Groups.Journal, () => parts.IsDiskLow(replica.Log.Members)),
+            new SplitCleaner(replica.Core, cluster),
+            new SpaceReclaimer(replica.Core, parts.FlushScheduler, _reclaiming),
             new KinesisDelivery(replica.Core, new KinesisParts(
                 parts.Groups.Kinesis, settings.Region, () => parts.IsDiskLow(replica.Log.Members), NextRandom)),
             replica.Consumers,
@@ -213,12 +229,12 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     /// <summary>What tells of tables that came, went or changed when entries were applied.</summary>
     private static Action Pulses(PartitionState state, ChangeSignal schemasChanged)
     {
-        GroupTables known = state.Tables;
+        (GroupTables known, ulong epoch) = (state.Tables, state.Meta.RangeEpoch);
         return () =>
         {
-            if (!ReferenceEquals(known, state.Tables))
+            if (!ReferenceEquals(known, state.Tables) || epoch != state.Meta.RangeEpoch)
             {
-                known = state.Tables;
+                (known, epoch) = (state.Tables, state.Meta.RangeEpoch);
                 schemasChanged.Pulse();
             }
         };
@@ -249,7 +265,11 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         KinesisFeeds.Confirmed(core.State, table),
     }.Min();
 
-    public void Dispose() => Metrics.Dispose();
+    public void Dispose()
+    {
+        Metrics.Dispose();
+        _reclaiming.Dispose();
+    }
 
     /// <summary>How far the global indexes are behind the groups that are led here.</summary>
     private List<IndexLag> FindIndexLags()
@@ -305,6 +325,8 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         Observe(MetricList.OldestLock, replica => replica.Sequencer.Locks?.AgeOfOldest(parts.Time).TotalSeconds ?? 0);
         Observe(MetricList.CompactionDebt, static replica => DebtOf(replica).Bytes);
         Observe(MetricList.WritePressure, static replica => DebtOf(replica).Pressure);
+        Observe(MetricList.GroupSize, static replica => replica.MeasureLoad()?.Bytes ?? 0);
+        Observe(MetricList.GroupBusy, static replica => replica.MeasureLoad()?.Busy ?? 0);
         Metrics.ObserveIndexes(FindIndexLags);
         Metrics.Kinesis.Observe(() => Replicas.All
             .SelectMany(static replica => replica.Duties.OfType<KinesisDelivery>()).SelectMany(static one => one.Lags));

@@ -20,6 +20,13 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
 {
     private const string Incoming = ".incoming";
 
+    /// <summary>Called with a group before the node's log names a new directory for it.</summary>
+    public Action<uint> Installing { get; init; } = static _ => { };
+
+    /// <summary>The groups that have a directory.</summary>
+    public IEnumerable<uint> Groups => (Directory.Exists(root) ? Directory.GetDirectories(root) : [])
+        .Select(static folder => uint.TryParse(Path.GetFileName(folder).Split('.')[0], out uint group) ? group : 0);
+
     /// <summary>The folder that holds the group's state.</summary>
     /// <exception cref="LogStoreException">A replica ran here, and the node's log does not know of it any
     /// more.</exception>
@@ -95,10 +102,35 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
     /// leaves the old state or the new one.</summary>
     public async Task InstallAsync(ReplicaIdentity identity, FetchedState state)
     {
+        Installing(identity.Group);
         Directory.Move(Path.Combine(root, state.Name + Incoming), Path.Combine(root, state.Name));
         DurableFile.SyncFolder(root);
         await GroupLog.InstallAsync(log, identity, state.Start, state.Name);
         Sweep(identity.Group);
+    }
+
+    /// <summary>Links the parent's files into the child's directory, and installs that like a snapshot.</summary>
+    /// <returns>False if the node has or had the replica already.</returns>
+    public async Task<bool> CreateChildAsync(ChildReplica child)
+    {
+        if (child.IsKnownTo(log.Store))
+        {
+            return false;
+        }
+
+        string name = NextName(child.Identity.Group);
+        await Task.Factory.StartNew(
+            () =>
+            {
+                (string incoming, GroupIdentity owner) = (Path.Combine(root, name + Incoming), OwnerOf(child.Identity));
+                Sweep(owner.Group);
+                child.Parent.Checkpoint(incoming);
+                RocksEngine.Adopt(incoming, owner);
+                child.Initialize(RocksEngine.Open(resources, incoming, owner), time);
+            },
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await InstallAsync(child.Identity, new FetchedState(name, child.Start, Bytes: 0));
+        return true;
     }
 
     /// <summary>Copies a replica's own state into a new store with new data keys. It blocks.</summary>

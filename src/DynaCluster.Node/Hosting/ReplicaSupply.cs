@@ -20,7 +20,10 @@ public sealed class ReplicaSupply(
     public ChannelTls? Tls { get; init; }
 
     /// <summary>Whether the node's log has this very replica.</summary>
-    public bool Knows(ReplicaIdentity replica) => GroupLog.FindIdentity(log.Store, replica.Group) == replica;
+    public bool Knows(ReplicaIdentity replica) => Find(replica.Group) == replica;
+
+    /// <summary>The replica of a group that the node's log has; null if it has none.</summary>
+    public ReplicaIdentity? Find(uint group) => GroupLog.FindIdentity(log.Store, group);
 
     /// <summary>Whether the node gave this replica up for good.</summary>
     public bool GaveUp(ReplicaIdentity replica) => GroupLog.IsRetired(log.Store, replica);

@@ -155,10 +155,8 @@ internal sealed class TableLifecycle(
 
     private async Task<bool> SettleIndexAsync(TableDefinition table, GlobalIndexDefinition index)
     {
-        BackfillResponse[] answers = await Task.WhenAll(view.Current.Cluster.Groups.Select(range =>
-            cluster.AskAsync(
-                new BackfillRequest { Group = range.Group, Table = table.Id, Index = index.Id }, Stopping)
-                .AsTask()));
+        BackfillResponse[] answers = await AskAllAsync((group, epoch)
+            => new BackfillRequest { Group = group, RangeEpoch = epoch, Table = table.Id, Index = index.Id });
         if (answers.All(static answer => answer is { Error: null, Finished: true }))
         {
             return await DecideAsync(table, edit => CatalogChanges.SettleIndex(edit, table, index.Id));
@@ -181,9 +179,8 @@ internal sealed class TableLifecycle(
 
     private async Task<bool> TellGroupsAsync(TableDefinition table, bool dropped)
     {
-        SchemaResponse[] answers = await Task.WhenAll(view.Current.Cluster.Groups.Select(range =>
-            cluster.AskAsync(
-                new SchemaRequest { Group = range.Group, Table = table, Dropped = dropped }, Stopping).AsTask()));
+        SchemaResponse[] answers = await AskAllAsync((group, epoch)
+            => new SchemaRequest { Group = group, RangeEpoch = epoch, Table = table, Dropped = dropped });
         if (answers.FirstOrDefault(answer => answer.Error is not null) is { Error: { } error })
         {
             events.TableChangeDelayed(table.Name, table.Status.ToString(), $"{error.Fate} {error.Type}");
@@ -192,6 +189,13 @@ internal sealed class TableLifecycle(
 
         return true;
     }
+
+    /// <summary>A group that has split rejects its request, so responses without errors cover the ring (hazard E18).
+    /// </summary>
+    private Task<TAnswer[]> AskAllAsync<TAnswer>(Func<uint, ulong, IGroupRequest<TAnswer>> request)
+        where TAnswer : class, IGroupAnswer, new()
+        => Task.WhenAll(view.Current.Map!.Owners // there is a table
+            .Select(one => cluster.AskAsync(request(one.Group, one.Epoch), Stopping).AsTask()));
 
     private async Task<bool> DecideAsync(TableDefinition table, Action<CatalogEdit> change)
     {

@@ -15,7 +15,7 @@ namespace DynaCluster.Node.Indexes;
 /// that are at about the same offset. Thread-safe.
 /// </summary>
 internal sealed class ChangeWindow(
-    uint table, PartitionState state, StateReads reads, GroupSchemas schemas, Func<PartitionMap?> map)
+    uint table, PartitionState state, StateReads reads, GroupSchemas schemas, PartitionMap map)
 {
     private readonly Lock _gate = new();
 
@@ -29,12 +29,12 @@ internal sealed class ChangeWindow(
         {
             long applied = state.AppliedIndex; // first: a change behind it may not be in the store yet
             ChangeOffset? newest = state.NewestChangeOf(table);
-            if (newest <= from || schemas.Find(table) is null || map() is not { } ring)
+            if (newest <= from || schemas.Find(table) is null)
             {
                 return null;
             }
 
-            (Task<ChangeChunk?> reading, bool isShared) = Find(from, ring);
+            (Task<ChangeChunk?> reading, bool isShared) = Find(from);
             if (await reading is { } chunk)
             {
                 return chunk;
@@ -51,7 +51,7 @@ internal sealed class ChangeWindow(
         }
     }
 
-    private (Task<ChangeChunk?> Chunk, bool IsShared) Find(ChangeOffset from, PartitionMap ring)
+    private (Task<ChangeChunk?> Chunk, bool IsShared) Find(ChangeOffset from)
     {
         lock (_gate)
         {
@@ -67,12 +67,12 @@ internal sealed class ChangeWindow(
                 _chunks.RemoveAt(0);
             }
 
-            _chunks.Add((from, reads.RunAsync(table, () => ReadChunk(from, ring)).AsTask()));
+            _chunks.Add((from, reads.RunAsync(table, () => ReadChunk(from)).AsTask()));
             return (_chunks[^1].Chunk, false);
         }
     }
 
-    private ChangeChunk? ReadChunk(ChangeOffset from, PartitionMap ring)
+    private ChangeChunk? ReadChunk(ChangeOffset from)
     {
         // The schema must be at least as new as the cursor, or changes would be missing from an index that was added.
         using IStorageCursor cursor = state.OpenCursorWithIndex(
@@ -85,7 +85,7 @@ internal sealed class ChangeWindow(
             return null;
         }
 
-        using var entries = new IndexEntries(schema, ring);
+        using var entries = new IndexEntries(schema, map);
         ChangeOffset to = from;
         int records = 0;
         long bytes = 0;

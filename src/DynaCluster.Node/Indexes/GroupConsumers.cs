@@ -27,6 +27,10 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Back
     /// <summary>Null: nothing has begun here yet.</summary>
     public BackfillResponse? Report(uint table, uint index) => _shipping.GetValueOrDefault(table)?.Report(index);
 
+    /// <summary>Whether the table's GSIs have all of the group's changes up to a log index.</summary>
+    public bool HasDelivered(uint table, long index) => core.State.AppliedIndex >= index
+        && (core.Schemas.Find(table) is not { GlobalIndexes.Count: > 0 } || ShippingOf(table)?.ConfirmedIndex >= index);
+
     /// <summary>Of the tables whose changes this replica brings to their global indexes.</summary>
     public IEnumerable<(uint Table, ChangeLag Lag)> Lags => _shipping.Select(one => (one.Key, one.Value.Lag));
 

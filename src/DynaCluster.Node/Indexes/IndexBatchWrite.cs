@@ -77,6 +77,8 @@ internal sealed class IndexBatchWrite : GroupWrite<IndexBatchResponse>
 
     public override uint ReadTable => _request.Table;
 
+    public override ulong RangeEpoch => _request.RangeEpoch;
+
     public override int Bytes { get; }
 
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
@@ -103,6 +105,7 @@ internal sealed class IndexBatchWrite : GroupWrite<IndexBatchResponse>
     private static IndexBatchRequest PartOf(IndexBatchRequest request) => new()
     {
         Group = request.Group,
+        RangeEpoch = request.RangeEpoch,
         SourceGroup = request.SourceGroup,
         Table = request.Table,
         Ask = request.Ask,

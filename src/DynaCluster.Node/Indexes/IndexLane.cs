@@ -12,7 +12,7 @@ namespace DynaCluster.Node.Indexes;
 /// the offset that the destination reports. The destination applies a batch only once, so redelivery, deposed senders
 /// and unknown outcomes are harmless.
 /// </summary>
-internal sealed class IndexLane(uint table, uint destination, GroupCore core, ConsumerParts parts)
+internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, GroupCore core, ConsumerParts parts)
 {
     private readonly Backoff _backoff = new(
         parts.NewRandom(), TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(500));
@@ -24,6 +24,9 @@ internal sealed class IndexLane(uint table, uint destination, GroupCore core, Co
 
     /// <summary>Up to here no change is of interest to the table's indexes.</summary>
     public ChangeOffset Begin { get; init; }
+
+    /// <summary>Called when the destination has split, and the node's map shows it.</summary>
+    public required Action Outdated { get; init; }
 
     /// <summary>Runs until it is cancelled or the table is no more.</summary>
     /// <param name="window">Shared by the table's lanes.</param>
@@ -58,6 +61,11 @@ internal sealed class IndexLane(uint table, uint destination, GroupCore core, Co
 
                 if (response.Error is not null)
                 {
+                    if (parts.Map()?.EpochOf(destination) > rangeEpoch)
+                    {
+                        Outdated();
+                    }
+
                     await Task.Delay(_backoff.Next(), core.Time, token);
                     continue;
                 }
@@ -91,6 +99,7 @@ internal sealed class IndexLane(uint table, uint destination, GroupCore core, Co
         var request = new IndexBatchRequest
         {
             Group = destination,
+            RangeEpoch = rangeEpoch,
             SourceGroup = core.State.Group,
             Table = table,
             Ask = chunk is null,

@@ -80,15 +80,40 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
 
     public async Task RunAsync(CancellationToken token)
     {
-        PartitionMap map = await FindMapAsync(token);
-        var window = new ChangeWindow(table, core.State, core.Reads, core.Schemas, parts.Map);
-        ChangeOffset begin = await core.Reads.RunAsync(table, FindBegin);
-        _lanes = [.. Enumerable.Range(0, map.Count)
-            .Select(position => new IndexLane(table, map.At(position).Group, core, parts) { Begin = begin })];
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(token);
-        Task[] running = [.. _lanes.Select(lane => lane.RunAsync(window, _moved, ending.Token)),
-            BackfillAllAsync(ending.Token), CountAsync(ending.Token)];
+        Task[] running = [ShipAsync(ending.Token), BackfillAllAsync(ending.Token), CountAsync(ending.Token)];
         await Task.WhenAll(running.Select(one => EndWithAsync(one, ending)));
+    }
+
+    /// <summary>The window and the lanes share one map, and start again when a destination has split (hazard E17).
+    /// </summary>
+    private async Task ShipAsync(CancellationToken token)
+    {
+        while (core.State.Meta.OriginIndex > 0 && await core.Reads.RunAsync(
+            table, () => core.State.Get(ColumnFamily.Meta, ChangeKeys.Handover(table)) is not null))
+        {
+            await Task.Delay(s_mapPause, core.Time, token); // the parent's changes must arrive first (hazard E16)
+        }
+
+        while (true)
+        {
+            PartitionMap map = await FindMapAsync(token);
+            var window = new ChangeWindow(table, core.State, core.Reads, core.Schemas, map);
+            ChangeOffset begin = await core.Reads.RunAsync(table, FindBegin);
+            using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(token);
+            _lanes = [.. map.Owners.Select(one =>
+                new IndexLane(table, one.Group, one.Epoch, core, parts) { Begin = begin, Outdated = ending.Cancel })];
+            try
+            {
+                await Task.WhenAll(
+                    _lanes.Select(one => EndWithAsync(one.RunAsync(window, _moved, ending.Token), ending)));
+                return;
+            }
+            catch (OperationCanceledException) when (!token.IsCancellationRequested)
+            {
+                // Both halves of the destination know what it had received.
+            }
+        }
     }
 
     /// <summary>A fault of one ends the others too.</summary>
@@ -121,9 +146,10 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     {
         uint since = core.Schemas.Find(table)?.GlobalIndexes.Min(static index => (uint?)index.Since) ?? 0;
         ChangeOffset first = parts.Retention.FirstUnder(table, since);
-        return first.Ordinal > 0 ? first with { Ordinal = first.Ordinal - 1 }
-            : first.Index > 0 ? new ChangeOffset(first.Index - 1, 0)
-            : default;
+        long origin = core.State.Meta.OriginIndex;
+        return first.Index <= origin ? new ChangeOffset(origin, 0)
+            : first.Ordinal > 0 ? first with { Ordinal = first.Ordinal - 1 }
+            : new ChangeOffset(first.Index - 1, 0);
     }
 
     /// <summary>Tells the sequencer what is held back: at first what is left of earlier leaders.</summary>

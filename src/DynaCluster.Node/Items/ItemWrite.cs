@@ -31,6 +31,10 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
 
     public override ulong RangeEpoch => request.Target.RangeEpoch;
 
+    public override bool IsOfClient => true;
+
+    public override bool LiesIn(GroupMeta group) => group.Owns(request.Key.Span);
+
     public override int Bytes
         => OverheadBytes + request.Key.Length + request.Item.Length + request.Condition.Length + request.Update.Length;
 

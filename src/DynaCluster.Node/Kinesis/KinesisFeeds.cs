@@ -90,14 +90,5 @@ internal static class KinesisFeeds
 
     private static List<T> Read<T>(PartitionState state, MessageParser<T> parser, (byte[] Low, byte[] High) range)
         where T : IMessage<T>
-    {
-        List<T> records = [];
-        using IStorageCursor cursor = state.OpenCursor(ColumnFamily.Meta, range.Low, range.High, reverse: false);
-        while (cursor.MoveNext())
-        {
-            records.Add(parser.ParseFrom(cursor.Value));
-        }
-
-        return records;
-    }
+        => [.. MetaRecords.Read(state, range, parser).Select(static one => one.Record)];
 }

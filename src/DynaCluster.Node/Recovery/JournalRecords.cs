@@ -16,7 +16,7 @@ namespace DynaCluster.Node.Recovery;
 /// <see cref="Recording"/> for each period in which a table is recorded. Both outlive their tables.</summary>
 internal static class JournalRecords
 {
-    private static byte[] StateKey => [RecordKind.JournalState.Mark()];
+    public static byte[] StateKey => [RecordKind.JournalState.Mark()];
 
     /// <returns>The applied state, or null if the group has no marker yet.</returns>
     public static JournalState? StateOf(PartitionState state)
@@ -37,14 +37,7 @@ internal static class JournalRecords
         (byte[] low, byte[] high) = table is { } one
             ? (MetaKeys.Of(RecordKind.Recording, one), MetaKeys.Of(RecordKind.Recording, one + 1))
             : MetaKeys.All(RecordKind.Recording);
-        List<Recording> recordings = [];
-        using IStorageCursor cursor = state.OpenCursor(ColumnFamily.Meta, low, high, reverse: false);
-        while (cursor.MoveNext())
-        {
-            recordings.Add(Recording.Parser.ParseFrom(cursor.Value));
-        }
-
-        return recordings;
+        return [.. MetaRecords.Read(state, (low, high), Recording.Parser).Select(static one => one.Record)];
     }
 
     /// <summary>The offset from which the table's changes must be kept for the archive; null if none must.</summary>

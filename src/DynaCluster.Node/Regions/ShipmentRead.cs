@@ -82,13 +82,18 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
         }
 
         _next.PassedChanges++;
+        byte[] storageKey = ItemExtracts.StorageKey(schema, record.Keyed);
+        if (!state.Meta.Owns(storageKey))
+        {
+            return; // the other half of a split has the change too, and ships it
+        }
+
         if (_response.OldestAtMs == 0)
         {
             _response.OldestAtMs = HybridTime.Milliseconds(record.CommittedAt);
         }
 
-        ByteString key = UnsafeByteOperations.UnsafeWrap(
-            ItemExtracts.StorageKey(schema, record.Keyed).AsMemory(sizeof(uint)));
+        ByteString key = UnsafeByteOperations.UnsafeWrap(storageKey.AsMemory(sizeof(uint)));
         if (_changed.TryGetValue(key, out VersionedItem? earlier))
         {
             _bytes += record.NewImage.Encoded.Length - earlier.Item.Length;

@@ -22,6 +22,9 @@ internal static class ChangeKeys
 
     public static byte[] Backfill(uint index) => MetaKeys.Of(RecordKind.IndexBackfill, index);
 
+    /// <summary>Exists in a new group until its parent has delivered the table's earlier changes to the GSIs.</summary>
+    public static byte[] Handover(uint table) => MetaKeys.Of(RecordKind.IndexHandover, table);
+
     public static byte[] Encode(ChangeOffset place)
     {
         byte[] value = new byte[PlaceBytes];

@@ -23,7 +23,7 @@ internal sealed record GroupCore
     /// <summary>Pulsed when change records of a table were applied.</summary>
     public required TableSignals Changes { get; init; }
 
-    /// <summary>Pulsed when a table came, went or changed, and when this replica begins to serve.</summary>
+    /// <summary>Pulsed when a table or the range has changed, and when this replica begins to serve.</summary>
     public required ChangeSignal SchemasChanged { get; init; }
 
     /// <summary>What the indexes have not got yet.</summary>

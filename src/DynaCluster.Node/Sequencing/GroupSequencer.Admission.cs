@@ -1,6 +1,7 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Entries;
+using DynaCluster.Storage.Partitions;
 
 namespace DynaCluster.Node.Sequencing;
 
@@ -19,10 +20,10 @@ internal sealed partial class GroupSequencer
     /// <summary>Compares the request's range and schema with the group's own, which alone decide.</summary>
     private Admission Admit(GroupWrite write)
     {
-        ulong epoch = _parts.State.Meta.RangeEpoch;
-        if (write.RangeEpoch != 0 && write.RangeEpoch != epoch)
+        GroupMeta meta = _parts.State.Meta;
+        if ((write.RangeEpoch != 0 && write.RangeEpoch != meta.RangeEpoch) || (meta.HasSplit && !write.LiesIn(meta)))
         {
-            write.EndMisrouted(epoch);
+            write.EndMisrouted(meta.RangeEpoch);
             return Admission.Ended;
         }
 

@@ -39,9 +39,10 @@ internal sealed partial class GroupSequencer
             return false;
         }
 
+        long begun = _parts.Time.GetTimestamp();
         if (_controls.Count == 0)
         {
-            Fill(epoch);
+            Fill(epoch, begun);
         }
 
         // What was evaluated under the older schemas comes before the change in the log.
@@ -51,7 +52,9 @@ internal sealed partial class GroupSequencer
             return true;
         }
 
-        return Close(epoch);
+        bool hasClosed = Close(epoch);
+        Busy.EndStep(_parts.Time, begun);
+        return hasClosed;
     }
 
     /// <summary>
@@ -74,9 +77,8 @@ internal sealed partial class GroupSequencer
     private OpenEntry Open() => _open ?? throw new InvariantBrokenException("an epoch has an open entry");
 
     /// <summary>Evaluates waiting writes into the open entry until it is full, it took long, or none waits.</summary>
-    private void Fill(LeaderEpoch epoch)
+    private void Fill(LeaderEpoch epoch, long begun)
     {
-        long begun = _parts.Time.GetTimestamp();
         while (!epoch.Poisoned && Open().Batch.Writes.Count < Limits.EntryOperationsMax
             && Open().Bytes < _parts.Sizes.BatchBytes
             && (Open().IsEmpty || _parts.Time.GetElapsedTime(begun) < Limits.EntryEvaluationDuration)
@@ -113,6 +115,7 @@ internal sealed partial class GroupSequencer
     {
         TableSchema? schema = write.Table.Table == 0 ? null : _parts.Schemas.Find(write.Table.Table);
         _evaluation.Begin(epoch, write.Table, schema, _lastAppended + 1);
+        Busy.Note(write);
         try
         {
             Evaluate(epoch, write);

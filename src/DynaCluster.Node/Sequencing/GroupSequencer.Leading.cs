@@ -64,13 +64,7 @@ internal sealed partial class GroupSequencer
             return null;
         }
 
-        while (!barrier.Fate.IsCompleted && Leads(leadership))
-        {
-            await _signal.WaitAsync();
-            CollectSettled();
-            EndOverdue();
-        }
-
+        await WaitForOutcomeAsync(barrier, leadership);
         bool applied = barrier.Fate.IsCompleted && await barrier.Fate == WriteOutcome.Applied;
         if (!applied || _parts.State.Meta.Epoch != barrier.Position.Index)
         {
@@ -81,6 +75,16 @@ internal sealed partial class GroupSequencer
 
         _parts.Events.EpochBegan(_parts.Log.Group, leadership.Term, barrier.Position.Index);
         return await _parts.Reads.RunAsync(0, () => new LeaderEpoch(leadership, barrier.Position.Index, _parts));
+    }
+
+    private async Task WaitForOutcomeAsync(SequencedBatch batch, Leadership leadership)
+    {
+        while (!batch.Fate.IsCompleted && Leads(leadership))
+        {
+            await _signal.WaitAsync();
+            CollectSettled();
+            EndOverdue();
+        }
     }
 
     private async Task ServeAsync(LeaderEpoch epoch)
@@ -101,7 +105,13 @@ internal sealed partial class GroupSequencer
                     break;
                 }
 
-                if (!Step(epoch))
+                if (_split is { } split && Open().IsEmpty && epoch.InFlight == 0)
+                {
+                    await AppendSplitAsync(epoch, split);
+                    break;
+                }
+
+                if (!(_split is null ? Step(epoch) : Close(epoch)))
                 {
                     await _signal.WaitAsync();
                 }
@@ -123,6 +133,8 @@ internal sealed partial class GroupSequencer
         lock (_intake)
         {
             _queues.UnblockAll();
+            _split?.Batch.Settle(WriteOutcome.NotApplied);
+            _split = null;
             while (_prepared.TryDequeue(out GroupWrite? prepared))
             {
                 prepared.End(WriteOutcome.NotApplied);

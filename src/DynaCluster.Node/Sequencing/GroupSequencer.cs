@@ -50,6 +50,8 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     /// <summary>Log index of the barrier that this leadership serves since; 0: it does not.</summary>
     public long Epoch => _serving?.Index ?? 0;
 
+    public BusyTime Busy { get; } = new();
+
     public StateReads Reads => _parts.Reads;
 
     /// <summary>What transactions hold; null: it does not serve.</summary>

@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model.Log;
+using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Telemetry.Traces;
 
@@ -13,11 +14,36 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
     private ApplyVerdict[] _verdicts = [];
     private AppliedEntry[] _entries = [];
 
+    /// <summary>Creates the child of a split that is about to be accepted. It returns false if that must be retried.
+    /// </summary>
+    public Func<LogEntry, Task<bool>>? CreateChildAsync { get; init; }
+
     public override long AppliedIndex => state.AppliedIndex;
 
     public override long AppliedTerm => state.AppliedTerm;
 
     public override long FlushedIndex => state.FlushedIndex;
+
+    public override long MeasureBytes() => state.MeasureBytes();
+
+    /// <summary>A split is applied alone, and only when the child is on disk (hazard E10).</summary>
+    public override async ValueTask<int> PrepareAsync(ReadOnlyMemory<LogEntry> entries)
+    {
+        int count = 0;
+        while (count < entries.Length && !EntryReader.IsSplit(entries.Span[count]))
+        {
+            count++;
+        }
+
+        if (count > 0)
+        {
+            return count;
+        }
+
+        LogEntry split = entries.Span[0];
+        bool isSkipped = new EntryReader(split.Payload.Span).Split.Index != split.Index;
+        return isSkipped || await CreateChildAsync!(split) ? 1 : 0; // a node sets it for every group
+    }
 
     public override void Apply(ReadOnlySpan<LogEntry> entries)
     {

@@ -58,6 +58,11 @@ internal abstract class GroupWrite
     /// <summary>It stands first in its entry, so that its evaluation knows what is in earlier ones.</summary>
     public virtual bool BeginsEntry => false;
 
+    public virtual bool IsOfClient => false;
+
+    /// <summary>Whether the group owns the items that it writes, whatever epoch it names (hazard E42).</summary>
+    public virtual bool LiesIn(GroupMeta group) => true;
+
     /// <summary>Reads what evaluation will need, beside the sequencer.</summary>
     public virtual void Prefetch(PartitionState state, GroupSchemas schemas)
     {

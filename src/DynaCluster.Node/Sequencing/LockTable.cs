@@ -39,8 +39,12 @@ internal sealed class LockTable
         using IStorageCursor cursor = state.OpenCursor(ColumnFamily.Meta, low, high, reverse: false);
         while (cursor.MoveNext())
         {
-            Add(new PreparedAttempt(
-                MetaKeys.TableOf(cursor.Key), PreparedTransaction.Parser.ParseFrom(cursor.Value), Since: null));
+            // Both halves of a split have the record, and each settles its own items (hazard E39).
+            PreparedTransaction record = PreparedTransaction.Parser.ParseFrom(cursor.Value);
+            PreparedItem[] own = [.. record.Items.Where(item => state.Meta.Owns(item.Key.Span))];
+            record.Items.Clear();
+            record.Items.Add(own);
+            Add(new PreparedAttempt(MetaKeys.TableOf(cursor.Key), record, Since: null));
         }
     }
 

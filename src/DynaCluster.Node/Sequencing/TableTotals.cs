@@ -31,19 +31,13 @@ internal sealed class TableTotals
 
     public long Bytes(int index) => _bytes[index];
 
-    public void Add(int index, long count, long bytes)
-    {
-        _counts[index] += count;
-        _bytes[index] += bytes;
-        Invariant.That(_counts[index] >= 0);
-        Invariant.That(_bytes[index] >= 0);
-    }
-
+    /// <summary>Only the sum over all groups is exact: a split leaves the totals with the parent, so the child's fall
+    /// below zero if it deletes items that it has inherited.</summary>
     public void Add(TableTotals change)
     {
         for (int i = 0; i < _counts.Length; i++)
         {
-            Add(i, change._counts[i], change._bytes[i]);
+            NoteChange(i, change._counts[i], change._bytes[i]);
         }
     }
 

@@ -51,7 +51,9 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
     {
         ChangeOffset last = LastPlace(table) is { } place ? place.Next : default;
         ulong cutoff = Cutoff();
-        ChangeOffset kept = HasStream(table) ? First(table, last, change => change.CommittedAt >= cutoff) : last;
+        ChangeOffset kept = HasStream(table)
+            ? First(table, last, change => change.CommittedAt >= cutoff && change.Place.Index > state.Meta.OriginIndex)
+            : last;
         return Confirmed(table) is { } confirmed && confirmed < kept ? confirmed : kept;
     }
 

@@ -181,4 +181,23 @@ internal static partial class NodeEvents
         Message = "Group {Group} does not send some changes of table {Table} to Kinesis, because {Reason}. Correct "
             + "the cause, and reload the stream's consumers from the table")]
     public static partial void KinesisChangesLost(this ILogger logger, uint group, string table, string reason);
+
+    [LoggerMessage(EventName = "GroupSplit", Level = LogLevel.Information,
+        Message = "Group {Group} has split: the new group {Child} owns the hashes from {Hash:x16} on")]
+    public static partial void GroupSplit(this ILogger logger, uint group, uint child, ulong hash);
+
+    [LoggerMessage(EventName = "SplitStalled", Level = LogLevel.Error,
+        Message = "This node's replica of group {Group} cannot create the other half of a split, and keeps retrying. "
+            + "Free some disk space, or raise the limit of open files: {Reason}")]
+    public static partial void SplitStalled(this ILogger logger, uint group, string reason);
+
+    [LoggerMessage(EventName = "HotKey", Level = LogLevel.Warning,
+        Message = "Group {Group} is hot, but a split would not help, because the partition key with the hash "
+            + "{Hash:x16} has most of its load. Run dyna hot-keys to see the key, and spread its requests")]
+    public static partial void HotKey(this ILogger logger, uint group, ulong hash);
+
+    [LoggerMessage(EventName = "NodeAway", Level = LogLevel.Warning,
+        Message = "Node {Node} has been unreachable for longer than --replace-after, so other nodes take over its "
+            + "replicas. Start it again, or remove it with dyna node remove")]
+    public static partial void NodeAway(this ILogger logger, ulong node);
 }

@@ -41,12 +41,13 @@ internal sealed class LedgerTrimmer(GroupCore core, IPartitionChannel cluster, F
             return true;
         }
 
-        for (int at = 0; at < known.Count; at++)
+        foreach ((uint group, ulong epoch) in known.Owners)
         {
             LocksResponse answer = await cluster.AskAsync(
                 new LocksRequest
                 {
-                    Group = known.At(at).Group,
+                    Group = group,
+                    RangeEpoch = epoch,
                     LowHash = own.Low,
                     HighHash = own.High,
                     BegunBefore = begunBefore,

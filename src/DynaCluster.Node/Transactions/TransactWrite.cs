@@ -47,6 +47,10 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     public override bool AddsChanges => true;
 
+    public override bool IsOfClient => true;
+
+    public override bool LiesIn(GroupMeta group) => _actions.All(action => action.LiesIn(group));
+
     /// <summary>Has the group learn the tables that it does not know yet, then decides.</summary>
     public static async Task<TransactResponse> SubmitAsync(GroupCore core, TransactRequest request)
     {

@@ -109,9 +109,6 @@ internal sealed class TransactionAdmin(CatalogView view, IPartitionChannel clust
         => catalog.Find(table)?.Definition.Name ?? $"(deleted table {table})";
 
     private async Task<(uint Group, LocksResponse Locks)[]> AskAsync(PartitionMap map, CancellationToken token)
-        => await Task.WhenAll(Enumerable.Range(0, map.Count).Select(async at =>
-        {
-            uint group = map.At(at).Group;
-            return (group, await cluster.AskAsync(new LocksRequest { Group = group, List = true }, token));
-        }));
+        => await Task.WhenAll(map.Owners.Select(async one => (one.Group, await cluster.AskAsync(
+            new LocksRequest { Group = one.Group, RangeEpoch = one.Epoch, List = true }, token))));
 }

@@ -27,15 +27,16 @@ internal sealed class TransactionResolver(GroupCore core, IPartitionChannel clus
 
         await Task.WhenAll(locks.Tries
             .Where(one => one.Since is not { } since || core.Time.GetElapsedTime(since) > Limits.TransactionPatience)
-            .Select(one => SettleAsync(one.Record, known.GroupOf(one.Record.DecidingHash))));
+            .Select(one => SettleAsync(one.Record, known.OwnerOf(one.Record.DecidingHash))));
     }
 
-    private async Task SettleAsync(PreparedTransaction prepared, uint deciding)
+    private async Task SettleAsync(PreparedTransaction prepared, (uint Group, ulong Epoch) deciding)
     {
         OutcomeResponse outcome = await cluster.AskAsync(
             new OutcomeRequest
             {
-                Group = deciding,
+                Group = deciding.Group,
+                RangeEpoch = deciding.Epoch, // only the owner of the hash knows the outcome (hazard E36)
                 TryId = prepared.TryId,
                 Token = prepared.Token,
             },

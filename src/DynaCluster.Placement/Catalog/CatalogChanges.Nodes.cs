@@ -39,9 +39,15 @@ public static partial class CatalogChanges
         }
 
         List<NodeDefinition> nodes = edit.ReadNodes();
+        if (node.Level < NodeDefinition.ElasticityLevel && (edit.FindCluster()?.LastGroupId > 0
+            || nodes.Exists(static one => one is { State: NodeState.Active, Evacuation: not Evacuation.None })))
+        {
+            return ApiErrors.NodeLacksElasticity;
+        }
+
         if (nodes.Find(known => known.Incarnation.Equals(node.Incarnation)) is { } same)
         {
-            return same.State == NodeState.Removed && !HasReplicas(edit, same.Id)
+            return same.State == NodeState.Removed && CountReplicas(edit, same.Id) == 0
                 ? ApiErrors.NodeRemoved(same.Id)
                 : Renew(edit, nodes, node, now);
         }
@@ -108,11 +114,11 @@ public static partial class CatalogChanges
         return placement;
     }
 
-    /// <summary>A group that is on its way to other nodes gets there first, unless one of them was removed: it might
-    /// never arrive.</summary>
+    /// <summary>A group that is on its way to other nodes gets there first, unless one of them takes no replicas
+    /// any more: it might never arrive.</summary>
     public static bool IsPlaceable(GroupPlacement placement, Func<ulong, NodeDefinition?> find)
         => placement.Replicas.All(static replica => !replica.Leaving)
-            || placement.Replicas.Any(replica => !replica.Leaving && find(replica.Node)?.State != NodeState.Active);
+            || placement.Replicas.Any(replica => !replica.Leaving && find(replica.Node)?.TakesReplicas != true);
 
     /// <summary>The group's log says that the leaving replicas vote no longer: their nodes may delete them.
     /// Idempotent.</summary>
@@ -131,8 +137,8 @@ public static partial class CatalogChanges
         return placement;
     }
 
-    private static bool HasReplicas(CatalogEdit edit, ulong node)
-        => ReadPlacements(edit).Any(placement => placement.Replicas.Any(replica => replica.Node == node));
+    internal static int CountReplicas(CatalogEdit edit, ulong node)
+        => ReadPlacements(edit).Count(placement => placement.Replicas.Any(replica => replica.Node == node));
 
     private static NodeDefinition Renew(
         CatalogEdit edit, List<NodeDefinition> nodes, NodeDefinition said, DateTimeOffset now)
@@ -142,6 +148,7 @@ public static partial class CatalogChanges
         NodeDefinition renewed = said.Clone();
         renewed.Id = known.Id;
         renewed.State = known.State;
+        renewed.Standing = known.Standing;
         renewed.JoinedAtMs = known.JoinedAtMs;
         if (!renewed.Equals(known))
         {

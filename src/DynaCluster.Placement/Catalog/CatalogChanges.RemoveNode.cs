@@ -44,7 +44,8 @@ public static partial class CatalogChanges
     private static ApiError? FindNeed(
         CatalogEdit edit, NodeDefinition node, List<NodeDefinition> nodes, IReadOnlyList<NodeStatus> answers)
     {
-        if (answers.Any(status => status.Node == node.Id))
+        bool isDrained = node.Evacuation == Evacuation.Draining && CountReplicas(edit, node.Id) == 0;
+        if (answers.Any(status => status.Node == node.Id && !(isDrained && status.Replicas.Count == 0)))
         {
             return ApiErrors.NodeAnswers(node.Id, node.NodeAddress);
         }

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Collections.Frozen;
 using System.Text;
-using DynaCluster.Model.Topology;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
@@ -73,8 +72,7 @@ public sealed class CatalogSnapshots
         {
             Revision = rest.Revision,
             Cluster = rest.Cluster,
-            Map = new PartitionMap(rest.Cluster.Groups.Select(
-                range => (range.Group, range.LowHash, Math.Max(range.Epoch, PartitionMap.FoundingEpoch)))),
+            Map = SplitRules.MapOf(rest.Cluster),
             Tables = tables,
             Nodes = rest.Nodes.ToFrozenDictionary(node => node.Id),
             Placements = rest.Placements.ToFrozenDictionary(placement => placement.Group),

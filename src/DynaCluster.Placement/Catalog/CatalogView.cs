@@ -15,9 +15,19 @@ public sealed class CatalogView
 {
     private readonly Lock _gate = new();
     private volatile CatalogSnapshot _current = CatalogSnapshot.Empty;
+    private volatile CatalogSnapshot _stored = CatalogSnapshot.Empty;
+    private volatile GroupSplit[] _unrecorded = [];
     private TaskCompletionSource _replaced = NewSignal();
 
+    /// <summary>Also shows the <see cref="UnrecordedSplits"/>, so both halves of a split group can be reached while
+    /// the catalog has no leader (hazards E6 and E8).</summary>
     public CatalogSnapshot Current => _current;
+
+    /// <summary>The catalog exactly as it is at its revision.</summary>
+    public CatalogSnapshot Stored => _stored;
+
+    /// <summary>The splits that groups have reported and that <see cref="Stored"/> lacks, oldest first.</summary>
+    public IReadOnlyList<GroupSplit> UnrecordedSplits => _unrecorded;
 
     /// <summary>Completes with the next replacement: take it, then look at Current, then await it.</summary>
     public Task Replaced => Volatile.Read(ref _replaced).Task.OnContext();
@@ -32,11 +42,32 @@ public sealed class CatalogView
                 return false;
             }
 
-            _current = snapshot;
+            _stored = snapshot;
+            _unrecorded = [.. _unrecorded.Where(IsUnrecorded)];
+            _current = SplitRules.Amend(snapshot, _unrecorded);
         }
 
         Interlocked.Exchange(ref _replaced, NewSignal()).SetResult();
         return true;
+    }
+
+    /// <summary>Notes splits that their parents have committed.</summary>
+    public void Learn(IEnumerable<GroupSplit> splits)
+    {
+        lock (_gate)
+        {
+            GroupSplit[] all = [.. _unrecorded.UnionBy(splits.Where(IsUnrecorded), static split => split.Child)
+                .OrderBy(static split => split.RangeEpoch)];
+            if (all.Length == _unrecorded.Length)
+            {
+                return;
+            }
+
+            _unrecorded = all;
+            _current = SplitRules.Amend(_stored, all);
+        }
+
+        Interlocked.Exchange(ref _replaced, NewSignal()).SetResult();
     }
 
     /// <summary>Completes when the copy is as new as a revision.</summary>
@@ -54,11 +85,13 @@ public sealed class CatalogView
         }
     }
 
+    private bool IsUnrecorded(GroupSplit split) => _stored.Map?.Find(split.Child) is null;
+
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
 
 /// <summary>The catalog at one revision.</summary>
-public sealed class CatalogSnapshot
+public sealed record CatalogSnapshot
 {
     public static CatalogSnapshot Empty { get; } = new() { Cluster = new ClusterDefinition(), Revision = 0 };
 

@@ -5,106 +5,67 @@ namespace DynaCluster.Placement.Plans;
 
 /// <summary>
 /// Plans replica placement. A group has one replica while the storage nodes span fewer than three zones, and otherwise
-/// three, each in a different zone. A removed node's replicas move to other nodes; then replica counts are balanced
-/// across nodes. The plan is a pure function of the catalog, so it returns the same step after a crash.
+/// three, each in a different zone. Repairs come first, then the moves of <see cref="MovePlan"/>. The plan is a pure
+/// function of the catalog and the nodes' reports, so another node can continue it.
 /// </summary>
 public static class PlacementPlan
 {
     public const int Replicas = 3;
 
-    /// <summary>The next group to be placed anew and where; null: all is where it belongs, or has to settle
-    /// first.</summary>
-    public static PlaceGroupChange? Next(CatalogSnapshot catalog)
+    /// <summary>The next group to place, and where; null if none should or can move now.</summary>
+    /// <param name="statuses">The reports of the reachable storage nodes; null to assume equal, healthy nodes.</param>
+    /// <param name="resting">The replicas that have moved recently, which balancing leaves alone.</param>
+    public static PlaceGroupChange? Next(
+        CatalogSnapshot catalog, IReadOnlyList<NodeStatus>? statuses = null,
+        ICollection<(uint Group, ulong Node)>? resting = null)
     {
-        NodeDefinition[] nodes = [.. catalog.Nodes.Values
-            .Where(node => node is { State: NodeState.Active, Storage: true })
-            .OrderBy(node => node.Id)];
-        GroupPlacement[] placeable = [.. catalog.Placements.Values
-            .Where(placement => CatalogChanges.IsPlaceable(placement, catalog.Nodes.GetValueOrDefault))
-            .OrderBy(placement => placement.Group)];
-        Dictionary<ulong, int> load = nodes.ToDictionary(node => node.Id, _ => 0);
-        foreach (PlacedReplica replica in catalog.Placements.Values.SelectMany(placement => placement.Replicas))
-        {
-            if (!replica.Leaving && load.TryGetValue(replica.Node, out int count))
-            {
-                load[replica.Node] = count + 1;
-            }
-        }
-
-        foreach (GroupPlacement placement in placeable)
-        {
-            if (Mend(placement, nodes, load) is { } change)
-            {
-                return change;
-            }
-        }
-
-        return catalog.Placements.Values.All(placement => placement.Replicas.All(replica => !replica.Leaving))
-            ? Level(placeable, nodes, load)
-            : null;
+        ClusterLoad load = new(catalog, statuses);
+        return NextRepair(load) ?? new MovePlan(load, resting ?? []).Next();
     }
 
-    /// <summary>Replaces removed nodes and grows to three, as far as there are nodes for it.</summary>
-    private static PlaceGroupChange? Mend(
-        GroupPlacement placement, NodeDefinition[] nodes, Dictionary<ulong, int> load)
-    {
-        PlacedReplica[] staying = [.. placement.Replicas.Where(replica => !replica.Leaving)];
-        List<NodeDefinition> kept = [.. nodes.Where(node => staying.Any(replica => replica.Node == node.Id))];
-        int lost = staying.Length - kept.Count;
-        List<NodeDefinition> wanted = [.. kept];
+    /// <summary>The next group that lacks a replica and can get one.</summary>
+    public static PlaceGroupChange? NextRepair(ClusterLoad load) => load.Catalog.Placements.Values
+        .Where(placement => CatalogChanges.IsPlaceable(placement, load.Catalog.Nodes.GetValueOrDefault))
+        .OrderBy(static placement => placement.Group).Select(placement => Repair(placement, load))
+        .FirstOrDefault(static change => change is not null);
 
-        // A replica that was to leave may stay after all, if nobody else can take its place.
-        NodeDefinition[] others = [.. nodes.Where(node => placement.Replicas.All(replica => replica.Node != node.Id))];
-        while (wanted.Count < Replicas
-            && (Candidate(wanted, others, load) ?? Candidate(wanted, nodes, load)) is { } candidate)
+    /// <summary>Replaces lost nodes and grows to three, as far as there are nodes for it.</summary>
+    private static PlaceGroupChange? Repair(GroupPlacement placement, ClusterLoad load)
+    {
+        PlacedReplica[] staying = [.. placement.Replicas.Where(static replica => !replica.Leaving)];
+        List<NodeDefinition> kept = [.. staying.Select(replica => load.Catalog.Nodes[replica.Node])
+            .Where(node => !IsLost(node, placement, load)).OrderBy(static node => node.Id)];
+        List<NodeDefinition> wanted = [.. kept];
+        while (wanted.Count < Replicas && Candidate(placement, wanted, load) is { } candidate)
         {
             wanted.Add(candidate);
         }
 
         bool grows = wanted.Count == Replicas && wanted.Count > kept.Count;
-        bool replacesAll = staying.Length == 1 && lost == 1 && wanted.Count > 0;
+        bool replacesAll = staying.Length == 1 && kept.Count == 0 && wanted.Count > 0;
         if (!grows && !replacesAll)
         {
-            return null; // with two nodes to have, a group stays as it is: two voters stand less than one
+            return null; // with only two nodes a group stays as it is, because two voters tolerate no failure either
         }
 
-        return Change(placement, grows ? wanted : [wanted[0]]);
-    }
-
-    /// <summary>Moves one replica from the node with the most to one with at least two fewer; a group with a single
-    /// replica gains nothing by a move.</summary>
-    private static PlaceGroupChange? Level(
-        GroupPlacement[] placements, NodeDefinition[] nodes, Dictionary<ulong, int> load)
-    {
-        foreach (NodeDefinition from in nodes.OrderByDescending(node => load[node.Id]).ThenBy(node => node.Id))
-        {
-            foreach (GroupPlacement placement in placements.Where(
-                one => one.Replicas.Count == Replicas && one.Replicas.Any(replica => replica.Node == from.Id)))
-            {
-                List<NodeDefinition> others = [.. nodes.Where(
-                    node => node.Id != from.Id && placement.Replicas.Any(replica => replica.Node == node.Id))];
-                if (others.Count == Replicas - 1
-                    && Candidate([.. others], [.. nodes.Where(node => node.Id != from.Id)], load) is { } to
-                    && load[to.Id] + 2 <= load[from.Id])
-                {
-                    return Change(placement, [.. others, to]);
-                }
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>The node with the fewest replicas among those in a zone that has none yet.</summary>
-    private static NodeDefinition? Candidate(
-        List<NodeDefinition> taken, NodeDefinition[] nodes, Dictionary<ulong, int> load)
-        => nodes.Where(node => taken.TrueForAll(other => other.Id != node.Id && other.Zone != node.Zone))
-            .OrderBy(node => load[node.Id]).ThenBy(node => node.Id).FirstOrDefault();
-
-    private static PlaceGroupChange Change(GroupPlacement placement, List<NodeDefinition> nodes)
-    {
-        var change = new PlaceGroupChange { Group = placement.Group, Epoch = placement.Epoch };
-        change.Nodes.Add(nodes.Select(node => node.Id));
+        PlaceGroupChange change = new() { Group = placement.Group, Epoch = placement.Epoch };
+        change.Nodes.Add(wanted.Take(grows ? Replicas : 1).Select(static node => node.Id));
         return change;
     }
+
+    /// <summary>A drain waits for a steady group, which it never becomes while it moves to an unreachable node.
+    /// </summary>
+    private static bool IsLost(NodeDefinition node, GroupPlacement placement, ClusterLoad load)
+        => node is not { State: NodeState.Active, Storage: true, Evacuation: not Evacuation.Away }
+            || (node.Evacuation == Evacuation.Draining && !load.IsUp(node.Id)
+                && load.LeaderOf(placement.Group) is not null && !load.IsSteady(placement, except: node.Id));
+
+    /// <summary>The emptiest node in a zone that has no replica yet. A replica that was to leave stays if no other
+    /// node can take its place.</summary>
+    private static NodeDefinition? Candidate(GroupPlacement placement, List<NodeDefinition> taken, ClusterLoad load)
+        => load.Nodes.Where(node => node.TakesReplicas && taken.TrueForAll(other => other.Zone != node.Zone))
+            .OrderByDescending(node => load.IsUp(node.Id))
+            .ThenBy(node => placement.Replicas.Any(replica => replica.Node == node.Id))
+            .ThenByDescending(node => load.CanTake(node.Id, placement.Group))
+            .ThenBy(node => load.FullnessOf(node.Id, placement.Group, 1)).FirstOrDefault();
 }

@@ -29,7 +29,7 @@ public sealed class PolicyAction
         CheckAccess ClusterStatus CreateKey DeleteKey DescribeLoad DisableKey EnableKey ExportIdentities
         ImportIdentities InviteRegion ListAccess ListJobs ListKeys ListLostClusters ListTransactions Load MetricHistory
         NoteLoad ReadArchive RegionStatus ReleaseTransaction RemoveNode RemoveRegion ReplaceArchive RequireCredentials
-        RotateKeyring ServerReflectionInfo SetSchedule TransferLeadership VerifyGroup VerifyTable
+        RotateKeyring ServerReflectionInfo SetSchedule TransferLeadership VerifyGroup VerifyTable BeginTask CancelTask
         """;
 
     private const string ScalingNames = """

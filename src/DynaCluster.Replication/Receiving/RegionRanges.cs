@@ -17,12 +17,18 @@ internal sealed class RegionRanges(ReplicatorParts parts)
     /// <exception cref="TimeoutException">A group did not answer in time.</exception>
     public async Task<RangeDigestResponse> DigestAsync(uint table, RangeDigestRequest range, CancellationToken token)
     {
-        RangeDigestResponse[] answers = await Task.WhenAll(GroupsIn(range.LowHash, range.HighHash)
-            .Select(group => DigestAsync(table, group, range, token)));
+        RangeDigestRequest asked = new(range) { Table = table };
+        ReplicationResponse[] answers = await Task.WhenAll(GroupsIn(range.LowHash, range.HighHash)
+            .Select(one => AskAsync(new() { Group = one.Group, RangeEpoch = one.Epoch, Digest = asked }, token)));
+        if (answers.Any(static one => one.Error is not null))
+        {
+            return await DigestAsync(table, range, token);
+        }
+
         RangeDigestResponse sum = new();
         sum.Digests.Add(new ulong[1 << (int)range.PartsLog2]);
         sum.Versions.Add(new ulong[1 << (int)range.PartsLog2]);
-        foreach (RangeDigestResponse one in answers)
+        foreach (RangeDigestResponse one in answers.Select(static answer => answer.Digest))
         {
             for (int part = 0; part < sum.Digests.Count; part++)
             {
@@ -55,7 +61,7 @@ internal sealed class RegionRanges(ReplicatorParts parts)
         ulong first = range.After.Length >= sizeof(ulong)
             ? Math.Max(range.LowHash, BinaryPrimitives.ReadUInt64BigEndian(range.After.Span))
             : range.LowHash;
-        foreach (uint group in GroupsIn(first, range.HighHash))
+        foreach ((uint group, ulong epoch) in GroupsIn(first, range.HighHash))
         {
             if (asked.Limit == 0)
             {
@@ -63,8 +69,12 @@ internal sealed class RegionRanges(ReplicatorParts parts)
                 break;
             }
 
-            VersionsResponse some = (await AskAsync(
-                new ReplicationRequest { Group = group, Versions = asked }, token)).Versions;
+            if (await AskAsync(new() { Group = group, RangeEpoch = epoch, Versions = asked }, token)
+                is not { Error: null, Versions: var some })
+            {
+                return await ListAsync(table, range, token);
+            }
+
             all.Versions.Add(some.Versions);
             all.More = some.More;
             if (some.More)
@@ -78,15 +88,16 @@ internal sealed class RegionRanges(ReplicatorParts parts)
         return all;
     }
 
-    private IEnumerable<uint> GroupsIn(ulong low, ulong high)
+    private IEnumerable<(uint Group, ulong Epoch)> GroupsIn(ulong low, ulong high)
     {
         PartitionMap map = parts.Catalog.Current.Map!; // the table is there, and so is the cluster
         for (int position = map.PositionOf(low); position < map.Count && map.At(position).Low <= high; position++)
         {
-            yield return map.At(position).Group;
+            yield return map.OwnerOf(map.At(position).Low);
         }
     }
 
+    /// <returns>An error only if the group has split since the request's epoch, and the map shows it.</returns>
     private async Task<ReplicationResponse> AskAsync(ReplicationRequest request, CancellationToken token)
     {
         using CancellationTokenSource late = new(Limits.RegionReadDuration, parts.Time);
@@ -97,7 +108,8 @@ internal sealed class RegionRanges(ReplicatorParts parts)
             while (true)
             {
                 ReplicationResponse response = await parts.Partitions.AskAsync(request, ending.Token);
-                if (response.Error is null)
+                if (response.Error is null || (request.RangeEpoch != 0
+                    && parts.Catalog.Current.Map?.EpochOf(request.Group) > request.RangeEpoch))
                 {
                     return response;
                 }

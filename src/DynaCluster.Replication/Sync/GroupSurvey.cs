@@ -22,10 +22,11 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     /// </summary>
     public async Task LookAsync(CancellationToken token)
     {
-        uint[] groups = [.. parts.Catalog.Current.Cluster.Groups.Select(static range => range.Group)];
-        ShippingStatusResponse?[] answers = await Task.WhenAll(groups.Select(group => AskAsync(group, token)));
+        (uint Group, ulong Epoch)[] groups = [.. parts.Catalog.Current.Map?.Owners ?? []];
+        ShippingStatusResponse?[] answers =
+            await Task.WhenAll(groups.Select(one => AskAsync(one.Group, one.Epoch, token)));
         ImmutableDictionary<uint, ILookup<uint, ShippingState>> before = _groups;
-        _groups = groups.Zip(answers)
+        _groups = groups.Select(static one => one.Group).Zip(answers)
             .Where(one => one.Second is not null || before.ContainsKey(one.First))
             .ToImmutableDictionary(
                 static one => one.First,
@@ -95,14 +96,14 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
         _lags.Note(parts.Time.GetTimestamp() / parts.Time.TimestampFrequency, lags);
     }
 
-    private async Task<ShippingStatusResponse?> AskAsync(uint group, CancellationToken token)
+    private async Task<ShippingStatusResponse?> AskAsync(uint group, ulong epoch, CancellationToken token)
     {
         using CancellationTokenSource late = new(Limits.RegionAnswerDuration, parts.Time);
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
         try
         {
             ReplicationResponse response = await parts.Partitions.AskAsync(
-                new ReplicationRequest { Group = group, Status = new ShippingStatusRequest() }, ending.Token);
+                new ReplicationRequest { Group = group, RangeEpoch = epoch, Status = new() }, ending.Token);
             return response.Error is null ? response.Status : null;
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)

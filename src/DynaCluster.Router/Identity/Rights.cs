@@ -119,7 +119,7 @@ public static class Rights
             .. BothApis("Admin", read, "ClusterStatus MetricHistory VerifyGroup ListTransactions"),
             .. BothApis("Admin", change, "RemoveNode TransferLeadership ReleaseTransaction"),
             .. Grpc("Admin", read, "EncryptionStatus"),
-            .. Grpc("Admin", change, "RotateDataKeys"),
+            .. Grpc("Admin", change, "RotateDataKeys BeginTask CancelTask"),
             .. BothApis("RegionAdmin", read, "RegionStatus"),
             .. BothApis("RegionAdmin", OnTable(read), "VerifyTable"),
             .. BothApis("RegionAdmin", change, "AddRegion RemoveRegion"),

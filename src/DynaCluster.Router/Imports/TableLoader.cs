@@ -7,6 +7,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
 using DynaCluster.Model.Time;
+using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
@@ -72,10 +73,17 @@ public sealed class TableLoader(RouterContext context)
             return denied;
         }
 
-        Outcome<ReplicationResponse>[] answers = await Task.WhenAll(loaded
-            .GroupBy(row => context.Partitions.Map!.GroupOf(KeyCodec.HashOf(row.Key))) // there is a table
-            .Select(rows => context.Partitions.AskAsync(BatchOf(table.Schema, rows, first), token).AsTask()));
-        return answers.Select(static answer => answer.Error).FirstOrDefault(static error => error is not null);
+        return await StoreAsync(table.Schema, loaded, first, token);
+    }
+
+    private async Task<ApiError?> StoreAsync(
+        TableSchema schema, IEnumerable<Checked> rows, ulong first, CancellationToken token)
+    {
+        PartitionMap map = context.Partitions.Map!; // there is a table
+        ApiError?[] errors = await Task.WhenAll(rows.GroupBy(row => map.OwnerOf(KeyCodec.HashOf(row.Key))).Select(
+            async some => (await context.Partitions.AskAsync(BatchOf(schema, some, first), token)).Error is var error
+                && error == ApiErrors.RangeChanged ? await StoreAsync(schema, some, first, token) : error));
+        return errors.FirstOrDefault(static error => error is not null);
     }
 
     private ApiError? Authorize(LoadRequest request, RequestAccess access)
@@ -147,11 +155,11 @@ public sealed class TableLoader(RouterContext context)
         }
     }
 
-    private ReplicationRequest BatchOf(TableSchema schema, IGrouping<uint, Checked> rows, ulong first)
+    private ReplicationRequest BatchOf(TableSchema schema, IGrouping<(uint, ulong), Checked> rows, ulong first)
     {
         uint region = RegionId.Of(context.Options.Region);
-        Target target = new() { Group = rows.Key, Table = schema.Id, SchemaVersion = schema.Version };
-        target.RangeEpoch = context.Partitions.Map!.EpochOf(rows.Key); // there is a table
+        Target target = new() { Table = schema.Id, SchemaVersion = schema.Version };
+        (target.Group, target.RangeEpoch) = rows.Key;
         ReplicatedBatchRequest batch = new() { Target = target, Load = true };
         batch.Changes.Add(rows.Select(row => new VersionedItem
         {
@@ -160,7 +168,7 @@ public sealed class TableLoader(RouterContext context)
             Time = first + row.Place,
             Region = region,
         }));
-        return new ReplicationRequest { Group = rows.Key, Batch = batch };
+        return new ReplicationRequest { Group = target.Group, Batch = batch };
     }
 
     /// <summary>A request is admitted as a whole, because its sender repeats all of it.</summary>

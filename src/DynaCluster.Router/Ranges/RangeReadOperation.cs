@@ -71,30 +71,34 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
 
         TableCharges charges = Context.Router.Charges(access, call.Table);
         var page = new RangePage();
-        for (int position = map.PositionOf(call.Hashes.Low); position < map.Count; position++)
+        for (ulong from = call.Hashes.Low; from <= call.Hashes.High;)
         {
-            (uint group, ulong low, ulong high) = map.At(position);
-            if (low > call.Hashes.High)
-            {
-                break;
-            }
-
-            RangeRequest request = call.RequestTo(group, call.Hashes.Intersect(low, high), page);
-            if (call.Throttle is { } limit && !Context.Router.IsFree(limit, low, request))
+            (uint group, _, ulong high) = map.At(map.PositionOf(from));
+            RangeRequest request = call.RequestTo(group, call.Hashes.Intersect(from, high), page);
+            request.Target.RangeEpoch = map.EpochOf(group); // of the map that cut the request (hazard E3)
+            if (call.Throttle is { } limit && !Context.Router.IsFree(limit, from, request))
             {
                 return Throttled(call, charges, limit);
             }
 
             Outcome<RangeResponse> outcome = await Context.Router.Partitions.AskAsync(request, token);
+            if (outcome.Error == ApiErrors.RangeChanged)
+            {
+                map = Context.Router.Partitions.Map;
+                continue;
+            }
+
             if (outcome.Error is { } error)
             {
                 return error.Throttle is { } throttle ? Throttled(call, charges, throttle) : error;
             }
 
-            if (page.Add(call, outcome.Value))
+            if (page.Add(call, outcome.Value) || high == ulong.MaxValue)
             {
                 break;
             }
+
+            from = high + 1;
         }
 
         bool isFree = call.IsFreeIfEmpty && page.Scanned == 0;

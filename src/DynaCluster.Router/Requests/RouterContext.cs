@@ -120,7 +120,11 @@ public sealed class RouterContext
             return false;
         }
 
-        (target.Group, target.RangeEpoch) = (map.GroupOf(hash), map.EpochOf(map.GroupOf(hash)));
+        if (target.RangeEpoch == 0)
+        {
+            (target.Group, target.RangeEpoch) = map.OwnerOf(hash);
+        }
+
         return Cache.Holds(read);
     }
 

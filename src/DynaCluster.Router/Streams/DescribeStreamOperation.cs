@@ -1,6 +1,5 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
-using DynaCluster.Model.Flows;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
@@ -29,7 +28,7 @@ internal sealed class DescribeStreamOperation(RouterContext context)
             return stream.Error;
         }
 
-        Outcome<List<StreamShard>> all = await ListAsync(stream.Value, token);
+        Outcome<List<StreamShard>> all = await ListAsync(context, stream.Value, token);
         if (all.Error is not null)
         {
             return all.Error;
@@ -47,29 +46,17 @@ internal sealed class DescribeStreamOperation(RouterContext context)
         return new StreamAnswer(stream.Value, page, behind.Length > limit ? page[^1].Id : null);
     }
 
-    private async ValueTask<Outcome<List<StreamShard>>> ListAsync(StreamDefinition stream, CancellationToken token)
+    internal static async ValueTask<Outcome<List<StreamShard>>> ListAsync(
+        RouterContext context, StreamDefinition stream, CancellationToken token)
     {
-        if (context.Partitions.Map is not { } map)
-        {
-            return ApiErrors.NotApplied;
-        }
-
-        uint[] groups = [.. Enumerable.Range(0, map.Count).Select(at => map.At(at).Group)];
-        Outcome<ShardsResponse>[] answers = await Task.WhenAll(groups.Select(group => context.Partitions
-            .AskAsync(new ShardsRequest { Group = group, Table = stream.Table, Stream = stream.Id }, token)
-            .AsTask())).OnContext();
-        List<StreamShard> shards = [];
-        for (int i = 0; i < groups.Length; i++)
-        {
-            if (answers[i].Error is { } error)
-            {
-                return error;
-            }
-
-            shards.AddRange(answers[i].Value.Shards.Select(shard => new StreamShard(groups[i], shard)));
-        }
-
-        return shards;
+        Outcome<(uint Group, ShardsResponse Response)[]> all = await context.Partitions.AskAllAsync(
+            (group, epoch)
+                => new ShardsRequest { Group = group, RangeEpoch = epoch, Table = stream.Table, Stream = stream.Id },
+            token);
+        return all.Error is { } error
+            ? error
+            : all.Value.SelectMany(one => one.Response.Shards, (one, shard) => new StreamShard(one.Group, shard))
+                .ToList();
     }
 }
 

@@ -61,6 +61,14 @@ internal sealed class GetShardIteratorOperation(RouterContext context)
         StreamDefinition stream, string shardId, CancellationToken token)
     {
         bool isId = ShardIds.TryParse(shardId, out ShardIds id);
+
+        // Another router may have listed the shard after a split that this one learns of by asking all groups.
+        if (isId && context.Partitions.Map?.Find(id.Group) is null
+            && (await DescribeStreamOperation.ListAsync(context, stream, token)).Error is { } error)
+        {
+            return error;
+        }
+
         if (!isId || !context.Catalog.Current.Cluster.Groups.Any(range => range.Group == id.Group))
         {
             return ApiErrors.ShardNotFound;

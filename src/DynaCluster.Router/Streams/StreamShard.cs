@@ -12,7 +12,8 @@ internal sealed class StreamShard(uint group, Shard shard)
 
     /// <summary>Null: it is the first of its group and stream.</summary>
     public string? ParentId { get; } =
-        shard.ParentStart == 0 ? null : new ShardIds(shard.ParentStart, group).ToString();
+        shard.ParentStart == 0 ? null
+        : new ShardIds(shard.ParentStart, shard.ParentGroup == 0 ? group : shard.ParentGroup).ToString();
 
     public string StartingSequenceNumber { get; } = new ChangeOffset(shard.StartIndex, 0).SequenceNumber;
 

@@ -23,7 +23,12 @@ internal sealed class TableStatistics(RouterContext context)
         }
 
         TableStatisticsResponse?[] answers = await Task.WhenAll(
-            Enumerable.Range(0, map.Count).Select(at => AskAsync(table, map.At(at).Group, token))).OnContext();
+            map.Owners.Select(one => AskAsync(table, one.Group, one.Epoch, token))).OnContext();
+        if (context.Partitions.Map.Count > map.Count)
+        {
+            return await CountAsync(table, token); // a group has split
+        }
+
         foreach (TableStatisticsResponse answer in answers.OfType<TableStatisticsResponse>())
         {
             counts.Add(answer);
@@ -38,9 +43,10 @@ internal sealed class TableStatistics(RouterContext context)
     }
 
     /// <returns>Null if no replica can be reached and none has answered before.</returns>
-    private async Task<TableStatisticsResponse?> AskAsync(TableDefinition table, uint group, CancellationToken token)
+    private async Task<TableStatisticsResponse?> AskAsync(
+        TableDefinition table, uint group, ulong epoch, CancellationToken token)
     {
-        Target target = new() { Group = group, Table = table.Id, SchemaVersion = table.Version };
+        Target target = new() { Group = group, RangeEpoch = epoch, Table = table.Id, SchemaVersion = table.Version };
         Outcome<TableStatisticsResponse> answer =
             await context.Partitions.AskAsync(new TableStatisticsRequest { Target = target }, token);
         if (answer.Error is { Status: >= 500 })

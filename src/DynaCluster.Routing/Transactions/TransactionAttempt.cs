@@ -58,8 +58,8 @@ internal sealed class TransactionAttempt(
     private async Task<Outcome<TransactResponse>> PrepareAsync(TransactionPart part, CancellationToken token)
     {
         TransactRequest request = Request(part, TransactStep.Prepare);
-        request.DecidingHash = parts[0].Hash;
-        return await partitions.AskAsync(part.Hash, request, token);
+        request.DecidingHash = parts[0].Hashes[0];
+        return await part.AskAsync(partitions, request, token);
     }
 
     private async Task<Outcome<TransactResponse>?> DecideAsync(TransactResponse[] prepared, CancellationToken token)
@@ -78,13 +78,14 @@ internal sealed class TransactionAttempt(
 
         if (decision.Error is { } error)
         {
-            if (error != ApiErrors.NotApplied && error.Status >= 500 && parts.Length > 1)
+            bool isRetried = error == ApiErrors.RangeChanged || (error == ApiErrors.NotApplied && parts.Length > 1);
+            if (!isRetried && error.Status >= 500 && parts.Length > 1)
             {
                 return await FindOutAsync(decision, token);
             }
 
             await DropAsync(token);
-            return error == ApiErrors.NotApplied && parts.Length > 1 ? (Outcome<TransactResponse>?)null : decision;
+            return isRetried ? (Outcome<TransactResponse>?)null : decision;
         }
 
         TransactResponse answer = decision.Value;
@@ -115,8 +116,15 @@ internal sealed class TransactionAttempt(
     private async Task<Outcome<TransactResponse>?> FindOutAsync(
         Outcome<TransactResponse> lost, CancellationToken token)
     {
-        Outcome<OutcomeResponse> outcome = await partitions.AskAsync(
-            new OutcomeRequest { Group = Deciding, TryId = id, Token = whole.Token }, token);
+        Outcome<OutcomeResponse> outcome;
+        do
+        {
+            (uint group, ulong epoch) = partitions.Map!.OwnerOf(parts[0].Hashes[0]); // a map has cut the parts
+            outcome = await partitions.AskAsync(
+                new OutcomeRequest { Group = group, RangeEpoch = epoch, TryId = id, Token = whole.Token }, token);
+        }
+        while (outcome.Error == ApiErrors.RangeChanged);
+
         if (outcome.Error is not null)
         {
             return lost; // the groups find out by themselves
@@ -142,7 +150,9 @@ internal sealed class TransactionAttempt(
         Outcome<TransactResponse> look = await AskDecidingAsync(Request(parts[0], TransactStep.Look), token);
         if (look.Error is not null)
         {
-            return look.Error == ApiErrors.NotApplied ? (Outcome<TransactResponse>?)null : look;
+            return look.Error == ApiErrors.NotApplied || look.Error == ApiErrors.RangeChanged
+                ? (Outcome<TransactResponse>?)null
+                : look;
         }
 
         switch (look.Value.Verdict)
@@ -186,26 +196,38 @@ internal sealed class TransactionAttempt(
 
     private async Task<Outcome<TransactResponse>> AskDecidingAsync(TransactRequest request, CancellationToken token)
     {
-        Outcome<TransactResponse> answer = await partitions.AskAsync(parts[0].Hash, request, token);
+        Outcome<TransactResponse> answer = await parts[0].AskAsync(partitions, request, token);
         HeardOfDeciding = answer.Error is null ? answer.Value.AppliedIndex : HeardOfDeciding;
         return answer;
     }
 
     /// <summary>Until all others have done it: a read behind the answer shows the whole.</summary>
     private Task FinishAsync(ByteString tryId, ulong time, ulong decidedAt, CancellationToken token) => Task.WhenAll(
-        Others.Select(async part =>
-        {
-            SettleRequest request = new() { Group = part.Group, TryId = tryId, Committed = true, Time = time };
-            (request.DecidedAt, request.Writes) = (decidedAt, part.Places.Select(place => whole.Actions[place]));
-            while ((await partitions.AskAsync(request, token)).Error is not null)
-            {
-                await Task.Delay(Limits.TransactionPause, partitions.Time, token);
-            }
-        }));
+        Others.Select(part => SettleAsync(
+            part, new SettleRequest { TryId = tryId, Committed = true, Time = time, DecidedAt = decidedAt }, token)));
 
     /// <summary>What this does not reach, the groups find out by themselves.</summary>
-    private async Task DropAsync(CancellationToken token) => await Task.WhenAll(Others.Select(
-        async part => await partitions.AskAsync(new SettleRequest { Group = part.Group, TryId = id }, token)));
+    private Task DropAsync(CancellationToken token)
+        => Task.WhenAll(Others.Select(part => SettleAsync(part, new SettleRequest { TryId = id }, token)));
+
+    /// <summary>Settles a part in the groups that own its keys now (hazard E43).</summary>
+    private async Task SettleAsync(TransactionPart part, SettleRequest outcome, CancellationToken token)
+    {
+        SettleRequest request = new(outcome) { Group = part.Group, RangeEpoch = part.Epoch };
+        request.Writes = outcome.Committed ? part.Places.Select(place => whole.Actions[place]) : [];
+        ApiError? error;
+        while ((error = (await partitions.AskAsync(request, token)).Error) is not null
+            && error != ApiErrors.RangeChanged && outcome.Committed)
+        {
+            await Task.Delay(Limits.TransactionPause, partitions.Time, token);
+        }
+
+        if (error == ApiErrors.RangeChanged)
+        {
+            await Task.WhenAll(TransactionPart.Cut(partitions.Map!, part.Hashes).Select(half => SettleAsync(
+                half with { Places = [.. half.Places.Select(at => part.Places[at])] }, outcome, token)));
+        }
+    }
 
     private TransactRequest Request(TransactionPart part, TransactStep step) => new()
     {

@@ -106,7 +106,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
             await AskAllAsync(parts, requests, token); // a hold that this does not reach ends by itself
         }
 
-        return outcome;
+        return outcome.Error == ApiErrors.RangeChanged ? await ReadAsync(items, hashes, token) : outcome;
     }
 
     private async Task<Outcome<IReadOnlyList<GetResponse>>> ReadInRoundsAsync(
@@ -150,8 +150,8 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
     /// <summary>Sends copies, because a link may still use a request that it has answered with an error.</summary>
     private Task<Outcome<TransactReadResponse>[]> AskAllAsync(
         TransactionPart[] parts, TransactReadRequest[] requests, CancellationToken token) => Task.WhenAll(
-            parts.Select(async (part, i) => await partitions.AskAsync(
-                part.Hash,
+            parts.Select(async (part, i) => await part.AskAsync(
+                partitions,
                 new TransactReadRequest
                 {
                     Items = { requests[i].Items },

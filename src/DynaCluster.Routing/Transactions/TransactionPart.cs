@@ -1,20 +1,33 @@
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Topology;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Routing.Transactions;
 
 /// <summary>The part of a transaction that belongs to one group.</summary>
-/// <param name="Hash">The partition key hash of its first action.</param>
+/// <param name="Epoch">Of the group's range in the map that cut the transaction.</param>
+/// <param name="Hashes">The partition key hashes of its actions.</param>
 /// <param name="Places">The indexes of its actions in the whole request, ascending.</param>
-internal sealed record TransactionPart(uint Group, ulong Hash, int[] Places)
+internal sealed record TransactionPart(uint Group, ulong Epoch, ulong[] Hashes, int[] Places)
 {
-    /// <summary>Ascending by group; the first part decides. So of two transactions that want the same items of two
-    /// groups, in whatever order, one gets them.</summary>
+    /// <summary>The parts are in ring order, and the first one decides. So of two transactions that want the same
+    /// items, one gets them; and a retry after a split is decided by a group that has inherited its token.</summary>
     /// <param name="hashes">Of the partition keys of all actions.</param>
     public static TransactionPart[] Cut(PartitionMap map, IReadOnlyList<ulong> hashes)
-        => [.. Enumerable.Range(0, hashes.Count).GroupBy(place => map.GroupOf(hashes[place]))
-            .OrderBy(static part => part.Key)
-            .Select(part => new TransactionPart(part.Key, hashes[part.First()], [.. part]))];
+        => [.. Enumerable.Range(0, hashes.Count).GroupBy(place => map.OwnerOf(hashes[place]))
+            .Select(part => new TransactionPart(
+                part.Key.Group, part.Key.Epoch, [.. part.Select(place => hashes[place])], [.. part]))
+            .OrderBy(static part => part.Hashes[0])];
+
+    /// <summary>Sends the part's request. It is never rerouted, because a split may divide its keys (hazard E42).
+    /// </summary>
+    public ValueTask<Outcome<TAnswer>> AskAsync<TAnswer>(
+        PartitionClient partitions, IGroupRequest<TAnswer> request, CancellationToken token)
+        where TAnswer : class, IGroupAnswer, new()
+    {
+        (request.Target!.Group, request.Target.RangeEpoch) = (Group, Epoch); // it has at least one action
+        return partitions.AskAsync(request, token);
+    }
 
     /// <summary>DynamoDB bytes of the items, as a repetition is charged.</summary>
     public static IEnumerable<uint> BytesOf(IEnumerable<WriteResponse> actions)

@@ -88,6 +88,9 @@ public static class Roles
                     ? new KinesisSettings()
                     : new KinesisSettings { Endpoint = kinesis, BacklogBytesMax = options.Kinesis.BacklogBytes },
             },
+            Elasticity = options.Elasticity,
+            MemoryBytes = options.MemoryBytes ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
+            TakingSplitGroup = () => folder.RequireReader(FolderManifest.SplitReader),
             Time = new BootTime(),
             Random = random,
             ReserveBytes = options.DiskReserveBytes,

@@ -8,13 +8,13 @@ namespace DynaCluster.Server.Folders;
 /// </summary>
 /// <param name="Format">Increases when the layout changes.</param>
 /// <param name="MinimumReader">The lowest format number that a binary must support to open the directory.</param>
-/// <param name="Groups">The number of partition groups, excluding the catalog's. It never changes.</param>
+/// <param name="Groups">The number of data groups that the cluster was created with.</param>
 public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
 {
     public const string FileName = "dynacluster.folder";
 
     /// <summary>What this program writes and the newest that it reads.</summary>
-    public const int FormatNow = 4;
+    public const int FormatNow = 5;
 
     /// <summary>The oldest format whose programs understand what this one writes: the way back to an older build stays
     /// open.</summary>
@@ -28,6 +28,9 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
 
     /// <summary>Of a node that has begun to encrypt its files.</summary>
     public const int EncryptionReader = 4;
+
+    /// <summary>Of a node that has taken a group that a split created.</summary>
+    public const int SplitReader = 5;
 
     public byte[] ToJson()
     {

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using DynaCluster.Placement.Plans;
 
 namespace DynaCluster.Server.Options;
 
@@ -66,6 +67,7 @@ public static class ConfigPrinter
         writer.WriteNumber(OptionTable.TtlSweepInterval.Name, (decimal)options.Ttl.SweepInterval.TotalSeconds);
         writer.WriteNumber(OptionTable.TtlChangeInterval.Name, (decimal)options.Ttl.ChangeInterval.TotalSeconds);
         writer.WriteNumber(OptionTable.ClockOffsetMax.Name, (decimal)options.ClockOffsetMax.TotalSeconds);
+        WriteElasticity(writer, options.Elasticity);
         writer.WriteNumber(OptionTable.RegionBacklog.Name, options.RegionBacklogBytes);
         writer.WriteBoolean(OptionTable.RouteByRegion.Name, options.RoutesByRegion);
         writer.WriteBoolean(OptionTable.StrictValidation.Name, options.HasStrictValidation);
@@ -156,5 +158,22 @@ public static class ConfigPrinter
         }
 
         writer.WriteString(OptionTable.Console.Name, options.HasConsole ? "on" : "off");
+    }
+
+    private static void WriteElasticity(Utf8JsonWriter writer, ElasticitySettings settings)
+    {
+        writer.WriteString(OptionTable.Split.Name, settings.Split.ToString().ToLowerInvariant());
+        if (settings.SplitBytes is { } size)
+        {
+            writer.WriteNumber(OptionTable.SplitSize.Name, size);
+        }
+
+        if (settings.Split == SplitMode.On)
+        {
+            writer.WriteNumber(OptionTable.SplitBusy.Name, settings.SplitBusyPercent);
+            writer.WriteNumber(OptionTable.SplitAfter.Name, (decimal)settings.SplitAfter.TotalSeconds);
+        }
+
+        writer.WriteNumber(OptionTable.ReplaceAfter.Name, (decimal)settings.ReplaceAfter.TotalSeconds);
     }
 }

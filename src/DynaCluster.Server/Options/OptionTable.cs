@@ -183,6 +183,25 @@ public static class OptionTable
         new("clock-offset-max", "TIME", "The largest offset from the other nodes' clocks at which this node may be a "
             + "leader, for example 5s. Default: 500ms.");
 
+    public static readonly OptionDefinition Split =
+        new("split", "MODE", "When partition groups split by themselves: off, size, or on, which is by size and by "
+            + "heat. Give all storage nodes the same options of this section. Default: on.");
+
+    public static readonly OptionDefinition SplitSize =
+        new("split-size", "SIZE", "The size on disk at which a group splits. Default: 8GiB, or 32GiB on a single node "
+            + "and when there are more groups than processors.");
+
+    public static readonly OptionDefinition SplitBusy =
+        new("split-busy", "PERCENT", "A group is hot while it spends more than this part of the time on evaluating "
+            + "writes, and its machine has idle processors. Default: 70.");
+
+    public static readonly OptionDefinition SplitAfter =
+        new("split-after", "TIME", "How long a group must be hot before it splits. Default: 5m.");
+
+    public static readonly OptionDefinition ReplaceAfter =
+        new("replace-after", "TIME", "How long a storage node must be unreachable before other nodes take over its "
+            + "replicas, or 0 for never. Default: 15m.");
+
     public static readonly OptionDefinition RegionBacklog =
         new("region-backlog", "SIZE", "The maximum replication backlog kept for an unavailable region, per table and "
             + "partition group. If it is exceeded, the two regions are compared and resynchronized when the other one "
@@ -257,6 +276,7 @@ public static class OptionTable
         new("Cache and DAX", [Cache, DaxPort, DaxAdvertise]),
         new("Encryption at rest", [MasterKey, KmsKeys, AllowPlainArchive]),
         new("Cluster", [Zone, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, HoldLevel]),
+        new("Splits and repairs", [Split, SplitSize, SplitBusy, SplitAfter, ReplaceAfter]),
         new("Region and account", [Region, Account, RegionBacklog, RouteByRegion]),
         new("Time to live (TTL)", [TtlSweepInterval, TtlChangeInterval]),
         new("Testing and compatibility", [Ephemeral, StrictValidation, ErrorStyle]),

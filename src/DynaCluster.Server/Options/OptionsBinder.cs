@@ -70,6 +70,7 @@ public sealed partial class OptionsBinder(OptionValues values)
             ClockOffsetMax = Time(
                 OptionTable.ClockOffsetMax, Limits.ClockOffsetMax, Limits.ClockOffsetLeast, Limits.ClockOffsetMost),
             RegionBacklogBytes = Size(OptionTable.RegionBacklog) ?? Limits.RegionBacklogBytesMax,
+            Elasticity = Elasticity(),
             HoldsLevel = Flag(OptionTable.HoldLevel),
             LogLevel = Level(),
         };

@@ -1,5 +1,6 @@
 using System.Net;
 using DynaCluster.Node.Expiry;
+using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Requests;
 
@@ -127,6 +128,8 @@ public sealed record ServerOptions
 
     /// <summary>Of one table in one group.</summary>
     public required long RegionBacklogBytes { get; init; }
+
+    public ElasticitySettings Elasticity { get; init; } = new();
 
     public BackupOptions Backups { get; init; } = new();
 

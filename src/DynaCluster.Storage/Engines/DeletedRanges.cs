@@ -51,6 +51,9 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
         _flushed = waiting;
     }
 
+    public void Compact(ColumnFamily family)
+        => RocksNative.rocksdb_compact_range_cf_opt(engine.Handle, engine.Family(family), _options, null, 0, null, 0);
+
     public void Dispose() => RocksNative.rocksdb_compactoptions_destroy(_options);
 
     /// <summary>Trims of one log follow each other: together they are one range.</summary>
@@ -78,10 +81,10 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
 
     /// <summary>A compaction writes about as much as the upper level holds, and no more than the family.</summary>
     private bool IsWorthIt(ColumnFamily family, long dead)
-        => dead >= Math.Min(engine.Property(family, "rocksdb.live-sst-files-size") / 2, baseLevelBytes);
+        => dead >= Math.Min(engine.FileBytes(family) / 2, baseLevelBytes);
 
     /// <summary>What lies in the files in it, live or not.</summary>
-    private long SizeOf(DeletedRange range)
+    public long SizeOf(DeletedRange range)
     {
         range = Stored(range);
         ulong size = 0;

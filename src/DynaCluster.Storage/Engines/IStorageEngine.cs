@@ -58,6 +58,18 @@ public interface IStorageEngine : IDisposable
     /// <summary>About how large an encrypted copy would be, in which nothing is compressed.</summary>
     long EstimateEncryptedBytes() => 0;
 
+    /// <summary>The size of a family's files.</summary>
+    long FileBytes(ColumnFamily family) => 0;
+
+    /// <summary>About how much of those files lies in [low, high), including deleted keys.</summary>
+    long EstimateBytes(ColumnFamily family, byte[] low, byte[] high) => 0;
+
+    /// <summary>Frees the space of a family's deleted keys in one pass. It blocks.</summary>
+    /// <param name="closing">Ends this and all later passes.</param>
+    void Compact(ColumnFamily family, CancellationToken closing)
+    {
+    }
+
     /// <summary>A consistent copy by hard links into a folder that must not exist.</summary>
     void Checkpoint(string folder);
 }

@@ -140,6 +140,22 @@ public sealed unsafe class RocksEngine : IStorageEngine
         return s_families.Sum(SizeOf) + UnflushedBytes;
     }
 
+    public long FileBytes(ColumnFamily family)
+    {
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        return Property(family, "rocksdb.live-sst-files-size");
+    }
+
+    public long EstimateBytes(ColumnFamily family, byte[] low, byte[] high)
+        => _deletedRanges.SizeOf(new DeletedRange(family, low, high));
+
+    public void Compact(ColumnFamily family, CancellationToken closing)
+    {
+        using CancellationTokenRegistration ending =
+            closing.Register(() => RocksNative.rocksdb_disable_manual_compaction(Handle));
+        _deletedRanges.Compact(family);
+    }
+
     public StorageBatch CreateBatch() => new RocksBatch(this);
 
     public void Write(StorageBatch batch)
@@ -151,7 +167,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         RocksNative.rocksdb_write(Handle, _writing, mine.Handle, &error);
         RocksNative.Check(error);
         Interlocked.Add(ref _unflushedBytes, batch.Bytes);
-        foreach (DeletedRange range in mine.DeletedRanges)
+        foreach (DeletedRange range in batch.DefersCompaction ? [] : mine.DeletedRanges)
         {
             _deletedRanges.Add(range);
         }

@@ -104,6 +104,9 @@ internal static unsafe partial class RocksNative
         nint* error);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_disable_manual_compaction(nint store);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_compact_range_cf_opt(
         nint store, nint family, nint options, byte* low, nuint lowLength, byte* high, nuint highLength);
 

@@ -11,6 +11,9 @@ public abstract class StorageBatch : IDisposable
 
     public int Count { get; private set; }
 
+    /// <summary>The writer frees the space of the deleted ranges itself, so that no flush waits for it.</summary>
+    public bool DefersCompaction { get; set; }
+
     public void Put(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         Add(key.Length + value.Length);
@@ -34,6 +37,7 @@ public abstract class StorageBatch : IDisposable
     {
         Bytes = 0;
         Count = 0;
+        DefersCompaction = false;
         ClearMutations();
     }
 

@@ -12,6 +12,7 @@ namespace DynaCluster.Storage.Entries;
 ///             for a change record, the key is the table u32, big endian
 /// tail     := effects: (table u32 | schema version u32)*   schema change: table u32 | version u32 | schema
 ///           | drop table: table u32                        barrier: nothing
+///           | split: see SplitTail
 /// </code>
 /// </summary>
 internal static class EntryFormat
@@ -20,7 +21,7 @@ internal static class EntryFormat
     public const byte Format = 1;
 
     /// <summary>The newest reader that this build is: it reads every entry whose minimum reader is not above.</summary>
-    public const byte Reader = 6;
+    public const byte Reader = 7;
 
     /// <summary>Of the schema of a table that is loading: an older program would take it for a finished one.</summary>
     public const byte LoadingReader = 3;
@@ -44,6 +45,7 @@ internal static class EntryFormat
     public static byte ReaderNeeded(EntryKind kind) => kind switch
     {
         EntryKind.Barrier or EntryKind.Effects or EntryKind.SchemaChange or EntryKind.DropTable => 1,
+        EntryKind.Split => 7,
         _ => throw new InvariantBrokenException("an entry that is written has one of the known kinds"),
     };
 

@@ -18,6 +18,10 @@ public enum EntryKind : byte
 
     /// <summary>Ends a table for good: its keys go, its id stays refused. Not part of the chain.</summary>
     DropTable = 4,
+
+    /// <summary>Narrows the group's range. It is accepted only at the log index that it names, so neither effects nor
+    /// a change of voters can come between the state that it was made for and itself.</summary>
+    Split = 5,
 }
 
 /// <summary>The schema version under which effects on a table were evaluated.</summary>

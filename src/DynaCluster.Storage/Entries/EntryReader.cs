@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using DynaCluster.Model;
+using DynaCluster.Model.Log;
 using DynaCluster.Storage.Engines;
 
 namespace DynaCluster.Storage.Entries;
@@ -21,7 +22,7 @@ public ref struct EntryReader
         byte kind = payload[EntryFormat.KindAt];
         byte format = payload[EntryFormat.FormatAt];
         byte minimumReader = payload[EntryFormat.MinimumReaderAt];
-        if (minimumReader > EntryFormat.Reader || kind is 0 or > (byte)EntryKind.DropTable)
+        if (minimumReader > EntryFormat.Reader || kind is 0 or > (byte)EntryKind.Split)
         {
             throw new UnreadableEntryException(kind, format, minimumReader);
         }
@@ -62,6 +63,12 @@ public ref struct EntryReader
     public readonly ReadOnlySpan<byte> Schema => Kind == EntryKind.SchemaChange
         ? _payload[(_mutationsEnd + EntryFormat.TableVersionBytes)..]
         : default;
+
+    /// <summary>Only for a split.</summary>
+    public readonly SplitTail Split => new(_payload[_mutationsEnd..]);
+
+    public static bool IsSplit(in LogEntry entry)
+        => entry is { Kind: LogEntryKind.Application, Payload.Span: [(byte)EntryKind.Split, ..] };
 
     public MutationKind Mutation { get; private set; }
 

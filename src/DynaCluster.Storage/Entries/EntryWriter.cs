@@ -23,7 +23,7 @@ public sealed class EntryWriter : IDisposable
     private int _length;
     private EntryKind _kind;
     private TableVersion _table;
-    private byte[] _schema = [];
+    private byte[] _tail = [];
     private byte _readerNeeded;
     private bool _readsState;
 
@@ -41,7 +41,14 @@ public sealed class EntryWriter : IDisposable
     {
         Begin(EntryKind.SchemaChange);
         _table = table;
-        _schema = schema.ToArray();
+        _tail = schema.ToArray();
+    }
+
+    /// <param name="tail">From <see cref="SplitTail.Encode"/>.</param>
+    public void BeginSplit(byte[] tail)
+    {
+        Begin(EntryKind.Split);
+        _tail = tail;
     }
 
     /// <summary>Deletes all items, index entries and other records of the table; more mutations may be added.</summary>
@@ -155,7 +162,7 @@ public sealed class EntryWriter : IDisposable
         _length = 0;
         MutationCount = 0;
         _tables.Clear();
-        _schema = [];
+        _tail = [];
         _readerNeeded = 0;
         _readsState = false;
         if (_buffer.Length > KeptBytesMax)
@@ -168,8 +175,9 @@ public sealed class EntryWriter : IDisposable
     private int TailBytes() => _kind switch
     {
         EntryKind.Effects => _tables.Count * EntryFormat.TableVersionBytes,
-        EntryKind.SchemaChange => EntryFormat.TableVersionBytes + _schema.Length,
+        EntryKind.SchemaChange => EntryFormat.TableVersionBytes + _tail.Length,
         EntryKind.DropTable => sizeof(uint),
+        EntryKind.Split => _tail.Length,
         _ => 0,
     };
 
@@ -189,7 +197,10 @@ public sealed class EntryWriter : IDisposable
             case EntryKind.SchemaChange:
                 BinaryPrimitives.WriteUInt32LittleEndian(tail, _table.Table);
                 BinaryPrimitives.WriteUInt32LittleEndian(tail[sizeof(uint)..], _table.Version);
-                _schema.CopyTo(tail[EntryFormat.TableVersionBytes..]);
+                _tail.CopyTo(tail[EntryFormat.TableVersionBytes..]);
+                break;
+            case EntryKind.Split:
+                _tail.CopyTo(tail);
                 break;
             case EntryKind.DropTable:
                 BinaryPrimitives.WriteUInt32LittleEndian(tail, _table.Table);

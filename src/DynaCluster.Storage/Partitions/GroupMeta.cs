@@ -1,5 +1,6 @@
 using System.Buffers.Binary;
 using DynaCluster.Model;
+using DynaCluster.Model.Keys;
 using DynaCluster.Model.Topology;
 
 namespace DynaCluster.Storage.Partitions;
@@ -11,7 +12,7 @@ namespace DynaCluster.Storage.Partitions;
 public sealed record GroupMeta
 {
     private const byte Format = 1;
-    private const byte Reader = 6;
+    private const byte Reader = 7;
 
     /// <summary>The oldest reader that understands what is written, if no entry has asked for a newer one: older
     /// replicas fetch copies of the state.</summary>
@@ -19,6 +20,7 @@ public sealed record GroupMeta
 
     private const int BytesMin = 2 + (6 * sizeof(long));
     private const int Bytes = BytesMin + sizeof(long);
+    private const int SplitBytes = Bytes + (3 * sizeof(long));
 
     public static GroupMeta Empty { get; } = new();
 
@@ -44,9 +46,24 @@ public sealed record GroupMeta
     /// <summary>Which of the ranges that the group has had it owns: its log changes it, and nothing else.</summary>
     public ulong RangeEpoch { get; init; } = PartitionMap.FoundingEpoch;
 
+    /// <summary>The bounds of the range, both inclusive. Until its first split, a group does not know them, and relies
+    /// on the routers.</summary>
+    public (ulong Low, ulong High) Hashes { get; init; } = (0, ulong.MaxValue);
+
+    /// <summary>The index of the split that created the group; 0 if none did. Earlier changes are the parent's.
+    /// </summary>
+    public long OriginIndex { get; init; }
+
+    public bool HasSplit => RangeEpoch > PartitionMap.FoundingEpoch;
+
+    public bool Owns(ulong hash) => hash >= Hashes.Low && hash <= Hashes.High;
+
+    /// <param name="key">The storage key of an item.</param>
+    public bool Owns(ReadOnlySpan<byte> key) => !HasSplit || Owns(KeyCodec.HashOf(key));
+
     internal byte[] Encode()
     {
-        byte[] bytes = new byte[Bytes];
+        byte[] bytes = new byte[HasSplit ? SplitBytes : Bytes];
         bytes[0] = Format;
         bytes[1] = NeededReader;
         Span<byte> rest = bytes.AsSpan(2);
@@ -57,6 +74,13 @@ public sealed record GroupMeta
         BinaryPrimitives.WriteUInt64LittleEndian(rest[32..], HighestStamp);
         BinaryPrimitives.WriteUInt64LittleEndian(rest[40..], HighestCommittedAt);
         BinaryPrimitives.WriteUInt64LittleEndian(rest[48..], RangeEpoch);
+        if (HasSplit)
+        {
+            BinaryPrimitives.WriteUInt64LittleEndian(rest[56..], Hashes.Low);
+            BinaryPrimitives.WriteUInt64LittleEndian(rest[64..], Hashes.High);
+            BinaryPrimitives.WriteInt64LittleEndian(rest[72..], OriginIndex);
+        }
+
         return bytes;
     }
 
@@ -91,6 +115,10 @@ public sealed record GroupMeta
             RangeEpoch = rest.Length > 48
                 ? BinaryPrimitives.ReadUInt64LittleEndian(rest[48..])
                 : PartitionMap.FoundingEpoch,
+            Hashes = bytes.Length < SplitBytes ? Empty.Hashes : (
+                BinaryPrimitives.ReadUInt64LittleEndian(rest[56..]),
+                BinaryPrimitives.ReadUInt64LittleEndian(rest[64..])),
+            OriginIndex = bytes.Length < SplitBytes ? 0 : BinaryPrimitives.ReadInt64LittleEndian(rest[72..]),
         };
     }
 }

@@ -34,6 +34,15 @@ public sealed partial class PartitionState
         }
     }
 
+    /// <summary>The stored form of <see cref="Membership"/>.</summary>
+    public static byte[] EncodeMembership(long index, ReadOnlySpan<byte> payload)
+    {
+        byte[] membership = new byte[sizeof(long) + payload.Length];
+        BinaryPrimitives.WriteInt64LittleEndian(membership, index);
+        payload.CopyTo(membership.AsSpan(sizeof(long)));
+        return membership;
+    }
+
     /// <summary>An entry that copies old images from the state must begin a write, so that it sees all earlier entries.
     /// </summary>
     private static int CountUntilStateIsRead(ReadOnlySpan<LogEntry> entries)
@@ -93,6 +102,7 @@ public sealed partial class PartitionState
         }
 
         Recent.Cover(meta.AppliedIndex);
+        NextRangeEpoch = meta.RangeEpoch;
         WriteAndTakeMoment(meta, tables);
         foreach (uint table in _changed.Keys)
         {
@@ -116,10 +126,7 @@ public sealed partial class PartitionState
 
         if (entry.Kind == LogEntryKind.Configuration)
         {
-            byte[] membership = new byte[sizeof(long) + entry.Payload.Length];
-            BinaryPrimitives.WriteInt64LittleEndian(membership, entry.Index);
-            entry.Payload.Span.CopyTo(membership.AsSpan(sizeof(long)));
-            _batch.Put(ColumnFamily.Meta, MetaKeys.Membership, membership);
+            _batch.Put(ColumnFamily.Meta, MetaKeys.Membership, EncodeMembership(entry.Index, entry.Payload.Span));
         }
 
         return ApplyVerdict.Accepted;
@@ -149,6 +156,17 @@ public sealed partial class PartitionState
                 tables = tables.WithDropped(reader.Table.Table);
                 _batch.Delete(ColumnFamily.Meta, MetaKeys.Of(RecordKind.Schema, reader.Table.Table));
                 _batch.Put(ColumnFamily.Meta, MetaKeys.Of(RecordKind.DroppedTable, reader.Table.Table), []);
+                break;
+            case EntryKind.Split:
+                (ulong epoch, ulong low, ulong high) = reader.Split.Range;
+                meta = meta with
+                {
+                    LastEffectIndex = entry.Index,
+                    RangeEpoch = epoch,
+                    Hashes = (low, high),
+                    OriginIndex = reader.Split.ChildEntry.IsEmpty ? entry.Index : meta.OriginIndex,
+                };
+                _batch.DefersCompaction = true;
                 break;
         }
 
@@ -197,6 +215,8 @@ public sealed partial class PartitionState
                 return tables.Dropped.Contains(reader.Table.Table)
                     ? ApplyVerdict.SkippedSchema
                     : ApplyVerdict.Accepted;
+            case EntryKind.Split when reader.Split.Index != meta.AppliedIndex + 1:
+                return ApplyVerdict.SkippedChain;
             default:
                 return ApplyVerdict.Accepted;
         }

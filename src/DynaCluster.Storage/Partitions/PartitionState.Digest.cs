@@ -175,4 +175,8 @@ public readonly record struct StateRange(ColumnFamily Family, byte[] Low, byte[]
 }
 
 /// <summary>The digest of a group's state at an applied index, which is equal on all its replicas.</summary>
-public sealed record StateDigest(long AppliedIndex, ulong Digest, ulong Entries);
+public sealed record StateDigest(long AppliedIndex, ulong Digest, ulong Entries)
+{
+    /// <summary>How the replica's range or keys differ from the ring; empty if they do not.</summary>
+    public string RangeProblem { get; init; } = "";
+}

@@ -35,6 +35,7 @@ public sealed partial class PartitionState : IDisposable
         _batch = engine.CreateBatch();
         _meta = GroupMeta.Decode(engine.Get(ColumnFamily.Meta, MetaKeys.State), group);
         _tables = LoadTables(engine);
+        NextRangeEpoch = _meta.RangeEpoch;
         Recent = new RecentTags(_meta.AppliedIndex, Limits.RecentTagsMax);
         _flushedIndex = ReadFlushedIndex();
         Invariant.That(_flushedIndex <= _meta.AppliedIndex);
@@ -46,6 +47,10 @@ public sealed partial class PartitionState : IDisposable
     /// <summary>Everything that is known of the state at its applied index; replaced after the write that it tells
     /// of.</summary>
     public GroupMeta Meta => _meta;
+
+    /// <summary>Like the range epoch in <see cref="Meta"/>, but set before a split deletes keys. A read is complete if
+    /// this is still its epoch afterwards (hazard E2).</summary>
+    public ulong NextRangeEpoch { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     public GroupTables Tables => _tables;
 
@@ -96,6 +101,18 @@ public sealed partial class PartitionState : IDisposable
 
     /// <inheritdoc cref="IStorageEngine.EstimateEncryptedBytes"/>
     public long EstimateEncryptedBytes() => _engine.EstimateEncryptedBytes();
+
+    /// <inheritdoc cref="IStorageEngine.FileBytes"/>
+    public long FileBytes(ColumnFamily family) => _engine.FileBytes(family);
+
+    /// <summary>The size of all files, and of what is not flushed yet.</summary>
+    public long MeasureBytes() => Enum.GetValues<ColumnFamily>().Sum(FileBytes) + UnflushedBytes;
+
+    /// <inheritdoc cref="IStorageEngine.EstimateBytes"/>
+    public long EstimateBytes(StateRange range) => _engine.EstimateBytes(range.Family, range.Low, range.High);
+
+    /// <inheritdoc cref="IStorageEngine.Compact"/>
+    public void Compact(ColumnFamily family, CancellationToken closing) => _engine.Compact(family, closing);
 
     /// <inheritdoc cref="IStorageEngine.MeasureDebt"/>
     public CompactionDebt MeasureDebt() => _engine.MeasureDebt();

@@ -13,7 +13,7 @@ public static class MetaKeys
 {
     internal static ReadOnlySpan<byte> State => [unchecked((byte)RecordKind.GroupState)];
 
-    internal static ReadOnlySpan<byte> Membership => [unchecked((byte)RecordKind.Membership)];
+    public static ReadOnlySpan<byte> Membership => [unchecked((byte)RecordKind.Membership)];
 
     /// <summary>The edges of all records of a kind that shares no mark.</summary>
     public static (byte[] Low, byte[] High) All(RecordKind kind) => ([kind.Mark()], [(byte)(kind.Mark() + 1)]);

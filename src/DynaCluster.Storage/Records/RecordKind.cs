@@ -35,6 +35,8 @@ public enum RecordKind : uint
     Recording = 0x03_00_0B,
     KinesisFeed = 0x03_00_0C,
     KinesisCheckpoint = 0x03_00_0D,
+    Split = 0x03_00_0E,
+    OrphanSweep = 0x03_00_0F,
 
     /// <summary>This and all others with the mark 04 go with their table or global index.</summary>
     TableTotals = 0x03_04_01,
@@ -42,12 +44,29 @@ public enum RecordKind : uint
     IndexWatermark = 0x03_04_03,
     IndexBackfill = 0x03_04_04,
     ShippingPlace = 0x03_04_05,
+    IndexHandover = 0x03_04_06,
     ExpiryBackfill = 0x03_04_10,
 
     Change = 0x04_00_00,
 
     /// <summary>Its keys are the catalog's own: one register of them is enough.</summary>
     Catalog = 0x05_00_00,
+}
+
+/// <summary>What a split does with the records of a kind.</summary>
+public enum SplitRule
+{
+    /// <summary>Both halves keep all of them.</summary>
+    Copied,
+
+    /// <summary>A hash follows the key's prefix, and each half deletes the other's range.</summary>
+    ByHash,
+
+    /// <summary>They are ordered by time, so each half deletes the other's in the background.</summary>
+    Swept,
+
+    /// <summary>The split's entry writes each half's records.</summary>
+    Rewritten,
 }
 
 /// <summary>Properties derived from a record's kind.</summary>
@@ -95,6 +114,22 @@ public static class RecordKinds
     /// </summary>
     public static byte ReaderNeeded(this RecordKind kind, ReadOnlySpan<byte> key)
         => kind == RecordKind.Catalog && key[0] == AccessRecordMark ? (byte)5 : kind.ReaderNeeded();
+
+    /// <summary>There is no default, so that a new kind must choose its rule (hazard E20).</summary>
+    public static SplitRule OnSplit(this RecordKind kind) => kind switch
+    {
+        RecordKind.Item or RecordKind.LocalIndexEntry or RecordKind.GlobalIndexEntry or RecordKind.Tombstone
+            or RecordKind.ItemCollection => SplitRule.ByHash,
+        RecordKind.ExpiryEntry or RecordKind.TombstoneTurn => SplitRule.Swept,
+        RecordKind.Schema or RecordKind.DroppedTable or RecordKind.TrimMark or RecordKind.PreparedTransaction
+            or RecordKind.DecidedTransaction or RecordKind.IndexWatermark or RecordKind.IndexBackfill
+            or RecordKind.ShippingPlace or RecordKind.ExpiryBackfill or RecordKind.Change or RecordKind.Catalog
+            => SplitRule.Copied,
+        RecordKind.GroupState or RecordKind.Membership or RecordKind.Shard or RecordKind.JournalState
+            or RecordKind.Recording or RecordKind.KinesisFeed or RecordKind.KinesisCheckpoint or RecordKind.Split
+            or RecordKind.OrphanSweep or RecordKind.TableTotals or RecordKind.IndexHandover => SplitRule.Rewritten,
+        _ => throw new InvariantBrokenException("every kind of record has a split rule"),
+    };
 
     /// <summary>Whether background work is told of each record that was put, as soon as it is applied.</summary>
     public static bool IsWatched(this RecordKind kind) => kind == RecordKind.ExpiryEntry;

@@ -141,6 +141,18 @@ public static class MetricList
         Gauge, "dynacluster.group.leading", "{group}",
         "1 while this node is the group's leader. If the value is 0 on all nodes, the group has no leader.", "group"));
 
+    public static MetricDefinition GroupSize { get; } = Add(new(
+        Gauge, "dynacluster.group.size", "By", "Disk space of this node's replica of the group.", "group"));
+
+    public static MetricDefinition GroupBusy { get; } = Add(new(
+        Gauge, "dynacluster.group.busy", "{share}",
+        "The share of time, from 0 to 1, that the group's sequencer spends on the writes of clients.", "group"));
+
+    public static MetricDefinition ClusterTasks { get; } = Add(new(
+        Gauge, "dynacluster.cluster.tasks", "{task}",
+        "The drains, replacements, repairs and splits that are `running`, or `waiting` for the reason that `dyna task` "
+        + "shows.", "state"));
+
     public static MetricDefinition ReplicaBehind { get; } = Add(new(
         Gauge, "dynacluster.replica.behind", "{replica}",
         "1 while this node's replica is not yet a voter, has no contact with a leader, or is missing entries "

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Changes;
 using DynaCluster.Node.Streams;
+using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
@@ -12,6 +13,15 @@ public sealed class ChangeHistory
 {
     private readonly SortedDictionary<uint, SortedDictionary<string, byte[]>> _groups = [];
     private readonly SortedDictionary<uint, long> _seen = [];
+    private readonly SortedDictionary<uint, GroupSplit> _origins = [];
+
+    /// <summary>The changes that a child finds in its first state are its parent's.</summary>
+    public void NoteSplit(GroupSplit split) => (_origins[split.Child], _seen[split.Child]) = (split, split.Index);
+
+    /// <summary>The changes of a group's ancestors before their splits, and then its own.</summary>
+    public IEnumerable<(ChangeOffset Place, byte[] Record)> OfLineage(uint group, uint table, long last)
+        => (_origins.TryGetValue(group, out GroupSplit? origin) ? OfLineage(origin.Parent, table, origin.Index) : [])
+            .Concat(Of(group, table, last));
 
     /// <summary>A replica has applied up to an index. Whoever does so first shows what came with it: nothing is trimmed
     /// before some replica has applied it.</summary>
@@ -48,9 +58,9 @@ public sealed class ChangeHistory
         byte[] markKey = MetaKeys.Of(RecordKind.TrimMark, table);
         ChangeOffset mark = ChangeRetention.MarkOf(state.Get(ColumnFamily.Meta, markKey));
         SortedDictionary<string, string> expected = [];
-        foreach ((string key, byte[] record) in Between(group, table, mark, applied))
+        foreach ((ChangeOffset at, byte[] record) in OfLineage(group, table, applied).Where(one => one.Place >= mark))
         {
-            expected.Add(key, Convert.ToHexString(record));
+            expected.Add(Convert.ToHexString(at.Key(table)), Convert.ToHexString(record));
         }
 
         SortedDictionary<string, string> found = [];

@@ -14,7 +14,7 @@ namespace DynaCluster.Simulation.Checkers;
 public sealed class DerivedState(SimulatedCluster cluster)
 {
     /// <summary>What is wrong with the entries of the table's global indexes; null: nothing.</summary>
-    public string? Compare(TableSchema table, PartitionMap map)
+    public string? Compare(TableSchema table)
     {
         SortedDictionary<string, string> expected = [];
         SortedDictionary<string, string> found = [];
@@ -22,7 +22,7 @@ public sealed class DerivedState(SimulatedCluster cluster)
             .SelectMany(static life => life.Host?.Catalog.Current.Tables ?? CatalogTables.Empty)
             .Where(other => other.Schema.Id != table.Id)
             .SelectMany(static other => other.Definition.GlobalIndexes.Select(static index => index.Id))];
-        foreach (uint group in Groups())
+        foreach (uint group in cluster.DataGroups)
         {
             if (cluster.Copy(group) is not { } copy)
             {
@@ -31,7 +31,7 @@ public sealed class DerivedState(SimulatedCluster cluster)
 
             foreach ((byte[] _, byte[] stored) in Read(copy.State, ColumnFamily.Items, table.Id, table.Id + 1))
             {
-                Expect(table, map, new MapView(ItemHeader.ItemOf(stored.AsSpan())), expected);
+                Expect(table, cluster.Ring.Map, new MapView(ItemHeader.ItemOf(stored.AsSpan())), expected);
             }
 
             foreach ((byte[] key, byte[] entry) in Read(
@@ -51,7 +51,7 @@ public sealed class DerivedState(SimulatedCluster cluster)
     /// nothing. Their times grow from entry to entry, whoever led, whatever its clock said.</summary>
     public string? CompareHistory(TableSchema table)
     {
-        foreach (uint group in Groups())
+        foreach (uint group in cluster.DataGroups)
         {
             if (cluster.Copy(group) is not { } copy)
             {
@@ -66,7 +66,7 @@ public sealed class DerivedState(SimulatedCluster cluster)
 
             SortedDictionary<string, string> images = [];
             (long Index, ulong Time) last = default;
-            foreach ((ChangeOffset place, byte[] value) in cluster.Changes.Of(group, table.Id, applied))
+            foreach ((ChangeOffset place, byte[] value) in cluster.Changes.OfLineage(group, table.Id, applied))
             {
                 (long Index, ulong Time) now = (place.Index, new ChangeRecord(value).CommittedAt);
                 if (now.Index > last.Index ? now.Time <= last.Time : now != last)
@@ -75,7 +75,9 @@ public sealed class DerivedState(SimulatedCluster cluster)
                 }
 
                 last = now;
-                if (Follow(table, new ChangeRecord(value), images) is { } broken)
+                byte[] changed = ItemExtracts.StorageKey(table, new ChangeRecord(value).Keyed);
+                if (cluster.Ring.Map.GroupOf(KeyCodec.HashOf(changed)) == group
+                    && Follow(table, new ChangeRecord(value), images) is { } broken)
                 {
                     return $"group {group}, change at {place}: {broken}";
                 }
@@ -168,6 +170,4 @@ public sealed class DerivedState(SimulatedCluster cluster)
 
         return rows;
     }
-
-    private IEnumerable<uint> Groups() => Enumerable.Range(1, cluster.Forms.DataGroups).Select(group => (uint)group);
 }

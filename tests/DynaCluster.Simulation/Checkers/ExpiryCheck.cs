@@ -2,9 +2,11 @@ using System.Buffers.Binary;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Node.Expiry;
+using DynaCluster.Node.Splitting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
+using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
 
 namespace DynaCluster.Simulation.Checkers;
@@ -24,6 +26,12 @@ internal static class ExpiryCheck
         HashSet<string> asked = Asked(engine, schema);
         HashSet<string> there = [.. Keys(engine, ExpiryKeys.GenerationEdge(table, 0), ExpiryKeys.End(table))
             .Select(Convert.ToHexString)];
+        using PartitionState state = new(0, engine.Copy(), TimeProvider.System);
+        if (SplitCleaner.FindPosition(state) is not null)
+        {
+            there.RemoveWhere(key => !state.Meta.Owns(ExpiryKeys.ItemOf(Convert.FromHexString(key)))); // orphans
+        }
+
         if (!there.IsSubsetOf(asked))
         {
             return $"expiry entries that no item asks for: {string.Join(' ', there.Except(asked))}";

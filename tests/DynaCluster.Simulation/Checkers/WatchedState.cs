@@ -1,12 +1,16 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model.Log;
+using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
+using DynaCluster.Storage.Entries;
 
 namespace DynaCluster.Simulation.Checkers;
 
 /// <summary>Shows the watch what a replica's state is given, and what becomes of it.</summary>
 public sealed class WatchedState(LogWatch watch, ReplicaIdentity replica, ReplicatedState state) : ReplicatedState
 {
+    private Action? _checkSplit;
+
     /// <summary>Holds the state; null: its content is not compared.</summary>
     public MemoryEngine? Compared { get; init; }
 
@@ -16,6 +20,9 @@ public sealed class WatchedState(LogWatch watch, ReplicaIdentity replica, Replic
     /// <summary>The log is never cut in front: nobody can need what is gone.</summary>
     public bool KeepsLog { get; init; }
 
+    /// <summary>Called before a split is applied. It returns what to check afterwards.</summary>
+    public Func<GroupSplit, Action>? Splitting { get; init; }
+
     public ReplicaIdentity Replica => replica;
 
     public override long AppliedIndex => state.AppliedIndex;
@@ -23,6 +30,18 @@ public sealed class WatchedState(LogWatch watch, ReplicaIdentity replica, Replic
     public override long AppliedTerm => state.AppliedTerm;
 
     public override long FlushedIndex => KeepsLog ? 0 : state.FlushedIndex;
+
+    public override ValueTask<int> PrepareAsync(ReadOnlyMemory<LogEntry> entries)
+    {
+        LogEntry first = entries.Span[0];
+        if (Splitting is not null && EntryReader.IsSplit(first)
+            && new EntryReader(first.Payload.Span).Split is var tail && tail.Index == first.Index)
+        {
+            _checkSplit = Splitting(GroupSplit.Parser.ParseFrom(tail.Description));
+        }
+
+        return state.PrepareAsync(entries);
+    }
 
     public override void Apply(ReadOnlySpan<LogEntry> entries)
     {
@@ -32,6 +51,8 @@ public sealed class WatchedState(LogWatch watch, ReplicaIdentity replica, Replic
         }
 
         state.Apply(entries);
+        _checkSplit?.Invoke();
+        _checkSplit = null;
         Changes?.History.Applied(replica.Group, state.AppliedIndex, Changes.Value.State);
         if (Compared is not null)
         {

@@ -41,6 +41,12 @@ public static class Mutant
             ["renews-tokens"] = RenewsTokens,
             ["resolves-from-memory"] = BackupMutants.ResolvesFromMemory,
             ["resolves-past-transactions"] = BackupMutants.ResolvesPastTransactions,
+            ["split-asks-wrong-half"] = SplitMutants.AsksWrongHalf,
+            ["split-checks-range-first"] = SplitMutants.ChecksRangeFirst,
+            ["split-deletes-first"] = SplitMutants.DeletesFirst,
+            ["split-reroutes-by-first-key"] = SplitMutants.ReroutesByFirstKey,
+            ["split-scans-with-newest-epoch"] = SplitMutants.ScansWithNewestEpoch,
+            ["split-ships-early"] = SplitMutants.ShipsEarly,
             ["trims-what-is-needed"] = TrimsWhatIsNeeded,
             ["votes-under-old-identity"] = VotesUnderOldIdentity,
         };

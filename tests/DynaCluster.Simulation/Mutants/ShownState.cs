@@ -23,6 +23,8 @@ public abstract class ShownState(ReplicatedState state) : ReplicatedState
         state.Apply(shown);
     }
 
+    public override ValueTask<int> PrepareAsync(ReadOnlyMemory<LogEntry> entries) => state.PrepareAsync(entries);
+
     public override void RequestFlush() => state.RequestFlush();
 
     protected abstract LogEntry Show(LogEntry entry);

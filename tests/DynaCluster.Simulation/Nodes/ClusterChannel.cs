@@ -27,6 +27,13 @@ public sealed class ClusterChannel(SimulatedCluster cluster, TimeProvider time, 
     /// <summary>How long an answer is waited for; then the outcome is unknown.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>Receives the splits that a group names when it rejects an older range epoch.</summary>
+    public Action<IEnumerable<GroupSplit>> Learn { get; init; } = static _ => { };
+
+    /// <summary>The channel of a node's own tasks.</summary>
+    public static ClusterChannel Of(SimulatedCluster cluster, NodeLife life)
+        => new(cluster, life.Process.Time, life.Node) { Learn = splits => life.Host?.Catalog.Learn(splits) };
+
     /// <exception cref="ProcessLostException">The outcome of a change of the catalog is unknown.</exception>
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
         => request is CatalogRequest ? SendOnceAsync(request, token) : SendUntilAnsweredAsync(request, token);
@@ -47,15 +54,24 @@ public sealed class ClusterChannel(SimulatedCluster cluster, TimeProvider time, 
 
     private async ValueTask<IGroupAnswer> SendUntilAnsweredAsync(IGroupRequest request, CancellationToken token)
     {
+        cluster.Forms.Elastic?.Redirect(cluster, request);
         uint group = request.Group;
         for (TimeSpan pause = s_pause; ; pause = Longer(pause))
         {
             NodeLife life = await FindAsync(group, token);
             try
             {
-                IGroupAnswer answer = await life.CallAsync(channel => channel.SendAsync(request, token))
-                    .WaitAsync(Patience, time, token);
+                IGroupAnswer answer = await life.CallAsync(channel
+                    => cluster.Forms.Elastic?.Intercept(cluster, life, request) is { } forged
+                        ? new ValueTask<IGroupAnswer>(forged)
+                        : channel.SendAsync(request, token)).WaitAsync(Patience, time, token);
                 RequireReach(group, life);
+                if (answer.Error?.Splits is [_, ..] splits)
+                {
+                    Learn(splits);
+                    return answer;
+                }
+
                 if (answer.Error is not { Fate: RequestFate.NotApplied, Type: not StaleSchema })
                 {
                     return answer;

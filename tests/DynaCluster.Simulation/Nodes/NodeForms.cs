@@ -82,6 +82,9 @@ public sealed record NodeForms
     /// <summary>One more table has a Kinesis destination.</summary>
     public bool HasKinesis { get; init; }
 
+    /// <summary>If set, groups split. In a cluster, a spare node lets replicas move and nodes drain.</summary>
+    public ElasticForms? Elastic { get; init; }
+
     /// <summary>Some reads miss the cache and wait for the disk.</summary>
     public bool HasSlowReads { get; init; }
 

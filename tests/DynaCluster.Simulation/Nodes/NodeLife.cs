@@ -31,6 +31,9 @@ public sealed class NodeLife(SimulatedProcess process, int node)
 
     internal SortedDictionary<uint, MemoryEngine> Engines { get; } = [];
 
+    /// <returns>Null if the node has no started replica of the group.</returns>
+    internal SimulatedLog? LogOf(uint group) => Logs.GetValueOrDefault(group) is { IsStarted: true } log ? log : null;
+
     /// <summary>.NET keeps every meter in a static list until it is disposed, and the gauges of a meter keep their
     /// whole simulated cluster in memory. A real process loses that list when it ends.</summary>
     internal void ReleaseMeters()

@@ -2,6 +2,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Kinesis;
+using DynaCluster.Protocol;
 using DynaCluster.Replication;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Disks;
@@ -35,18 +36,21 @@ public sealed class SimulatedCluster
         };
         QuorumPatience = TimeSpan.FromMilliseconds(world.Random.Next(200, 3000));
         Pace = forms.Paces[world.Random.Next(forms.Paces.Count)];
-        Nodes = [.. Enumerable.Range(0, forms.Nodes).Select(number => new SimulatedNode(this, number))];
+        int spares = forms is { Elastic: not null, Nodes: > 1 } ? 1 : 0;
+        Nodes = [.. Enumerable.Range(0, forms.Nodes + spares).Select(number => new SimulatedNode(this, number))];
+        Ring = new RingHistory(forms.DataGroups, found);
         bool grows = forms.Nodes > 1 && forms.LosesDisks && !forms.KeepsIdentities
             && world.Random.Next(forms.GrowsOneOf) == 0;
         SimulatedNode[] founders = grows ? [Nodes[0]] : [.. Nodes];
         for (uint group = 0; group <= forms.DataGroups; group++)
         {
-            foreach (SimulatedNode node in Nodes)
+            SimulatedNode[] holders = [.. Nodes.SkipLast(group == 0 ? 0 : spares)]; // every node needs the catalog
+            foreach (SimulatedNode node in holders)
             {
-                node.Place(group, NewReplica(group, node.Number));
+                node.Place(NewReplica(group, node.Number));
             }
 
-            _founding[group] = new Membership([.. founders.Select(node => node.ReplicaOf(group).Replica)]);
+            _founding[group] = new([.. founders.Intersect(holders).Select(node => node.ReplicaIdOf(group))]);
         }
 
         foreach (SimulatedNode node in Nodes.Except(founders))
@@ -80,6 +84,21 @@ public sealed class SimulatedCluster
     public LogWatch Watch { get; }
 
     public ChangeHistory Changes { get; } = new();
+
+    public RingHistory Ring { get; }
+
+    /// <summary>All groups that any node has, with the catalog's. Parents come before their children.</summary>
+    public IReadOnlyList<uint> Groups => [.. _founding.Keys];
+
+    public IEnumerable<uint> DataGroups => Groups.Skip(1);
+
+    /// <summary>No disk is lost during a move, which already takes the one change of voters.</summary>
+    public bool IsMoving { get; set; }
+
+    public int MoveCount { get; set; }
+
+    /// <summary>The voters of new groups whose disks were lost before the split.</summary>
+    internal Queue<ReplicaIdentity> Vacancies { get; } = new();
 
     /// <summary>How long a leader that reaches nobody takes itself for one: in some runs long enough that another one
     /// leads meanwhile.</summary>
@@ -118,12 +137,13 @@ public sealed class SimulatedCluster
 
     /// <summary>The log that leads a group, as far as anybody knows, with its process.</summary>
     internal (SimulatedProcess Process, SimulatedLog Log)? LeaderOf(uint group)
-        => Serving.Where(life => life.Logs[group].Leads)
+        => Serving.Where(life => life.LogOf(group)?.Leads == true)
             .Select(life => ((SimulatedProcess, SimulatedLog)?)(life.Process, life.Logs[group]))
             .FirstOrDefault();
 
     /// <summary>The serving node whose replica of a group has applied the fewest entries.</summary>
-    internal NodeLife? FurthestBehind(uint group) => Serving.MinBy(life => life.Logs[group].AppliedIndex);
+    internal NodeLife? FurthestBehind(uint group)
+        => Serving.Where(life => life.LogOf(group) is not null).MinBy(life => life.Logs[group].AppliedIndex);
 
     /// <summary>A copy of the state of whoever applied most; null: nobody serves.</summary>
     public GroupSnapshot? Copy(uint group)
@@ -138,13 +158,38 @@ public sealed class SimulatedCluster
         }
     }
 
+    /// <summary>Called by each replica that is about to apply a split.</summary>
+    internal void NoteSplit(GroupSplit split)
+    {
+        if (!Ring.Add(split))
+        {
+            return;
+        }
+
+        World.Trace.Add($"group {split.Parent} splits at index {split.Index}; group {split.Child} is new");
+        _founding[split.Child] = new([.. split.Founders.Select(static founder => founder.Replica)]);
+        Changes.NoteSplit(split);
+        foreach (SplitFounder founder in split.Founders)
+        {
+            (SimulatedNode node, ReplicaIdentity child) =
+                (Nodes[(int)founder.Node], new(Id, split.Child, founder.Replica));
+            if (node.ReplicaIdOf(split.Parent) == founder.ParentReplica)
+            {
+                node.Place(child);
+            }
+            else
+            {
+                Vacancies.Enqueue(child);
+            }
+        }
+    }
+
     /// <summary>The voters that a group begins with.</summary>
     public Membership Founding(uint group) => _founding[group];
 
     /// <summary>Where everything stands, for whoever looks into a run.</summary>
     public override string ToString()
-        => string.Join(Environment.NewLine, Nodes.SelectMany(node => Enumerable.Range(0, Forms.DataGroups + 1)
-            .Select(group => node.LogOf((uint)group))
+        => string.Join(Environment.NewLine, Nodes.SelectMany(node => Groups.Select(node.LogOf)
             .Select(log => $"  node {node.Number} {(log is null ? "has no log" : log)}")
             .Prepend($"  node {node.Number} {(node.Serving is null ? "does not serve" : "serves")}")));
 

@@ -33,7 +33,7 @@ public sealed partial class SimulatedNode
     {
         SimulatedTime time = life.Process.Time;
         IPartitionChannel channel = _cluster.Nodes.Count > 1
-            ? new LaggingPages(_cluster, new ClusterChannel(_cluster, time, Number))
+            ? new LaggingPages(_cluster, ClusterChannel.Of(_cluster, life))
             : host.Partitions;
         return new JobService(forms.Adjust(new JobContext
         {
@@ -47,7 +47,8 @@ public sealed partial class SimulatedNode
                 SchemaVersion = table => host.Catalog.Current.Find(table)?.Schema.Version ?? 0,
             },
             Leads = host.Leads,
-            LeaderOf = group => (ulong)(_cluster.Serving.FirstOrDefault(one => one.Logs[group].Leads)?.Node + 1 ?? 0),
+            LeaderOf = group => (ulong)(
+                _cluster.Serving.FirstOrDefault(one => one.LogOf(group)?.Leads == true)?.Node + 1 ?? 0),
             IsDown = node => _cluster.Nodes[(int)node - 1].Serving is null
                 || !_cluster.Network.Connects(Number, (int)node - 1),
             Store = _cluster.Archive.Open(time),

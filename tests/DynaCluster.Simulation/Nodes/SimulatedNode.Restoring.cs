@@ -21,7 +21,7 @@ public sealed partial class SimulatedNode
     /// applied.</summary>
     public GroupSnapshot? Copy(uint group)
     {
-        if (Serving is not { } life || life.Logs[group].AppliedIndex == 0)
+        if (Serving is not { } life || life.LogOf(group) is not { AppliedIndex: > 0 })
         {
             return null;
         }
@@ -43,6 +43,7 @@ public sealed partial class SimulatedNode
     {
         Kill();
         _fetched.Clear();
+        _retired.Clear();
         Disk.Empty();
         IsGone = true;
     }
@@ -66,10 +67,16 @@ public sealed partial class SimulatedNode
 
     private async Task RestoreAsync(NodeLog log)
     {
+        foreach (ReplicaIdentity retired in _retired.Where(one => !GroupLog.IsRetired(log.Store, one)).ToArray())
+        {
+            await GroupLog.RetireAsync(log, retired);
+        }
+
         foreach ((uint group, GroupSnapshot snapshot) in _fetched.ToArray())
         {
             LogStart? start = LogStart.Decode(log.Store.ReadMetadata(group, LogMetadataKey.Start));
-            if (start is null || start.Position.Index < snapshot.Start.Position.Index)
+            if (start is null || GroupLog.IsRetired(log.Store, group)
+                || start.Position.Index < snapshot.Start.Position.Index)
             {
                 string folder = $"fetched-{++_folders}";
                 Disk.Store(group, folder, snapshot.State.Copy());

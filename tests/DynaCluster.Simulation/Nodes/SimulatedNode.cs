@@ -126,7 +126,7 @@ public sealed partial class SimulatedNode
         });
 
     /// <summary>Up to where this life's state of a group is applied; -1: it does not serve.</summary>
-    public long AppliedIndex(uint group) => Serving?.Logs[group].AppliedIndex ?? -1;
+    public long AppliedIndex(uint group) => Serving?.LogOf(group)?.AppliedIndex ?? -1;
 
     /// <summary>The log of a group in this life, whether the node serves already or not; null: it is not
     /// started.</summary>
@@ -136,9 +136,12 @@ public sealed partial class SimulatedNode
 
     public ReplicaIdentity ReplicaOf(uint group) => _replicas[group];
 
+    /// <returns>0 if the node should have no replica of the group.</returns>
+    public ulong ReplicaIdOf(uint group) => _replicas.GetValueOrDefault(group)?.Replica ?? 0;
+
     internal void ReleaseMeters() => _life?.ReleaseMeters();
 
-    internal void Place(uint group, ReplicaIdentity replica) => _replicas[group] = replica;
+    internal void Place(ReplicaIdentity replica) => _replicas[replica.Group] = replica;
 
     private void WithLog(uint group, string what, Action<SimulatedLog> act)
     {
@@ -199,7 +202,9 @@ public sealed partial class SimulatedNode
                 Region = forms.Region,
                 Account = "000000000000",
                 DataGroups = forms.DataGroups,
-                Replicas = [.. _replicas.Values.Select(replica => new ReplicaPlacement(replica))],
+                Replicas = [.. _replicas.Values
+                    .Where(one => one.Group <= forms.DataGroups || GroupLog.FindIdentity(log.Store, one.Group) == one)
+                    .Select(replica => new ReplicaPlacement(replica))],
             },
             new NodeParts
             {
@@ -209,8 +214,9 @@ public sealed partial class SimulatedNode
                     replica.Group,
                     state,
                     _world.Random,
-                    shown => OpenLog(life, log, links, Watched(replica.Group, shown, life.Engines[replica.Group])))),
-                ReachCluster = own => forms.Nodes > 1 ? new ClusterChannel(_cluster, process.Time, Number) : own,
+                    shown => OpenLog(life, log, links, Watched(replica, shown, life.Engines[replica.Group], log)))),
+                ReachCluster = own => forms.Nodes > 1 ? ClusterChannel.Of(_cluster, life) : own,
+                CreateChildAsync = child => CreateChildAsync(life, log, child),
                 Groups = new GroupSettings
                 {
                     Ttl = new TtlTiming
@@ -246,9 +252,10 @@ public sealed partial class SimulatedNode
         return engine;
     }
 
-    private WatchedState Watched(uint group, ReplicatedState state, MemoryEngine engine)
-        => new(_cluster.Watch, _replicas[group], state)
+    private WatchedState Watched(ReplicaIdentity replica, ReplicatedState state, MemoryEngine engine, NodeLog log)
+        => new(_cluster.Watch, replica, state)
         {
+            Splitting = split => WatchSplit(replica, split, engine, log),
             Compared = _cluster.Forms.ComparesStates ? engine : null,
             Changes = (_cluster.Changes, engine),
             KeepsLog = _cluster.Forms.KeepsLog,

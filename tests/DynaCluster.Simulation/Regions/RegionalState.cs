@@ -37,7 +37,7 @@ internal sealed class RegionalState(SimulatedRegions regions, string name)
                 return $"region {region} differs from the first: {difference}";
             }
 
-            if (new DerivedState(regions.Clusters[region]).Compare(table.Schema, catalog.Map!) is { } derived)
+            if (new DerivedState(regions.Clusters[region]).Compare(table.Schema) is { } derived)
             {
                 return $"region {region}: {derived}"; // a table is in a defined cluster
             }
@@ -61,7 +61,7 @@ internal sealed class RegionalState(SimulatedRegions regions, string name)
             }
 
             SimulatedCluster cluster = regions.Clusters[region];
-            for (uint group = 1; group <= cluster.Forms.DataGroups; group++)
+            foreach (uint group in cluster.DataGroups)
             {
                 foreach ((_, byte[] record) in cluster.Changes.Of(group, table.Id))
                 {
@@ -141,7 +141,7 @@ internal sealed class RegionalState(SimulatedRegions regions, string name)
     private IEnumerable<IStorageEngine?> States(int region)
     {
         SimulatedCluster cluster = regions.Clusters[region];
-        return Enumerable.Range(1, cluster.Forms.DataGroups).Select(group => cluster.Copy((uint)group)?.State);
+        return cluster.DataGroups.Select(group => cluster.Copy(group)?.State);
     }
 
     /// <param name="Item">Empty: it was deleted.</param>

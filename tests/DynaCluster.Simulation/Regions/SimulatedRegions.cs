@@ -55,7 +55,7 @@ public sealed class SimulatedRegions
         SimulatedCluster cluster = Clusters[region];
         Node.Hosting.NodeHost host = life.Host ?? throw new SimulationException("A replicator needs a node.");
         IPartitionChannel channel = cluster.Nodes.Count > 1
-            ? new ClusterChannel(cluster, life.Process.Time, life.Node)
+            ? ClusterChannel.Of(cluster, life)
             : host.Partitions;
         return new RegionReplicator(new ReplicatorParts
         {

@@ -68,9 +68,11 @@ public static class RegionsRun
             cluster.Start();
         }
 
+        Reshaper[] reshapers = [.. regions.Clusters.Where(static cluster => cluster.Forms.Elastic is not null)
+            .Select((cluster, region) => new Reshaper(cluster, new Operator(cluster), Connect(region)))];
         Task disturbing = Task.WhenAll(
             [roads.RunAsync(), .. nemeses.Select(static one => one.RunAsync()),
-            .. networkNemeses.Select(static one => one.RunAsync())]);
+            .. networkNemeses.Select(static one => one.RunAsync()), .. reshapers.Select(static one => one.RunAsync())]);
         Task keeping = Task.WhenAll(keepers.Select(static keeper => keeper.RunAsync()));
         RegionalRows rows = new(regions, report);
         Task spreading = rows.SpreadAsync(Connect);
@@ -79,6 +81,7 @@ public static class RegionsRun
                            from client in Enumerable.Range(0, ClientCount)
                            select rows.WorkAsync(region, Connect(region), operations)]);
         roads.End();
+        Array.ForEach(reshapers, static one => one.End());
         foreach (Nemesis nemesis in nemeses)
         {
             nemesis.End();

@@ -33,6 +33,10 @@ public sealed class RunReport
 
     public int CrashCount { get; private set; }
 
+    public int SplitCount { get; private set; }
+
+    public int MoveCount { get; private set; }
+
     /// <summary>States of groups that came from another node.</summary>
     public int SnapshotCount { get; private set; }
 
@@ -69,6 +73,8 @@ public sealed class RunReport
     {
         LifeCount = clusters.Sum(static cluster => cluster.LifeCount);
         CrashCount = clusters.Sum(static cluster => cluster.CrashCount);
+        SplitCount = clusters.Sum(static cluster => cluster.Ring.Splits.Count);
+        MoveCount = clusters.Sum(static cluster => cluster.MoveCount);
         SnapshotCount = clusters.Sum(static cluster => cluster.SnapshotCount);
         EntryCount = clusters.Sum(static cluster => cluster.Watch.EntryCount);
         LeadershipCount = clusters.Sum(static cluster => cluster.Watch.LeadershipCount);
@@ -88,6 +94,7 @@ public sealed class RunReport
             + $"{JudgedCount} checked, {EntryCount} entries, {LifeCount} starts, {CrashCount} crashes, "
             + $"{SnapshotCount} snapshots, {LeadershipCount} leaderships, {ComparedCount} states compared, "
             + (RestoredCount > 0 ? $"{RestoredCount} restores, " : "")
+            + (SplitCount + MoveCount > 0 ? $"{SplitCount} splits, {MoveCount} moves, " : "")
                 + (HitCount > 0 ? $"{HitCount} cache hits, " : "")
             + $"{StepCount} steps, {VirtualTime.TotalSeconds:F1} s of virtual time, hash {Hash}"
             + string.Concat(_findings.Select(finding => $"{Environment.NewLine}  {finding}"));

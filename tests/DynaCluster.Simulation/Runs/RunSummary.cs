@@ -12,6 +12,8 @@ public sealed class RunSummary(TimeProvider time)
     private long _judged;
     private long _entries;
     private long _crashes;
+    private long _splits;
+    private long _moves;
     private long _snapshots;
     private long _elections;
     private long _compared;
@@ -32,6 +34,8 @@ public sealed class RunSummary(TimeProvider time)
         _judged += report.JudgedCount;
         _entries += report.EntryCount;
         _crashes += report.CrashCount;
+        _splits += report.SplitCount;
+        _moves += report.MoveCount;
         _snapshots += report.SnapshotCount;
         _elections += report.LeadershipCount;
         _compared += report.ComparedCount;
@@ -43,7 +47,7 @@ public sealed class RunSummary(TimeProvider time)
         CultureInfo.InvariantCulture,
         $"{SeedCount} seeds, {FailedCount} with findings: {_operations} operations "
             + $"({_acknowledged} writes acknowledged, {_unknown} unknown), {_judged} checked, "
-            + $"{_entries} entries, {_crashes} crashes, {_elections} elections, "
+            + $"{_entries} entries, {_crashes} crashes, {_elections} elections, {_splits} splits, {_moves} moves, "
             + $"{_snapshots} snapshots, {_compared} states compared, {_steps} steps, "
             + $"{_virtual.TotalHours:F1} hours of virtual time, {time.GetElapsedTime(_begun).TotalSeconds:F0} s");
 }

@@ -57,6 +57,8 @@ public static class SimulationRun
         bool isAlone = cluster.Nodes.Count == 1;
         Task nemeses = isAlone ? nemesis.RunAsync() : Task.WhenAll(nemesis.RunAsync(), networkNemesis.RunAsync());
         Task keeping = isAlone ? Task.CompletedTask : keeper.RunAsync();
+        Reshaper? reshaper = cluster.Forms.Elastic is null ? null : new(cluster, keeper, Connect());
+        Task reshaping = reshaper?.RunAsync() ?? Task.CompletedTask;
         Restores? restores = cluster.Forms.Backups is null ? null : new(cluster, Connect(), report);
         table = restores is null ? table : await restores.ProtectAsync(table);
         RowClient[] clients = [.. Enumerable.Range(1, ClientCount)
@@ -96,7 +98,8 @@ public static class SimulationRun
         await churning;
         nemesis.End();
         networkNemesis.End();
-        await nemeses;
+        reshaper?.End();
+        await Task.WhenAll(nemeses, reshaping);
         await backingUp;
         await (restores?.CheckAllAsync(transfers, appends) ?? Task.CompletedTask);
         await Task.WhenAll(
@@ -106,6 +109,7 @@ public static class SimulationRun
         await (leases?.CheckAllAsync(Connect()) ?? Task.CompletedTask);
         await (large?.CheckAllAsync() ?? Task.CompletedTask);
         await CheckCaughtUpAsync(cluster);
+        reshaper?.CheckAll(table.Schema.Id);
         await (streamed?.CheckAllAsync() ?? Task.CompletedTask);
         keeper.End();
         await keeping;
@@ -131,9 +135,9 @@ public static class SimulationRun
     private static async Task CheckCaughtUpAsync(SimulatedCluster cluster)
     {
         long begun = cluster.World.Now;
-        for (uint group = 0; group <= cluster.Forms.DataGroups; group++)
+        foreach (uint group in cluster.Groups)
         {
-            foreach (SimulatedNode node in cluster.Nodes)
+            foreach (SimulatedNode node in cluster.Nodes.Where(one => one.ReplicaIdOf(group) != 0))
             {
                 while (node.AppliedIndex(group) < cluster.Watch.HighestApplied(group))
                 {

@@ -25,7 +25,7 @@ public sealed class Appends(SimulatedWorld world, RowTable table, RunReport repo
 
     public async Task WorkAsync(Connection connection, int client, int operations)
     {
-        TransactionClient transactions = connection.Transactions(table.Map);
+        TransactionClient transactions = connection.Transactions();
         for (int at = 0; at < operations; at++)
         {
             await connection.PauseAsync();
@@ -43,7 +43,7 @@ public sealed class Appends(SimulatedWorld world, RowTable table, RunReport repo
 
     public async Task CheckAllAsync(Connection connection)
     {
-        TransactionClient transactions = connection.Transactions(table.Map);
+        TransactionClient transactions = connection.Transactions();
         while (!await ReadAsync(transactions, client: 0, s_names))
         {
             await connection.PauseAsync();

@@ -144,7 +144,7 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
     public async Task<SortedDictionary<string, string>> ReadTableAsync(uint table)
     {
         SortedDictionary<string, string> items = [];
-        for (uint group = 1; group <= cluster.Forms.DataGroups; group++)
+        foreach (uint group in cluster.DataGroups)
         {
             await AskAsync(new JournalRequest { Group = group }); // the group has a leader that has applied everything
             using IStorageCursor cursor = cluster.Copy(group)!.State.OpenCursor(

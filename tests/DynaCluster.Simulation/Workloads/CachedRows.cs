@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Topology;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Caching;
@@ -75,13 +76,23 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
     private static long SumOf(IGroupAnswer page)
         => RowTable.RowsOf((RangeResponse)page).Sum(static one => one.Row.Count);
 
+    private PartitionMap Map => cluster.Ring.Map;
+
+    private T Route<T>(T read, ulong hash)
+        where T : IReplicaRead
+    {
+        (read.Target!.Group, read.Target.RangeEpoch) = Map.OwnerOf(hash);
+        return read;
+    }
+
     private async Task ReadIndexAsync(Router[] routers, Func<bool> isOver)
     {
         ClusterChannel uncached = new(cluster, World.Time, 0) { Patience = Limits.CacheLagMax };
         while (!isOver())
         {
             await Task.Delay(TimeSpan.FromMilliseconds(World.Random.Next(60)), World.Time);
-            RangeRequest request = table.ReadGlobalIndex(value: 0, isScan: World.Random.Next(2) == 0);
+            RangeRequest request =
+                Route(table.ReadGlobalIndex(value: 0, isScan: World.Random.Next(2) == 0), RowTable.HashOf(0));
             if (World.Random.Next(4) > 0)
             {
                 await CheckIndexAsync(routers[World.Random.Next(routers.Length)].Cache, request);
@@ -142,7 +153,7 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
         {
             (_rows, Cache) = (rows, rows.NewCache(site));
             _client = new PartitionClient(
-                rows.Forms.Above(Cache), () => Table.Map, World.Time, new Random(World.Random.Next()));
+                rows.Forms.Above(Cache), () => rows.Map, World.Time, new Random(World.Random.Next()));
         }
 
         public CachingChannel Cache { get; }
@@ -223,7 +234,8 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
             long[] least = [.. keys.Select(one
                 => Math.Max(_own[one], _rows.CountBefore(one, World.Now - Limits.CacheLagMax.Ticks)))];
             long bypasses = Cache.Bypasses;
-            ValueTask<IGroupAnswer> reading = Cache.SendAsync(RequestOf(kind, key), CancellationToken.None);
+            ValueTask<IGroupAnswer> reading =
+                Cache.SendAsync(_rows.Route(RequestOf(kind, key), RowTable.HashOf(key.Partition)), default);
             bool isCached = Cache.Bypasses == bypasses;
             IGroupAnswer response = await reading;
             List<(RowKey Key, Row Row)> rows = response is RangeResponse page ? RowTable.RowsOf(page)

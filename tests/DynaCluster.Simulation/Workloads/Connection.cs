@@ -1,3 +1,5 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Keys;
 using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -5,6 +7,7 @@ using DynaCluster.Routing;
 using DynaCluster.Routing.Transactions;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
+using Google.Protobuf;
 
 namespace DynaCluster.Simulation.Workloads;
 
@@ -15,10 +18,14 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(2);
 
-    private readonly ClusterChannel _channel = new(cluster, world.Time, site)
-    {
-        Patience = TimeSpan.FromMilliseconds(world.Random.Next(2) == 0 ? world.Random.Next(80, 400) : 12_000),
-    };
+    private readonly TimeSpan _patience =
+        TimeSpan.FromMilliseconds(world.Random.Next(2) == 0 ? world.Random.Next(80, 400) : 12_000);
+
+    /// <summary>It is renewed only when a group reports a split.</summary>
+    private PartitionMap _map = cluster.Ring.Map;
+
+    private ClusterChannel Channel
+        => field ??= new(cluster, world.Time, site) { Patience = _patience, Learn = _ => _map = cluster.Ring.Map };
 
     /// <summary>As long as a client thinks before its next request.</summary>
     public Task PauseAsync() => PauseAsync(cluster.Pace);
@@ -29,11 +36,11 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
     /// <returns>Null: the outcome is unknown.</returns>
     public async Task<WriteResponse?> WriteAsync(WriteRequest request)
     {
-        WriteResponse response = await _channel.AskAsync(request, CancellationToken.None);
+        WriteResponse response = await AskOwnerAsync(request.Key, request);
         while (response.Error is { Type: PartitionClient.StaleSchemaType } && IsLatestRecordedSchema(request.Target))
         {
             await Task.Delay(s_pause, world.Time);
-            response = await _channel.AskAsync(request, CancellationToken.None);
+            response = await AskOwnerAsync(request.Key, request);
         }
 
         return response.Error is { Fate: RequestFate.Unknown } ? null : response;
@@ -48,10 +55,9 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
 
     /// <summary>Drives transactions as a router does.</summary>
     /// <param name="through">Wraps the channel to the groups.</param>
-    public TransactionClient Transactions(
-        PartitionMap map, Func<IPartitionChannel, IPartitionChannel>? through = null) => new(
+    public TransactionClient Transactions(Func<IPartitionChannel, IPartitionChannel>? through = null) => new(
             new PartitionClient(
-                (through ?? cluster.Forms.TransactsThrough)(_channel), () => map, world.Time,
+                (through ?? cluster.Forms.TransactsThrough)(Channel), () => _map, world.Time,
                 new Random(world.Random.Next()))
             {
                 SchemaVersion = table => cluster.Serving
@@ -62,7 +68,7 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
     /// <summary>Reads until it is answered: a read that was lost is asked again.</summary>
     public async Task<GetResponse> GetAsync(GetRequest request)
     {
-        GetResponse response = await _channel.AskAsync(request, CancellationToken.None);
+        GetResponse response = await AskOwnerAsync(request.Key, request);
         Accept(response.Error);
         return response;
     }
@@ -70,9 +76,40 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
     /// <inheritdoc cref="GetAsync"/>
     public async Task<RangeResponse> ReadRangeAsync(RangeRequest request)
     {
-        RangeResponse response = await _channel.AskAsync(request, CancellationToken.None);
-        Accept(response.Error);
-        return response;
+        int marks = request.Index is > 0 and <= Limits.LocalIndexesMax ? 1 : 0;
+        ulong HashOf(ByteString key) => KeyCodec.HashOf(key.Span[marks..]);
+        ulong low = HashOf(request.Low);
+        ulong high = !request.High.Span.StartsWith(request.Low.Span[..(sizeof(uint) + marks)]) ? ulong.MaxValue
+            : HashOf(request.High) == low ? low
+            : HashOf(request.High) - 1;
+        RangeResponse page = new();
+        for (ulong next = !request.After.IsEmpty ? HashOf(request.After) : request.Reverse ? high : low; ;)
+        {
+            // As a router does, it visits the groups of its own map, which may differ from that of the request.
+            (_, ulong first, ulong last) = _map.At(_map.PositionOf(next));
+            RangeRequest part = request.Clone();
+            (part.Target.Group, part.Target.RangeEpoch) = _map.OwnerOf(next);
+            part.Limit -= part.Limit > 0 ? page.Scanned : 0;
+            RangeResponse response = await Channel.AskAsync(part, CancellationToken.None);
+            if (response.Error?.Splits.Count > 0)
+            {
+                continue;
+            }
+
+            Accept(response.Error);
+            page = new RangeResponse(response)
+            {
+                Items = ByteString.CopyFrom([.. page.Items, .. response.Items]),
+                Count = page.Count + response.Count,
+                Scanned = page.Scanned + response.Scanned,
+            };
+            if (page.Stopped || (request.Reverse ? first <= low : last >= high))
+            {
+                return page;
+            }
+
+            next = request.Reverse ? first - 1 : last + 1;
+        }
     }
 
     /// <summary>Whatever it answers, or null when it is lost: the catalog shows whether it happened.</summary>
@@ -80,7 +117,7 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
     {
         try
         {
-            return await _channel.AskAsync(request, CancellationToken.None);
+            return await Channel.AskAsync(request, CancellationToken.None);
         }
         catch (ProcessLostException)
         {
@@ -103,6 +140,20 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
             }
 
             await Task.Delay(s_pause, world.Time);
+        }
+    }
+
+    private async ValueTask<TAnswer> AskOwnerAsync<TAnswer>(ByteString key, IGroupRequest<TAnswer> request)
+        where TAnswer : class, IGroupAnswer, new()
+    {
+        while (true)
+        {
+            (request.Target!.Group, request.Target.RangeEpoch) = _map.OwnerOf(KeyCodec.HashOf(key.Span));
+            if (await Channel.AskAsync(request, CancellationToken.None) is var answer
+                && answer.Error is not { Splits.Count: > 0 })
+            {
+                return answer;
+            }
         }
     }
 

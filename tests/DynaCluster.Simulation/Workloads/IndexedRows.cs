@@ -91,7 +91,7 @@ public sealed class IndexedRows(SimulatedWorld world, SimulatedCluster cluster, 
             TableEntry? table = catalog.Find(Name);
             string? finding = table is null ? "there is no table"
                 : CatalogChanges.IsUnfinished(table.Definition) ? $"the table is unfinished: {table.Definition}"
-                : _checker.Compare(table.Schema, catalog.Map!); // a table is in a defined cluster
+                : _checker.Compare(table.Schema);
             if (finding is null)
             {
                 break;

@@ -60,7 +60,7 @@ public sealed class LargeTransactions(SimulatedCluster cluster, Connection conne
     {
         DerivedState checker = new(cluster);
         long begun = cluster.World.Now;
-        while (await TableAsync() is var table && checker.Compare(table.Schema, table.Map) is { } finding)
+        while (await TableAsync() is var table && checker.Compare(table.Schema) is { } finding)
         {
             if (cluster.World.Now - begun > s_catchUp.Ticks)
             {
@@ -117,7 +117,7 @@ public sealed class LargeTransactions(SimulatedCluster cluster, Connection conne
         report.OperationCount++;
         while (true)
         {
-            Outcome<TransactResponse> outcome = await connection.Transactions((await TableAsync()).Map, through)
+            Outcome<TransactResponse> outcome = await connection.Transactions(through)
                 .WriteAsync(request, [.. keys.Select(static key => RowTable.HashOf(key.Partition))], default);
             if (outcome.Error is not { } error)
             {

@@ -83,7 +83,7 @@ public sealed class Nemesis
     private Task PauseAsync(int millisecondsMax)
         => Task.Delay(TimeSpan.FromMilliseconds(_world.Random.Next(millisecondsMax)), _world.Time);
 
-    private uint RandomGroup() => (uint)_world.Random.Next(_cluster.Forms.DataGroups + 1);
+    private uint RandomGroup() => _cluster.Groups[_world.Random.Next(_cluster.Groups.Count)];
 
     private void Depose()
     {
@@ -135,7 +135,7 @@ public sealed class Nemesis
     private void Transfer()
     {
         uint group = RandomGroup();
-        ulong target = _cluster.Nodes[_world.Random.Next(_cluster.Nodes.Count)].ReplicaOf(group).Replica;
+        ulong target = _cluster.Nodes[_world.Random.Next(_cluster.Nodes.Count)].ReplicaIdOf(group);
         foreach (SimulatedNode node in _cluster.Nodes)
         {
             node.Transfer(group, target);
@@ -145,7 +145,7 @@ public sealed class Nemesis
     /// <summary>A disk is gone, or a bit of its log has changed: either way its replicas are lost.</summary>
     private void LoseDisk(SimulatedNode node)
     {
-        if (_cluster.Lost is not null || !_cluster.Forms.LosesDisks)
+        if (_cluster.Lost is not null || _cluster.IsMoving || !_cluster.Forms.LosesDisks)
         {
             return;
         }

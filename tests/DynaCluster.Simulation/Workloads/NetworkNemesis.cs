@@ -68,7 +68,7 @@ public sealed class NetworkNemesis(SimulatedCluster cluster)
     /// for the others.</summary>
     private async Task IsolateLeaderAsync()
     {
-        uint group = (uint)_world.Random.Next(cluster.Forms.DataGroups + 1);
+        uint group = cluster.Groups[_world.Random.Next(cluster.Groups.Count)];
         if (cluster.Nodes.FirstOrDefault(node => node.LogOf(group) is { Leads: true }) is { } leader)
         {
             _world.Trace.Add($"node {leader.Number}, which leads group {group}, is alone");

@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Protocol;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
@@ -28,6 +29,47 @@ public sealed class Operator(SimulatedCluster cluster)
 
     public Task RunAsync() => Task.WhenAll(RestoreAsync(), ReplaceAsync());
 
+    /// <summary>Moves a replica to a node that has none of its group. The caller makes sure that no disk is lost.
+    /// </summary>
+    public async Task MoveAsync(uint group, SimulatedNode from)
+    {
+        SimulatedNode to = cluster.Nodes.First(node => node.ReplicaIdOf(group) == 0);
+        _world.Trace.Add($"group {group} moves from node {from.Number} to node {to.Number}");
+        await ReplaceAsync(from.ReplicaOf(group), await AddReplicaAsync(group, to));
+        from.Retire(group);
+        cluster.MoveCount++;
+    }
+
+    private async Task<ReplicaIdentity> AddReplicaAsync(uint group, SimulatedNode node)
+    {
+        GroupSnapshot snapshot = await SnapshotAsync(group);
+        node.Kill();
+        node.Replace(cluster.NewReplica(group, node.Number), snapshot);
+        node.Start();
+        return node.ReplicaOf(group);
+    }
+
+    /// <summary>A founder whose parent has passed the split by a snapshot, or has moved away, needs a snapshot too.
+    /// </summary>
+    private void SupplyFounders()
+    {
+        foreach ((GroupSplit split, SplitFounder founder) in
+            cluster.Ring.Splits.SelectMany(static one => one.Founders, static (one, founder) => (one, founder)))
+        {
+            SimulatedNode node = cluster.Nodes[(int)founder.Node];
+            if (node.ReplicaIdOf(split.Child) == founder.Replica
+                && node.Serving?.Logs.ContainsKey(split.Child) == false
+                && (node.ReplicaIdOf(split.Parent) != founder.ParentReplica
+                    || node.AppliedIndex(split.Parent) >= split.Index)
+                && cluster.Copy(split.Child) is { } snapshot)
+            {
+                node.Kill();
+                node.Fetch(split.Child, snapshot);
+                node.Start();
+            }
+        }
+    }
+
     /// <summary>How long a group rests before a new node joins; a lost one is replaced at once.</summary>
     private TimeSpan NextDelay(SimulatedNode node)
         => node.LifeCount == 0 ? TimeSpan.FromMilliseconds(_world.Random.Next(JoinMillisecondsMax)) : TimeSpan.Zero;
@@ -39,6 +81,7 @@ public sealed class Operator(SimulatedCluster cluster)
         while (!_ending || IsReplacing)
         {
             await PauseAsync();
+            SupplyFounders();
             foreach (((uint group, ulong replica), BehindReport report) in cluster.Behind.ToArray())
             {
                 if (_world.Now - report.Last > s_pause.Ticks)
@@ -56,7 +99,7 @@ public sealed class Operator(SimulatedCluster cluster)
 
     private void Restore(uint group, ulong replica, long start)
     {
-        SimulatedNode? node = cluster.Nodes.FirstOrDefault(n => n.ReplicaOf(group).Replica == replica);
+        SimulatedNode? node = cluster.Nodes.FirstOrDefault(n => n.ReplicaIdOf(group) == replica);
         if (node?.LogOf(group) is { } log && log.CommitIndex < start
             && cluster.Copy(group) is { } snapshot && snapshot.Start.Position.Index >= start)
         {
@@ -101,7 +144,8 @@ public sealed class Operator(SimulatedCluster cluster)
     private async Task ReplaceAsync(SimulatedNode node)
     {
         List<(ReplicaIdentity Old, ReplicaIdentity New)> replaced = [];
-        for (uint group = 0; group <= cluster.Forms.DataGroups; group++)
+        while (node.DataGroups.Prepend(0U).Except(replaced.Select(static one => one.Old.Group)).ToArray()
+            is [var group, ..]) // a split may add one meanwhile
         {
             GroupSnapshot snapshot = await SnapshotAsync(group);
             replaced.Add((node.ReplicaOf(group), cluster.NewReplica(group, node.Number)));
@@ -110,6 +154,11 @@ public sealed class Operator(SimulatedCluster cluster)
 
         node.Return();
         await Task.WhenAll(replaced.Select(pair => ReplaceAsync(pair.Old, pair.New)));
+        while (cluster.Vacancies.TryDequeue(out ReplicaIdentity? vacant))
+        {
+            await ReplaceAsync(vacant, await AddReplicaAsync(vacant.Group, node));
+        }
+
         _world.Trace.Add($"node {node.Number} has new replicas");
     }
 
@@ -119,7 +168,15 @@ public sealed class Operator(SimulatedCluster cluster)
     {
         bool isAdded = _world.Random.Next(2) == 0
             && await ChangeAsync(old.Group, log => log.AddVoterAsync(fresh.Replica, CancellationToken.None), TriesMax);
-        await ChangeAsync(old.Group, log => log.RemoveVoterAsync(old.Replica, CancellationToken.None));
+        await ChangeAsync(old.Group, log =>
+        {
+            if (log.LeaderReplica == old.Replica)
+            {
+                log.Depose(); // a leader does not remove itself
+            }
+
+            return log.RemoveVoterAsync(old.Replica, CancellationToken.None);
+        });
         if (!isAdded)
         {
             await ChangeAsync(old.Group, log => log.AddVoterAsync(fresh.Replica, CancellationToken.None));

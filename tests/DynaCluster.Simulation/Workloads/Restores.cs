@@ -159,7 +159,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
     {
         TableSchema schema = TableSchemas.From(_table);
         List<(string, ulong, string)> changes = [];
-        for (uint group = 1; group <= cluster.Forms.DataGroups; group++)
+        foreach (uint group in cluster.DataGroups)
         {
             foreach ((ChangeOffset _, byte[] bytes) in cluster.Changes.Of(group, _table.Id))
             {

@@ -33,6 +33,8 @@ public sealed class RowTable(TableDefinition definition, PartitionMap map)
 
     public static ulong HashOf(string partition) => KeyCodec.Hash(new AttributeView(Text(partition)));
 
+    public static ulong HashOf(long value) => KeyCodec.Hash(new AttributeView(NumberValue(value)));
+
     public IEnumerable<(uint Group, ulong Low, ulong High)> Ranges => Enumerable.Range(0, map.Count).Select(map.At);
 
     public static CatalogRequest Create(string name) => new()

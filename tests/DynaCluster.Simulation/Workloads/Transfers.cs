@@ -27,7 +27,7 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
 
     public async Task WorkAsync(Connection connection, int operations)
     {
-        TransactionClient client = connection.Transactions(table.Map);
+        TransactionClient client = connection.Transactions();
         for (int at = 0; at < operations; at++)
         {
             await connection.PauseAsync();
@@ -46,7 +46,7 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
 
     public async Task CheckAllAsync(Connection connection)
     {
-        TransactionClient client = connection.Transactions(table.Map);
+        TransactionClient client = connection.Transactions();
         long[]? balances = null;
         while (balances is null)
         {

@@ -1,0 +1,21 @@
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Client.Admin;
+
+public sealed partial class AdminClient
+{
+    /// <summary>Starts to drain or replace a node, or to split a group. The cluster's status shows the progress. If the
+    /// same task is running, it returns that one.</summary>
+    /// <exception cref="AdminException">The node did not respond, or the cluster rejected the task.</exception>
+    public async Task<ClusterTask> BeginTaskAsync(BeginTaskRequest request, CancellationToken token)
+        => TaskOf(await AskAsync(_cluster.BeginTaskAsync, request, 2 * s_answerDuration, token));
+
+    /// <summary>Cancels a task. The step in progress finishes, and the task's node takes replicas again. Idempotent.
+    /// </summary>
+    /// <exception cref="AdminException">The node did not respond, or the task cannot be cancelled.</exception>
+    public async Task<ClusterTask> CancelTaskAsync(uint id, CancellationToken token)
+        => TaskOf(await AskAsync(_cluster.CancelTaskAsync, new CancelTaskRequest { Id = id }, s_answerDuration, token));
+
+    private static ClusterTask TaskOf(TaskResponse response)
+        => response.Refusal.Length == 0 ? response.Task : throw new AdminException(response.Refusal);
+}

@@ -1,0 +1,67 @@
+using System.Globalization;
+using DynaCluster.Model;
+using DynaCluster.Node.Telemetry;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Node.Cluster;
+
+/// <summary>Adds sizes, loads and unreachable nodes to this node's status report. Thread-safe.</summary>
+internal sealed class NodeMeter(DiskNode disk, DiskNodeSettings settings, LastHeard heard)
+{
+    private const string MachineFile = "/proc/stat";
+
+    private readonly SmoothedRate _process =
+        new(settings.Time, static () => Environment.CpuUsage.TotalTime.TotalSeconds);
+    private readonly SmoothedRate _machineBusy = new(settings.Time, static () => ReadMachineTicks().Busy);
+    private readonly SmoothedRate _machineAll = new(settings.Time, static () => ReadMachineTicks().All);
+
+    public NodeStatus Complete(NodeStatus status)
+    {
+        foreach (ReplicaState replica in status.Replicas)
+        {
+            replica.Load = disk.Host.MeasureLoad(replica.Group);
+        }
+
+        ReplicaLoad[] loads = [.. status.Replicas.Select(static one => one.Load).OfType<ReplicaLoad>()];
+        (double processors, double requests) = (_process.PerSecond(), loads.Sum(static one => one.RequestsPerSecond));
+        foreach (ReplicaLoad load in loads)
+        {
+            // A request counts for a millisecond at most, so a trickle of them does not get a backup's CPU time.
+            load.Processors = load.RequestsPerSecond * Math.Min(0.001, processors / Math.Max(1, requests));
+        }
+
+        long bytes = loads.Sum(static one => one.Bytes);
+        double machine = _machineBusy.PerSecond() / Math.Max(1, _machineAll.PerSecond());
+        status.Load = new NodeLoad
+        {
+            Bytes = bytes,
+            CapacityBytes = bytes + Math.Max(0, disk.RoomBytes),
+            Processors = (uint)Environment.ProcessorCount,
+            Cpu = Math.Min(1, Math.Max(machine, processors / Environment.ProcessorCount)),
+            GroupsMax = (uint)Math.Min(settings.MemoryBytes / Limits.MemoryPerGroupBytes, Limits.DataGroupsMax + 1),
+        };
+        status.UnrecordedSplits.Add(disk.Host.Catalog.UnrecordedSplits);
+        status.UnreachableMs.Add(disk.Host.Catalog.Current.Nodes.Values
+            .Where(node => node.TakesReplicas && node.Id != status.Node
+                && heard.SilenceOf(node.Id) > 2 * Limits.FitnessLookPause)
+            .ToDictionary(static node => node.Id, node => (long)heard.SilenceOf(node.Id).TotalMilliseconds));
+        return status;
+    }
+
+    /// <returns>Zeros where the system does not report them.</returns>
+    private static (double Busy, double All) ReadMachineTicks()
+    {
+        try
+        {
+            // The columns are user, nice, system, idle, iowait, irq, softirq and steal.
+            double[] ticks = !File.Exists(MachineFile) ? [] : [.. File.ReadLines(MachineFile).Take(1)
+                .SelectMany(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)).Take(1..9)
+                .Select(static number => double.Parse(number, CultureInfo.InvariantCulture))];
+            return (ticks.Sum() - ticks.Take(3..5).Sum(), ticks.Sum());
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return default;
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Plans;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Node.Cluster;
+
+/// <summary>Checks an operator's request for a task against the present state of the cluster, and submits it.</summary>
+internal sealed class TaskAdmin(AdminServiceParts parts, RequestOrigin? origin)
+{
+    public async Task<TaskResponse> BeginAsync(BeginTaskRequest request, CancellationToken token)
+    {
+        if (request.Task is not (({ Kind: ClusterTaskKind.Split, Node: 0, Replacement: 0 }
+            or { Kind: ClusterTaskKind.Drain, Group: 0, Hash: 0, Replacement: 0 }
+            or { Kind: ClusterTaskKind.Replace, Group: 0, Hash: 0, Replacement: > 0 }) and var asked))
+        {
+            return new() { Refusal = "Name a group to split, a node to drain, or a node and its replacement." };
+        }
+
+        if (asked.Node != 0 && await FindObstacleAsync(asked, request.Force, token) is { } obstacle)
+        {
+            return new() { Refusal = $"Node {asked.Node} cannot be drained: {obstacle}." };
+        }
+
+        ClusterTask task = new()
+        {
+            Kind = asked.Kind,
+            Node = asked.Node,
+            Replacement = asked.Replacement,
+            Group = asked.Group,
+            Hash = asked.Hash,
+            StartedBy = origin?.Arn is { Length: > 0 } caller ? caller : "operator",
+        };
+        return await ChangeAsync(new TopologyChange { Begin = task }, token);
+    }
+
+    public async Task<TaskResponse> ChangeAsync(TopologyChange change, CancellationToken token)
+    {
+        // An older leader would not understand the request.
+        if (TaskRules.CheckLevel(parts.View.Current.Nodes.Values) is { } unsupported)
+        {
+            return new() { Refusal = unsupported.Message };
+        }
+
+        CatalogResponse response = await parts.ChangeCatalogAsync(new() { Topology = change, Origin = origin }, token);
+        await parts.View.WaitForAsync(response.Revision, token);
+        return new() { Refusal = response.ErrorMessage, Task = response.Task };
+    }
+
+    private async Task<string?> FindObstacleAsync(ClusterTask task, bool isForced, CancellationToken token)
+    {
+        CatalogResponse latest = await parts.ChangeCatalogAsync(new() { Refresh = new() }, token);
+        await parts.View.WaitForAsync(latest.Revision, token);
+        CatalogSnapshot catalog = parts.View.Current;
+        if (task.Replacement != 0 && (task.Replacement == task.Node
+            || catalog.Nodes.GetValueOrDefault(task.Replacement) is not { TakesReplicas: true }))
+        {
+            return $"node {task.Replacement} is not another active storage node; `dyna status` lists the nodes";
+        }
+
+        NodeQuestions questions = new(parts.Identity, catalog, parts.Clients);
+        ClusterLoad load = new(catalog, await questions.StatusesAsync(token));
+        return DrainChecks.FindObstacle(load, task.Node, task.Replacement)
+            ?? (!isForced && DrainChecks.LocalFiles(catalog, task.Node).ToArray() is [_, ..] files
+                ? $"it has {string.Join(" and ", files)}, which a drain does not move; add --force to drain it anyway"
+                : null);
+    }
+}

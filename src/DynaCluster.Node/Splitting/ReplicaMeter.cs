@@ -1,0 +1,64 @@
+using DynaCluster.Model.Topology;
+using DynaCluster.Node.Sequencing;
+using DynaCluster.Node.Telemetry;
+using DynaCluster.Protocol;
+using DynaCluster.Storage.Engines;
+using DynaCluster.Storage.Partitions;
+
+namespace DynaCluster.Node.Splitting;
+
+/// <summary>Measures a replica's size and load. Thread-safe.</summary>
+internal sealed class ReplicaMeter
+{
+    /// <summary>Below this rate, the samples are too old to say where the load is.</summary>
+    private const double LocatedRateMin = 20;
+
+    private readonly GroupCore _core;
+    private readonly SmoothedRate _requests;
+    private readonly SmoothedRate _busy;
+    private ulong _sweptEpoch = PartitionMap.FoundingEpoch;
+    private volatile Located? _located;
+
+    public ReplicaMeter(GroupCore core)
+    {
+        _core = core;
+        _requests = new(core.Time, () => Heat.Requests);
+        _busy = new(core.Time, () => core.Sequencer.Busy.Total.TotalSeconds);
+    }
+
+    public GroupHeat Heat { get; } = new();
+
+    /// <summary>The caller must keep the replica open.</summary>
+    public ReplicaLoad Measure(SpaceReclaimer? reclaimer)
+    {
+        PartitionState state = _core.State;
+        GroupMeta meta = state.Meta;
+        if (_sweptEpoch != meta.RangeEpoch && SplitCleaner.FindPosition(state) is null)
+        {
+            _sweptEpoch = meta.RangeEpoch;
+        }
+
+        ReplicaLoad load = new()
+        {
+            RangeEpoch = meta.RangeEpoch,
+            IsCleaning = _sweptEpoch != meta.RangeEpoch || reclaimer?.IsDone(meta.RangeEpoch) == false,
+            Bytes = state.MeasureBytes(),
+            ItemBytes = state.FileBytes(ColumnFamily.Items) + state.FileBytes(ColumnFamily.LocalIndex),
+            RequestsPerSecond = _requests.PerSecond(),
+            Busy = _busy.PerSecond(),
+        };
+        if (load.RequestsPerSecond >= LocatedRateMin)
+        {
+            if (_located is not { } located || _core.Time.GetElapsedTime(located.At) > TimeSpan.FromSeconds(1))
+            {
+                _located = located = new(_core.Time.GetTimestamp(), Heat.Locate(meta));
+            }
+
+            (load.MedianHash, load.HotHash) = located.Hashes;
+        }
+
+        return load;
+    }
+
+    private sealed record Located(long At, (ulong Median, ulong Hot) Hashes);
+}

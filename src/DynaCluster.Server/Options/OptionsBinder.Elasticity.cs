@@ -1,0 +1,52 @@
+using DynaCluster.Placement.Plans;
+
+namespace DynaCluster.Server.Options;
+
+public sealed partial class OptionsBinder
+{
+    private const long SplitBytesMin = 1024 * 1024;
+
+    private ElasticitySettings Elasticity()
+    {
+        ElasticitySettings usual = new();
+        SplitMode? mode = values.Find(OptionTable.Split)?.ToLowerInvariant() switch
+        {
+            null or "on" => SplitMode.On,
+            "size" => SplitMode.Size,
+            "off" => SplitMode.Off,
+            _ => null,
+        };
+        if (mode is null)
+        {
+            Fault(OptionTable.Split, "must be off, size or on");
+        }
+
+        OptionDefinition[] unused = mode switch
+        {
+            SplitMode.Off => [OptionTable.SplitSize, OptionTable.SplitBusy, OptionTable.SplitAfter],
+            SplitMode.Size => [OptionTable.SplitBusy, OptionTable.SplitAfter],
+            _ => [],
+        };
+        foreach (OptionDefinition option in unused.Where(one => values.Find(one) is not null))
+        {
+            UnquotedFault(option, "has no effect with this --split mode");
+        }
+
+        long? size = Size(OptionTable.SplitSize);
+        if (size < SplitBytesMin)
+        {
+            Fault(OptionTable.SplitSize, "must be at least 1MiB");
+        }
+
+        return new ElasticitySettings
+        {
+            Split = mode ?? usual.Split,
+            SplitBytes = size,
+            SplitBusyPercent = (int?)Number(OptionTable.SplitBusy, 1, 99) ?? usual.SplitBusyPercent,
+            SplitAfter = Time(OptionTable.SplitAfter, usual.SplitAfter, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)),
+            ReplaceAfter = values.Find(OptionTable.ReplaceAfter) is "0" or "0s"
+                ? TimeSpan.Zero
+                : Time(OptionTable.ReplaceAfter, usual.ReplaceAfter, TimeSpan.FromSeconds(5), TimeSpan.FromDays(30)),
+        };
+    }
+}

@@ -1,0 +1,90 @@
+using DynaCluster.Consensus;
+using DynaCluster.Consensus.Logs;
+using DynaCluster.Node.Hosting;
+using DynaCluster.Protocol;
+using DynaCluster.Simulation.Checkers;
+using DynaCluster.Storage.Engines;
+
+namespace DynaCluster.Simulation.Nodes;
+
+/// <summary>Replicas that a split creates, and replicas that move away.</summary>
+public sealed partial class SimulatedNode
+{
+    private readonly List<ReplicaIdentity> _retired = [];
+    private readonly Dictionary<uint, List<string>> _childRecords = [];
+
+    /// <summary>The data groups of which the node should have a replica.</summary>
+    public IReadOnlyList<uint> DataGroups => [.. _replicas.Keys.Where(static group => group > 0)];
+
+    /// <summary>Restarts the node without its replica of a group.</summary>
+    public void Retire(uint group)
+    {
+        Kill();
+        _retired.Add(_replicas[group]);
+        _replicas.Remove(group);
+        _fetched.Remove(group);
+        Start();
+    }
+
+    private Action WatchSplit(ReplicaIdentity parent, GroupSplit split, MemoryEngine engine, NodeLog log)
+    {
+        _cluster.NoteSplit(split);
+        List<string> before = RingHistory.RecordsOf(split.Parent, engine);
+        return () =>
+        {
+            if (split.Founders.Any(one => one.ParentReplica == parent.Replica)
+                && GroupLog.FindIdentity(log.Store, split.Child) is null && !GroupLog.IsRetired(log.Store, split.Child))
+            {
+                _cluster.Found($"node {Number} deleted half of group {split.Parent} before the child was on its disk");
+            }
+
+            if (_childRecords.Remove(split.Child, out List<string>? child) && !before.Order(StringComparer.Ordinal)
+                .SequenceEqual(RingHistory.RecordsOf(split.Parent, engine).Concat(child).Order(StringComparer.Ordinal)))
+            {
+                _cluster.Found($"the halves of group {split.Parent} differ from the whole at index {split.Index}");
+            }
+
+            _cluster.Ring.CheckOwnership(split.Parent, engine);
+        };
+    }
+
+    /// <summary>The disk is sometimes full, and the node sometimes dies after the links or after the log's record.
+    /// </summary>
+    private async Task<bool> CreateChildAsync(NodeLife life, NodeLog log, ChildReplica child)
+    {
+        if (child.IsKnownTo(log.Store))
+        {
+            return false;
+        }
+
+        ElasticForms forms = _cluster.Forms.Elastic!; // a group splits
+        int fault = forms.HasFaults ? _world.Random.Next(12) : int.MaxValue;
+        MemoryEngine copy = fault > 0 ? life.Engines[child.Parent.Group].Copy() : throw new IOException("Disk full");
+        child.Initialize(copy, life.Process.Time);
+        (uint group, string folder) = (child.Identity.Group, $"split-{++_folders}");
+        _childRecords[group] = RingHistory.RecordsOf(group, copy);
+        Disk.Store(group, folder, copy);
+        async Task InstallAsync()
+        {
+            await PassAsync(life, dies: fault == 1);
+            await GroupLog.InstallAsync(log, child.Identity, child.Start, folder);
+            await PassAsync(life, dies: fault == 2);
+        }
+
+        Task installing = InstallAsync();
+        await (forms.DeletesFirst ? Task.CompletedTask : installing);
+        return true;
+    }
+
+    private Task PassAsync(NodeLife life, bool dies)
+    {
+        Task pause = Task.Delay(TimeSpan.FromMilliseconds(_world.Random.Next(1, 30)), life.Process.Time);
+        if (dies)
+        {
+            Kill();
+            Start();
+        }
+
+        return pause;
+    }
+}
