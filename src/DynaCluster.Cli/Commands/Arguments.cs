@@ -13,7 +13,7 @@ internal static class Arguments
     private delegate bool Parse<T>(string text, out T value);
 
     /// <summary>A node of a cluster, whose number is its id there.</summary>
-    public static Argument<NodeName> OfClusterNode(string description) => new("NODE")
+    public static Argument<NodeName> OfClusterNode(string description, string name = "NODE") => new(name)
     {
         Description = description + " Specify its id, as shown by `dyna status`, or its lab name, such as n1.",
         CustomParser = static result => Read<NodeName>(
@@ -33,7 +33,7 @@ internal static class Arguments
     public static Argument<uint> OfGroup(string description) => new("GROUP")
     {
         Description = description,
-        CustomParser = static result => Read<uint>(result, TryParseGroup, NoGroup),
+        CustomParser = static result => Read<uint>(result, TryParseId, NoGroup),
     };
 
     public static Argument<uint[]> OfGroups(string description) => new("GROUP")
@@ -41,7 +41,22 @@ internal static class Arguments
         Description = description,
         Arity = ArgumentArity.ZeroOrMore,
         CustomParser = static result
-            => [.. result.Tokens.Select(token => Read<uint>(result, token.Value, TryParseGroup, NoGroup))],
+            => [.. result.Tokens.Select(token => Read<uint>(result, token.Value, TryParseId, NoGroup))],
+    };
+
+    public static Argument<uint> OfTask() => new("ID")
+    {
+        Description = "The task's id, as shown by `dyna task`.",
+        CustomParser = static result => Read<uint>(result, TryParseId, "is not a task id. `dyna task` lists the tasks"),
+    };
+
+    /// <summary>An option that is a position on the hash ring other than 0.</summary>
+    public static Option<ulong?> Hash(string name, string description) => new(name)
+    {
+        Description = description,
+        HelpName = "HASH",
+        CustomParser = static result => Read<ulong>(
+            result, TryParseHash, "is not a valid hash. Specify a hexadecimal number from 1 to ffffffffffffffff"),
     };
 
     public static Option<string?> Text(string name, string form, string description)
@@ -121,8 +136,12 @@ internal static class Arguments
             }
         });
 
-    private static bool TryParseGroup(string text, out uint group)
-        => uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out group);
+    private static bool TryParseId(string text, out uint id)
+        => uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id);
+
+    private static bool TryParseHash(string text, out ulong hash) => ulong.TryParse(
+        text.AsSpan(text.StartsWith("0x", StringComparison.OrdinalIgnoreCase) ? 2 : 0),
+        NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out hash) && hash != 0;
 
     private static bool TryParseNumber(string text, out int number)
     {

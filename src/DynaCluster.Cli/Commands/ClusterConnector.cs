@@ -51,8 +51,8 @@ internal sealed partial class ClusterConnector
         _endpoint.Validators.Add(Endpoint.Check);
     }
 
-    /// <summary>The command destroys data, so it must not fall back to the default server when the one in the AWS
-    /// variables is down.</summary>
+    /// <summary>The command destroys or moves data, so it must not fall back to the default server when the one in
+    /// the AWS variables is down.</summary>
     public bool IsDestructive { get; init; }
 
     /// <summary>The server that was connected to, for messages.</summary>

@@ -42,6 +42,8 @@ internal sealed class DynaCommand
             CapacityCommands.CreateHotKeys(context),
             VerifyCommand.Create(context),
             NodeCommands.CreateNode(context),
+            new TaskCommands(context).CreateGroup(),
+            new TaskCommands(context).CreateTask(),
             NodeCommands.CreateTransfer(context),
             TransactionCommands.Create(context),
             RegionCommands.Create(context),
@@ -127,7 +129,8 @@ internal sealed class DynaCommand
     private static IEnumerable<string> Explain(ParseResult parsed)
     {
         Command command = parsed.CommandResult.Command;
-        if (command.Subcommands.Count == 0 || command.Arguments.Count > 0)
+        if (command.Subcommands.Count == 0 || command.Arguments.Count > 0
+            || (command is not RootCommand && command.Action is not null))
         {
             return parsed.Errors.Select(static error => error.Message);
         }

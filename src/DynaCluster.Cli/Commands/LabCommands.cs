@@ -175,7 +175,7 @@ internal static class LabCommands
         "The node's name or number in the lab, such as n1 or 1. With --region and no node, the command applies to the "
         + "whole region.");
 
-    private static void CheckZone(OptionResult zone)
+    internal static void CheckZone(OptionResult zone)
     {
         if (!zone.Tokens.All(one => one.Value.Length is > 0 and <= Model.Limits.ZoneNameLengthMax
             && one.Value.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.')))

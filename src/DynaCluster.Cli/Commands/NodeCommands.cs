@@ -7,14 +7,19 @@ using Spectre.Console;
 
 namespace DynaCluster.Cli.Commands;
 
-/// <summary>dyna node remove and dyna transfer: commands that reconfigure a cluster.</summary>
+/// <summary>dyna node and dyna transfer: commands that reconfigure a cluster.</summary>
 internal static class NodeCommands
 {
     private static readonly TimeSpan s_lookPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_movePatience = TimeSpan.FromMinutes(30);
 
-    public static Command CreateNode(CliContext context)
-        => new("node", "Manage the nodes of a cluster.") { Remove(context) };
+    public static Command CreateNode(CliContext context) => new("node", "Manage the nodes of a cluster.")
+    {
+        new AddNodeCommand(context).Create(),
+        new TaskCommands(context).CreateDrain(),
+        new TaskCommands(context).CreateReplace(),
+        Remove(context),
+    };
 
     public static Command CreateTransfer(CliContext context)
     {
@@ -49,7 +54,7 @@ internal static class NodeCommands
     internal static bool StaysInGroups(ClusterStatusResponse status, ulong node)
     {
         int zones = status.Nodes.Where(other => other is
-        { Alive: true, Definition: { State: NodeState.Active, Storage: true } } && other.Definition.Id != node)
+        { Alive: true, Definition.TakesReplicas: true } && other.Definition.Id != node)
             .Select(static other => other.Definition.Zone).Distinct().Count();
         return status.Groups.Any(group => group.Replicas.Any(replica => replica.Node == node && !replica.Leaving)
             && group.Replicas.Count(static replica => !replica.Leaving) > zones);
@@ -78,8 +83,8 @@ internal static class NodeCommands
         Option<bool> sure = new("--yes") { Description = "Skip the confirmation prompt. Required without a terminal." };
         Option<bool> force = new("--force")
         {
-            Description = "Remove the node even if it is reachable, for example to shrink the cluster, or if no other "
-                + "node can take its replicas.",
+            Description = "Remove the node even if it is reachable and not drained, or if no other node can take its "
+                + "replicas. To shrink a cluster, prefer `dyna node drain`, which can be cancelled.",
         };
         Option<bool> waits = new("--wait")
         {
@@ -89,8 +94,8 @@ internal static class NodeCommands
         ClusterConnector connector = new(context);
         Command command = new(
             "remove",
-            "Permanently remove an unreachable node and move its replicas to other nodes. The node can never rejoin "
-            + "with the same id.")
+            "Permanently remove a drained or unreachable node, and move any replicas that it has to other nodes. The "
+            + "node can never rejoin with the same id.")
         {
             node, sure, force, waits,
         };

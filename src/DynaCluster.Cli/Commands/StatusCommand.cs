@@ -31,8 +31,8 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
         ClusterConnector connector = new(context);
         Command command = new(
             "status",
-            "Show whether the data is fully replicated, and list the nodes, partition groups, replicas, leaders and "
-            + "lag.")
+            "Show whether the data is fully replicated, and list the nodes, partition groups, replicas, leaders, "
+            + "lag, sizes, load and running tasks.")
         {
             json, watch, check,
         };

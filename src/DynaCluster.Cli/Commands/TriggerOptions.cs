@@ -75,6 +75,8 @@ internal sealed class TriggerOptions
             parsed.GetValue(_age), parsed.GetValue(_bisect), reportsItemFailures);
         return consumer is { BatchMax: > 1000, BatchWindow.Ticks: 0 }
             ? throw new CliException("One read returns at most 1000 records. For larger batches, add --batch-window.")
+            : consumer.BatchWindow >= failures.AgeMax
+            ? throw new CliException("Records would expire in the batch window. Raise --max-record-age above it.")
             : new TriggerSettings(consumer, failures, parsed.GetValue(_filter), parsed.GetValue(_metrics));
     }
 

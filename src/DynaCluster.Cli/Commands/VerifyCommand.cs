@@ -15,9 +15,10 @@ internal static class VerifyCommand
         ClusterConnector connector = new(context);
         Command command = new(
             "verify",
-            "Compare the replicas of each partition group at the same applied log index. The exit code is 0 if all are "
-            + $"equal, {CliExitCodes.Failed} if some differ, and {CliExitCodes.Incomplete} if no difference was found "
-            + "but some could not be compared.")
+            "Compare the replicas of each partition group at the same applied log index, and check that the groups' "
+            + "ranges cover the hash ring and that no group holds another group's keys. The exit code is 0 if all is "
+            + $"correct, {CliExitCodes.Failed} if replicas differ or a range is wrong, and {CliExitCodes.Incomplete} "
+            + "if no fault was found but some replicas could not be compared.")
         {
             groups,
         };
@@ -32,13 +33,15 @@ internal static class VerifyCommand
             List<GroupVerdict> verdicts = await CompareAsync(context, client, asked, token);
             context.Console.Write(VerifyView.Of(verdicts));
             context.WriteLine(VerifyView.Sum(verdicts));
-            return ExitCodeOf(verdicts);
+            string[] problems = [.. VerifyView.RingProblems(status)];
+            context.WriteLines(problems);
+            return problems.Length > 0 ? CliExitCodes.Failed : ExitCodeOf(verdicts);
         });
         return command;
     }
 
     internal static int ExitCodeOf(IReadOnlyList<GroupVerdict> verdicts)
-        => verdicts.Any(one => one.Outcome == GroupOutcome.Differs) ? CliExitCodes.Failed
+        => verdicts.Any(one => one.Outcome is GroupOutcome.Differs or GroupOutcome.WrongRange) ? CliExitCodes.Failed
             : verdicts.Any(one => one.Outcome != GroupOutcome.Equal) ? CliExitCodes.Incomplete
             : CliExitCodes.Done;
 

@@ -46,7 +46,24 @@ internal sealed class TriggerRun(DynaClient client, TriggerSettings settings, Pr
                 + $"record. Rebuild data that the handler maintains from a Scan of {Table}."),
         };
         BatchDelivery delivery = new(handler, deadLetters, settings.Failures, _status, progress.Time);
-        Task consuming = new StreamConsumer(client, options, delivery.DeliverAsync).RunAsync(token);
+        string? latest = arn;
+        do
+        {
+            arn = latest;
+            await ShowAsync(new StreamConsumer(client, options, delivery.DeliverAsync).RunAsync(token));
+            latest = token.IsCancellationRequested ? arn : await FindLatestAsync(token);
+        }
+        while (latest is { Length: > 0 } && latest != arn);
+
+        _ = WriteMetrics(); // the final counts; a failure has been reported before
+        progress.Say(_status.Line);
+        progress.Say(token.IsCancellationRequested ? "Stopped. Run the same command to continue from the checkpoints."
+            : latest is null ? "The table was deleted, and its stream is fully read."
+            : "The stream is disabled and fully read. If you enable a new stream, run the command again.");
+    }
+
+    private async Task ShowAsync(Task consuming)
+    {
         while (!consuming.IsCompleted)
         {
             await Task.WhenAny(consuming, Task.Delay(TimeSpan.FromSeconds(1), progress.Time, CancellationToken.None));
@@ -58,11 +75,19 @@ internal sealed class TriggerRun(DynaClient client, TriggerSettings settings, Pr
         }
 
         await consuming;
-        _ = WriteMetrics(); // the final counts; the loop has reported a failure
-        progress.Say(_status.Line);
-        progress.Say(token.IsCancellationRequested
-            ? "Stopped. Run the same command to continue from the checkpoints."
-            : "The stream is disabled and fully read. If you enable a new stream, run the command again.");
+    }
+
+    /// <returns>The ARN of the table's latest stream; null if the table no longer exists.</returns>
+    private async Task<string?> FindLatestAsync(CancellationToken token)
+    {
+        try
+        {
+            return (await client.DescribeTableAsync(Table, token)).LatestStreamArn;
+        }
+        catch (ResourceNotFoundException)
+        {
+            return null;
+        }
     }
 
     private async Task<string> FindStreamAsync(CancellationToken token)

@@ -15,14 +15,24 @@ internal enum GroupOutcome
 
     /// <summary>They were not read at one index, or fewer than two answered although there are more.</summary>
     Unknown,
+
+    /// <summary>A replica's range or keys differ from the catalog's ring.</summary>
+    WrongRange,
 }
 
-/// <param name="Reason">Why the outcome is unknown.</param>
+/// <param name="Reason">Why the outcome is unknown, or what is wrong with the range.</param>
 internal sealed record GroupVerdict(
     uint Group, GroupOutcome Outcome, long Index, IReadOnlyList<ReplicaDigest> Replicas, string Reason)
 {
     public static GroupVerdict Of(uint group, VerifyGroupResponse response)
     {
+        if (response.Replicas.Where(static one => one.RangeProblem.Length > 0)
+            .Select(static one => $"node {one.Node}: {one.RangeProblem}").ToArray() is [_, ..] problems)
+        {
+            return new GroupVerdict(
+                group, GroupOutcome.WrongRange, response.Index, response.Replicas, string.Join("; ", problems));
+        }
+
         ReplicaDigest[] read = [.. response.Replicas.Where(one => one.Refusal.Length == 0)];
         if (response.Index == 0)
         {

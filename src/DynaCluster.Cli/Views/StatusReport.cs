@@ -25,17 +25,26 @@ internal sealed record StatusReport(
     /// a node, and the responding node did not report whether they are turned on.</summary>
     public bool? CapacityPaused { get; init; } = false;
 
+    /// <summary>The running tasks and the latest others.</summary>
+    public IReadOnlyList<TaskPart> Tasks { get; init; } = [];
+
+    /// <summary>The zone whose disks bound the amount of data; null if none is clearly the smallest.</summary>
+    public ZoneSize? LimitingZone { get; init; }
+
     /// <param name="time">Says how late it is here.</param>
     /// <param name="names">What a lab calls its nodes, by their ids.</param>
     public static StatusReport Of(
         ClusterStatusResponse status, TimeProvider time, IReadOnlyDictionary<ulong, string> names) => new(
         new ClusterPart(
             status.ClusterId, status.Region, status.Account, status.CatalogRevision, status.AnsweredBy),
-        [.. status.Nodes.Select(node => OfNode(node) with { LabName = names.GetValueOrDefault(node.Definition.Id) })],
+        [.. status.Nodes.Select(node
+            => OfNode(node, status) with { LabName = names.GetValueOrDefault(node.Definition.Id) })],
         [.. status.Groups.Select(group => OfGroup(group, GroupCopies.Of(status, group)))])
         {
             Safety = SafetyPart.Of(DataSafety.Of(status), time),
             PoliciesUnenforced = status.PoliciesUnenforced,
+            Tasks = [.. status.Tasks.Select(TaskPart.Of)],
+            LimitingZone = ZoneSize.FindLimiting(status),
             Indexes = [.. status.Indexes.Select(static index => new IndexPart(
             index.Table,
             index.Index,
@@ -45,7 +54,7 @@ internal sealed record StatusReport(
 
     public string ToJson() => JsonSerializer.Serialize(this, StatusJson.Default.StatusReport);
 
-    private static NodePart OfNode(NodeReport node)
+    private static NodePart OfNode(NodeReport node, ClusterStatusResponse status)
     {
         NodeDefinition said = node.Definition;
         return new NodePart(said.Id, said.Zone, said.State == NodeState.Active ? "active" : "removed", node.Alive)
@@ -65,7 +74,30 @@ internal sealed record StatusReport(
             SilentSince = node.SilentSinceMs > 0
                 ? DateTimeOffset.FromUnixTimeMilliseconds(node.SilentSinceMs)
                 : null,
+            Evacuation = EvacuationOf(said, status),
+            Load = node.Load is not { } load ? null : new NodeLoadPart(
+                load.Bytes, load.CapacityBytes, load.Processors, load.Cpu,
+                status.Groups.SelectMany(static group => group.Replicas).Where(one => one.Node == said.Id)
+                    .Sum(static one => one.State?.Load?.RequestsPerSecond ?? 0)),
         };
+    }
+
+    private static string? EvacuationOf(NodeDefinition node, ClusterStatusResponse status)
+        => node.State != NodeState.Active || node.Evacuation == Evacuation.None ? null
+        : node.Evacuation == Evacuation.Away ? "away"
+        : status.Tasks.LastOrDefault(one => one.Task.Node == node.Id)?.Task.State == ClusterTaskState.Done ? "drained"
+        : "draining";
+
+    private static GroupLoadPart? LoadOf(GroupReport group)
+    {
+        ReplicaLoad[] loads = [.. group.Replicas.Select(static one => one.State?.Load).OfType<ReplicaLoad>()];
+        ReplicaLoad? leader = group.Replicas.FirstOrDefault(one => one.Node == group.LeaderNode)?.State?.Load;
+        return loads.Length == 0 ? null : new GroupLoadPart(
+            loads.Max(static one => one.Bytes),
+            loads.Sum(static one => one.RequestsPerSecond),
+            leader?.Busy ?? 0,
+            leader is { HotHash: not 0 } ? leader.HotHash.ToString("x16", CultureInfo.InvariantCulture) : null,
+            loads.Any(static one => one.IsCleaning));
     }
 
     private static GroupPart OfGroup(GroupReport group, GroupCopies copies)
@@ -82,6 +114,7 @@ internal sealed record StatusReport(
             Copies = copies.There,
             CopiesWanted = copies.Wanted,
             IsWritable = copies.IsWritable,
+            Load = LoadOf(group),
             Replicas = [.. group.Replicas.Select(replica => OfReplica(replica, head))],
         };
     }
@@ -178,7 +211,27 @@ internal sealed record NodePart(ulong Id, string Zone, string State, bool Alive)
 
     /// <summary>What its program can do together with others: the least of all nodes counts.</summary>
     public uint Level { get; init; }
+
+    /// <summary>draining, drained, away or null. The state of such a node stays active.</summary>
+    public string? Evacuation { get; init; }
+
+    /// <summary>Null if the node is unreachable or older.</summary>
+    public NodeLoadPart? Load { get; init; }
 }
+
+/// <param name="CapacityBytes">The replicas' bytes plus the free space above the reserve.</param>
+/// <param name="Cpu">From 0 to 1.</param>
+/// <param name="RequestsPerSecond">Served by the node's replicas.</param>
+internal sealed record NodeLoadPart(
+    long Bytes, long CapacityBytes, uint Processors, double Cpu, double RequestsPerSecond);
+
+/// <param name="Bytes">Of the largest replica.</param>
+/// <param name="RequestsPerSecond">Served by all replicas.</param>
+/// <param name="Busy">The share of time in which the leader evaluates writes, from 0 to 1.</param>
+/// <param name="HotHash">The hash of a partition key that prevents an even split of the load, or null.</param>
+/// <param name="IsCleaning">The bytes still include the other half of the last split.</param>
+internal sealed record GroupLoadPart(
+    long Bytes, double RequestsPerSecond, double Busy, string? HotHash, bool IsCleaning);
 
 /// <param name="LowHash">16 hex digits, or null if the catalog has no range for the group.</param>
 /// <param name="HighHash">Inclusive.</param>
@@ -194,6 +247,9 @@ internal sealed record GroupPart(uint Id, string? LowHash, string? HighHash, ulo
     public bool IsWritable { get; init; }
 
     public required IReadOnlyList<ReplicaPart> Replicas { get; init; }
+
+    /// <summary>Null if no replica reports it.</summary>
+    public GroupLoadPart? Load { get; init; }
 }
 
 /// <param name="Role">leader, follower, learner, closed or unknown (its node is unreachable).</param>
@@ -225,4 +281,5 @@ internal sealed record IndexPart(string Table, string Name, string State, long B
 
 [JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(StatusReport))]
+[JsonSerializable(typeof(TaskList))]
 internal sealed partial class StatusJson : JsonSerializerContext;

@@ -22,7 +22,9 @@ internal static class StatusView
             .. report.Nodes.SelectMany(node => Notes(node, report)).Select(static note => new Markup(note)),
             .. CapacityNotes(report.CapacityPaused).Select(static note => new Markup(note)),
             .. ArchiveNotes(report.Archive).Select(static note => new Markup(note)),
+            .. Loads(report),
             Groups(report),
+            .. PlacementNotes(report).Select(static note => new Text(note, new Style(Color.Yellow))),
         ];
         if (report.Indexes.Count > 0)
         {
@@ -133,6 +135,50 @@ internal static class StatusView
         return table;
     }
 
+    private static Table[] Loads(StatusReport report)
+    {
+        Table table = TableOf("Node", "Data", "Disk space for data", "CPU", "Req/s");
+        foreach (NodePart node in report.Nodes)
+        {
+            if (node is { Storage: true, Load: { } load })
+            {
+                table.AddRow(
+                    Number(node.Id), JobView.Size(load.Bytes), JobView.Size(load.CapacityBytes),
+                    $"{100 * load.Cpu:F0} % of {load.Processors}", $"{load.RequestsPerSecond:F0}");
+            }
+        }
+
+        return table.Rows.Count > 0 ? [table] : [];
+    }
+
+    private static IEnumerable<string> PlacementNotes(StatusReport report)
+    {
+        foreach (TaskPart task in report.Tasks.Where(static one => one.State == "running"))
+        {
+            yield return TaskView.Line(task);
+        }
+
+        foreach (NodePart node in report.Nodes.Where(static one => one.Evacuation is "drained" or "away"))
+        {
+            yield return node.Evacuation == "drained"
+                ? TaskView.Drained(report.Tasks.Last(task => task.Node == node.Id))
+                : $"Node {node.Id} is away, so its replicas go to other nodes. Start it again, or run "
+                    + $"`dyna node remove {node.Id}`.";
+        }
+
+        foreach (GroupPart group in report.Groups.Where(static one => one.Load?.HotHash is not null))
+        {
+            yield return $"Group {group.Id} has a hot key (hash {group.Load?.HotHash}), whose load a split cannot "
+                + "divide. `dyna hot-keys` shows the key.";
+        }
+
+        if (report.LimitingZone is { } zone)
+        {
+            yield return $"The smallest zone, {zone.Name}, limits the cluster to {JobView.Size(zone.CapacityBytes)}, "
+                + "because each zone stores all data. Add the next node there.";
+        }
+    }
+
     /// <summary>What does not fit a cell.</summary>
     private static IEnumerable<string> Notes(NodePart node, StatusReport report)
     {
@@ -171,13 +217,15 @@ internal static class StatusView
 
     private static Table Groups(StatusReport report)
     {
-        Table table = TableOf("Group", "Leader", "Replicas", "Node: role, applied index");
+        Table table = TableOf("Group", "Leader", "Replicas", "Size", "Req/s", "Node: role, applied index");
         foreach (GroupPart group in report.Groups)
         {
             table.AddRow(
                 group.LowHash is null ? "0 (catalog)" : Number(group.Id),
                 group.Leader is { } leader ? FormattableString.Invariant($"node {leader}") : "[red]none[/]",
                 FormattableString.Invariant($"[{ColourOf(group)}]{group.Copies}/{group.CopiesWanted}[/]"),
+                group.Load is null ? "-" : JobView.Size(group.Load.Bytes),
+                group.Load is null ? "-" : $"{group.Load.RequestsPerSecond:F0}",
                 string.Join(Environment.NewLine, group.Replicas.Select(replica => Marked(replica))));
         }
 
@@ -229,6 +277,7 @@ internal static class StatusView
     private static string State(NodePart node, TimeProvider time) => node switch
     {
         { State: "removed" } => "[grey]removed[/]",
+        { Evacuation: { } evacuation } => $"[{(node.Alive ? "yellow" : "red")}]{evacuation}[/]",
         { Alive: true, ClockIsOff: true } => "[yellow]clock offset[/]",
         { Alive: true, DiskIsNearlyFull: true } => "[yellow]disk nearly full[/]",
         { Alive: true } => $"[green]up {Duration(TimeSpan.FromSeconds(node.UptimeSeconds))}[/]",

@@ -44,15 +44,40 @@ internal static class VerifyView
         {
             Of(GroupOutcome.Equal, "equal"),
             Of(GroupOutcome.Differs, "DIFFER"),
+            Of(GroupOutcome.WrongRange, "with a WRONG RANGE"),
             Of(GroupOutcome.Partial, "equal on the replicas that could be read"),
             Of(GroupOutcome.Unknown, "not compared"),
         }.Where(part => part.Length > 0));
+    }
+
+    /// <summary>Names the hashes that have no owner or several.</summary>
+    public static IEnumerable<string> RingProblems(ClusterStatusResponse status)
+    {
+        UInt128 next = 0;
+        foreach (GroupReport group in
+            status.Groups.Where(static one => one.Group != 0).OrderBy(static one => one.LowHash))
+        {
+            if (group.LowHash != next)
+            {
+                yield return group.LowHash > next
+                    ? $"No group owns the hashes from {next:x16} to {group.LowHash - 1:x16}."
+                    : $"Group {group.Group} overlaps another group at the hash {group.LowHash:x16}.";
+            }
+
+            next = UInt128.Max(next, group.HighHash + UInt128.One);
+        }
+
+        if (next <= ulong.MaxValue)
+        {
+            yield return $"No group owns the hashes from {next:x16} to {ulong.MaxValue:x16}.";
+        }
     }
 
     private static string Word(GroupVerdict verdict) => verdict.Outcome switch
     {
         GroupOutcome.Equal => "[green]equal[/]",
         GroupOutcome.Differs => "[red]DIFFERS[/]",
+        GroupOutcome.WrongRange => $"[red]WRONG RANGE on {verdict.Reason.EscapeMarkup()}[/]",
         GroupOutcome.Partial => "[yellow]equal, but some replicas could not be read[/]",
         _ => $"[yellow]{verdict.Reason.EscapeMarkup()}[/]",
     };

@@ -9,6 +9,7 @@ public sealed class TriggerOptionsTests
     [InlineData("--name n", "either --url URL or --exec")]
     [InlineData("--url localhost:80", "must start with http://")]
     [InlineData("--exec cat --header-file f", "requires --url")]
+    [InlineData("--exec cat --batch-window 65 --max-record-age 60", "would expire")]
     [InlineData("--exec cat --filter {}", "--filter is invalid")]
     [InlineData("--exec cat --batch-size 1001", "add --batch-window")]
     [InlineData("--exec cat --max-record-age 59", "from 60s to 604800s")]

@@ -34,6 +34,18 @@ internal static class StatusBed
         };
     }
 
+    /// <summary>A cluster whose nodes have so many gigabytes for data.</summary>
+    public static ClusterStatusResponse WithDisks(params long[] gigabytes)
+    {
+        ClusterStatusResponse status = Cluster(gigabytes.Length);
+        foreach ((NodeReport node, long size) in status.Nodes.Zip(gigabytes))
+        {
+            node.Load = new() { Bytes = 2_000_000, CapacityBytes = size * 1_000_000_000, Processors = 4, Cpu = 0.25 };
+        }
+
+        return status;
+    }
+
     private static NodeReport Node(ulong id, bool alive, bool isRemoved) => new()
     {
         Definition = new NodeDefinition

@@ -100,6 +100,38 @@ public sealed class StatusViewTests
     public void Uptimes_are_told_in_two_units(int seconds, string text)
         => Assert.Equal(text, StatusView.Duration(TimeSpan.FromSeconds(seconds)));
 
+    [Theory]
+    [InlineData(Evacuation.Draining, ClusterTaskState.Running, @"zone-3\s+draining[\s\S]*Task 7 \(drain node 3\)")]
+    [InlineData(Evacuation.Draining, ClusterTaskState.Done, @"zone-3\s+drained[\s\S]*dyna task cancel 7")]
+    [InlineData(Evacuation.Away, ClusterTaskState.Done, @"zone-3\s+away[\s\S]*dyna node remove 3")]
+    public void It_shows_an_evacuated_node(Evacuation evacuation, ClusterTaskState state, string pattern)
+    {
+        ClusterStatusResponse status = StatusBed.Cluster();
+        status.Nodes[2].Definition.Standing = new() { Evacuation = evacuation };
+        ClusterTask task = new() { Id = 7, Kind = ClusterTaskKind.Drain, Node = 3, State = state };
+        status.Tasks.Add(new TaskReport { Task = task });
+        Assert.Matches(pattern, Render(status, width: 200));
+    }
+
+    [Theory]
+    [InlineData(@"1\s+2 MB\s+9 GB\s+25 % of 4\s+70")]
+    [InlineData(@"3/3\s+2 MB\s+100\s")]
+    [InlineData(@"Group 2 has a hot key \(hash 00000000000000ab\)")]
+    [InlineData("The smallest zone, zone-2, limits the cluster to 5 GB")]
+    public void It_shows_sizes_and_load(string pattern)
+    {
+        ClusterStatusResponse status = StatusBed.WithDisks(9, 5, 9);
+        status.Groups[0].Replicas[0].State.Load = new() { Bytes = 1_000_000, RequestsPerSecond = 70, HotHash = 0xab };
+        status.Groups[0].Replicas[1].State.Load = new() { Bytes = 2_000_000, RequestsPerSecond = 30, HotHash = 0xcd };
+        Assert.Matches(pattern, Render(status));
+    }
+
+    [Theory]
+    [InlineData(10L, 9L, 10L)]
+    [InlineData(10L, 5L, 10L, 10L)]
+    public void No_zone_limits_a_cluster_with_even_or_spare_zones(params long[] gigabytes)
+        => Assert.Null(ZoneSize.FindLimiting(StatusBed.WithDisks(gigabytes)));
+
     private static string Render(
         ClusterStatusResponse status, bool isLab = false, int width = 80, bool? isPaused = false)
     {

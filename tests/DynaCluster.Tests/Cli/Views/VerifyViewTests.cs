@@ -23,11 +23,34 @@ public sealed class VerifyViewTests
     [Theory]
     [InlineData(GroupOutcome.Equal, CliExitCodes.Done)]
     [InlineData(GroupOutcome.Differs, CliExitCodes.Failed)]
+    [InlineData(GroupOutcome.WrongRange, CliExitCodes.Failed)]
     [InlineData(GroupOutcome.Partial, CliExitCodes.Incomplete)]
     [InlineData(GroupOutcome.Unknown, CliExitCodes.Incomplete)]
     internal void Scripts_learn_the_verdict_from_the_exit_code(GroupOutcome outcome, int exitCode)
         => Assert.Equal(exitCode, VerifyCommand.ExitCodeOf([
             new GroupVerdict(1, GroupOutcome.Equal, 9, [], ""), new GroupVerdict(2, outcome, 9, [], "")]));
+
+    [Fact]
+    public void A_wrong_range_counts_even_if_the_replicas_did_not_meet() => Assert.Equal(
+        GroupOutcome.WrongRange, Outcome(0, Read(5), new ReplicaDigest { RangeProblem = "a foreign key" }));
+
+    [Theory]
+    [InlineData(0, 9, ulong.MaxValue, 0)]
+    [InlineData(1, 9, ulong.MaxValue, 1)]
+    [InlineData(0, 8, ulong.MaxValue, 1)]
+    [InlineData(0, 10, ulong.MaxValue, 1)]
+    [InlineData(0, ulong.MaxValue, ulong.MaxValue, 1)]
+    [InlineData(0, 9, ulong.MaxValue - 1, 1)]
+    public void Gaps_and_overlaps_in_the_ring_are_found(ulong low, ulong high, ulong end, int problems)
+    {
+        GroupReport[] groups =
+        [
+            new(),
+            new() { Group = 1, LowHash = 10, HighHash = end },
+            new() { Group = 5, LowHash = low, HighHash = high },
+        ];
+        Assert.Equal(problems, VerifyView.RingProblems(new ClusterStatusResponse { Groups = { groups } }).Count());
+    }
 
     private static GroupOutcome Outcome(long index, params ReplicaDigest[] replicas)
         => GroupVerdict.Of(1, new VerifyGroupResponse { Index = index, Replicas = { replicas } }).Outcome;

@@ -1,0 +1,55 @@
+using System.CommandLine;
+using DynaCluster.Client.Admin;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Cli.Commands;
+
+// Keeps a long command in contact with its cluster when nodes stop.
+internal sealed partial class ClusterConnector
+{
+    private string? _lastResponder;
+
+    /// <summary>Reads the status again, from the configured nodes or from any other member. It prefers a node that
+    /// reaches the catalog's leader, because an isolated node would report the same state for ever.</summary>
+    /// <exception cref="AdminException">No node of that cluster responds.</exception>
+    public async Task<ClusterStatusResponse> RefreshAsync(
+        ParseResult parsed, ClusterStatusResponse known, CancellationToken token)
+    {
+        bool mayUseOthers = FindOperator(parsed) is null; // a data directory's key is valid only at its own node
+        string[] endpoints =
+        [
+            .. (await ResolveAsync(parsed, token)).Select(static address => address.Grpc),
+            .. known.Nodes.Where(node => mayUseOthers && node.Definition is
+                { State: NodeState.Active, GrpcAddress.Length: > 0 })
+                .OrderByDescending(static node => node.Alive).Select(static node => node.Definition.GrpcAddress),
+        ];
+        ClusterStatusResponse? isolated = null;
+        AdminException? failure = null;
+        foreach (string endpoint in endpoints.Distinct().OrderByDescending(one => one == _lastResponder))
+        {
+            using AdminClient client = new(endpoint, SecurityOf(parsed));
+            try
+            {
+                ClusterStatusResponse status = await client.StatusAsync(token);
+                if (status.ClusterId != known.ClusterId)
+                {
+                    continue;
+                }
+
+                if (status.Groups.Any(static group => group is { Group: 0, LeaderNode: not 0 }))
+                {
+                    _lastResponder = endpoint;
+                    return status;
+                }
+
+                isolated ??= status;
+            }
+            catch (AdminException e)
+            {
+                failure ??= e;
+            }
+        }
+
+        return isolated ?? throw failure ?? new AdminException($"{Server} now belongs to another cluster.");
+    }
+}
