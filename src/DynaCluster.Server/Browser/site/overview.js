@@ -2,8 +2,10 @@
 import { html } from './library.js'
 import { cluster } from './api.js'
 import { useAnswer } from './hooks.js'
-import { Folded, Grid, Pending, clock, count } from './parts.js'
+import { Folded, Grid, Pending, clock, count, size } from './parts.js'
 import { ClusterMap } from './map.js'
+import { Ring } from './ring.js'
+import { Tasks, evacuationOf } from './tasks.js'
 
 const BEHIND_ENTRIES = 1000 // less is what a follower has under way
 const BEHIND_MS = 10_000
@@ -18,15 +20,17 @@ function roleOf(group, { node, voter, state }, isAlive) {
 }
 
 function nodesOf(status) {
-  return status.nodes.flatMap(({ definition, alive, ...report }) => {
+  return status.nodes.flatMap(({ definition, alive, load, ...report }) => {
     const replicas = status.groups.flatMap((group) => group.replicas.filter((one) => one.node === definition.id)
       .map((replica) => ({ group: nameOf(group), role: roleOf(group, replica, alive) })))
     const isRemoved = definition.state !== 'NODE_STATE_ACTIVE'
-    const since = Number(report.silentSinceMs) ? ` since ${clock(report.silentSinceMs)}` : ''
+    const evacuation = !isRemoved && evacuationOf(definition, status.tasks)
+    const since = !evacuation && Number(report.silentSinceMs) ? ` since ${clock(report.silentSinceMs)}` : ''
     const trouble = isRemoved ? 'removed' : !alive ? `unreachable${since}`
       : report.diskNearlyFull ? 'disk nearly full' : report.clockOff ? 'clock offset too large' : ''
-    const tone = !alive ? 'bad' : trouble ? 'warn' : 'good'
-    return isRemoved && replicas.length === 0 ? [] : { ...definition, replicas, tone, state: trouble || 'reachable' }
+    const tone = !alive ? 'bad' : trouble || evacuation ? 'warn' : 'good'
+    const state = [evacuation, trouble].filter(Boolean).join(', ') || 'reachable'
+    return isRemoved && replicas.length === 0 ? [] : { ...definition, replicas, tone, state, load }
   })
 }
 
@@ -67,15 +71,19 @@ export function Overview() {
       ? html`<p>This page shows the state at ${clock(at)}. You can also open it on the other nodes listed below.</p>`
       : html`<p class="notice ${tone}" role="status"><strong>${status.summary}</strong></p>`}
     <${ClusterMap} name=${status.region} nodes=${nodes} regions=${regions} />
-    <${Grid} label="Nodes" head=${['Node', 'Zone', 'Address', 'State', 'Replicas', 'Groups led']}
+    <${Grid} label="Nodes" head=${['Node', 'Zone', 'Address', 'State', 'Replicas', 'Groups led', 'Data', 'CPU']}
       rows=${nodes.map((node) => [
         node.id, node.zone, link(node.httpAddress), html`<span class=${node.tone}>${node.state}</span>`,
         node.replicas.length, node.replicas.filter((replica) => replica.role === 'leader').length,
+        node.storage && node.load && `${size(Number(node.load.bytes))} of ${size(Number(node.load.capacityBytes))}`,
+        node.load && `${Math.round(100 * node.load.cpu)}%`,
       ])} />
     <${Grid} label="Regions" head=${['Region', 'State', 'Pending changes']}
       empty=${!seesRegions && 'To see other regions, open this page on a node that has the replicator role.'}
       rows=${regions.map(({ name, state, problem, pending }) =>
         [name, problem ? `${state}: ${problem}` : state, count(pending)])} />
     <${Folded} summary="Groups as a table" content=${groups} />
+    <${Tasks} tasks=${status.tasks} />
+    <${Ring} groups=${status.groups} />
   </div>`
 }
