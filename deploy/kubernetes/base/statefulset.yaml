@@ -55,7 +55,7 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: ZONE # each pod is its own zone, so there are three replicas even if the machines have no zones
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - { name: DYNA_GROUPS, value: "4" } # cannot be changed after the first start
+            - { name: DYNA_GROUPS, value: "4" } # the initial number; do not change it when groups split
             - { name: DYNA_INSECURE, value: "true" }
           ports:
             - { name: dynamodb, containerPort: 8000 }
