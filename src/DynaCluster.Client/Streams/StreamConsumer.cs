@@ -32,7 +32,7 @@ public sealed class StreamConsumer
 
     /// <summary>
     /// Reads the stream until the token is cancelled, or until the stream is disabled and fully read. Call this only
-    /// once. If the application last read an earlier stream of the table, it finishes that stream first.
+    /// once. If the application last read an earlier stream of the table, it first reads that one and those since.
     /// </summary>
     /// <exception cref="ValidationException">The table has no stream.</exception>
     public async Task RunAsync(CancellationToken token)
@@ -53,14 +53,15 @@ public sealed class StreamConsumer
         try
         {
             string earlier = await RetryAsync(() => leases.EnterAsync(table.TableId, replaces: false, token), token);
-            if (earlier != arn)
+            foreach (string next in earlier == arn ? [] : await RetryAsync(() => ListAsync(earlier, arn, token), token))
             {
                 await FinishEarlierAsync(earlier, ending.Token);
-                await RetryAsync(
+                LeaseTable entered = new(_client, _options.CheckpointTable, next);
+                earlier = await RetryAsync(
                     async () =>
                     {
-                        await leases.ProposeStartAsync(new(), token); // the new stream is read from its beginning
-                        return await leases.EnterAsync(table.TableId, replaces: true, token);
+                        await entered.ProposeStartAsync(new(), token); // a later stream is read from its beginning
+                        return await entered.EnterAsync(table.TableId, replaces: true, token);
                     },
                     token);
             }
@@ -78,7 +79,24 @@ public sealed class StreamConsumer
         }
     }
 
-    private async Task<string> RetryAsync(Func<Task<string>> call, CancellationToken token)
+    /// <summary>The streams after one, up to the latest. Their ARNs end with the time of their creation.</summary>
+    private async Task<string[]> ListAsync(string earlier, string latest, CancellationToken token)
+    {
+        try
+        {
+            IEnumerable<StreamSummary> all = await _client.ListStreamsAsync(_options.Table, token).ToListAsync(token);
+            return [.. all.Select(static stream => stream.StreamArn).Order(StringComparer.Ordinal)
+                .Where(arn => string.CompareOrdinal(earlier, arn) < 0 && string.CompareOrdinal(arn, latest) < 0),
+                latest];
+        }
+        catch (DynaException denied) when (denied.Name == "AccessDeniedException")
+        {
+            _options.Failed(denied);
+            return [latest];
+        }
+    }
+
+    private async Task<T> RetryAsync<T>(Func<Task<T>> call, CancellationToken token)
     {
         while (true)
         {
@@ -111,7 +129,8 @@ public sealed class StreamConsumer
         }
         catch (ResourceNotFoundException) when (_reading.Count == 0)
         {
-            foreach (ShardLease lease in (await leases.ReadAsync(token)).Values.Where(one => !one.Position.IsEnd))
+            foreach (ShardLease lease in (await RetryAsync(() => leases.ReadAsync(token), token)).Values
+                .Where(one => !one.Position.IsEnd))
             {
                 _options.Lost(lease.ShardId);
             }
@@ -154,6 +173,8 @@ public sealed class StreamConsumer
             if (!lease.Position.IsEnd)
             {
                 _options.Lost(lease.ShardId);
+                await leases.WriteAsync( // so that the loss is reported once, even if the lease stays
+                    lease.Owner, lease with { Counter = lease.Counter + 1, Position = ShardPosition.End }, token);
             }
 
             try

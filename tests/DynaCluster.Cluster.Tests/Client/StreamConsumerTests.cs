@@ -120,10 +120,13 @@ public sealed class StreamConsumerTests(SharedServer fixture)
         await fixture.Client.PutAsync(Table, new() { ["pk"] = "old" }, end.Token);
         await SetStreamAsync(new() { StreamEnabled = false });
         await SetStreamAsync(Request().StreamSpecification);
+        await fixture.Client.PutAsync(Table, new() { ["pk"] = "between" }, end.Token);
+        await SetStreamAsync(new() { StreamEnabled = false });
+        await SetStreamAsync(Request().StreamSpecification);
         await fixture.Client.PutAsync(Table, new() { ["pk"] = "new" }, end.Token);
         await SetStreamAsync(new() { StreamEnabled = false });
         await RunAsync(static _ => { }, end.Token);
-        Assert.Equal(["old", "new"], keys.Distinct());
+        Assert.Equal(["old", "between", "new"], keys.Distinct());
     }
 
     private static CreateTableRequest Request() => new()

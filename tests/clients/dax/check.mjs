@@ -112,6 +112,27 @@ test('one node', async (context) => {
   }
 })
 
+test('one node with a cache', async (context) => {
+  const cluster = await start(context, { options: ['--cache', '64MiB'] })
+  await createTable(cluster.http, 'orders')
+  const key = { TableName: 'orders', Key: { pk: { S: 'a' } }, ReturnConsumedCapacity: 'TOTAL' }
+  for (const version of versions) {
+    await context.test(`client ${version} gets free hits, and sees a write over HTTP at once`, async () => {
+      const call = cluster.dax(version)
+      context.after(() => call.close())
+      for (const state of ['open', 'paid']) {
+        await cluster.http.putItem({ TableName: 'orders', Item: { ...key.Key, state: { S: state } } })
+        for (let reads = 0, units = 1; units > 0; reads++) {
+          assert.ok(reads < 1000, 'no read was a hit')
+          const response = await call('getItem', key)
+          assert.equal(response.Item.state.S, state)
+          units = response.ConsumedCapacity.CapacityUnits
+        }
+      }
+    })
+  }
+})
+
 test('three nodes with TLS and keys', async (context) => {
   const cluster = await start(context, { nodes: 3, isSecure: true })
   const dyna = (...words) => execFileSync(process.env.DYNA, [...words, '--data', cluster.data], { encoding: 'utf8' })

@@ -25,9 +25,10 @@ export class Cluster {
   #folder = mkdtempSync(join(tmpdir(), 'dynacluster-dax-'))
   #processes = []
 
-  constructor({ nodes = 1, isSecure = false }) {
+  constructor({ nodes = 1, isSecure = false, options = [] }) {
     this.nodes = [...Array(nodes).keys()]
     this.isSecure = isSecure
+    this.options = options
     this.endpoint = `${isSecure ? 'https' : 'http'}://127.0.0.1:15500`
     this.http = new DynamoDB({ endpoint: this.endpoint, region, credentials: admin })
     this.data = join(this.#folder, '0')
@@ -39,7 +40,7 @@ export class Cluster {
         .flatMap((name, at) => [`--${name}`, `${15500 + 5 * node + at}`])
       const security = ['--auth', 'on', '--certs', join(secrets, 'certs'), '--first-key', join(secrets, 'key')]
       this.#processes[node] = spawn(program, [
-        '--data', join(this.#folder, `${node}`), '--disk-reserve', '0', '--zone', `zone-${node}`, ...ports,
+        '--data', join(this.#folder, `${node}`), '--disk-reserve', '0', '--zone', `zone-${node}`, ...ports, ...this.options,
         ...(node === 0 ? ['--groups', '2'] : ['--join', '127.0.0.1:15502']), ...(this.isSecure ? security : []),
       ], { stdio: ['ignore', 'ignore', 'inherit'], env })
       await this.#ready(node)
