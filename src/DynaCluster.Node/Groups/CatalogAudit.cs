@@ -29,7 +29,9 @@ internal sealed class CatalogAudit(CatalogView view)
         else
         {
             string service =
-                request is { Capacity.HasMode: true } or { Encryption: not null } or { Topology: not null } ? "dynacluster" : "dynamodb";
+                request is { Capacity.HasMode: true } or { Encryption: not null } or { Topology: not null }
+                    ? "dynacluster"
+                    : "dynamodb";
             Note(request.Origin, service, response.Table?.Name
                 ?? request.ResourcePolicy?.Table ?? request.TagTable?.StreamTable);
         }

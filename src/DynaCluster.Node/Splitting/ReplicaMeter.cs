@@ -11,13 +11,15 @@ namespace DynaCluster.Node.Splitting;
 internal sealed class ReplicaMeter
 {
     /// <summary>Below this rate, the samples are too old to say where the load is.</summary>
-    private const double LocatedRateMin = 20;
+    private const double LocatedRateMin = 100;
+
+    private static readonly TimeSpan s_ageMax = TimeSpan.FromSeconds(1);
 
     private readonly GroupCore _core;
     private readonly SmoothedRate _requests;
     private readonly SmoothedRate _busy;
     private ulong _sweptEpoch = PartitionMap.FoundingEpoch;
-    private volatile Located? _located;
+    private volatile Measurement? _last;
 
     public ReplicaMeter(GroupCore core)
     {
@@ -30,6 +32,17 @@ internal sealed class ReplicaMeter
 
     /// <summary>The caller must keep the replica open.</summary>
     public ReplicaLoad Measure(SpaceReclaimer? reclaimer)
+    {
+        if (_last is not { Load.IsCleaning: false } last || last.Load.RangeEpoch != _core.State.Meta.RangeEpoch
+            || _core.Time.GetElapsedTime(last.At) > s_ageMax)
+        {
+            _last = last = new(_core.Time.GetTimestamp(), MeasureNow(reclaimer));
+        }
+
+        return last.Load.Clone();
+    }
+
+    private ReplicaLoad MeasureNow(SpaceReclaimer? reclaimer)
     {
         PartitionState state = _core.State;
         GroupMeta meta = state.Meta;
@@ -49,16 +62,11 @@ internal sealed class ReplicaMeter
         };
         if (load.RequestsPerSecond >= LocatedRateMin)
         {
-            if (_located is not { } located || _core.Time.GetElapsedTime(located.At) > TimeSpan.FromSeconds(1))
-            {
-                _located = located = new(_core.Time.GetTimestamp(), Heat.Locate(meta));
-            }
-
-            (load.MedianHash, load.HotHash) = located.Hashes;
+            (load.MedianHash, load.HotHash) = Heat.Locate(meta);
         }
 
         return load;
     }
 
-    private sealed record Located(long At, (ulong Median, ulong Hot) Hashes);
+    private sealed record Measurement(long At, ReplicaLoad Load);
 }

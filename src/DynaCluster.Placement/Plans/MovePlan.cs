@@ -68,7 +68,7 @@ internal sealed class MovePlan(ClusterLoad load, ICollection<(uint Group, ulong 
     private bool MayBalance() => load.Nodes.All(node => !node.TakesReplicas || load.IsUp(node.Id))
         && !load.Catalog.Placements.Keys.Any(load.IsCleaning);
 
-    /// <summary>The fullest node comes first, with the move that evens it and its target out best. A group with one
+    /// <summary>The fullest node comes first, with the move that brings it closest to the mean. A group with one
     /// replica stays, because spreading such groups makes every node a single point of failure.</summary>
     private IEnumerable<PlaceGroupChange> Balances()
         => from node in load.Nodes.Where(static one => one.TakesReplicas).Select(static one => one.Id)
@@ -76,22 +76,20 @@ internal sealed class MovePlan(ClusterLoad load, ICollection<(uint Group, ulong 
            from move in
                from placement in MovableOn(node)
                where placement.Replicas.Count == PlacementPlan.Replicas
-               from target in EmptierThan(node, placement)
+               let targets = TargetsOf(load, placement, node).Where(one => load.CanTake(one, placement.Group)).ToArray()
+               let mean = targets.Append(node).Average(one => load.FullnessOf(one))
+               where load.FullnessOf(node) > mean
+               from target in Emptiest(targets, mean)
                where Helps(placement.Group, node, target)
-               let id = placement.Group
-               orderby Math.Max(load.FullnessOf(node, id, -1), load.FullnessOf(target, id, 1)), load.FullnessOf(target)
+               orderby Math.Abs(load.FullnessOf(node, placement.Group, -1) - mean), load.FullnessOf(target)
                select Move(placement, node, target)
            select move;
 
     /// <summary>Only the emptiest targets count, so that no replica takes a detour while they are busy.</summary>
-    private IEnumerable<ulong> EmptierThan(ulong node, GroupPlacement group)
+    private IEnumerable<ulong> Emptiest(ulong[] targets, double mean)
     {
-        ulong[] targets = [.. TargetsOf(load, group, node).Where(one => load.CanTake(one, group.Group))];
-        double[] all = [.. targets.Append(node).Select(one => load.FullnessOf(one))];
-        double bound = (all.Min() + all.Average()) / 2;
-        return all[^1] < all.Average()
-            ? []
-            : targets.Where(one => load.FullnessOf(one) <= bound && !_receiving.Contains(one));
+        double bound = (targets.Min(one => load.FullnessOf(one)) + mean) / 2;
+        return targets.Where(one => load.FullnessOf(one) <= bound && !_receiving.Contains(one));
     }
 
     /// <summary>The target must stay clearly below the source's present fullness, so the moves come to an end.

@@ -29,7 +29,7 @@ public sealed class PolicyAction
         CheckAccess ClusterStatus CreateKey DeleteKey DescribeLoad DisableKey EnableKey ExportIdentities
         ImportIdentities InviteRegion ListAccess ListJobs ListKeys ListLostClusters ListTransactions Load MetricHistory
         NoteLoad ReadArchive RegionStatus ReleaseTransaction RemoveNode RemoveRegion ReplaceArchive RequireCredentials
-        RotateKeyring ServerReflectionInfo SetSchedule TransferLeadership VerifyGroup VerifyTable BeginTask CancelTask
+        RotateKeyring ServerReflectionInfo SetSchedule TransferLeadership VerifyGroup VerifyTable
         """;
 
     private const string ScalingNames = """
@@ -44,6 +44,7 @@ public sealed class PolicyAction
         ("sts", "AssumeRole TagSession", 0), ("application-autoscaling", ScalingNames, 0),
         ("dynacluster", "CapacityStatus HeatMap HotKeys SetThroughputMode Usage", 7),
         ("dynacluster", "EncryptionStatus RotateDataKeys", 8),
+        ("dynacluster", "BeginTask CancelTask", 11),
     }.SelectMany(static service => service.All.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
             .Select(name => new PolicyAction(service.Id, name) { Level = service.Level }))
         .ToFrozenDictionary(static action => action.Name, StringComparer.OrdinalIgnoreCase);

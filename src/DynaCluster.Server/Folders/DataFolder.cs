@@ -192,8 +192,8 @@ public sealed class DataFolder : IDisposable
         if (asked is { } groups && groups != existing)
         {
             throw StartRefusedException.CannotStart(
-                $"The data directory {path} has {existing} partition {(existing == 1 ? "group" : "groups")}, "
-                + $"but --groups is {groups}. The number is fixed when the cluster is created."
+                $"The data directory {path} began with {existing} partition {(existing == 1 ? "group" : "groups")}, "
+                + $"but --groups is {groups}. To add groups, use dyna group split."
                 + $"{Environment.NewLine}Remove --groups, or choose an empty directory with --data DIR.");
         }
     }

@@ -109,7 +109,7 @@ public static class OptionTable
             + "application that will run on AWS.");
 
     public static readonly OptionDefinition Groups =
-        new("groups", "N", "The number of partition groups, from 1 to 128. It is fixed when the cluster is created. "
+        new("groups", "N", "The number of partition groups that a new cluster starts with, from 1 to 128. "
             + "Default: one per two processors, from 1 to 4.");
 
     public static readonly OptionDefinition Throughput =

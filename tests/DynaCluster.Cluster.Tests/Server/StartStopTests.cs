@@ -184,7 +184,7 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
         await used.CopyAsync(_folder.Path);
         (int exitCode, string output) = await RefusedAsync("--data", _folder.Path, "--groups", "3");
         Assert.Equal(1, exitCode);
-        Assert.Contains("has 2 partition groups, but --groups is 3", output, StringComparison.Ordinal);
+        Assert.Contains("began with 2 partition groups, but --groups is 3", output, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -66,11 +66,7 @@ public static class SimulationRun
         SharedCounter counter = new(world, table, report);
         bool isOver = false;
         SharedRows shared = new(world, table, report);
-        int[] askers = [.. Enumerable.Range(0, 2 * cluster.Nodes.Count)]; // beside each node one who reads
-        Task watching = Task.WhenAll(
-            [.. askers.Select(id => counter.WatchAsync(sites.ConnectAt(id / 2), id % 2 == 0, () => isOver)),
-            .. askers.Select(id => shared.AskAsync(
-                sites.ConnectAt(id / 2), SharingClientCount + 1 + id, id % 2 == 0, () => isOver))]);
+        Task watching = WatchAsync(cluster, sites, counter, shared, () => isOver);
         Transfers transfers = new(world, table, cluster.Forms, report);
         Appends appends = new(world, table, report);
         TableChurn churn = new(world, Connect(), report);
@@ -113,6 +109,17 @@ public static class SimulationRun
         await (streamed?.CheckAllAsync() ?? Task.CompletedTask);
         keeper.End();
         await keeping;
+    }
+
+    /// <summary>Runs readers beside each node.</summary>
+    private static Task WatchAsync(
+        SimulatedCluster cluster, Sites sites, SharedCounter counter, SharedRows shared, Func<bool> isOver)
+    {
+        int[] askers = [.. Enumerable.Range(0, 2 * cluster.Nodes.Count)];
+        return Task.WhenAll(
+            [.. askers.Select(id => counter.WatchAsync(sites.ConnectAt(id / 2), id % 2 == 0, isOver)),
+                .. askers.Select(id => shared.AskAsync(
+                    sites.ConnectAt(id / 2), SharingClientCount + 1 + id, id % 2 == 0, isOver))]);
     }
 
     private static async Task<RowTable> CreateTableAsync(Connection connection, Protocol.CatalogRequest request)

@@ -35,7 +35,7 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
         await UntilAsync(static catalog => RecoveryFacts.CheckArchive(catalog.Recovery, catalog.Nodes.Values) is null);
     }
 
-    public static CatalogRequest Registration(int node, uint level = NodeDefinition.RecoveryLevel) => new()
+    public static CatalogRequest Registration(int node, uint level = NodeDefinition.ElasticityLevel) => new()
     {
         RegisterNode = new RegisterNodeChange
         {
@@ -43,6 +43,7 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
             {
                 Zone = "a",
                 Storage = true,
+                Kinesis = true,
                 Level = level,
                 NodeAddress = $"127.0.0.{node + 1}:8002",
                 Incarnation = ByteString.CopyFrom([.. Enumerable.Repeat((byte)(node + 1), 16)]),

@@ -100,8 +100,7 @@ public sealed class Reshaper(SimulatedCluster cluster, Operator keeper, Connecti
                 },
             };
             if (cluster.Ring.Splits.Count < SplitsMax && split.Founders.Count == cluster.Forms.Nodes
-                && await connection.ChangeCatalogAsync(new() { Topology = new() { IssueSplit = split } })
-                    is { Split.Child: var child })
+                && await IssueAsync(split) is { } child)
             {
                 split = new GroupSplit(split) { Child = child };
                 foreach (SplitFounder founder in split.Founders)
@@ -112,6 +111,19 @@ public sealed class Reshaper(SimulatedCluster cluster, Operator keeper, Connecti
                 await _channel.AskAsync(new SplitRequest { Split = split }, default);
             }
         }
+    }
+
+    /// <returns>The child's id; null if the run ends first.</returns>
+    private async Task<uint?> IssueAsync(GroupSplit split)
+    {
+        GroupSplit? issued = null;
+        while (issued is null && !_ending)
+        {
+            await PauseAsync(40);
+            issued = (await connection.ChangeCatalogAsync(new() { Topology = new() { IssueSplit = split } }))?.Split;
+        }
+
+        return issued?.Child;
     }
 
     private async Task MoveAsync()

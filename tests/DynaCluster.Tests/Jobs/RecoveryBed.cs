@@ -132,7 +132,7 @@ internal sealed class RecoveryBed
             Actions = { items.Select(item => WriteOf(item, kind)) },
         };
         Outcome<TransactResponse> outcome = await _connection
-            .Transactions(Catalog.Map!, settles ? null : Mutant.AnswersBeforeTheEnd(NodeForms.Real).TransactsThrough)
+            .Transactions(settles ? null : Mutant.AnswersBeforeTheEnd(NodeForms.Real).TransactsThrough)
             .WriteAsync(request, [.. items.Select(HashOf)], CancellationToken.None);
         Assert.Null(outcome.Error);
         Assert.Equal(TransactVerdict.Done, outcome.Value.Verdict);

@@ -140,7 +140,12 @@ public sealed class PlacementDriverTests : IAsyncLifetime
         await using PlacementDriver driver = new(
             new PlacementParts(
                 new NodeIdentity(ServedMember.Cluster, 1, Guid.Empty, 1), _clients, isLed,
-                static fault => Assert.Fail(fault.ToString())),
+                static fault => Assert.Fail(fault.ToString()))
+            {
+                Settings = new(),
+                OwnStatus = () => Member.Status,
+                To = static _ => null,
+            },
             Member.View, Member.Groups, TimeProvider.System, NullLogger.Instance);
         driver.Start();
         await until.WaitAsync(_late.Token);

@@ -26,7 +26,7 @@ public sealed class ChangeWindowTests
         using NodeMetrics metrics = new();
         ChangeWindow Open() => new(
             ChangeLogBed.Table, bed.State, new StateReads(bed.State, ReadScheduler.Inline, metrics),
-            new GroupSchemas(bed.State), static () => new PartitionMap([(1u, 0ul)]));
+            new GroupSchemas(bed.State), new PartitionMap([(1u, 0ul)]));
         ChangeOffset from = new(1, 0);
         Assert.Equal(last, (await Open().ReadAsync(from))?.To.Index);
 

@@ -159,7 +159,7 @@ public sealed class GlobalIndexStorageTests
             }
 
             var totals = new TableTotals();
-            totals.Add(0, 7, 70);
+            totals.NoteChange(0, 7, 70);
             batch.Put(ColumnFamily.Meta, TableTotals.Key(IndexedTable.City), totals.Encode());
             bed.Engine.Write(batch);
         }

@@ -74,6 +74,7 @@ public sealed class SlowDiskTests
             {
                 Retention = new ChangeRetention(bed.State, bed.Time) { Confirmed = static _ => null },
                 Regions = bed.Regions,
+                Splitter = new(bed.Core, static () => new Random(1), static () => false),
             };
             Target target = new() { Group = 1, Table = bed.Definition.Id };
             TaskCompletionSource disk = new();
@@ -112,7 +113,7 @@ public sealed class SlowDiskTests
 
             await AddIndexAsync(1);
             ChangeWindow window = new(
-                bed.Definition.Id, bed.State, bed.Core.Reads, bed.Schemas, static () => new PartitionMap([(1u, 0ul)]));
+                bed.Definition.Id, bed.State, bed.Core.Reads, bed.Schemas, new PartitionMap([(1u, 0ul)]));
             TaskCompletionSource disk = new();
             (bed.Disk.Released, bed.Engine.Misses) = (disk.Task, static () => true);
             ValueTask<ChangeChunk?> read = window.ReadAsync(new ChangeOffset(1, 0));
@@ -132,7 +133,7 @@ public sealed class SlowDiskTests
         await bed.LearnTableAsync();
         await bed.PutAsync(NodeItems.Item("a", 1));
         ChangeWindow window = new(
-            bed.Definition.Id, bed.State, bed.Core.Reads, bed.Schemas, static () => new PartitionMap([(1u, 0ul)]));
+            bed.Definition.Id, bed.State, bed.Core.Reads, bed.Schemas, new PartitionMap([(1u, 0ul)]));
         (bed.Disk.Released, bed.Engine.Misses) = (Task.FromException(new IOException()), static () => true);
         await Assert.ThrowsAsync<IOException>(() => window.ReadAsync(new ChangeOffset(1, 0)).AsTask());
         bed.Disk.Released = Task.CompletedTask;

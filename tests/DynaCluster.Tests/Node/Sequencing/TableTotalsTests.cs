@@ -29,8 +29,8 @@ public sealed class TableTotalsTests
     private static string Encoded(long log)
     {
         var totals = new TableTotals();
-        totals.Add(0, 2, 0x103);
-        totals.Add(TableTotals.ChangeLog, log == 0 ? 0 : 4, log);
+        totals.NoteChange(0, 2, 0x103);
+        totals.NoteChange(TableTotals.ChangeLog, log == 0 ? 0 : 4, log);
         return Convert.ToHexString(totals.Encode());
     }
 }

@@ -52,6 +52,7 @@ internal sealed class TransactionBed : IPartitionChannel
         {
             Retention = new ChangeRetention(bed.State, bed.Time) { Confirmed = static _ => null },
             Regions = bed.Regions,
+            Splitter = new(bed.Core, static () => new Random(1), static () => false),
         })];
     }
 

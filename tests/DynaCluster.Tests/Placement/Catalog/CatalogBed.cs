@@ -11,12 +11,10 @@ internal sealed class CatalogBed
 {
     private static readonly DateTimeOffset s_now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    private readonly int _groups;
     private readonly Dictionary<string, byte[]> _state = new(StringComparer.Ordinal);
 
     public CatalogBed(int groups)
     {
-        _groups = groups;
         Apply(edit =>
         {
             CatalogChanges.DefineCluster(
@@ -37,9 +35,10 @@ internal sealed class CatalogBed
                 Revision = 1,
                 Cluster = edit.FindCluster()!, // defined by the constructor
                 Nodes = edit.ReadNodes().ToFrozenDictionary(node => node.Id),
-                Placements = Enumerable.Range(0, _groups + 1)
-                    .Select(group => edit.FindPlacement((uint)group)!)
+                Placements = edit.FindCluster()!.Groups.Select(range => range.Group).Prepend(0U)
+                    .Select(group => edit.FindPlacement(group)!)
                     .ToFrozenDictionary(placement => placement.Group),
+                Map = new(edit.FindCluster()!.Groups.Select(one => (one.Group, one.LowHash, Math.Max(1, one.Epoch)))),
                 LastReplicaId = edit.ReadCounters().LastReplicaId,
             };
         }

@@ -1,0 +1,91 @@
+using DynaCluster.Protocol;
+using DynaCluster.Routing;
+using DynaCluster.Simulation.Nodes;
+using DynaCluster.Simulation.Runs;
+using DynaCluster.Simulation.Workloads;
+using DynaCluster.Simulation.Worlds;
+using Google.Protobuf;
+
+namespace DynaCluster.Tests.Node.Splitting;
+
+/// <summary>One simulated node without faults, with two groups and a table.</summary>
+internal sealed class SplitBed(SimulatedCluster cluster)
+{
+    /// <summary>Where group 1 splits.</summary>
+    public const ulong Cut = 1UL << 62;
+
+    public SimulatedCluster Cluster => cluster;
+
+    public NodeLife Life => cluster.Nodes[0].Serving!;
+
+    public Connection Client { get; } = new(cluster.World, cluster, 0);
+
+    public RowTable Table { get; private set; } = null!;
+
+    /// <summary>Keys that stay in group 1, that go to its child, and the same for group 2.</summary>
+    public static RowKey Kept => KeyIn(0);
+
+    public static RowKey Moved => KeyIn(1);
+
+    public static RowKey Other => KeyIn(2);
+
+    public static RowKey OtherMoved => KeyIn(3);
+
+    public static void Run(Func<SplitBed, Task> test)
+    {
+        SimulatedWorld world = new(1);
+        RunReport report = new() { Seed = 1 };
+        NodeForms forms =
+            NodeForms.Real with { DataGroups = 2, Elastic = new() { HasFaults = false }, Streams = new() };
+        SplitBed bed = new(new SimulatedCluster(world, forms, report.Find));
+        world.Run(async () =>
+        {
+            bed.Cluster.Start();
+            CatalogResponse created = await bed.AskAsync(RowTable.CreateIndexed("rows"));
+            bed.Table = new RowTable(created.Table, bed.Cluster.Ring.Map);
+            await test(bed);
+        });
+        report.Conclude(world, [bed.Cluster]);
+        Assert.Empty(report.Findings);
+    }
+
+    public async Task<TAnswer> AskAsync<TAnswer>(IGroupRequest<TAnswer> request)
+        where TAnswer : class, IGroupAnswer, new()
+        => await new ClusterChannel(cluster, cluster.World.Time, 0).AskAsync(request, default);
+
+    public async Task<GroupSplit> PlanAsync(uint group = 1)
+    {
+        (ulong low, ulong high) = Table.Map.Find(group)!.Value;
+        GroupSplit planned = new() { Parent = group, RangeEpoch = 1, LowHash = low, HighHash = high, Hash = low + Cut };
+        planned.Founders.Add(new SplitFounder { ParentReplica = cluster.Nodes[0].ReplicaOf(group).Replica });
+        return (await AskAsync(new CatalogRequest { Topology = new() { IssueSplit = planned } })).Split;
+    }
+
+    public async Task<GroupSplit> SplitAsync(uint group = 1)
+        => Assert.IsType<GroupSplit>((await AskAsync(new SplitRequest { Split = await PlanAsync(group) })).Split);
+
+    public async Task<long?> CountOfAsync(RowKey key)
+        => RowTable.RowOf((await Client.GetAsync(Table.Get(key))).Item)?.Count;
+
+    /// <summary>Counts rows up in a transaction that always has the same token.</summary>
+    /// <param name="before">Runs before each of its requests.</param>
+    public async Task<TransactVerdict> TransactAsync(Func<IGroupRequest, Task> before, params RowKey[] keys)
+    {
+        TransactRequest request = new() { Token = ByteString.CopyFromUtf8("token") };
+        request.Actions.Add(keys.Select(key => Table.Update(key, 1)));
+        return (await Client.Transactions(channel => new HookedChannel(channel, before))
+            .WriteAsync(request, [.. keys.Select(key => RowTable.HashOf(key.Partition))], default)).Value.Verdict;
+    }
+
+    private static RowKey KeyIn(ulong quarter) => new(
+        Enumerable.Range(0, 100).Select(at => $"key-{at}").First(key => RowTable.HashOf(key) / Cut == quarter), 0);
+
+    private sealed class HookedChannel(IPartitionChannel channel, Func<IGroupRequest, Task> before) : IPartitionChannel
+    {
+        public async ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
+        {
+            await before(request);
+            return await channel.SendAsync(request, token);
+        }
+    }
+}
