@@ -40,7 +40,8 @@ public static class RecoveryFacts
         ulong id = ArchiveIdOf(state, nodes);
         return !AreJobsSupported(nodes)
             ? ApiErrors.NodesKnowNoBackups
-            : StorageNodes(nodes).Select(node => ProblemOf(state, id, node.Id) is { } problem
+            : StorageNodes(nodes).Where(static node => node.Evacuation != Evacuation.Away).Select(node
+                => ProblemOf(state, id, node.Id) is { } problem
                 ? ApiErrors.BackupsUnavailable(
                     $"node {node.Id} cannot use the cluster's archive ({problem.TrimEnd('.')}). All storage nodes "
                     + "need the same --archive, a shared directory or s3://BUCKET/PREFIX, and the permissions or "

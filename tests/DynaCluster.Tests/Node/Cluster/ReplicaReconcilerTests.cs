@@ -64,6 +64,29 @@ public sealed class ReplicaReconcilerTests
         Assert.Equal([8UL], Held(host));
     });
 
+    [Fact]
+    public void HazardE07_A_replica_of_a_group_that_is_not_recorded_yet_stays() => Run(static async (host, follow) =>
+    {
+        await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(5, (3, 1))));
+        await follow(Catalogs.Of(2, s_nodes, Catalogs.Placement(1, (9, 2))));
+
+        Assert.Equal([3UL], Held(host));
+    });
+
+    [Fact]
+    public void HazardE13_A_child_is_not_fetched_while_its_parent_may_create_it() => Run(static async (host, follow) =>
+    {
+        CatalogSnapshot catalog = Catalogs.Of(1, s_nodes, Catalogs.Placement(1, (3, 1)), Catalogs.Placement(2, (4, 1)));
+        SplitFounder founder = new() { Node = 1, ParentReplica = 3, Replica = 4 };
+        catalog.Cluster.Splits.Add(new GroupSplit { Parent = 1, Child = 2, Index = 9, Founders = { founder } });
+        await follow(catalog);
+        Assert.Equal([3UL], Held(host));
+
+        founder.ParentReplica = 2; // the founder has left this node
+        await follow(catalog);
+        Assert.Equal([3UL, 4UL], Held(host));
+    });
+
     private static ulong[] Held(NodeHost host) => [.. host.Replicas.Select(status => status.Identity.Replica)];
 
     private static void Run(Func<NodeHost, Func<CatalogSnapshot, Task>, Task> scenario)

@@ -127,6 +127,17 @@ public sealed class MutantTests
     public void HazardD01_to_D15_mutant_of_the_cache_is_found(string name)
         => AssertFound(NodeForms.Three with { Caching = new() }, Mutant.All[name]);
 
+    [Theory(Explicit = true)]
+    [Trait("Suite", "elasticity")]
+    [InlineData("split-checks-range-first")]
+    [InlineData("split-scans-with-newest-epoch")]
+    [InlineData("split-deletes-first")]
+    [InlineData("split-ships-early")]
+    [InlineData("split-asks-wrong-half")]
+    [InlineData("split-reroutes-by-first-key")]
+    public void HazardE01_E03_E10_E16_E36_E42_mutant_of_splits_is_found(string name)
+        => AssertFound(NodeForms.Three with { Elastic = new() }, Mutant.All[name]);
+
     /// <param name="control">The same without the fault; null: the forms as they are.</param>
     private static void AssertFound(
         NodeForms forms, Func<NodeForms, NodeForms> mutant, Func<NodeForms, NodeForms>? control = null)
