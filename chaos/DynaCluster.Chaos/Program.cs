@@ -11,7 +11,7 @@ Option<double> minutes = new("--minutes")
 Option<int> seed = new("--seed") { Description = "Random seed of the fault schedule.", DefaultValueFactory = _ => 1 };
 Option<string> nemeses = new("--nemeses")
 {
-    Description = "Comma-separated kinds of faults to inject. Default: all that this machine supports.",
+    Description = "Comma-separated kinds of faults to inject, or all. Default: all except split and drain.",
     DefaultValueFactory = _ => "",
 };
 Option<int> zones = new("--zones")
@@ -33,6 +33,18 @@ Option<bool> cache = new("--cache")
 {
     Description = "Give every node a read cache, and check how old the results of its hits are.",
 };
+Option<bool> secure = new("--secure")
+{
+    Description = "Use TLS and encryption at rest, and sign the requests as a user with a policy.",
+};
+Option<bool> pitr = new("--pitr")
+{
+    Description = "Enable point-in-time recovery, and compare a restore with the table at the end.",
+};
+Option<bool> transactions = new("--transactions")
+{
+    Description = "Run the transaction workloads with several regions too. One region always runs them.",
+};
 Option<bool> keep = new("--keep") { Description = "Keep the nodes' data and logs after the run." };
 Option<bool> withoutSync = new("--without-sync")
 {
@@ -52,6 +64,7 @@ Option<string> report = new("--report")
 RootCommand root = new("Injects faults into a cluster of real processes and checks the clients' histories.")
 {
     minutes, seed, nemeses, regions, zones, clockOffset, cache, keep, withoutSync, withoutReadBarrier, report,
+    secure, pitr, transactions,
 };
 root.SetAction(async (parsed, token) =>
 {
@@ -66,6 +79,9 @@ root.SetAction(async (parsed, token) =>
         Regions = parsed.GetValue(regions),
         ClockOffsetMax = parsed.GetValue(clockOffset),
         HasCache = parsed.GetValue(cache),
+        IsSecure = parsed.GetValue(secure),
+        HasPitr = parsed.GetValue(pitr),
+        HasTransactions = parsed.GetValue(transactions),
     };
     try
     {

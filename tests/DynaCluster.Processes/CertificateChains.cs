@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using DynaCluster.Protocol.Security;
@@ -21,13 +22,13 @@ public sealed class CertificateChains
     public X509Certificate2 Intermediate { get; }
 
     /// <summary>The certificate file has the node's certificate and the intermediate; ca.crt has the root.</summary>
-    public CertificateFiles Issue(string region)
+    public CertificateFiles Issue(string region, params IPAddress[] hosts)
     {
         using ECDsa key = NewKey();
         CertificateRequest request = new("CN=node", key, HashAlgorithmName.SHA256);
         SubjectAlternativeNameBuilder names = new();
         names.AddUri(new Uri(NodeUri.Of(region)));
-        names.AddIpAddress(System.Net.IPAddress.Loopback);
+        Array.ForEach([IPAddress.Loopback, .. hosts], names.AddIpAddress);
         request.CertificateExtensions.Add(names.Build());
         return new CertificateFiles(
             $"{Sign(request, Intermediate).ExportCertificatePem()}\n{Intermediate.ExportCertificatePem()}",

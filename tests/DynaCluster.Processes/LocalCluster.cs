@@ -74,7 +74,8 @@ public sealed class LocalCluster(IReadOnlyList<NodeSetup> places, RunFolder fold
         options.AddRange(node > 0 ? ["--join", places[0].NodeAddress] : groups);
         if (!IPAddress.IsLoopback(IPAddress.Parse(place.Host)))
         {
-            options.AddRange(["--bind", place.Host, "--insecure"]);
+            options.AddRange(["--bind", place.Host]);
+            options.AddRange(options.Contains("--certs") ? [] : ["--insecure"]);
         }
 
         return options;

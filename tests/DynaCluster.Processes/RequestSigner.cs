@@ -3,15 +3,17 @@ using DynaCluster.Protocol.Security;
 
 namespace DynaCluster.Processes;
 
-/// <summary>Signs raw requests to a DynamoDB door of us-east-1.</summary>
+/// <summary>Signs raw requests to the HTTP API.</summary>
 public sealed class RequestSigner(AccessCredentials key, HttpMessageHandler transport) : DelegatingHandler(transport)
 {
     public string Service { get; init; } = "dynamodb";
 
+    public string Region { get; init; } = "us-east-1";
+
     /// <summary>The headers of a POST to / that make its signature.</summary>
     /// <param name="target">Empty: it has none.</param>
     public static (string Name, string Value)[] Sign(
-        AccessCredentials key, string host, string target, byte[] body, string service = "dynamodb")
+        AccessCredentials key, string host, string target, byte[] body, string scope = "us-east-1/dynamodb")
     {
         (string, string)[] added =
         [
@@ -19,7 +21,7 @@ public sealed class RequestSigner(AccessCredentials key, HttpMessageHandler tran
             .. key.SessionToken is { } token ? [("x-amz-security-token", token)] : ((string, string)[])[],
         ];
         string authorization = SigV4.Authorize(
-            key, $"us-east-1/{service}", "/", [("host", host), .. added, ("x-amz-target", target)],
+            key, scope, "/", [("host", host), .. added, ("x-amz-target", target)],
             Convert.ToHexStringLower(SHA256.HashData(body)));
         return [.. added, ("authorization", authorization)];
     }
@@ -32,7 +34,7 @@ public sealed class RequestSigner(AccessCredentials key, HttpMessageHandler tran
             string target = string.Join(',', request.Headers.Concat(content.Headers)
                 .Where(static header => header.Key == "X-Amz-Target").SelectMany(static header => header.Value));
             byte[] body = await content.ReadAsByteArrayAsync(cancellationToken);
-            foreach ((string name, string value) in Sign(key, door.Authority, target, body, Service))
+            foreach ((string name, string value) in Sign(key, door.Authority, target, body, $"{Region}/{Service}"))
             {
                 request.Headers.Remove(name);
                 request.Headers.TryAddWithoutValidation(name, value);

@@ -2,26 +2,21 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
+using DynaCluster.Chaos.Clusters;
 
 namespace DynaCluster.Chaos.Clients;
 
 /// <summary>The HTTP door of one node, without a retry of any kind. Thread-safe.</summary>
-internal sealed class DynamoCalls(Uri door, TimeSpan patience) : IDisposable
+internal sealed class DynamoCalls(Uri door, TimeSpan patience, SiteSecurity? security = null) : IDisposable
 {
     public const string NotReached = "connection failed";
 
     private const string Prefix = "DynamoDB_20120810.";
     private static readonly MediaTypeHeaderValue s_json = new("application/x-amz-json-1.0");
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler
+    private readonly HttpClient _http = new(security?.Protect(NewTransport()) ?? NewTransport())
     {
-        UseProxy = false,
-        UseCookies = false,
-        ConnectTimeout = TimeSpan.FromSeconds(1),
-        ActivityHeadersPropagator = null,
-    })
-    {
-        BaseAddress = door,
+        BaseAddress = security is null ? door : new Uri($"https://{door.Authority}/"),
         Timeout = Timeout.InfiniteTimeSpan,
     };
 
@@ -90,6 +85,14 @@ internal sealed class DynamoCalls(Uri door, TimeSpan patience) : IDisposable
         };
         return new Answer(fate, kind, body, Encoding.UTF8.GetString(bytes));
     }
+
+    private static SocketsHttpHandler NewTransport() => new()
+    {
+        UseProxy = false,
+        UseCookies = false,
+        ConnectTimeout = TimeSpan.FromSeconds(1),
+        ActivityHeadersPropagator = null,
+    };
 
     private static bool IsCancelledBy(JsonElement body, string code)
         => body.GetProperty("CancellationReasons").EnumerateArray()

@@ -1,4 +1,5 @@
 using DynaCluster.Chaos.Runs;
+using DynaCluster.Client.Admin;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Chaos.Clusters;
@@ -27,6 +28,13 @@ internal sealed class ClusterSite
             _ => random.Next(-options.ClockOffsetMax, options.ClockOffsetMax + 1) * 2 / 5)];
     }
 
+    public static string[] RegionNames { get; } = ["us-east-1", "eu-west-1", "ap-south-1", "sa-east-1"];
+
+    public RunFolder Folder => _folder;
+
+    /// <summary>Null without --secure.</summary>
+    public SiteSecurity? Security { get; private set; }
+
     /// <summary>From 0 on.</summary>
     public int Region { get; }
 
@@ -51,7 +59,13 @@ internal sealed class ClusterSite
     {
         int nodes = options.Zones;
         ClusterSite site = new(folder, options, region);
-        (site.Network, site.NetworkLack) = await NetworkLab.TryBuildAsync(nodes, folder, region);
+        (site.Network, site.NetworkLack) = await NetworkLab.TryBuildAsync(nodes + 1, folder, region); // one is spare
+        if (options.IsSecure)
+        {
+            site.Security = new SiteSecurity(
+                folder.At($"secrets{region}"), RegionNames[region], Enumerable.Range(0, nodes + 1).Select(site.HostOf));
+        }
+
         for (int node = 0; node < nodes && site.DiskLack.Length == 0; node++)
         {
             (LoopDisk? disk, site.DiskLack) = await LoopDisk.TryCreateAsync(folder, site.NameOf(node), DiskMebibytes);
@@ -88,14 +102,45 @@ internal sealed class ClusterSite
     [
         .. Enumerable.Range(0, _nodes).Select(node => NodeSetup.In(_folder, (Region * _nodes) + node) with
         {
-            Host = Network?.AddressOf(node) ?? "127.0.0.1",
+            Host = HostOf(node),
             Data = _disks.Count == _nodes ? Path.Combine(_disks[node].Path, "data") : _folder.At(NameOf(node)),
             Prefix = Network?.PrefixOf(node) ?? [],
             Server = _options.Mutations.Length > 0 ? ServerBinary.MutationsPath : ServerBinary.Path,
             Environment = VariablesOf(node),
-            Options = _options.ClockOffsetMax == 0 ? [] : ["--clock-offset-max", $"{_options.ClockOffsetMax}ms"],
+            Options = [.. ServerOptions()],
         }),
     ];
+
+    /// <summary>A new node with the zone, the options and the clock of another one.</summary>
+    public NodeSetup SpareFor(NodeSetup node)
+    {
+        NodeSetup spare = NodeSetup.In(_folder, (_options.Regions * _nodes) + Region);
+        return spare with
+        {
+            Host = HostOf(_nodes),
+            Data = $"{spare.Data}-{spare.Port}",
+            Prefix = Network?.PrefixOf(_nodes) ?? [],
+            Zone = node.Zone,
+            Server = node.Server,
+            Environment = node.Environment,
+            Options = node.Options,
+        };
+    }
+
+    public AdminClient Operate(NodeSetup node) => new(node.GrpcAddress, Security?.AsOperator ?? new());
+
+    /// <summary>Starts the nodes, and waits until the workloads can use them.</summary>
+    public async Task StartAsync(LocalCluster cluster, ClusterWatch watch, CancellationToken token)
+    {
+        await cluster.BearAsync(watch, token);
+        await (Security?.CreateUserAsync(cluster.Places[0], token) ?? Task.CompletedTask);
+    }
+
+    private IEnumerable<string> ServerOptions() => (Security?.Options ?? [])
+        .Concat(_options.ClockOffsetMax == 0 ? [] : ["--clock-offset-max", $"{_options.ClockOffsetMax}ms"])
+        .Concat(_options.HasPitr ? ["--archive", _folder.At($"archive{Region}"), "--journal-interval", "2s"] : []);
+
+    private string HostOf(int node) => Network?.AddressOf(node) ?? "127.0.0.1";
 
     private string NameOf(int node) => $"n{(Region * _nodes) + node + 1}";
 

@@ -8,6 +8,9 @@ internal abstract class Nemesis(string name)
 {
     public string Name => name;
 
+    /// <summary>Whether a run uses it without --nemeses.</summary>
+    public virtual bool IsDefault => true;
+
     /// <summary>What this machine lacks for it; empty: nothing.</summary>
     public virtual string LackOf(ClusterSite site) => "";
 

@@ -14,6 +14,7 @@ internal static class NemesisTable
         new PartitionNemesis(PartitionKind.All), new LossNemesis(), new DelayNemesis(), new NarrowNemesis(),
         new PowerNemesis("power-1", 1), new PowerNemesis("power-2", 2), new PowerNemesis("power-all", int.MaxValue),
         new FullDiskNemesis(), new ClockNemesis(),
+        new SplitNemesis(), new DrainNemesis(),
     ];
 
     /// <summary>Where there are several regions; each hits one of them.</summary>
@@ -21,7 +22,7 @@ internal static class NemesisTable
     public static IReadOnlyList<Nemesis> OfRegions(int zones) =>
     [
         new LinkNemesis(LinkFault.Cut), new LinkNemesis(LinkFault.OneWay), new LinkNemesis(LinkFault.Loss),
-        new RegionKillNemesis(),
+        new RegionKillNemesis(), new SplitNemesis(), new DrainNemesis(),
         .. zones < 3 ? Array.Empty<Nemesis>() :
         [
             new KillNemesis(hitsLeader: true), new KillNemesis(hitsLeader: false), new PauseNemesis(),
@@ -29,19 +30,20 @@ internal static class NemesisTable
         ],
     ];
 
-    /// <param name="names">Those that are wanted; none: all.</param>
+    /// <param name="names">The wanted ones, or "all"; empty for the default set.</param>
     /// <returns>What this machine can of them, and what it cannot, with the reasons.</returns>
     /// <exception cref="InvalidOperationException">There is none of that name.</exception>
     public static (Nemesis[] Nemeses, string[] Skipped) Choose(
         IReadOnlyList<Nemesis> all, IReadOnlyList<string> names, ClusterSite site)
     {
-        if (names.FirstOrDefault(name => all.All(n => n.Name != name)) is { } unknown)
+        if (names.FirstOrDefault(name => name != "all" && all.All(n => n.Name != name)) is { } unknown)
         {
             throw new InvalidOperationException(
                 $"Unknown nemesis {unknown}. The valid names are {string.Join(", ", all.Select(static n => n.Name))}.");
         }
 
-        Nemesis[] wanted = [.. all.Where(n => names.Count == 0 || names.Contains(n.Name))];
+        Nemesis[] wanted =
+            [.. all.Where(n => names.Count == 0 ? n.IsDefault : names.Contains(n.Name) || names.Contains("all"))];
         string[] skipped = [.. wanted.Where(n => n.LackOf(site).Length > 0)
             .Select(n => $"{n.Name}: {n.LackOf(site)}")];
         foreach (string one in skipped)

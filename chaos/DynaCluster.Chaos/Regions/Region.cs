@@ -17,11 +17,11 @@ internal sealed class Region : IAsyncDisposable
     {
         Name = name;
         Cluster = cluster;
-        Watch = new ClusterWatch(cluster.Places);
+        Watch = new ClusterWatch(cluster.Places, site.Security?.AsNode);
         Tally = new Tally(clock);
-        Clients = new ClientField(cluster, Watch, Tally) { Home = name + "/", Recorder = recorder };
+        Clients = new ClientField(cluster, Watch, Tally, site) { Home = name + "/", Recorder = recorder };
         Faults = new NemesisField(site, cluster, Watch, Tally);
-        Admins = [.. cluster.Places.Select(static place => new AdminClient(place.GrpcAddress))];
+        Admins = [.. cluster.Places.Select(site.Operate)];
     }
 
     public string Name { get; }

@@ -18,7 +18,9 @@ internal static class RegionFailures
            where span.Region != region || span.Nemesis.StartsWith(LinkNemesis.Kind, StringComparison.Ordinal)
            where !span.Broken.Contains(region)
            let failed = samples[region].Where(sample => sample.Kind.Length > 0
-               && !span.Moved.Contains((region, sample.Group))
+               && sample.Kind is not ("TransactionCanceledException" or "TransactionConflictException")
+               && !span.Moved.Any(moved => moved == (region, sample.Group)
+                   || (sample.Group == 0 && moved.Region == region)) // 0 stands for several groups
                && sample.At - (sample.Milliseconds / 1000) >= span.Begin && sample.At <= span.End).ToArray()
            where failed.Length > 0
            let kinds = TextReport.Errors(failed).Select(static error => $"{error.Count} × {error.Kind}")

@@ -15,9 +15,10 @@ namespace DynaCluster.Chaos.Regions;
 internal sealed class RegionRun(ChaosOptions options)
 {
     private const double GenerationSeconds = 30;
+    private const double ListSeconds = 10;
     private const int ClockOffsetDefault = 500; // milliseconds, of the server
 
-    private static readonly string[] s_names = ["us-east-1", "eu-west-1", "ap-south-1", "sa-east-1"];
+    private static readonly string[] s_names = ClusterSite.RegionNames;
     private static readonly TimeSpan s_pauseMin = TimeSpan.FromMilliseconds(40); // of a client: there are many
 
     /// <summary>What a client gave up may still be done so long.</summary>
@@ -52,8 +53,11 @@ internal sealed class RegionRun(ChaosOptions options)
         Region[] regions = CreateRegions(folder, sites);
         try
         {
-            await Task.WhenAll(regions.Select(region => region.Cluster.BearAsync(region.Watch, token)));
+            await Task.WhenAll(
+                regions.Select((region, at) => sites[at].StartAsync(region.Cluster, region.Watch, token)));
             await RegionSetup.RunAsync(regions, token);
+            await Task.WhenAll(
+                options.HasPitr ? regions.Select(r => RestoreWorkload.EnableAsync(r.Clients, token)) : []);
             Console.WriteLine($"the table is ready in {options.Regions} regions after {_clock.Now:0.0} s");
             return await RunAsync(regions, nemeses, schedule, token) with { Skipped = skipped };
         }
@@ -67,13 +71,7 @@ internal sealed class RegionRun(ChaosOptions options)
         Region[] regions, Nemesis[] nemeses, IReadOnlyList<Strike> schedule, CancellationToken token)
     {
         _clock.Begin();
-        IWorkload[][] workloads = [.. regions.Select((region, at) => (IWorkload[])
-        [
-            new RegisterWorkload(region.Clients, GenerationSeconds),
-            new CounterWorkload(region.Clients, GenerationSeconds),
-            new ConflictWorkload(region.Clients, at, _shared, GenerationSeconds),
-            .. options.HasCache ? [new CacheWorkload(region.Clients)] : Array.Empty<IWorkload>(),
-        ])];
+        IWorkload[][] workloads = [.. regions.Select((region, at) => WorkloadsOf(region.Clients, at))];
         LagWatch lags = new(regions, _clock);
         NemesisLoop loop = new([.. regions.Select(static region => region.Faults)], nemeses, regions[0].Tally);
         await loop.RunUnderLoadAsync(
@@ -111,6 +109,7 @@ internal sealed class RegionRun(ChaosOptions options)
             loop.Spans, [.. regions.SelectMany(r => WriteGap.Of(r.Faults.Losses, r.Tally.Samples, end))])
         {
             Skipped = [],
+            Deeds = [.. workloads.SelectMany(static some => some, static (_, one) => one.Deeds).Except([""])],
             Digests = digests,
             Elements = _shared.Writes.Count,
             Unknown = _recorder.Operations.Count(static operation => operation.Returned is null)
@@ -119,6 +118,17 @@ internal sealed class RegionRun(ChaosOptions options)
             Lags = lags.Samples,
         };
     }
+
+    private IWorkload[] WorkloadsOf(ClientField field, int region) =>
+    [
+        new RegisterWorkload(field, GenerationSeconds), new CounterWorkload(field, GenerationSeconds),
+        new ConflictWorkload(field, region, _shared, GenerationSeconds),
+        .. options.HasCache ? [new CacheWorkload(field)] : Array.Empty<IWorkload>(),
+        .. options.HasTransactions
+            ? [new TransferWorkload(field), new AppendWorkload(field, ListSeconds)]
+            : Array.Empty<IWorkload>(),
+        .. options.HasPitr ? [new RestoreWorkload(field)] : Array.Empty<IWorkload>(),
+    ];
 
     /// <summary>What regions have, what their streams show, and whether a difference would be noticed.</summary>
     /// <returns>Lines about digests.</returns>
@@ -177,7 +187,7 @@ internal sealed class RegionRun(ChaosOptions options)
             sites[region] = await ClusterSite.BuildAsync(folder, options, region);
         }
 
-        string lack = await WideNetwork.TryLayAsync(s_names[..sites.Length], sites, options.Zones, options.Seed);
+        string lack = await WideNetwork.TryLayAsync(s_names[..sites.Length], sites, options.Zones + 1, options.Seed);
         Console.WriteLine(
             lack.Length == 0 ? "80 ms round-trip time between regions" : $"no delay between regions: {lack}");
         return sites;

@@ -40,7 +40,10 @@ internal static class TableCheck
         GlobalTable table = (await receiver.Watch.TableAsync(ClientField.ItemTable, token)).Global;
         TableReplica member = table.Replicas.First(replica => replica.Region == sender.Name);
         using RegionClient door = new(
-            receiver.Cluster.Places.Select(static place => place.GrpcAddress), TimeProvider.System);
+            receiver.Cluster.Places.Select(static place => place.GrpcAddress), TimeProvider.System,
+            receiver.Faults.Site.Security?.AsNode is { } tls
+                ? tls with { Own = sender.Faults.Site.Security?.AsNode?.Own }
+                : null);
         RegionVersionsResponse found = await door.ListVersionsAsync(
             new RegionVersionsRequest
             {

@@ -1,7 +1,7 @@
 namespace DynaCluster.Chaos.Runs;
 
 /// <summary>What was asked for on the command line.</summary>
-/// <param name="Nemeses">Names; empty: all that this machine can.</param>
+/// <param name="Nemeses">Names; empty for the default set.</param>
 /// <param name="Keeps">Data and logs stay.</param>
 internal sealed record ChaosOptions(
     double Minutes, int Seed, IReadOnlyList<string> Nemeses, int Zones, bool Keeps, string Report)
@@ -17,6 +17,14 @@ internal sealed record ChaosOptions(
     public int ClockOffsetMax { get; init; }
 
     public bool HasCache { get; init; }
+
+    /// <summary>TLS, signed requests under a policy, and encryption at rest.</summary>
+    public bool IsSecure { get; init; }
+
+    public bool HasPitr { get; init; }
+
+    /// <summary>Matters only with several regions, because one region always runs transactions.</summary>
+    public bool HasTransactions { get; init; }
 
     public double Seconds => Minutes * 60;
 }

@@ -31,19 +31,21 @@ internal sealed class ChaosRun(ChaosOptions options)
             options.Seed, options.Seconds, [.. nemeses.Select(static n => n.Name)], options.Zones);
         Console.WriteLine(string.Join(Environment.NewLine, schedule));
         await using LocalCluster cluster = new(site.Places(), folder);
-        using ClusterWatch watch = new(cluster.Places);
-        await cluster.BearAsync(watch, token);
+        using ClusterWatch watch = new(cluster.Places, site.Security?.AsNode);
+        await site.StartAsync(cluster, watch, token);
         Tally tally = new(new LoadClock());
-        using ClientField field = new(cluster, watch, tally);
+        using ClientField field = new(cluster, watch, tally, site);
         await CreateTablesAsync(field, token);
+        await (options.HasPitr ? RestoreWorkload.EnableAsync(field, token) : Task.CompletedTask);
         SetWorkload set = new(field);
         IWorkload[] workloads =
         [
             new RegisterWorkload(field, GenerationSeconds), new CounterWorkload(field, GenerationSeconds), set,
             new BatchWorkload(field, GenerationSeconds),
-            new TransferWorkload(field, [.. cluster.Places.Select(static place => place.GrpcAddress)]),
+            new TransferWorkload(field),
             new AppendWorkload(field, ListSeconds),
             .. options.HasCache ? [new CacheWorkload(field)] : Array.Empty<IWorkload>(),
+            .. options.HasPitr ? [new RestoreWorkload(field)] : Array.Empty<IWorkload>(),
         ];
         NemesisField nemesisField = new(site, cluster, watch, tally);
         NemesisLoop loop = new([nemesisField], nemeses, tally);

@@ -24,6 +24,8 @@ internal static class DigestCheck
                     CultureInfo.InvariantCulture,
                     $"digest {a.Digest:X16} of {a.Entries} entries at index {a.AppliedIndex}")).Distinct());
             digests.Add(line);
+            wrong.AddRange(answers.Where(static a => a.RangeProblem.Length > 0)
+                .Select(a => $"group {group}: {a.RangeProblem}").Distinct());
             if (lack.Length > 0)
             {
                 wrong.Add($"group {group}: {lack}; {line}");

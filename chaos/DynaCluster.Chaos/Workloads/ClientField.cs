@@ -1,12 +1,14 @@
 using System.Globalization;
 using DynaCluster.Chaos.Clients;
+using DynaCluster.Chaos.Clusters;
+using DynaCluster.Client.Admin;
 using DynaCluster.Linearizability.Histories;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Chaos.Workloads;
 
 /// <summary>What all clients share: the doors of the nodes, the history and the tally.</summary>
-internal sealed class ClientField(LocalCluster cluster, ClusterWatch watch, Tally tally) : IDisposable
+internal sealed class ClientField(LocalCluster cluster, ClusterWatch watch, Tally tally, ClusterSite site) : IDisposable
 {
     public const string ItemTable = "chaos-items";
     public const string SetTable = "chaos-set";
@@ -17,7 +19,7 @@ internal sealed class ClientField(LocalCluster cluster, ClusterWatch watch, Tall
     private static readonly TimeSpan s_rest = TimeSpan.FromMilliseconds(100);
 
     private readonly DynamoCalls[] _doors =
-        [.. cluster.Places.Select(place => new DynamoCalls(place.Door, s_patience))];
+        [.. cluster.Places.Select(place => new DynamoCalls(place.Door, s_patience, site.Security))];
     private readonly Dictionary<(string, int), string> _names = [];
     private readonly Lock _lock = new();
     private long _values;
@@ -30,6 +32,8 @@ internal sealed class ClientField(LocalCluster cluster, ClusterWatch watch, Tall
     public Tally Tally => tally;
 
     public int NodeCount => _doors.Length;
+
+    public AdminClient Operate() => site.Operate(cluster.Places[0]);
 
     /// <summary>A text that no other write leaves.</summary>
     public string NewValue() => string.Create(

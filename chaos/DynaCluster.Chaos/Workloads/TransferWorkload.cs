@@ -11,8 +11,7 @@ namespace DynaCluster.Chaos.Workloads;
 /// after the other until it is done. Whoever reads all accounts at one moment finds that nothing came or went; at the
 /// end every amount was moved once, and no transaction holds anything.
 /// </summary>
-/// <param name="doors">host:port of the gRPC doors.</param>
-internal sealed class TransferWorkload(ClientField field, IReadOnlyList<string> doors) : IWorkload
+internal sealed class TransferWorkload(ClientField field) : IWorkload
 {
     private const int Accounts = 100;
     private const int AmountMax = 100;
@@ -127,7 +126,7 @@ internal sealed class TransferWorkload(ClientField field, IReadOnlyList<string> 
 
     private async Task FindLocksAsync(CancellationToken token)
     {
-        using AdminClient admin = new(doors[0]);
+        using AdminClient admin = field.Operate();
         long begun = TimeProvider.System.GetTimestamp();
         uint count;
         while ((count = (await admin.ListTransactionsAsync(token)).Count) > 0
