@@ -7,6 +7,7 @@ using DynaCluster.Bench.Changes;
 using DynaCluster.Bench.Clients;
 using DynaCluster.Bench.Clusters;
 using DynaCluster.Bench.Disk;
+using DynaCluster.Bench.Elasticity;
 using DynaCluster.Bench.Expiry;
 using DynaCluster.Bench.Logs;
 using DynaCluster.Bench.Regions;
@@ -238,13 +239,24 @@ Command catalog = new("catalog", "Compare the cost of a catalog change with few 
 };
 catalog.SetAction(async (parsed, _) => Exit(parsed,
     await CatalogCost.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds), parsed.GetValue(tables))));
+Option<int> mebibytes = new("--mebibytes") { Description = "Size of the group.", DefaultValueFactory = _ => 1024 };
+Option<int> splits = new("--splits") { Description = "Number of splits.", DefaultValueFactory = _ => 20 };
+Command split = new("split", "Measure how long a split pauses writes to each half.") { mebibytes, splits };
+split.SetAction(async (parsed, _) =>
+    Exit(parsed, await SplitPause.RunAsync(1024 * parsed.GetValue(mebibytes), parsed.GetValue(splits))));
+Option<int> paced = new("--clients") { Description = "Clients, each at 100 requests/s.", DefaultValueFactory = _ => 8 };
+Option<int> around = new("--seconds") { Description = "Seconds before and after.", DefaultValueFactory = _ => 20 };
+Command growth = new("growth", "Plot throughput and p99 while three nodes become six.") { mebibytes, paced, around };
+growth.SetAction(async (parsed, _) => Exit(parsed, await new GrowthTrial(
+    1024 * parsed.GetValue(mebibytes), parsed.GetValue(paced), parsed.GetValue(around))
+    .RunAsync(GraphFile(parsed, "growth.svg"))));
 Command logNode = new("log-node", "Internal: run one node for log-bench.") { data, node, groups, tcp };
 logNode.SetAction((parsed, _) => new LogNode(
     parsed.GetValue(data)!, parsed.GetValue(node), parsed.GetValue(groups), parsed.GetValue(tcp)).RunAsync());
 
 RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared with a baseline or a target.")
 {
-    unjudged, authBench, traceBench, importBench, metering, overload, encryption, cache,
+    unjudged, authBench, traceBench, importBench, metering, overload, encryption, cache, split, growth,
     compare, idle, starts, amplify, soak, large, ladder, links, linkNode, logBench, logNode, clusterBench,
     clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog, trigger,
     DiskCommand.Create(pairs, seconds, Exit, GraphFile),
