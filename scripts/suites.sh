@@ -28,6 +28,7 @@ Use from outside
   encryption          Conformance and chaos with a master key, and kill -9 during conversions and rotations. The optional
                       argument is the minutes of chaos (0.5).
   cache               The simulator's mutants of the cache, and conformance and chaos through servers with --cache.
+  elasticity          Splits, drains and repairs, and 3 to 6 to 3 nodes under load. Splits by heat need an idle machine.
   samples             The sample applications against a new server.
   clients             The AWS CLI, SDKs and object mappers of other languages. Needs node, boto3, the AWS CLI
                       and Chromium.
@@ -197,6 +198,13 @@ suite_cache() {
   run_tests DynaCluster.Tests -explicit on -trait Suite=cache
   DYNACLUSTER_CACHE=64MiB suite_conformance
   chaos --cache --minutes 0.5 --seed 1
+}
+
+# The cluster that grows is created by a version that could not split.
+suite_elasticity() {
+  local server
+  server=$(former_server e994aff) || return
+  DYNA_FORMER_SERVER=$server run_tests DynaCluster.Cluster.Tests -explicit on -parallelMode none -trait Suite=elasticity "$@"
 }
 
 suite_samples() {

@@ -19,13 +19,17 @@ internal static class TrioClients
     /// <summary>A client as the SDK makes them, with its own retries, of a name that stands for all nodes: a connection
     /// that one refuses goes to the next.</summary>
     /// <param name="preferred">The node that is tried first; null: each in turn.</param>
-    public static AmazonDynamoDBClient CreateClient(this ServerTrio trio, int? preferred = null) => new(
+    public static AmazonDynamoDBClient CreateClient(this ServerTrio trio, int? preferred = null)
+        => trio.Nodes.CreateClient(preferred);
+
+    /// <inheritdoc cref="CreateClient(ServerTrio, int?)"/>
+    public static AmazonDynamoDBClient CreateClient(this LocalCluster nodes, int? preferred = null) => new(
         new BasicAWSCredentials("local", "local"),
         new AmazonDynamoDBConfig
         {
-            ServiceURL = trio.Endpoint(0),
+            ServiceURL = nodes.Places[0].Door.ToString(),
             AuthenticationRegion = "us-east-1",
-            HttpClientFactory = new AnyNode([.. trio.Nodes.Places.Select(place => place.Door)], preferred),
+            HttpClientFactory = new AnyNode([.. nodes.Places.Select(place => place.Door)], preferred),
         });
 
     /// <summary>The same by TLS, with the site's first key.</summary>

@@ -1,7 +1,9 @@
 using System.IO.Compression;
 using Amazon.DynamoDBv2;
 using DynaCluster.Client;
+using DynaCluster.Cluster.Tests.Elasticity;
 using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Cluster.Tests.Jobs;
 using DynaCluster.Cluster.Tests.Policies;
 using DynaCluster.Cluster.Tests.Replication;
 using DynaCluster.Processes;
@@ -71,6 +73,28 @@ public sealed class FolderTests
         await owner.RestoreTableFromBackupAsync(new() { BackupArn = backup, TargetTableName = "restored" }, Token);
         await Clients.WaitForActiveAsync(owner, "restored");
         Assert.Equal(["flushed"], await ReadAsync("restored"));
+    }
+
+    [Fact]
+    public async Task A_folder_of_format_5_has_its_split_groups_and_restores_from_their_journals()
+    {
+        string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-5.zip");
+        using TemporaryFolder folder = new();
+        await ZipFile.ExtractToDirectoryAsync(archive, folder.Path, Token);
+        await using ServerProcess server =
+            await ServerProcess.StartAsync(folder.Path, ["--disk-reserve", "0", "--journal-interval", "200ms"]);
+        using BackupClient client = new(server.Endpoint, new Uri(server.Grpc).Authority);
+        RoundTable table = new(client.Sdk) { Round = 3 };
+
+        Assert.Single(
+            (await client.Sdk.DescribeKinesisStreamingDestinationAsync(new() { TableName = RoundTable.Name }, Token))
+                .KinesisDataStreamDestinations);
+        await table.CheckAsync();
+        await client.WaitUntilArchivedAsync(RoundTable.Name);
+        await client.BeginRestoreAsync(RoundTable.Name, time: null, "restored");
+        Assert.Equal(table.Expected, await client.ReadRestoredAsync());
+        await table.WriteRoundAsync();
+        await table.CheckAsync();
     }
 
     /// <summary>The folder stays as an archive beside the former build.</summary>
