@@ -57,6 +57,15 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
         return Confirmed(table) is { } confirmed && confirmed < kept ? confirmed : kept;
     }
 
+    /// <summary>The position right after the last change that can be deleted. A later trim mark would tell a reader
+    /// between that change and the next one that it has lost records.</summary>
+    public ChangeOffset NextMark(uint table)
+    {
+        ChangeOffset mark = MarkOf(state.Get(ColumnFamily.Meta, MetaKeys.Of(RecordKind.TrimMark, table)));
+        ChangeOffset kept = FirstKept(table);
+        return mark < kept && LastPlace(table, mark, kept) is { } last ? last.Next : mark;
+    }
+
     /// <summary>The first change that was made under this version of the table's schema or a later one; behind the last
     /// change: there is none.</summary>
     public ChangeOffset FirstUnder(uint table, uint version) => First(
@@ -156,13 +165,12 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
             ChangeOffset.TableOf(cursor.Key), ChangeOffset.OfKey(cursor.Key), record.CommittedAt, record.SchemaVersion);
     }
 
-    private ChangeOffset? LastPlace(uint table)
+    private ChangeOffset? LastPlace(uint table) => LastPlace(table, default, new(long.MaxValue, uint.MaxValue));
+
+    private ChangeOffset? LastPlace(uint table, ChangeOffset from, ChangeOffset end)
     {
-        using IStorageCursor cursor = state.OpenCursor(
-            ColumnFamily.Changes,
-            new ChangeOffset(0, 0).Key(table),
-            new ChangeOffset(long.MaxValue, uint.MaxValue).Key(table),
-            reverse: true);
+        using IStorageCursor cursor =
+            state.OpenCursor(ColumnFamily.Changes, from.Key(table), end.Key(table), reverse: true);
         return cursor.MoveNext() ? ChangeOffset.OfKey(cursor.Key) : null;
     }
 

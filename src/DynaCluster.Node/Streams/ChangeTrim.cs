@@ -61,7 +61,7 @@ internal sealed class ChangeTrim(uint table, ChangeOffset upTo, ChangeRetention 
 
     private void Look()
     {
-        _kept = retention.FirstKept(table);
+        _kept = retention.NextMark(table);
         _passedShards = retention.PassedShards(table);
     }
 

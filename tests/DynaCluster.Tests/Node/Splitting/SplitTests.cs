@@ -121,6 +121,26 @@ public sealed class SplitTests
     });
 
     [Fact]
+    public void A_childs_shard_is_readable_from_its_start_after_its_log_was_trimmed() => SplitBed.Run(async bed =>
+    {
+        await bed.Client.WriteAsync(bed.Table.Update(SplitBed.Moved, 1));
+        GroupSplit split = await bed.SplitAsync();
+        await bed.Client.WriteAsync(bed.Table.Update(SplitBed.Moved, 1));
+        await Task.Delay(TimeSpan.FromSeconds(40), bed.Cluster.World.Time);
+
+        ChangesResponse read = await bed.AskAsync(new ChangesRequest
+        {
+            Group = split.Child,
+            Table = bed.Table.Schema.Id,
+            Stream = bed.Table.Schema.Stream!.Id,
+            Shard = split.Index,
+            Start = ChangeStart.At,
+            Limit = 10,
+        });
+        Assert.Equal((false, 1), (read.Trimmed, read.Changes.Count));
+    });
+
+    [Fact]
     public void HazardE39_E43_Both_halves_settle_their_own_keys_before_the_response() => SplitBed.Run(async bed =>
     {
         Task? split = null;

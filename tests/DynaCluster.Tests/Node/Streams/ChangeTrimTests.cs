@@ -45,6 +45,18 @@ public sealed class ChangeTrimTests
         });
 
     [Fact]
+    public void The_mark_does_not_pass_a_reader_that_has_lost_nothing()
+        => SequencerBed.RunLeading(async bed =>
+        {
+            Seed(bed, 2);
+            await TrimAsync(bed, ChangeTrim.Everything, new ChangeOffset(1, 0));
+            Assert.Equal(default, MarkOf(bed));
+
+            await TrimAsync(bed, ChangeTrim.Everything, new ChangeOffset(2, 0));
+            Assert.Equal((1, new ChangeOffset(1, 1)), (CountOf(bed), MarkOf(bed)));
+        });
+
+    [Fact]
     public void A_trim_of_nothing_appends_nothing()
         => SequencerBed.RunLeading(async bed =>
         {
