@@ -1,4 +1,5 @@
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Node.Splitting;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
@@ -98,6 +99,11 @@ internal sealed class TaskDriver(
                 : Waiting(null);
         }
 
+        if (_splits.FindReasonToCancel(load.Catalog, task) is { } reason)
+        {
+            return (ClusterTaskState.Cancelled, reason);
+        }
+
         if (SplitPlan.FindObstacle(load, task.Group) is { } obstacle)
         {
             return Waiting(obstacle);
@@ -154,7 +160,9 @@ internal sealed class TaskDriver(
 
         SplitResponse response = await cluster.AskAsync(new SplitRequest { Split = issued.Split }, token);
         view.Learn(response.Split is { } done ? [done] : []);
-        return Waiting(response.Obstacle);
+        return response.Obstacle == GroupSplitter.TooManyIndexes
+            ? (ClusterTaskState.Cancelled, response.Obstacle)
+            : Waiting(response.Obstacle);
     }
 
     private ValueTask<CatalogResponse> ChangeAsync(TopologyChange change, CancellationToken token)

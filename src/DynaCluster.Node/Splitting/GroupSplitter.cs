@@ -11,6 +11,9 @@ namespace DynaCluster.Node.Splitting;
 /// <param name="isRebuilding">Whether the replica's store is being copied with new keys (hazard R48).</param>
 internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func<bool> isRebuilding)
 {
+    /// <summary>The only obstacle that does not pass by itself.</summary>
+    public const string TooManyIndexes = "the group has too many indexes for one log entry; delete unused tables";
+
     /// <summary>A smaller group is cut in the middle of its range, because its files say too little.</summary>
     private const long MeasurableBytes = 1024 * 1024;
 
@@ -64,7 +67,7 @@ internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func
         byte[] entry = new SplitEntry(core, split, header, start).Write();
         if (entry.Length > Limits.WriteEffectBytesMax)
         {
-            response.Obstacle = "the group has too many indexes for one log entry; delete unused tables";
+            response.Obstacle = TooManyIndexes;
             return null;
         }
 

@@ -64,8 +64,15 @@ public static class PlacementPlan
     /// node can take its place.</summary>
     private static NodeDefinition? Candidate(GroupPlacement placement, List<NodeDefinition> taken, ClusterLoad load)
         => load.Nodes.Where(node => node.TakesReplicas && taken.TrueForAll(other => other.Zone != node.Zone))
+            .Where(node => MayReceive(node.Id, placement, load))
             .OrderByDescending(node => load.IsUp(node.Id))
             .ThenBy(node => placement.Replicas.Any(replica => replica.Node == node.Id))
             .ThenByDescending(node => load.CanTake(node.Id, placement.Group))
             .ThenBy(node => load.FullnessOf(node.Id, placement.Group, 1)).FirstOrDefault();
+
+    /// <summary>A repair that no operator has requested must not overfill a healthy node.</summary>
+    private static bool MayReceive(ulong node, GroupPlacement placement, ClusterLoad load)
+        => load.CanTake(node, placement.Group) || placement.Replicas.Any(replica => replica.Node == node)
+            || !placement.Replicas.Any(replica
+                => load.Catalog.Nodes[replica.Node] is { State: NodeState.Active, Evacuation: Evacuation.Away });
 }

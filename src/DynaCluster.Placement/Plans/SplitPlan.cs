@@ -38,9 +38,20 @@ public sealed class SplitPlan(ElasticitySettings settings, TimeProvider time)
                     => $"node {one.Node} has as many groups as its memory allows; add a node or raise --memory",
                 { Load: { } node } when node.CapacityBytes - node.Bytes <= load.BytesOf(group)
                     => $"node {one.Node} needs free disk space of the group's size; enlarge its disk",
+                { Load: { } node } status when node.CapacityBytes - node.Bytes <= load.BytesOf(group)
+                    + status.Replicas.Sum(static other => other.Load is { IsCleaning: true } its ? its.Bytes : 0)
+                    => $"node {one.Node} needs its free disk space to clean up after another split",
                 _ => null,
             }).FirstOrDefault(static obstacle => obstacle is not null);
     }
+
+    /// <returns>Why a split that has not happened yet must be given up; null if it may proceed.</returns>
+    public string? FindReasonToCancel(CatalogSnapshot catalog, ClusterTask task)
+        => (settings.Split, task.Cause) is (SplitMode.Off, SplitCause.Size) or (not SplitMode.On, SplitCause.Heat)
+            ? "--split no longer allows it"
+            : catalog.Cluster.Groups.Count >= Limits.DataGroupsMax
+                ? $"the cluster has reached the limit of {Limits.DataGroupsMax} groups"
+            : null;
 
     /// <returns>The task to begin; null if no group should split.</returns>
     public ClusterTask? Next(ClusterLoad load)

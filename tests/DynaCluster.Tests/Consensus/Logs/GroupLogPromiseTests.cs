@@ -49,6 +49,19 @@ public sealed class GroupLogPromiseTests
     }
 
     [Fact]
+    public async Task HazardE15_A_replica_that_a_split_created_waits_for_no_earlier_promise()
+    {
+        MemoryLogStore store = new();
+        await using (await FollowAsync(store))
+        {
+        }
+
+        await using GroupLogBed bed = await OpenAsync(store);
+        bed.Log.NoteFirstRun();
+        Assert.Equal(Term + 1, await bed.LeadAsync());
+    }
+
+    [Fact]
     public async Task A_lone_voter_waits_for_nobody_after_a_restart()
     {
         MemoryLogStore store = new();

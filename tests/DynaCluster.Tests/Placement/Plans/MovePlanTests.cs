@@ -183,6 +183,29 @@ public sealed class MovePlanTests(ITestOutputHelper output)
         Assert.Empty(DrainChecks.LocalFiles(catalog, 4));
     }
 
+    [Fact]
+    public void An_automatic_repair_stops_before_it_overfills_the_other_node_of_the_zone()
+    {
+        ElasticBed bed = new(6, groups: 11)
+        {
+            Down = { 4 },
+            LoadOf = _ => new() { Bytes = 180 * ElasticBed.Gibibyte },
+        };
+        ClusterTask task = bed.Begin(ClusterTaskKind.Repair, 4);
+        bed.Converge();
+
+        Assert.InRange(bed.Load.DiskShareOf(1), 0.7, ClusterLoad.HighShare);
+        Assert.Contains("add a node", TaskDriver.ProgressOfEvacuation(bed.Load, task).Item2, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Balancing_waits_until_every_node_reports_its_size()
+    {
+        ElasticBed bed = new(3, groups: 12) { Adjust = status => status.Load = status.Node == 4 ? null : status.Load };
+        bed.Grow(4);
+        Assert.Empty(bed.BeginMoves());
+    }
+
     private static ulong Miss(ElasticBed bed, AbsencePlan? plan = null)
     {
         plan ??= new(s_patience, bed.Time);

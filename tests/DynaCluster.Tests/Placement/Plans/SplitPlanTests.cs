@@ -78,6 +78,33 @@ public sealed class SplitPlanTests
         Assert.NotNull(_bed.Change(new() { IssueSplit = new() { Parent = 1 } }).Error);
     }
 
+    [Theory]
+    [InlineData(SplitMode.On, SplitCause.Heat, 127, false)]
+    [InlineData(SplitMode.On, SplitCause.Heat, 128, true)]
+    [InlineData(SplitMode.Size, SplitCause.Heat, 1, true)]
+    [InlineData(SplitMode.Size, SplitCause.Size, 1, false)]
+    [InlineData(SplitMode.Off, SplitCause.Size, 1, true)]
+    [InlineData(SplitMode.Off, default(SplitCause), 1, false)]
+    public void A_waiting_split_ends_if_it_is_no_longer_allowed(SplitMode mode, SplitCause cause, int groups, bool ends)
+    {
+        ElasticBed bed = new(3, groups);
+        SplitPlan plan = new(new() { Split = mode }, bed.Time);
+        Assert.Equal(ends, plan.FindReasonToCancel(bed.Catalog.Snapshot, new() { Cause = cause }) is not null);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Two_splits_do_not_count_on_the_same_free_space(bool isOtherCleaning)
+    {
+        ElasticBed bed = new(3, groups: 2)
+        {
+            LoadOf = group => new() { Bytes = 8 * ElasticBed.Gibibyte, IsCleaning = isOtherCleaning && group == 2 },
+            Adjust = status => status.Load.Bytes = status.Load.CapacityBytes - (10 * ElasticBed.Gibibyte),
+        };
+        Assert.Equal(isOtherCleaning, SplitPlan.FindObstacle(bed.Load, 1) is not null);
+    }
+
     private SplitPlan AfterFiveMinutes()
     {
         SplitPlan plan = new(new(), _bed.Time);
