@@ -203,9 +203,9 @@ suite_cache() {
 # The cluster that grows is created by a version that could not split.
 suite_elasticity() {
   local server
-  run_tests DynaCluster.Tests -explicit on -trait Suite=elasticity
   server=$(former_server e994aff) || return
   DYNA_FORMER_SERVER=$server cluster_tests -trait Suite=elasticity
+  run_tests DynaCluster.Tests -explicit on -trait Suite=elasticity
 }
 
 suite_samples() {
