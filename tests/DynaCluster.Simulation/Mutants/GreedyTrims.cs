@@ -6,10 +6,12 @@ using DynaCluster.Storage.Entries;
 
 namespace DynaCluster.Simulation.Mutants;
 
-/// <summary>Takes the end of what is trimmed of a change log as included: the first change that somebody needs goes
+/// <summary>Trims a change log a few log entries beyond the trim mark, so changes that are still needed are deleted
 /// too.</summary>
 public sealed class GreedyTrims(ReplicatedState state) : ShownState(state)
 {
+    private const int ExtraEntries = 4;
+
     protected override LogEntry Show(LogEntry entry)
     {
         byte[] payload = entry.Payload.ToArray();
@@ -21,7 +23,8 @@ public sealed class GreedyTrims(ReplicatedState state) : ShownState(state)
                 uint table = ChangeOffset.TableOf(reader.Value);
                 ChangeOffset end = ChangeOffset.OfKey(reader.Value);
                 payload.AsSpan().Overlaps(reader.Value, out int at);
-                end.Next.WriteKey(table, payload.AsSpan(at, ChangeOffset.KeyLength));
+                ChangeOffset beyond = new(end.Index + ExtraEntries, 0);
+                beyond.WriteKey(table, payload.AsSpan(at, ChangeOffset.KeyLength));
             }
         }
 
