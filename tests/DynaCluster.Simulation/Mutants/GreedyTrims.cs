@@ -6,11 +6,11 @@ using DynaCluster.Storage.Entries;
 
 namespace DynaCluster.Simulation.Mutants;
 
-/// <summary>Trims a change log a few log entries beyond the trim mark, so changes that are still needed are deleted
+/// <summary>Trims a change log beyond the trim mark, so changes that are still needed are deleted
 /// too.</summary>
 public sealed class GreedyTrims(ReplicatedState state) : ShownState(state)
 {
-    private const int ExtraEntries = 4;
+    private const int ExtraEntries = 1000;
 
     protected override LogEntry Show(LogEntry entry)
     {

@@ -99,7 +99,7 @@ public static class Mutant
         LosesDisks = false,
     };
 
-    /// <summary>Trims of change logs delete a few changes too many.</summary>
+    /// <summary>Trims of change logs delete too many changes.</summary>
     public static NodeForms TrimsWhatIsNeeded(NodeForms forms)
         => forms with { OpenLog = static opening => opening.Open(new GreedyTrims(opening.State)) };
 
