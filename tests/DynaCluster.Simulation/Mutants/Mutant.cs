@@ -120,7 +120,7 @@ public static class Mutant
 
     /// <summary>Decisions are taken though the group's leader may have given them up, or another one before
     /// it.</summary>
-    public static NodeForms DecidesTooLate(NodeForms forms) => Forge(forms, static request =>
+    public static NodeForms DecidesTooLate(NodeForms forms) => WithDelayedDecisions(Forge(forms, static request =>
     {
         if (request is TransactRequest transaction)
         {
@@ -128,7 +128,11 @@ public static class Mutant
         }
 
         return null;
-    });
+    }));
+
+    /// <summary>The conditions of <see cref="DecidesTooLate"/> without its fault.</summary>
+    public static NodeForms WithDelayedDecisions(NodeForms forms)
+        => forms with { TransactsThrough = channel => new DelayedDecisions(forms.TransactsThrough(channel)) };
 
     /// <summary>A throttled transaction is cancelled without a look at its token.</summary>
     public static NodeForms CancelsWithoutToken(NodeForms forms) => Forge(

@@ -69,7 +69,7 @@ public sealed class MutantTests
 
     [Fact(Explicit = true)]
     public void HazardT03_mutant_that_decides_what_was_given_up_is_found()
-        => AssertFound(NodeForms.Three, Mutant.DecidesTooLate);
+        => AssertFound(NodeForms.Three, Mutant.DecidesTooLate, Mutant.WithDelayedDecisions);
 
     [Fact(Explicit = true)]
     public void HazardK15_mutant_that_cancels_a_throttled_transaction_without_its_token_is_found()
