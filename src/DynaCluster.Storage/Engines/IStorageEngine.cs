@@ -61,7 +61,7 @@ public interface IStorageEngine : IDisposable
     /// <summary>The size of a family's files.</summary>
     long FileBytes(ColumnFamily family) => 0;
 
-    /// <summary>About how much of those files lies in [low, high), including deleted keys.</summary>
+    /// <summary>About how much of those files is in [low, high), including deleted keys.</summary>
     long EstimateBytes(ColumnFamily family, byte[] low, byte[] high) => 0;
 
     /// <summary>Frees the space of a family's deleted keys in one pass. It blocks.</summary>

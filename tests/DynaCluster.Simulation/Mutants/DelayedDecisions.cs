@@ -17,7 +17,7 @@ internal sealed class DelayedDecisions(IPartitionChannel channel) : IPartitionCh
             && decision.TryId.Sum(static one => one) % OneIn == 0
             && SynchronizationContext.Current is SimulatedProcess process)
         {
-            await Task.Delay(2 * Limits.TransactionPatience, process.Time, token);
+            await Task.Delay(2 * Limits.TransactionPatience, process.Time, token); // virtual: participants give up
         }
 
         return await channel.SendAsync(request, token);
