@@ -93,6 +93,7 @@ public sealed class ClusterNode : IAsyncDisposable
             new FitnessMonitorParts(Identity, _clients, settings.Groups.ClockOffsetMax, Host.HandOverAsync, Fail)
             {
                 IsDiskNearlyFull = () => _disk.IsNearlyFull,
+                IsDiskCritical = () => _disk.IsCritical,
                 Heard = _heard.Note,
             },
             _catalog, settings.Time, _events);
@@ -342,6 +343,7 @@ public sealed class ClusterNode : IAsyncDisposable
         Definition = _definition,
         Catalog = _catalog,
         MayLead = () => _fitness is not { MayLead: false }, // null only while composing
+        PausesFollower = group => _fitness?.Disks.PausedGroups.Contains(group) == true,
         LacksRoom = (members, isNearlyFull) => _fitness is { Disks: var disks }
             ? disks.IsLackedBy(members, isNearlyFull)
             : isNearlyFull,

@@ -70,6 +70,7 @@ public sealed class DiskNode : IAsyncDisposable
         var raft = new RaftNode(log, Links, settings.Time, Snapshots)
         {
             MayLead = parts.MayLead,
+            PausesFollower = parts.PausesFollower,
             Events = logging.CreateLogger("DynaCluster.Consensus"),
         };
         _supply = new ReplicaSupply(cluster, Links.Directory, log, replicas, settings.Time) { Tls = settings.Tls };
@@ -96,6 +97,9 @@ public sealed class DiskNode : IAsyncDisposable
 
     /// <summary>Less is free on the disk than its reserve.</summary>
     public bool IsNearlyFull => _reserve.GrowingWritesRefused;
+
+    /// <summary>Half of the reserve is used up.</summary>
+    public bool IsCritical => IsNearlyFull && _reserve.FreeBytes < _reserve.ReserveBytes / 2;
 
     /// <summary>Free space is at most twice the reserve, so backups must stop taking more of it.</summary>
     public bool IsLow => IsNearlyFull || _reserve.FreeBytes <= 2 * _reserve.ReserveBytes;

@@ -24,6 +24,9 @@ public sealed record DiskNodeParts
     /// <inheritdoc cref="RaftNode.MayLead"/>
     public Func<bool> MayLead { get; init; } = static () => true;
 
+    /// <inheritdoc cref="RaftNode.PausesFollower"/>
+    public Func<uint, bool> PausesFollower { get; init; } = static _ => false;
+
     /// <summary>Whether a group with these voters has to refuse writes that grow, given whether this node's own disk is
     /// nearly full.</summary>
     public Func<Membership, bool, bool> LacksRoom { get; init; } = static (_, isNearlyFull) => isNearlyFull;

@@ -94,6 +94,13 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
 
     private void CompareDisks((ulong Node, bool? IsNearlyFull)[] others)
     {
+        bool wasPaused = Disks.PausedGroups.Count > 0;
+        Disks.ChoosePaused(parts.IsDiskCritical(), others);
+        if (Disks.PausedGroups.Count > 0 && !wasPaused)
+        {
+            events.ReplicasPaused();
+        }
+
         bool gaveWay = Disks.GivesWay;
         Disks.Hear(IsDiskNearlyFull, others);
         if (Disks.GivesWay && !gaveWay)
@@ -142,6 +149,9 @@ internal sealed record FitnessMonitorParts(
 {
     /// <summary>This node's own disk.</summary>
     public required Func<bool> IsDiskNearlyFull { get; init; }
+
+    /// <inheritdoc cref="DiskNode.IsCritical"/>
+    public Func<bool> IsDiskCritical { get; init; } = static () => false;
 
     /// <summary>Told of each node that answers.</summary>
     public Action<ulong> Heard { get; init; } = static _ => { };

@@ -17,12 +17,26 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
     private readonly Dictionary<ulong, long?> _roomAt = [];
     private volatile FrozenSet<ulong> _lacking = FrozenSet<ulong>.Empty;
     private volatile FrozenSet<ulong> _low = FrozenSet<ulong>.Empty;
+    private volatile FrozenSet<uint> _paused = FrozenSet<uint>.Empty;
     private volatile bool _givesWay;
     private long? _lackedAt;
 
     /// <summary>This node's disk is nearly full, or was a short while ago, and another one has room: that one should
     /// lead.</summary>
     public bool GivesWay => _givesWay;
+
+    /// <summary>The groups whose followers on this node store nothing, so that its disk does not fill up.</summary>
+    public FrozenSet<uint> PausedGroups => _paused;
+
+    /// <summary>Pauses each data group whose other replicas all respond and have space (hazard E30). A group in which
+    /// another replica is leaving continues, because that change of voters needs all that stay.</summary>
+    /// <param name="isCritical">Whether this node has used up half of its reserve.</param>
+    /// <inheritdoc cref="Hear" path="/param[@name='others']"/>
+    public void ChoosePaused(bool isCritical, IReadOnlyCollection<(ulong Node, bool? IsNearlyFull)> others)
+        => _paused = !isCritical ? FrozenSet<uint>.Empty : view.Current.Placements.Values
+            .Where(group => group.Group != 0 && group.Replicas.Count > 2 && group.Replicas.Any(one => one.Node == self)
+                && group.Replicas.All(one => one.Node == self || (!one.Leaving && others.Contains((one.Node, false)))))
+            .Select(static group => group.Group).ToFrozenSet();
 
     /// <param name="isNearlyFull">This node's own disk.</param>
     /// <param name="others">The other storage nodes with what they say of theirs; null: silent.</param>

@@ -47,6 +47,11 @@ internal sealed partial class HostedReplica
             return await BeginAsync(supply);
         }
 
+        if (replica.Log.IsPaused)
+        {
+            return Limits.TendingPause;
+        }
+
         if (!replica.Log.Members.Voters.Contains(Identity.Replica))
         {
             return await LearnAsync(supply, replica);

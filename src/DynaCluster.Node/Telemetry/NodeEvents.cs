@@ -140,6 +140,11 @@ internal static partial class NodeEvents
             + "and accepts none until it has space again. Free some disk space or enlarge the disk")]
     public static partial void DiskGivesWay(this ILogger log);
 
+    [LoggerMessage(EventName = "ReplicasPaused", Level = LogLevel.Error,
+        Message = "This node has used half of its disk reserve, and stores no more writes while the other replicas "
+            + "can. New writes have only two copies. Free some disk space, enlarge the disk, or replace the node")]
+    public static partial void ReplicasPaused(this ILogger log);
+
     [LoggerMessage(EventName = "DiskMayLead", Level = LogLevel.Information,
         Message = "This node's free disk space no longer prevents it from leading")]
     public static partial void DiskMayLead(this ILogger log);

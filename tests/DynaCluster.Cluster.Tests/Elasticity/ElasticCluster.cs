@@ -78,6 +78,9 @@ internal sealed class ElasticCluster : IAsyncDisposable
 
     public Task<ClusterStatusResponse> UntilSteadyAsync() => Operator.UntilSteadyAsync(_replicas);
 
+    public Task UntilCaughtUpAsync() => Operator.UntilAsync("all replicas have caught up", static status =>
+        status.Groups.All(static group => group.Replicas.DistinctBy(one => one.State?.AppliedIndex).Count() == 1));
+
     /// <summary>Waits until the nodes of each zone have the same number of replicas.</summary>
     public Task<ClusterStatusResponse> UntilBalancedAsync() => Operator.UntilAsync(
         "the replicas are spread evenly",

@@ -3,6 +3,8 @@ using Amazon.DynamoDBv2.Model;
 using DynaCluster.Cluster.Tests.Encryption;
 using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Cluster.Tests.Jobs;
+using DynaCluster.Processes;
+using DynaCluster.Protocol;
 
 namespace DynaCluster.Cluster.Tests.Elasticity;
 
@@ -40,16 +42,9 @@ public sealed class SplitTests
     {
         await using ElasticCluster cluster = await ElasticCluster.StartAsync(3);
         RoundTable table = await RoundTable.CreateAsync(cluster.Sdk);
-        ulong[] ids = await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.IdOfAsync));
-        ulong leader = (await cluster.Operator.UntilAsync("the leaders are spread", static status =>
-            status.Groups is [{ LeaderNode: > 0 } catalog, { LeaderNode: > 0 } data]
-            && catalog.LeaderNode != data.LeaderNode)).Groups[1].LeaderNode;
-        int stalled = Array.FindIndex(ids, id => (id == leader) == leads);
-
-        // A file takes the directory's name. Each postponed attempt uses up a group id.
-        string[] obstacles = [.. Enumerable.Range(2, 8)
-            .Select(child => Path.Combine(cluster.Nodes.Places[stalled].Data, "groups", $"{child}.1.incoming"))];
-        Array.ForEach(obstacles, static file => File.WriteAllText(file, ""));
+        int leader = await FindLeaderAsync(cluster);
+        int stalled = leads ? leader : (leader + 1) % 3;
+        string[] obstacles = BlockChildren(cluster, stalled);
         await table.WriteDuringAsync(cluster.Operator.SplitAsync(1));
         await Eventually.IsSoAsync(
             "the stall is logged", () => Task.FromResult(cluster.HasLogged(stalled, "SplitStalled")));
@@ -58,6 +53,33 @@ public sealed class SplitTests
         Assert.False(cluster.HasLogged(stalled, "GroupSplit"));
 
         Array.ForEach(obstacles, File.Delete);
+        await cluster.VerifyAsync();
+    }
+
+    [Fact(Explicit = true)]
+    [Trait("Suite", "elasticity")]
+    public async Task HazardE14_A_founder_that_missed_the_split_fetches_a_child_that_has_no_leader()
+    {
+        await using ElasticCluster cluster = await ElasticCluster.StartAsync(3);
+        await Clients.CreateTableAsync(cluster.Sdk, "bulk");
+        int leader = await FindLeaderAsync(cluster);
+        (int stalled, int missing) = (leader == 0 ? 1 : 0, leader == 2 ? 1 : 2);
+        (string[] lasting, string[] passing) = (BlockChildren(cluster, stalled), BlockChildren(cluster, missing));
+        ClusterTask split = new() { Kind = ClusterTaskKind.Split, Group = 1, Hash = ulong.MaxValue }; // no item moves
+        await cluster.Admin.BeginTaskAsync(new() { Task = split }, Token);
+        await cluster.Operator.UntilAsync("one node has the child", _ => cluster.HasLogged(leader, "GroupSplit"));
+
+        await cluster.Nodes.KillAsync(missing);
+        await RoundTable.FillAsync(cluster.Sdk, "bulk", mebibytes: 128); // more than the log keeps for a voter
+        cluster.Nodes.Start(missing);
+        await cluster.Operator.UntilAsync("it gets a snapshot", _ => cluster.HasLogged(missing, "StateReplaced"));
+        Array.ForEach(passing, File.Delete);
+        await cluster.Operator.UntilAsync("the child has a leader", static status =>
+            status.Groups is [_, _, { LeaderNode: > 0 }]);
+        Assert.False(cluster.HasLogged(missing, "GroupSplit"));
+
+        Array.ForEach(lasting, File.Delete);
+        await cluster.UntilCaughtUpAsync();
         await cluster.VerifyAsync();
     }
 
@@ -126,6 +148,23 @@ public sealed class SplitTests
         await cluster.VerifyAsync();
         Assert.True(await cluster.Nodes.TerminateAsync(0)); // a clean stop flushes the stores
         Assert.Empty(known.FindIn(cluster.First.Data));
+    }
+
+    /// <returns>The node that leads the data group once the leaders have stopped moving.</returns>
+    private static async Task<int> FindLeaderAsync(ElasticCluster cluster) => Array.IndexOf(
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.IdOfAsync)),
+        (await cluster.Operator.UntilAsync("the leaders are spread", static status =>
+            status.Groups is [{ LeaderNode: > 0 } catalog, { LeaderNode: > 0 } data]
+            && catalog.LeaderNode != data.LeaderNode)).Groups[1].LeaderNode);
+
+    /// <summary>Creates files with the names of the children's directories. Each postponed split uses up a group id.
+    /// </summary>
+    private static string[] BlockChildren(ElasticCluster cluster, int node)
+    {
+        string[] files = [.. Enumerable.Range(2, 8)
+            .Select(child => Path.Combine(cluster.Nodes.Places[node].Data, "groups", $"{child}.1.incoming"))];
+        Array.ForEach(files, static file => File.WriteAllText(file, ""));
+        return files;
     }
 
     private static TransactWriteItem Increment(int key) => new()

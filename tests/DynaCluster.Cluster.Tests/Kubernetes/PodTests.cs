@@ -52,7 +52,8 @@ public sealed class PodTests
                 node = Regex.Match(status, @"\b(\d+)\b.*dynacluster-5\.").Groups[1].Value;
                 return node.Length > 0 ? null : status;
             });
-            await pods.DynaAsync($"node remove {node} --force --wait --yes");
+            await pods.DynaAsync($"node drain {node}");
+            await pods.DynaAsync($"node remove {node} --yes");
             await pods.DeleteAsync(5);
             await pods.DeleteClaimAsync(5);
             Assert.Contains("All 5 nodes are up", await pods.DynaAsync("status"));

@@ -3,6 +3,7 @@ using System.Net;
 using Amazon.DynamoDBv2;
 using Amazon.DynamoDBv2.Model;
 using Amazon.Runtime;
+using DynaCluster.Cluster.Tests.Elasticity;
 using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Processes;
 
@@ -82,6 +83,31 @@ public sealed class FullDiskTests
             return !await trio.DoesLastLeadAsync();
         });
         Assert.True(await IsThereAsync(client, written - 1));
+    }
+
+    [Fact(Explicit = true)]
+    [Trait("Suite", "elasticity")]
+    public async Task HazardE30_A_follower_with_a_full_disk_pauses_and_catches_up_when_it_has_space()
+    {
+        await using RunFolder run = await RunFolder.CreateAsync();
+        LoopDisk disk = await TestDisk.MountAsync(run, mebibytes: 1024);
+        await using ElasticCluster cluster = await ElasticCluster.StartAsync(3, place => place.Index != 2 ? place
+            : place with { Data = Path.Combine(disk.Path, "data"), Options = ["--disk-reserve", "256MiB"] });
+        RoundTable table = await RoundTable.CreateAsync(cluster.Sdk);
+        string others = Path.Combine(disk.Path, "others");
+        await Shell.MustAsync($"fallocate -l {new DriveInfo(disk.Path).AvailableFreeSpace - (32 << 20)} {others}");
+        await cluster.Operator.UntilAsync("the replicas pause", _ => cluster.HasLogged(2, "ReplicasPaused"));
+
+        await cluster.Nodes.KillAsync(1); // the quorum needs the paused replica
+        await table.WriteRoundAsync();
+        await cluster.StartNodeAsync(1);
+        await table.WriteRoundAsync();
+        await RoundTable.CreateBulkAsync(cluster.Sdk, Table, mebibytes: 160); // more than the disk has left
+        Assert.True(cluster.Nodes.IsRunning(2));
+
+        File.Delete(others);
+        await cluster.UntilCaughtUpAsync();
+        await cluster.VerifyAsync();
     }
 
     [Fact(Explicit = true)]

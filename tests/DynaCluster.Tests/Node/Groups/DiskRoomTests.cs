@@ -93,6 +93,18 @@ public sealed class DiskRoomTests
         Assert.Equal((false, true), (isRefusedAtOnce, _room.IsLackedBy(s_three, isNearlyFull: true)));
     }
 
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(false, false, false)]
+    [InlineData(true, true, false)]
+    [InlineData(true, null, false)]
+    public void HazardE30_A_full_follower_pauses_only_while_the_others_respond_and_have_space(
+        bool isCritical, bool? isThirdFull, bool pauses)
+    {
+        _room.ChoosePaused(isCritical, [(2, false), (3, isThirdFull)]);
+        Assert.Equal(pauses, _room.PausedGroups.Contains(1));
+    }
+
     private void Hear(bool isFirstFull, bool? isSecondFull, bool? isThirdFull)
         => _room.Hear(isFirstFull, [(2, isSecondFull), (3, isThirdFull)]);
 }
