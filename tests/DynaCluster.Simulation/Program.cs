@@ -94,6 +94,7 @@ for (int at = 0; at < args.Length; at++)
         case "--mutant" when at + 1 < args.Length && RegionMutant.All.ContainsKey(args[at + 1]):
             regionMutant = RegionMutant.All[args[++at]];
             regions = Math.Max(regions, 2);
+            forms = args[at].StartsWith("split-", StringComparison.Ordinal) ? forms with { Elastic = new() } : forms;
             break;
         case "--mutant" when at + 1 < args.Length && Mutant.All.ContainsKey(args[at + 1]):
             mutant = args[++at];

@@ -48,6 +48,8 @@ public sealed class SimulatedDisk(SimulatedWorld world)
         return engine;
     }
 
+    public bool HasState(uint group) => _engines.Keys.Any(key => key.Group == group);
+
     /// <summary>A fetched state in a folder of its own, all of it durable.</summary>
     public void Store(uint group, string folder, MemoryEngine state) => _engines[(group, folder)] = state;
 

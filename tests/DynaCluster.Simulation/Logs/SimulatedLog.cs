@@ -81,7 +81,7 @@ public sealed partial class SimulatedLog : IReplicatedLog
 
     public ulong LeaderReplica => _leadership is not null ? _identity.Replica : _leader;
 
-    private GroupLog Log => _log ?? throw new InvalidOperationException("The group is not started.");
+    public GroupLog Log => _log ?? throw new InvalidOperationException("The group is not started.");
 
     private bool IsAlone => Log.Members.IsAlone(_identity.Replica);
 

@@ -10,7 +10,7 @@ public abstract class LogDouble(SimulatedLog log) : IReplicatedLog
 
     public virtual long CommitIndex => log.CommitIndex;
 
-    public Membership Members => log.Members;
+    public virtual Membership Members => log.Members;
 
     public ulong LeaderReplica => log.LeaderReplica;
 

@@ -54,6 +54,11 @@ public sealed class ClusterChannel(SimulatedCluster cluster, TimeProvider time, 
 
     private async ValueTask<IGroupAnswer> SendUntilAnsweredAsync(IGroupRequest request, CancellationToken token)
     {
+        if (cluster.Delays.DelayOf(request) is { Ticks: > 0 } delay)
+        {
+            await Task.Delay(delay, time, token); // virtual: the request is late
+        }
+
         cluster.Forms.Elastic?.Redirect(cluster, request);
         uint group = request.Group;
         for (TimeSpan pause = s_pause; ; pause = Longer(pause))

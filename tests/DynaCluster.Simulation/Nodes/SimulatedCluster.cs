@@ -87,6 +87,8 @@ public sealed class SimulatedCluster
 
     public RingHistory Ring { get; }
 
+    public SplitDelays Delays => field ??= new(World);
+
     /// <summary>All groups that any node has, with the catalog's. Parents come before their children.</summary>
     public IReadOnlyList<uint> Groups => [.. _founding.Keys];
 
@@ -169,6 +171,7 @@ public sealed class SimulatedCluster
         World.Trace.Add($"group {split.Parent} splits at index {split.Index}; group {split.Child} is new");
         _founding[split.Child] = new([.. split.Founders.Select(static founder => founder.Replica)]);
         Changes.NoteSplit(split);
+        World.Outside.Post(async _ => await Forms.Elastic!.AfterCut(this, split), null); // a group has split
         foreach (SplitFounder founder in split.Founders)
         {
             (SimulatedNode node, ReplicaIdentity child) =

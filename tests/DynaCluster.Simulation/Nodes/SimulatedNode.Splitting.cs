@@ -24,11 +24,29 @@ public sealed partial class SimulatedNode
         _replicas.Remove(group);
         _fetched.Remove(group);
         Start();
+        foreach (uint other in _cluster.DataGroups)
+        {
+            if (2 * _cluster.Nodes.Count(node => node.HasItemsOf(other)) <= _cluster.Forms.Nodes)
+            {
+                _cluster.Found($"node {Number} gave up group {group}, and only a minority has the items of {other}");
+            }
+        }
     }
+
+    /// <summary>Whether the disk has the group's state, or the parent from which the node will create it.</summary>
+    private bool HasItemsOf(uint group) => ReplicaIdOf(group) != 0
+        && (Disk.HasState(group) || _fetched.ContainsKey(group) || _cluster.Ring.Splits.Any(split =>
+            split.Child == group && split.Founders.Any(one => one.ParentReplica == ReplicaIdOf(split.Parent))));
 
     private Action WatchSplit(ReplicaIdentity parent, GroupSplit split, MemoryEngine engine, NodeLog log)
     {
         _cluster.NoteSplit(split);
+        if (LogOf(split.Parent)?.Log.FindMembersAt(split.Index) is { } members
+            && !members.Voters.SequenceEqual(split.Founders.Select(static one => one.ParentReplica).Order()))
+        {
+            _cluster.Found($"the founders of group {split.Child} are not the voters of its parent");
+        }
+
         List<string> before = RingHistory.RecordsOf(split.Parent, engine);
         return () =>
         {
@@ -45,6 +63,10 @@ public sealed partial class SimulatedNode
             }
 
             _cluster.Ring.CheckOwnership(split.Parent, engine);
+            if (_cluster.Forms.Elastic is { HasFaults: true } && _world.Random.Next(12) == 0)
+            {
+                _life?.Process.Post(_ => Restart(), null); // the split is applied, but not flushed
+            }
         };
     }
 
@@ -59,6 +81,12 @@ public sealed partial class SimulatedNode
 
         ElasticForms forms = _cluster.Forms.Elastic!; // a group splits
         int fault = forms.HasFaults ? _world.Random.Next(12) : int.MaxValue;
+        await forms.BeforeCreation(life);
+        if (fault is 3 or 4 or 5)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(_world.Random.Next(3000)), life.Process.Time); // a slow disk
+        }
+
         MemoryEngine copy = fault > 0 ? life.Engines[child.Parent.Group].Copy() : throw new IOException("Disk full");
         child.Initialize(copy, life.Process.Time);
         (uint group, string folder) = (child.Identity.Group, $"split-{++_folders}");
@@ -81,10 +109,15 @@ public sealed partial class SimulatedNode
         Task pause = Task.Delay(TimeSpan.FromMilliseconds(_world.Random.Next(1, 30)), life.Process.Time);
         if (dies)
         {
-            Kill();
-            Start();
+            Restart();
         }
 
         return pause;
+    }
+
+    private void Restart()
+    {
+        Kill();
+        Start();
     }
 }

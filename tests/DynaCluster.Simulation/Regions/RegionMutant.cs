@@ -1,6 +1,7 @@
 using DynaCluster.Protocol;
 using DynaCluster.Replication;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Nodes;
 
 namespace DynaCluster.Simulation.Regions;
 
@@ -17,14 +18,20 @@ public sealed record RegionMutant
             {
                 Road = static (road, random) => new ForgetfulRoad(road, random),
             },
-            ["purges-tombstones-at-once"] = new() { Groups = static groups => new HastyPurge(groups) },
+            ["purges-tombstones-at-once"] = new() { Groups = static (groups, _) => new HastyPurge(groups) },
+            ["split-purges-without-child"] = WithLateChildren(areOmitted: true),
         };
 
     /// <summary>The way to another region.</summary>
     internal Func<IRegionChannel, Random, IRegionChannel> Road { get; init; } = static (road, _) => road;
 
     /// <summary>The way of a replicator to the groups of its region.</summary>
-    internal Func<IPartitionChannel, IPartitionChannel> Groups { get; init; } = static groups => groups;
+    internal Func<IPartitionChannel, SimulatedCluster, IPartitionChannel> Groups { get; init; } =
+        static (groups, _) => groups;
+
+    /// <inheritdoc cref="LateChildren"/>
+    public static RegionMutant WithLateChildren(bool areOmitted)
+        => new() { Groups = (groups, cluster) => new LateChildren(groups, cluster, areOmitted) };
 
     /// <summary>Says of some deliveries that they were taken, and does not make them.</summary>
     private sealed class ForgetfulRoad(IRegionChannel road, Random random) : IRegionChannel

@@ -61,7 +61,7 @@ public sealed class SimulatedRegions
         {
             Node = (ulong)life.Node + 1,
             Catalog = host.Catalog,
-            Partitions = Mutant.Groups(channel),
+            Partitions = Mutant.Groups(channel, cluster),
             Client = new PartitionClient(
                 channel, () => host.Catalog.Current.Map, life.Process.Time, new Random(World.Random.Next()))
             {

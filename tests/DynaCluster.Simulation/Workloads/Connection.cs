@@ -18,14 +18,15 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(2);
 
-    private readonly TimeSpan _patience =
-        TimeSpan.FromMilliseconds(world.Random.Next(2) == 0 ? world.Random.Next(80, 400) : 12_000);
-
     /// <summary>It is renewed only when a group reports a split.</summary>
     private PartitionMap _map = cluster.Ring.Map;
 
+    /// <summary>How long the client waits for a response.</summary>
+    public TimeSpan Patience { get; init; } =
+        TimeSpan.FromMilliseconds(world.Random.Next(2) == 0 ? world.Random.Next(80, 400) : 12_000);
+
     private ClusterChannel Channel
-        => field ??= new(cluster, world.Time, site) { Patience = _patience, Learn = _ => _map = cluster.Ring.Map };
+        => field ??= new(cluster, world.Time, site) { Patience = Patience, Learn = _ => _map = cluster.Ring.Map };
 
     /// <summary>As long as a client thinks before its next request.</summary>
     public Task PauseAsync() => PauseAsync(cluster.Pace);

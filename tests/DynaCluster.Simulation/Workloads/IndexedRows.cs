@@ -17,12 +17,14 @@ public sealed class IndexedRows(SimulatedWorld world, SimulatedCluster cluster, 
     private const string Name = "indexed";
     private const string SecondIndex = "second";
     private const int KeyCount = 12;
-    private const int ValueCount = 4;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan s_catchUp = TimeSpan.FromSeconds(30);
 
     private readonly DerivedState _checker = new(cluster);
+
+    /// <summary>A split happens rarely, and a row that returns to a value would repair a stale entry of it.</summary>
+    private int ValueCount => cluster.Forms.Elastic is null ? 4 : 100;
 
     /// <summary>Writes; the first client waits for the table.</summary>
     public async Task WorkAsync(Connection connection, int operations)

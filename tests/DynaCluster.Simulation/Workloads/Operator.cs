@@ -40,7 +40,7 @@ public sealed class Operator(SimulatedCluster cluster)
         cluster.MoveCount++;
     }
 
-    private async Task<ReplicaIdentity> AddReplicaAsync(uint group, SimulatedNode node)
+    internal async Task<ReplicaIdentity> AddReplicaAsync(uint group, SimulatedNode node)
     {
         GroupSnapshot snapshot = await SnapshotAsync(group);
         node.Kill();
@@ -166,22 +166,26 @@ public sealed class Operator(SimulatedCluster cluster)
     /// applied the newest membership, no other change is: then it goes first.</summary>
     private async Task ReplaceAsync(ReplicaIdentity old, ReplicaIdentity fresh)
     {
-        bool isAdded = _world.Random.Next(2) == 0
-            && await ChangeAsync(old.Group, log => log.AddVoterAsync(fresh.Replica, CancellationToken.None), TriesMax);
-        await ChangeAsync(old.Group, log =>
-        {
-            if (log.LeaderReplica == old.Replica)
-            {
-                log.Depose(); // a leader does not remove itself
-            }
-
-            return log.RemoveVoterAsync(old.Replica, CancellationToken.None);
-        });
+        bool isAdded = _world.Random.Next(2) == 0 && await AddVoterAsync(fresh, TriesMax);
+        await RemoveVoterAsync(old);
         if (!isAdded)
         {
-            await ChangeAsync(old.Group, log => log.AddVoterAsync(fresh.Replica, CancellationToken.None));
+            await AddVoterAsync(fresh);
         }
     }
+
+    internal Task<bool> AddVoterAsync(ReplicaIdentity fresh, int triesMax = int.MaxValue)
+        => ChangeAsync(fresh.Group, log => log.AddVoterAsync(fresh.Replica, CancellationToken.None), triesMax);
+
+    internal Task RemoveVoterAsync(ReplicaIdentity old) => ChangeAsync(old.Group, log =>
+    {
+        if (log.LeaderReplica == old.Replica)
+        {
+            log.Depose(); // a leader does not remove itself
+        }
+
+        return log.RemoveVoterAsync(old.Replica, CancellationToken.None);
+    });
 
     private async Task<GroupSnapshot> SnapshotAsync(uint group)
     {

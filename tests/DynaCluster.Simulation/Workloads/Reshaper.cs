@@ -14,6 +14,7 @@ public sealed class Reshaper(SimulatedCluster cluster, Operator keeper, Connecti
 {
     private const int SplitsMax = 4;
     private const int MoveRounds = 3;
+    private static readonly TimeSpan s_delayWindow = TimeSpan.FromMilliseconds(600);
     private readonly ClusterChannel _channel = new(cluster, cluster.World.Time, site: 0);
     private bool _ending;
 
@@ -81,7 +82,7 @@ public sealed class Reshaper(SimulatedCluster cluster, Operator keeper, Connecti
 
     private async Task SplitAsync()
     {
-        int pace = (cluster.Nodes.Count == 1 ? 300 : 2000) * Random.Next(1, 5);
+        int pace = (cluster.Nodes.Count == 1 ? 100 : 500) << Random.Next(5);
         while (!_ending)
         {
             await PauseAsync(pace);
@@ -108,7 +109,10 @@ public sealed class Reshaper(SimulatedCluster cluster, Operator keeper, Connecti
                     founder.Replica = cluster.NewReplica(child, (int)founder.Node).Replica;
                 }
 
+                cluster.Delays.Begin(s_delayWindow);
+                await PauseAsync((int)s_delayWindow.TotalMilliseconds);
                 await _channel.AskAsync(new SplitRequest { Split = split }, default);
+                cluster.Delays.Begin(s_delayWindow);
             }
         }
     }
@@ -133,7 +137,7 @@ public sealed class Reshaper(SimulatedCluster cluster, Operator keeper, Connecti
             await PauseAsync(8000);
             SimulatedNode node = cluster.Nodes[Random.Next(cluster.Nodes.Count)];
             bool drains = Random.Next(3) == 0;
-            while (cluster.Lost is null && node.DataGroups is [_, ..] groups)
+            while (cluster is { Lost: null, IsMoving: false } && node.DataGroups is [_, ..] groups)
             {
                 cluster.IsMoving = true;
                 await keeper.MoveAsync(groups[Random.Next(groups.Count)], node);

@@ -74,4 +74,8 @@ public sealed class RecordingState : ReplicatedState
             Flush();
         }
     }
+
+    public long Bytes { get; init; }
+
+    public override long MeasureBytes() => Bytes;
 }

@@ -98,6 +98,26 @@ public sealed class GroupLogTruncationTests
         Assert.Equal((0, 0), (bed.Log.Start.Index, bed.State.FlushRequests));
     }
 
+    [Theory(Explicit = true)]
+    [Trait("Suite", "elasticity")]
+    [InlineData(1, false)]
+    [InlineData(16, true)]
+    public async Task HazardE32_A_larger_group_keeps_more_of_its_log_for_a_copy(long gibibytes, bool isKept)
+    {
+        await using GroupLogBed bed = await GroupLogBed.OpenAsync(state: new() { Bytes = gibibytes << 30 });
+        long term = await bed.LeadAsync();
+        using IDisposable? hold = bed.Log.TryHold(1);
+        for (long held = 0, last = 0; held <= 1.05 * Limits.GroupLogHeldBytesMax; held += 8 * BigBytes)
+        {
+            bed.State.Flush();
+            last = await bed.AppendAsync(term, 8, BigBytes, last);
+            await bed.AppliedAsync(last);
+        }
+
+        await bed.Log.DisposeAsync();
+        Assert.Equal(isKept, bed.Log.Start.Index == 0);
+    }
+
     [Fact]
     public async Task Below_the_bound_nobody_asks_for_a_flush()
     {

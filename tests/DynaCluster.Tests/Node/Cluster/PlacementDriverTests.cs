@@ -1,6 +1,8 @@
+using DynaCluster.Model;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Worlds;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Node.Cluster;
@@ -84,6 +86,22 @@ public sealed class PlacementDriverTests : IAsyncLifetime
         };
     }
 
+    [Theory]
+    [InlineData(10, 100)]
+    [InlineData(100, 10)]
+    public void HazardE33_A_larger_cluster_is_asked_less_often(int nodes, int expected)
+    {
+        Member.Show(Catalogs.Of(1, [.. Enumerable.Range(1, nodes).Select(static id => Catalogs.Node((ulong)id))]));
+        (SimulatedWorld world, int rounds) = (new(1), 0);
+        world.Run(async () =>
+        {
+            await using PlacementDriver driver = NewDriver(() => ++rounds < 0, world.Time);
+            driver.Start();
+            await Task.Delay(99.5 * Limits.PlacementPause, world.Time); // virtual: the rounds are counted
+        });
+        Assert.Equal(expected, rounds);
+    }
+
     private async Task AssertNotAskedAsync(ulong[] leaders, ulong[] followers)
     {
         ShowLeaving(leaders, followers);
@@ -137,17 +155,19 @@ public sealed class PlacementDriverTests : IAsyncLifetime
 
     private async Task DriveAsync(Func<bool> isLed, Task until)
     {
-        await using PlacementDriver driver = new(
-            new PlacementParts(
-                new NodeIdentity(ServedMember.Cluster, 1, Guid.Empty, 1), _clients, isLed,
-                static fault => Assert.Fail(fault.ToString()))
-            {
-                Settings = new(),
-                OwnStatus = () => Member.Status,
-                To = static _ => null,
-            },
-            Member.View, Member.Groups, TimeProvider.System, NullLogger.Instance);
+        await using PlacementDriver driver = NewDriver(isLed, TimeProvider.System);
         driver.Start();
         await until.WaitAsync(_late.Token);
     }
+
+    private PlacementDriver NewDriver(Func<bool> isLed, TimeProvider time) => new(
+        new PlacementParts(
+            new NodeIdentity(ServedMember.Cluster, 1, Guid.Empty, 1), _clients, isLed,
+            static fault => Assert.Fail(fault.ToString()))
+        {
+            Settings = new(),
+            OwnStatus = () => Member.Status,
+            To = static _ => null,
+        },
+        Member.View, Member.Groups, time, NullLogger.Instance);
 }

@@ -8,7 +8,7 @@ using Google.Protobuf;
 
 namespace DynaCluster.Tests.Node.Splitting;
 
-/// <summary>One simulated node without faults, with two groups and a table.</summary>
+/// <summary>A simulated cluster without faults, with two groups and a table.</summary>
 internal sealed class SplitBed(SimulatedCluster cluster)
 {
     /// <summary>Where group 1 splits.</summary>
@@ -31,17 +31,24 @@ internal sealed class SplitBed(SimulatedCluster cluster)
 
     public static RowKey OtherMoved => KeyIn(3);
 
-    public static void Run(Func<SplitBed, Task> test)
+    public static void Run(Func<SplitBed, Task> test) => Run(nodes: 1, new ElasticForms(), test);
+
+    public static void Run(int nodes, ElasticForms elastic, Func<SplitBed, Task> test)
     {
         SimulatedWorld world = new(1);
         RunReport report = new() { Seed = 1 };
-        NodeForms forms =
-            NodeForms.Real with { DataGroups = 2, Elastic = new() { HasFaults = false }, Streams = new() };
+        NodeForms forms = NodeForms.Of(nodes) with
+        {
+            DataGroups = 2,
+            LosesDisks = false,
+            Elastic = elastic with { HasFaults = false },
+            Streams = new(),
+        };
         SplitBed bed = new(new SimulatedCluster(world, forms, report.Find));
         world.Run(async () =>
         {
             bed.Cluster.Start();
-            CatalogResponse created = await bed.AskAsync(RowTable.CreateIndexed("rows"));
+            CatalogResponse created = await bed.ChangeCatalogAsync(RowTable.CreateIndexed("rows"));
             bed.Table = new RowTable(created.Table, bed.Cluster.Ring.Map);
             await test(bed);
         });
@@ -57,8 +64,15 @@ internal sealed class SplitBed(SimulatedCluster cluster)
     {
         (ulong low, ulong high) = Table.Map.Find(group)!.Value;
         GroupSplit planned = new() { Parent = group, RangeEpoch = 1, LowHash = low, HighHash = high, Hash = low + Cut };
-        planned.Founders.Add(new SplitFounder { ParentReplica = cluster.Nodes[0].ReplicaOf(group).Replica });
-        return (await AskAsync(new CatalogRequest { Topology = new() { IssueSplit = planned } })).Split;
+        planned.Founders.Add(cluster.Nodes.Take(cluster.Forms.Nodes).Select(node =>
+            new SplitFounder { Node = (ulong)node.Number, ParentReplica = node.ReplicaIdOf(group) }));
+        GroupSplit issued = (await ChangeCatalogAsync(new() { Topology = new() { IssueSplit = planned } })).Split;
+        foreach (SplitFounder founder in issued.Founders)
+        {
+            founder.Replica = cluster.NewReplica(issued.Child, (int)founder.Node).Replica;
+        }
+
+        return issued;
     }
 
     public async Task<GroupSplit> SplitAsync(uint group = 1)
@@ -75,6 +89,20 @@ internal sealed class SplitBed(SimulatedCluster cluster)
         request.Actions.Add(keys.Select(key => Table.Update(key, 1)));
         return (await Client.Transactions(channel => new HookedChannel(channel, before))
             .WriteAsync(request, [.. keys.Select(key => RowTable.HashOf(key.Partition))], default)).Value.Verdict;
+    }
+
+    /// <summary>Asks random nodes until it meets the catalog's leader.</summary>
+    private async Task<CatalogResponse> ChangeCatalogAsync(CatalogRequest request)
+    {
+        while (true)
+        {
+            if (await AskAsync(request.Clone()) is { ErrorType: "" } response)
+            {
+                return response;
+            }
+
+            await Client.PauseShortlyAsync();
+        }
     }
 
     private static RowKey KeyIn(ulong quarter) => new(

@@ -2,8 +2,10 @@ using DynaCluster.Archive.Journals;
 using DynaCluster.Model.Log;
 using DynaCluster.Node.Splitting;
 using DynaCluster.Protocol;
+using DynaCluster.Routing;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
+using DynaCluster.Simulation.Workloads;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
@@ -51,6 +53,35 @@ public sealed class SplitTests
     });
 
     [Fact]
+    public void HazardE05_A_slow_leader_does_not_read_what_its_child_has_overwritten()
+    {
+        TaskCompletionSource released = new();
+        ElasticForms slow = new() { BeforeCreation = life => life.Host!.Leads(1) ? released.Task : Task.CompletedTask };
+        SplitBed.Run(nodes: 3, slow, async bed =>
+        {
+            SimulatedCluster cluster = bed.Cluster;
+            await bed.Client.WriteAsync(bed.Table.Update(SplitBed.Moved, 1));
+            Task splitting = bed.SplitAsync();
+            while (cluster.Ring.Splits.Count == 0)
+            {
+                await bed.Client.PauseShortlyAsync();
+            }
+
+            WriteRequest toChild = bed.Table.Update(SplitBed.Moved, 2);
+            (toChild.Target.Group, toChild.Target.RangeEpoch) = cluster.Ring.Map.OwnerOf(SplitBed.Cut);
+            Assert.Null((await bed.AskAsync(toChild)).Error);
+            GetRequest get = new(bed.Table.Get(SplitBed.Moved)) { Target = { RangeEpoch = 1 } };
+            Task<GetResponse> reading =
+                cluster.Serving.Single(life => life.Host!.Leads(1)).CallAsync(node => node.AskAsync(get, default));
+            await Task.Delay(TimeSpan.FromMilliseconds(100), cluster.World.Time); // virtual: the read could finish
+            Assert.False(reading.IsCompleted);
+            released.SetResult();
+            Assert.NotEmpty((await reading).Error.Splits);
+            await splitting;
+        });
+    }
+
+    [Fact]
     public void HazardE09_A_split_for_other_voters_is_declined() => SplitBed.Run(async bed =>
     {
         GroupSplit split = await bed.PlanAsync();
@@ -96,6 +127,22 @@ public sealed class SplitTests
     [Fact]
     public void HazardE20_Every_kind_of_record_has_a_split_rule()
         => Assert.All(Enum.GetValues<RecordKind>(), kind => Assert.True(Enum.IsDefined(kind.OnSplit())));
+
+    [Fact]
+    public void HazardE23_A_split_deletes_ranges_only_for_tables_that_have_keys() => SplitBed.Run(async bed =>
+    {
+        await bed.Client.WriteAsync(bed.Table.Update(SplitBed.Moved, 1));
+        await Task.WhenAll(Enumerable.Range(0, 20).Select(table => bed.AskAsync(RowTable.Create($"empty-{table}"))));
+        GroupSplit split = await bed.SplitAsync();
+        List<LogEntry> entries = await bed.Cluster.Nodes[0].LogOf(1)!.Log.ReadAsync(split.Index, 1);
+        int ranges = 0;
+        for (EntryReader reader = new(entries[0].Payload.Span); reader.MoveNext();)
+        {
+            ranges += reader.Mutation == MutationKind.DeleteRange ? 1 : 0;
+        }
+
+        Assert.InRange(ranges, 1, 4); // the items, the item collections, an LSI and a GSI
+    });
 
     [Fact]
     public void HazardE34_Of_two_planned_splits_only_one_happens() => SplitBed.Run(async bed =>

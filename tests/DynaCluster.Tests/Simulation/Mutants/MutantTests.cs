@@ -131,11 +131,15 @@ public sealed class MutantTests
     [Trait("Suite", "elasticity")]
     [InlineData("split-checks-range-first")]
     [InlineData("split-scans-with-newest-epoch")]
+    [InlineData("split-evaluates-after-cut")]
+    [InlineData("split-retires-unknown")]
+    [InlineData("split-cuts-under-other-voters")]
     [InlineData("split-deletes-first")]
     [InlineData("split-ships-early")]
     [InlineData("split-asks-wrong-half")]
+    [InlineData("split-moves-parent-early")]
     [InlineData("split-reroutes-by-first-key")]
-    public void HazardE01_E03_E10_E16_E36_E42_mutant_of_splits_is_found(string name)
+    public void HazardE01_E03_E04_E07_E09_E10_E16_E36_E41_E42_mutant_of_splits_is_found(string name)
         => AssertFound(NodeForms.Three with { Elastic = new() }, Mutant.All[name]);
 
     /// <param name="control">The same without the fault; null: the forms as they are.</param>

@@ -43,6 +43,18 @@ public sealed class RegionsRunTests
             seed => RegionsRun.Run(seed, forms, Operations).Findings.Count > 0);
     }
 
+    [Fact(Explicit = true)]
+    [Trait("Suite", "elasticity")]
+    public void HazardE19_mutant_whose_purge_horizon_omits_a_child_is_found()
+    {
+        RegionForms forms = new(2, NodeForms.Real with { Elastic = new() });
+        RunReport Run(int seed, bool isFaulty)
+            => RegionsRun.Run(seed, forms with { Mutant = RegionMutant.WithLateChildren(isFaulty) }, Operations);
+        int found = Enumerable.Range(1, MutantSeedsMax).FirstOrDefault(seed => Run(seed, true).Findings.Count > 0);
+        Assert.InRange(found, 1, MutantSeedsMax);
+        Assert.Empty(Run(found, isFaulty: false).Findings);
+    }
+
     private static IEnumerable<string> Findings(RegionForms forms, int seedCount)
         => Enumerable.Range(1, seedCount)
             .Select(seed => RegionsRun.Run(seed, forms, Operations))
