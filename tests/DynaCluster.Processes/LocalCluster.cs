@@ -68,8 +68,9 @@ public sealed class LocalCluster(IReadOnlyList<NodeSetup> places, RunFolder fold
         [
             "--data", place.Data, "--port", Text(place.Port), "--node-port", Text(place.NodePort),
             "--admin-port", Text(place.AdminPort), "--grpc-port", Text(place.GrpcPort), "--zone", place.Zone,
-            "--disk-reserve", "0", .. place.Options, .. more,
+            .. place.Options, .. more,
         ];
+        options.AddRange(options.Contains("--disk-reserve") ? [] : ["--disk-reserve", "0"]);
         string[] groups = Groups is { } count ? ["--groups", Text(count)] : [];
         options.AddRange(node > 0 ? ["--join", places[0].NodeAddress] : groups);
         if (!IPAddress.IsLoopback(IPAddress.Parse(place.Host)))

@@ -92,9 +92,9 @@ for (int at = 0; at < args.Length; at++)
             forms = NodeForms.ThreeWithSlowWriters;
             break;
         case "--mutant" when at + 1 < args.Length && RegionMutant.All.ContainsKey(args[at + 1]):
-            regionMutant = RegionMutant.All[args[++at]];
+            regionMutant = RegionMutant.All[mutant = args[++at]];
             regions = Math.Max(regions, 2);
-            forms = args[at].StartsWith("split-", StringComparison.Ordinal) ? forms with { Elastic = new() } : forms;
+            forms = mutant.StartsWith("split-", StringComparison.Ordinal) ? forms with { Elastic = new() } : forms;
             break;
         case "--mutant" when at + 1 < args.Length && Mutant.All.ContainsKey(args[at + 1]):
             mutant = args[++at];
@@ -121,7 +121,7 @@ if (forms.Backups is not null && (regions > 1 || again))
 RunSummary summary = new(TimeProvider.System);
 foreach ((int seed, NodeForms right) in runs)
 {
-    NodeForms form = mutant.Length > 0 ? Mutant.All[mutant](right) : right;
+    NodeForms form = Mutant.All.GetValueOrDefault(mutant)?.Invoke(right) ?? right;
     Action<string>? listener = verbose ? Console.WriteLine : null;
     RunReport report = regions > 1
         ? RegionsRun.Run(seed, new RegionForms(regions, right) { Mutant = regionMutant }, operations, listener)

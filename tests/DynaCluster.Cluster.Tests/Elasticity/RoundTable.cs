@@ -58,11 +58,6 @@ internal sealed class RoundTable(AmazonDynamoDBClient client)
     public static async Task CreateBulkAsync(AmazonDynamoDBClient client, string table, int mebibytes)
     {
         await Clients.CreateTableAsync(client, table);
-        await FillAsync(client, table, mebibytes);
-    }
-
-    public static async Task FillAsync(AmazonDynamoDBClient client, string table, int mebibytes)
-    {
         foreach (int[] keys in Enumerable.Range(0, 16 * mebibytes).Chunk(4))
         {
             await Task.WhenAll(keys.Select(key => client.PutItemAsync(

@@ -61,24 +61,24 @@ public sealed class SplitTests
     public async Task HazardE14_A_founder_that_missed_the_split_fetches_a_child_that_has_no_leader()
     {
         await using ElasticCluster cluster = await ElasticCluster.StartAsync(3);
-        await Clients.CreateTableAsync(cluster.Sdk, "bulk");
-        int leader = await FindLeaderAsync(cluster);
-        (int stalled, int missing) = (leader == 0 ? 1 : 0, leader == 2 ? 1 : 2);
-        (string[] lasting, string[] passing) = (BlockChildren(cluster, stalled), BlockChildren(cluster, missing));
+        await cluster.Nodes.KillAsync(0); // otherwise it keeps its whole log for the nodes that have just joined
+        await cluster.StartNodeAsync(0);
+        (int missing, int stopped) = await FindLeaderAsync(cluster) == 2 ? (1, 2) : (2, 1);
+        string[] obstacles = BlockChildren(cluster, missing);
         ClusterTask split = new() { Kind = ClusterTaskKind.Split, Group = 1, Hash = ulong.MaxValue }; // no item moves
-        await cluster.Admin.BeginTaskAsync(new() { Task = split }, Token);
-        await cluster.Operator.UntilAsync("one node has the child", _ => cluster.HasLogged(leader, "GroupSplit"));
-
+        await cluster.Operator.CompleteAsync(await cluster.Admin.BeginTaskAsync(new() { Task = split }, Token));
         await cluster.Nodes.KillAsync(missing);
-        await RoundTable.FillAsync(cluster.Sdk, "bulk", mebibytes: 128); // more than the log keeps for a voter
+        await RoundTable.CreateBulkAsync(cluster.Sdk, "bulk", mebibytes: 128); // more than the log keeps for a voter
+
+        await cluster.Nodes.KillAsync(stopped);
         cluster.Nodes.Start(missing);
         await cluster.Operator.UntilAsync("it gets a snapshot", _ => cluster.HasLogged(missing, "StateReplaced"));
-        Array.ForEach(passing, File.Delete);
+        Array.ForEach(obstacles, File.Delete);
         await cluster.Operator.UntilAsync("the child has a leader", static status =>
             status.Groups is [_, _, { LeaderNode: > 0 }]);
         Assert.False(cluster.HasLogged(missing, "GroupSplit"));
 
-        Array.ForEach(lasting, File.Delete);
+        await cluster.StartNodeAsync(stopped);
         await cluster.UntilCaughtUpAsync();
         await cluster.VerifyAsync();
     }

@@ -1,3 +1,4 @@
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Nodes;
@@ -9,8 +10,8 @@ namespace DynaCluster.Simulation.Regions;
 internal sealed class LateChildren(IPartitionChannel groups, SimulatedCluster cluster, bool areOmitted)
     : IPartitionChannel
 {
-    private const int PeriodSeconds = 30;
-    private const int OpenSeconds = 3;
+    private const int PeriodSeconds = 120;
+    private const int ClosedSeconds = 100;
 
     public async ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
     {
@@ -21,9 +22,14 @@ internal sealed class LateChildren(IPartitionChannel groups, SimulatedCluster cl
             status.States.ToList().ForEach(static state => state.Floor = ulong.MaxValue - 1);
         }
 
-        bool isClosed = cluster.World.Now / TimeSpan.TicksPerSecond % PeriodSeconds >= OpenSeconds;
-        return isChild && isClosed && request is ReplicationRequest { Shipment: not null }
+        bool isClosed = cluster.World.Now / TimeSpan.TicksPerSecond % PeriodSeconds < ClosedSeconds;
+        return isChild && isClosed && answer is ReplicationResponse { Shipment.Changes.Count: > 0 }
+            && cluster.Serving.Any(static life => IsReplicated(life.Host!.Catalog.Current))
             ? request.Refused(new RequestError { Fate = RequestFate.Unknown })
             : answer;
     }
+
+    /// <summary>The first copy is not delayed, because the workload waits for it.</summary>
+    private static bool IsReplicated(CatalogSnapshot catalog) => catalog.Find(RegionalRows.Name)?.Definition.Global
+        ?.Replicas.All(static replica => replica.Status == TableReplicaStatus.Active) == true;
 }

@@ -12,7 +12,8 @@ namespace DynaCluster.Simulation.Regions;
 /// </summary>
 public sealed class RegionalRows(SimulatedRegions regions, RunReport report)
 {
-    private const string Name = "regional";
+    public const string Name = "regional";
+
     private const int KeyCount = 10;
 
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(20);
