@@ -27,9 +27,6 @@ public interface IReplicatedLog : IAsyncDisposable
     /// <summary>The leader's log no longer begins early enough for this replica: only a snapshot helps it.</summary>
     bool NeedsSnapshot => false;
 
-    /// <summary>The replica still votes, but takes no entries and no snapshot (hazard E30).</summary>
-    bool IsPaused => false;
-
     /// <summary>Recovers, applies what is known to be committed, and takes part. With one voter the term is incremented
     /// durably first, so that (index, term) never names two entries.</summary>
     Task StartAsync(CancellationToken token);

@@ -19,7 +19,7 @@ public sealed partial class RaftGroup
 
     private async ValueTask TakeEntriesAsync(InboundFrame frame)
     {
-        if (!IsPaused && EntriesRequest.Decode(frame.Body) is { } request)
+        if (EntriesRequest.Decode(frame.Body) is { } request)
         {
             ulong leader = frame.Route.Sender;
             EntriesAnswer answer = await _follower!.TakeAsync(leader, request); // there before frames are

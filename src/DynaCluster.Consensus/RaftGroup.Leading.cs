@@ -41,6 +41,7 @@ public sealed partial class RaftGroup
             Time = _node.Time,
             Events = _node.Events,
             MayLead = () => _node.MayLead() && !Log.IsStalled,
+            PausesFollower = _node.PausesFollower,
             Folder = EngineFolder,
         };
         return _engine = await EngineRun.StartAsync(parts, token);

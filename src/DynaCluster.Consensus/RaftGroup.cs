@@ -56,8 +56,6 @@ public sealed partial class RaftGroup : IReplicatedLog
 
     public bool NeedsSnapshot { get; private set; }
 
-    public bool IsPaused => _node.PausesFollower(Group) && Members.Voters.Count > 2;
-
     /// <summary>Engines that were replaced because they did not do their work; 0 on a healthy node.</summary>
     public long RestartCount { get; private set; }
 

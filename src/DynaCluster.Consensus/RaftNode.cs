@@ -15,9 +15,8 @@ public sealed record RaftNode(NodeLog Log, PeerLinks Links, TimeProvider Time, S
     /// <summary>False: this node leaves leading to the others as long as one of them does.</summary>
     public Func<bool> MayLead { get; init; } = static () => true;
 
-    /// <summary>Whether this node's follower of a group should store nothing now, and leave the quorum to the others.
-    /// </summary>
-    public Func<uint, bool> PausesFollower { get; init; } = static _ => false;
+    /// <summary>Whether a leader should withhold entries from a replica while the other voters commit them.</summary>
+    public Func<ulong, bool> PausesFollower { get; init; } = static _ => false;
 
     public ILogger Events { get; init; } = NullLogger.Instance;
 }

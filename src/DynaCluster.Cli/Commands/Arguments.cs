@@ -56,7 +56,7 @@ internal static class Arguments
         Description = description,
         HelpName = "HASH",
         CustomParser = static result => Read<ulong>(
-            result, TryParseHash, "is not a valid hash. Specify a hexadecimal number from 1 to ffffffffffffffff"),
+            result, TryParseHash, "is not a valid hash. Specify 16 hexadecimal digits, such as 8000000000000000"),
     };
 
     public static Option<string?> Text(string name, string form, string description)
@@ -139,9 +139,13 @@ internal static class Arguments
     private static bool TryParseId(string text, out uint id)
         => uint.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out id);
 
-    private static bool TryParseHash(string text, out ulong hash) => ulong.TryParse(
-        text.AsSpan(text.StartsWith("0x", StringComparison.OrdinalIgnoreCase) ? 2 : 0),
-        NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out hash) && hash != 0;
+    /// <summary>All digits are required, because a missing one would misplace a split for good.</summary>
+    private static bool TryParseHash(string text, out ulong hash)
+    {
+        ReadOnlySpan<char> digits = text.AsSpan(text.StartsWith("0x", StringComparison.OrdinalIgnoreCase) ? 2 : 0);
+        return ulong.TryParse(digits, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out hash)
+            && hash != 0 && digits.Length == 16;
+    }
 
     private static bool TryParseNumber(string text, out int number)
     {

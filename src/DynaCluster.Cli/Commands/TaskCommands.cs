@@ -77,7 +77,7 @@ internal sealed class TaskCommands(CliContext context)
     {
         Argument<uint> group = Arguments.OfGroup("Number of the partition group, as shown by `dyna status`.");
         Option<ulong?> at = Arguments.Hash(
-            "--at", "The first hash of the new group, as a hexadecimal number of up to 16 digits. `dyna status --json` "
+            "--at", "The first hash of the new group, as a hexadecimal number of 16 digits. `dyna status --json` "
             + "shows the ranges. Default: the middle of the group's bytes.");
         Command split = new(
             "split",

@@ -38,7 +38,7 @@ internal sealed record GroupVerdict(
         {
             return new GroupVerdict(
                 group, GroupOutcome.Unknown, 0, response.Replicas,
-                "the replicas could not be read at the same log index; retry the command");
+                "the replicas could not be read at the same log index; retry the command when none of them lags");
         }
 
         GroupOutcome outcome = read.Select(one => (one.Digest, one.Entries)).Distinct().Count() > 1

@@ -69,6 +69,7 @@ internal sealed record StatusReport(
             ClockAheadSeconds = node.ClockAheadUs / 1e6,
             ClockIsOff = node.ClockOff,
             DiskIsNearlyFull = node.DiskNearlyFull,
+            DiskIsCritical = node.Load?.DiskCritical == true,
             DiskGivesWay = node.DiskGivesWay,
             Level = Math.Max(said.Level, 1),
             SilentSince = node.SilentSinceMs > 0
@@ -205,6 +206,9 @@ internal sealed record NodePart(ulong Id, string Zone, string State, bool Alive)
 
     /// <summary>Less is free than the reserve.</summary>
     public bool DiskIsNearlyFull { get; init; }
+
+    /// <summary>Half of the reserve is used, so the node's replicas may lack recent writes.</summary>
+    public bool DiskIsCritical { get; init; }
 
     /// <summary>And others have room: the node leads nothing.</summary>
     public bool DiskGivesWay { get; init; }

@@ -208,7 +208,8 @@ internal static class StatusView
 
         if (node is { Alive: true, DiskGivesWay: true })
         {
-            yield return $"[yellow]The disk of node {node.Id} is nearly full, so the node cannot lead groups.[/]";
+            yield return $"[yellow]The disk of node {node.Id} is nearly full, so the node cannot lead groups.[/]"
+                + (node.DiskIsCritical ? " [red]Its replicas are paused.[/] Free some space or replace it." : "");
         }
     }
 

@@ -132,7 +132,8 @@ internal sealed class EngineRun : IAsyncDisposable
 
     private void Replicate(long term)
     {
-        var replicator = new Replicator(_parts.Log, term, SendAsync, _parts.Time)
+        FollowerPause pause = new(_parts.Log, SendAsync, _parts.PausesFollower, _parts.Time);
+        var replicator = new Replicator(_parts.Log, term, pause.SendAsync, _parts.Time)
         {
             Failed = fault => _parts.Events.LogReplicationFailed(fault, _parts.Log.Identity.Group, term),
         };

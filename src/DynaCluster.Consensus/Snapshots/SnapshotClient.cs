@@ -37,6 +37,9 @@ public sealed class SnapshotClient : IDisposable
         _node = new Protocol.Snapshots.SnapshotsClient(_channel);
     }
 
+    /// <summary>The disk space that a snapshot may take.</summary>
+    public Func<long> AvailableBytes { get; init; } = static () => long.MaxValue;
+
     public void Dispose() => _channel.Dispose();
 
     /// <summary>
@@ -52,6 +55,13 @@ public sealed class SnapshotClient : IDisposable
         Invariant.That(!Directory.Exists(folder));
         SnapshotManifest manifest = await PrepareAsync(group, asker, token);
         long all = manifest.Files.Sum(file => (long)file.Length);
+        if (all > AvailableBytes())
+        {
+            await ReleaseAsync(manifest.Id, token);
+            throw new SnapshotException(
+                $"The snapshot of group {group} needs {(all >> 20) + 1} MiB. Free some disk space or enlarge the disk");
+        }
+
         long done = 0;
         try
         {

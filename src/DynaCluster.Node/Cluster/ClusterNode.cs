@@ -93,7 +93,6 @@ public sealed class ClusterNode : IAsyncDisposable
             new FitnessMonitorParts(Identity, _clients, settings.Groups.ClockOffsetMax, Host.HandOverAsync, Fail)
             {
                 IsDiskNearlyFull = () => _disk.IsNearlyFull,
-                IsDiskCritical = () => _disk.IsCritical,
                 Heard = _heard.Note,
             },
             _catalog, settings.Time, _events);
@@ -211,7 +210,9 @@ public sealed class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>Of a started node; null: it is ready.</summary>
-    public string? WhyNotReady() => _readiness.WhyNotReady();
+    public string? WhyNotReady() => _readiness.WhyNotReady() is not { } reason ? null
+        : _disk.IsCritical ? $"{reason}; the disk is nearly full, so free some space or enlarge it"
+        : reason;
 
     /// <summary>It goes on serving, but takes no leadership and lets nobody wait for a table.</summary>
     public void BeginStop()
@@ -343,7 +344,7 @@ public sealed class ClusterNode : IAsyncDisposable
         Definition = _definition,
         Catalog = _catalog,
         MayLead = () => _fitness is not { MayLead: false }, // null only while composing
-        PausesFollower = group => _fitness?.Disks.PausedGroups.Contains(group) == true,
+        PausesFollower = replica => _fitness?.Disks.PausedReplicas.Contains(replica) == true,
         LacksRoom = (members, isNearlyFull) => _fitness is { Disks: var disks }
             ? disks.IsLackedBy(members, isNearlyFull)
             : isNearlyFull,
@@ -407,6 +408,7 @@ public sealed class ClusterNode : IAsyncDisposable
         IsCatalogFresh = () => Host.IsCatalogFresh,
         IsDiskNearlyFull = () => _disk.IsNearlyFull,
         IsDiskLow = () => _disk.IsLow,
+        IsDiskCritical = () => _disk.IsCritical,
         Unreached = () => _links.Lost,
         Time = _settings.Time,
         Clients = _clients,

@@ -25,6 +25,7 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
             ClockUs = (long)(parts.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds,
             DiskNearlyFull = parts.IsDiskNearlyFull(),
             DiskLow = parts.IsDiskLow(),
+            DiskCritical = parts.IsDiskCritical(),
             Unreached = { parts.Unreached() },
         });
 
@@ -193,6 +194,9 @@ internal sealed record ClusterServiceParts(NodeIdentity Identity, CatalogView Vi
 
     /// <inheritdoc cref="DiskNode.IsLow"/>
     public Func<bool> IsDiskLow { get; init; } = static () => false;
+
+    /// <inheritdoc cref="DiskNode.IsCritical"/>
+    public Func<bool> IsDiskCritical { get; init; } = static () => false;
 
     /// <summary>The nodes that requests cannot be forwarded to.</summary>
     public required Func<IEnumerable<ulong>> Unreached { get; init; }

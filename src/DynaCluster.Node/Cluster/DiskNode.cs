@@ -73,7 +73,11 @@ public sealed class DiskNode : IAsyncDisposable
             PausesFollower = parts.PausesFollower,
             Events = logging.CreateLogger("DynaCluster.Consensus"),
         };
-        _supply = new ReplicaSupply(cluster, Links.Directory, log, replicas, settings.Time) { Tls = settings.Tls };
+        _supply = new ReplicaSupply(cluster, Links.Directory, log, replicas, settings.Time)
+        {
+            Tls = settings.Tls,
+            AvailableBytes = () => IsNearlyFull ? _reserve.FreeBytes / 2 : RoomBytes + (_reserve.ReserveBytes / 2),
+        };
         Encryption = new DiskEncryption(settings, log, _store, new StoreRebuilder(replicas, settings.Keys, Transfers)
         {
             IsTurn = () => parts.Catalog.Current.MayRebuild(_identity.Node),

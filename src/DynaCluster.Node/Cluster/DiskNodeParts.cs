@@ -25,7 +25,7 @@ public sealed record DiskNodeParts
     public Func<bool> MayLead { get; init; } = static () => true;
 
     /// <inheritdoc cref="RaftNode.PausesFollower"/>
-    public Func<uint, bool> PausesFollower { get; init; } = static _ => false;
+    public Func<ulong, bool> PausesFollower { get; init; } = static _ => false;
 
     /// <summary>Whether a group with these voters has to refuse writes that grow, given whether this node's own disk is
     /// nearly full.</summary>

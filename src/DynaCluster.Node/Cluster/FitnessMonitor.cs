@@ -74,8 +74,20 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         CompareClocks([.. said.Select(static one => one.Clock).OfType<ClockReading>()], others.Length);
         CompareDisks([.. others.Zip(said).Where(static one => one.First.Storage)
             .Select(static one => (one.First.Id, one.Second.Hello?.DiskNearlyFull))]);
-        Disks.HearOfLowDisks(said.Select(static one => one.Hello).OfType<HelloResponse>()
-            .Where(static hello => hello.DiskLow).Select(static hello => hello.Node));
+        HelloResponse[] hellos = [.. said.Select(static one => one.Hello).OfType<HelloResponse>()];
+        Disks.HearOfLowDisks(hellos.Where(static hello => hello.DiskLow).Select(static hello => hello.Node));
+        ChoosePaused([.. hellos, new() { Node = parts.Identity.Node, DiskNearlyFull = IsDiskNearlyFull }]);
+    }
+
+    private void ChoosePaused(HelloResponse[] nodes)
+    {
+        bool wasPaused = Disks.PausedReplicas.Count > 0;
+        HashSet<ulong> critical = [.. nodes.Where(static one => one.DiskCritical).Select(static one => one.Node)];
+        Disks.ChoosePaused(critical, [.. nodes.Where(static one => !one.DiskNearlyFull).Select(one => one.Node)]);
+        if (Disks.PausedReplicas.Count > 0 && !wasPaused)
+        {
+            events.ReplicasPaused(critical.Min());
+        }
     }
 
     private void CompareClocks(ClockReading[] readings, int others)
@@ -94,13 +106,6 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
 
     private void CompareDisks((ulong Node, bool? IsNearlyFull)[] others)
     {
-        bool wasPaused = Disks.PausedGroups.Count > 0;
-        Disks.ChoosePaused(parts.IsDiskCritical(), others);
-        if (Disks.PausedGroups.Count > 0 && !wasPaused)
-        {
-            events.ReplicasPaused();
-        }
-
         bool gaveWay = Disks.GivesWay;
         Disks.Hear(IsDiskNearlyFull, others);
         if (Disks.GivesWay && !gaveWay)
@@ -149,9 +154,6 @@ internal sealed record FitnessMonitorParts(
 {
     /// <summary>This node's own disk.</summary>
     public required Func<bool> IsDiskNearlyFull { get; init; }
-
-    /// <inheritdoc cref="DiskNode.IsCritical"/>
-    public Func<bool> IsDiskCritical { get; init; } = static () => false;
 
     /// <summary>Told of each node that answers.</summary>
     public Action<ulong> Heard { get; init; } = static _ => { };

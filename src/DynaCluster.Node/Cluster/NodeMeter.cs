@@ -36,6 +36,7 @@ internal sealed class NodeMeter(DiskNode disk, DiskNodeSettings settings, LastHe
         {
             Bytes = bytes,
             CapacityBytes = bytes + Math.Max(0, disk.RoomBytes),
+            DiskCritical = disk.IsCritical,
             Processors = (uint)Environment.ProcessorCount,
             Cpu = Math.Min(1, Math.Max(machine, processors / Environment.ProcessorCount)),
             GroupsMax = (uint)Math.Min(settings.MemoryBytes / Limits.MemoryPerGroupBytes, Limits.DataGroupsMax + 1),

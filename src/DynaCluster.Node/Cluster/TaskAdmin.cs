@@ -18,7 +18,8 @@ internal sealed class TaskAdmin(AdminServiceParts parts, RequestOrigin? origin)
 
         if (asked.Node != 0 && await FindObstacleAsync(asked, request.Force, token) is { } obstacle)
         {
-            return new() { Refusal = $"Node {asked.Node} cannot be drained: {obstacle}." };
+            string action = asked.Replacement == 0 ? "drained" : "replaced";
+            return new() { Refusal = $"Node {asked.Node} cannot be {action}: {obstacle}." };
         }
 
         ClusterTask task = new()

@@ -17,7 +17,7 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
     private readonly Dictionary<ulong, long?> _roomAt = [];
     private volatile FrozenSet<ulong> _lacking = FrozenSet<ulong>.Empty;
     private volatile FrozenSet<ulong> _low = FrozenSet<ulong>.Empty;
-    private volatile FrozenSet<uint> _paused = FrozenSet<uint>.Empty;
+    private volatile FrozenSet<ulong> _paused = FrozenSet<ulong>.Empty;
     private volatile bool _givesWay;
     private long? _lackedAt;
 
@@ -25,18 +25,20 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
     /// lead.</summary>
     public bool GivesWay => _givesWay;
 
-    /// <summary>The groups whose followers on this node store nothing, so that its disk does not fill up.</summary>
-    public FrozenSet<uint> PausedGroups => _paused;
+    /// <summary>The replicas to which this node's leaders should send no entries.</summary>
+    public FrozenSet<ulong> PausedReplicas => _paused;
 
-    /// <summary>Pauses each data group whose other replicas all respond and have space (hazard E30). A group in which
-    /// another replica is leaving continues, because that change of voters needs all that stay.</summary>
-    /// <param name="isCritical">Whether this node has used up half of its reserve.</param>
-    /// <inheritdoc cref="Hear" path="/param[@name='others']"/>
-    public void ChoosePaused(bool isCritical, IReadOnlyCollection<(ulong Node, bool? IsNearlyFull)> others)
-        => _paused = !isCritical ? FrozenSet<uint>.Empty : view.Current.Placements.Values
-            .Where(group => group.Group != 0 && group.Replicas.Count > 2 && group.Replicas.Any(one => one.Node == self)
-                && group.Replicas.All(one => one.Node == self || (!one.Leaving && others.Contains((one.Node, false)))))
-            .Select(static group => group.Group).ToFrozenSet();
+    /// <summary>Pauses a data group's replica if all others have space (hazard E30). While one of those is leaving, the
+    /// change of voters needs all that stay.</summary>
+    /// <param name="critical">The nodes that have used half of their reserves.</param>
+    /// <param name="healthy">The nodes that respond and have space.</param>
+    public void ChoosePaused(HashSet<ulong> critical, HashSet<ulong> healthy) => _paused = (
+        from placement in view.Current.Placements.Values
+        where critical.Count > 0 && placement is { Group: not 0, Replicas.Count: > 2 }
+        from replica in placement.Replicas
+        where critical.Contains(replica.Node)
+            && placement.Replicas.All(other => other == replica || (!other.Leaving && healthy.Contains(other.Node)))
+        select replica.Replica).ToFrozenSet();
 
     /// <param name="isNearlyFull">This node's own disk.</param>
     /// <param name="others">The other storage nodes with what they say of theirs; null: silent.</param>

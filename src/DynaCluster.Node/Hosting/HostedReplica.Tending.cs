@@ -47,11 +47,6 @@ internal sealed partial class HostedReplica
             return await BeginAsync(supply);
         }
 
-        if (replica.Log.IsPaused)
-        {
-            return Limits.TendingPause;
-        }
-
         if (!replica.Log.Members.Voters.Contains(Identity.Replica))
         {
             return await LearnAsync(supply, replica);

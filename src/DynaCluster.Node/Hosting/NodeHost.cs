@@ -281,13 +281,18 @@ public sealed class NodeHost : IAsyncDisposable
             return null;
         }
 
+        using CancellationTokenSource late = new(patience, _parts.Time);
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
         try
         {
-            using StateMoment moment = await replica.State.TakeMomentAsync(index)
-                .WaitAsync(patience, _parts.Time, token);
+            using StateMoment moment = await replica.State.TakeMomentAsync(index, ending.Token);
             return await Task.Factory.StartNew(
                 () => moment.Digest(token) with { RangeProblem = FindRangeProblem(replica.State) },
                 token, TaskCreationOptions.LongRunning, _parts.FlushScheduler);
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            throw new TimeoutException($"Group {group} did not apply index {index} in time.");
         }
         finally
         {

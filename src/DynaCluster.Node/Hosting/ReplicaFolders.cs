@@ -81,7 +81,16 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
         Directory.CreateDirectory(root);
         string name = NextName(group);
         string incoming = Path.Combine(root, name + Incoming);
-        await leader.FetchStateAsync(group, identity.Replica, incoming, progress, token);
+        try
+        {
+            await leader.FetchStateAsync(group, identity.Replica, incoming, progress, token);
+        }
+        catch (SnapshotException)
+        {
+            Sweep(group); // the partial copy may have filled the disk
+            throw;
+        }
+
         GroupIdentity owner = OwnerOf(identity);
         try
         {

@@ -19,6 +19,9 @@ public sealed class ReplicaSupply(
     /// <summary>Null: clear text.</summary>
     public ChannelTls? Tls { get; init; }
 
+    /// <inheritdoc cref="SnapshotClient.AvailableBytes"/>
+    public Func<long> AvailableBytes { get; init; } = static () => long.MaxValue;
+
     /// <summary>Whether the node's log has this very replica.</summary>
     public bool Knows(ReplicaIdentity replica) => Find(replica.Group) == replica;
 
@@ -65,7 +68,6 @@ public sealed class ReplicaSupply(
 
     private SnapshotClient? FindClient(ulong replica)
         => directory.Find(replica) is { } address
-            ? _clients.GetOrAdd(
-                address, static (at, of) => new SnapshotClient(of.cluster, at, of.time, of.Tls), (cluster, time, Tls))
+            ? _clients.GetOrAdd(address, at => new(cluster, at, time, Tls) { AvailableBytes = AvailableBytes })
             : null;
 }

@@ -53,7 +53,7 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
         IDisposable? hold = ((RaftGroup)replica.Log).TryHold(replica.State.AppliedIndex + 1);
         try
         {
-            using StateMoment moment = await replica.State.TakeMomentAsync(0);
+            using StateMoment moment = await replica.State.TakeMomentAsync(0, CancellationToken.None);
             string name = await Task.Factory.StartNew(
                 () => folders.Copy(replica.Identity, moment, bytes => NoteCopied(bytes, token)), token,
                 TaskCreationOptions.LongRunning, TaskScheduler.Default);

@@ -141,9 +141,9 @@ internal static partial class NodeEvents
     public static partial void DiskGivesWay(this ILogger log);
 
     [LoggerMessage(EventName = "ReplicasPaused", Level = LogLevel.Error,
-        Message = "This node has used half of its disk reserve, and stores no more writes while the other replicas "
-            + "can. New writes have only two copies. Free some disk space, enlarge the disk, or replace the node")]
-    public static partial void ReplicasPaused(this ILogger log);
+        Message = "Node {Node} has used half of its disk reserve, and gets no more writes while the other replicas can "
+            + "commit them. New writes have only two copies. Free some space on its disk, or replace the node")]
+    public static partial void ReplicasPaused(this ILogger log, ulong node);
 
     [LoggerMessage(EventName = "DiskMayLead", Level = LogLevel.Information,
         Message = "This node's free disk space no longer prevents it from leading")]

@@ -109,7 +109,8 @@ public sealed class ClusterLoad
 
     /// <summary>Whether the group's size still includes the other half of its last split.</summary>
     public bool IsCleaning(uint group) => group != 0 && _replicas[group].Any(one
-        => one.State.Load is { } load && (load.IsCleaning || load.RangeEpoch != Catalog.Map?.EpochOf(group)));
+        => one.State.Load is { } load && (load.IsCleaning || load.RangeEpoch != Catalog.Map?.EpochOf(group))
+        && StatusOf(one.Node)?.Load?.DiskCritical != true); // a paused replica cannot finish before it is moved
 
     private double CapacityOf(ulong node) => Math.Max(1, StatusOf(node)?.Load?.CapacityBytes ?? _usualCapacity);
 }

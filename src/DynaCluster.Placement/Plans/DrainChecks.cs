@@ -24,8 +24,9 @@ public static class DrainChecks
 
             if (!targets.Any(target => load.CanTake(target, group.Group)))
             {
-                return $"the nodes that could take group {group.Group} ({string.Join(", ", targets)}) are unreachable "
-                    + "or lack disk space or memory; repair them, or add a node";
+                return $"the nodes that could take group {group.Group} ({string.Join(", ", targets)}) "
+                    + (targets.Any(load.IsUp) ? "lack disk space or memory" : "are unreachable")
+                    + "; repair them, or add a node";
             }
 
             all.UnionWith(targets.Where(load.IsUp));

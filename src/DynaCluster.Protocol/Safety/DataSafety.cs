@@ -58,7 +58,9 @@ public sealed record DataSafety(
     {
         int stopped = Groups.Count(static group => !group.IsServing);
         int weak = Groups.Count(static group => !group.StandsLoss);
-        string threatened = weak == Groups.Count ? "all groups" : FormattableString.Invariant($"up to {weak} groups");
+        string threatened = weak == Groups.Count ? "all groups"
+            : weak == 1 ? "1 group"
+            : FormattableString.Invariant($"up to {weak} groups");
         return stopped == Groups.Count ? "no group accepts writes"
             : stopped > 0 ? FormattableString.Invariant($"{stopped} of {Groups.Count} groups cannot accept writes")
             : !IsWritable ? "disks are nearly full, so only deletes are accepted"

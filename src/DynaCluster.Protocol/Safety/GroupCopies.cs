@@ -3,7 +3,7 @@ namespace DynaCluster.Protocol.Safety;
 /// <summary>A partition group's actual replica counts, compared with its target.</summary>
 /// <param name="Wanted">The target: one replica while the storage nodes span fewer than three zones, otherwise three.
 /// Never less than the number assigned to the group.</param>
-/// <param name="There">Voting replicas on nodes that are reachable and not removed.</param>
+/// <param name="There">Voting replicas on nodes that are reachable, not removed, and have space for writes.</param>
 /// <param name="Voters">All voters, including those on unreachable or removed nodes.</param>
 /// <param name="LivingVoters">Voters on reachable nodes.</param>
 /// <param name="RoomyVoters">Voters on reachable nodes whose disks are not nearly full.</param>
@@ -33,6 +33,7 @@ public sealed record GroupCopies(
         return new GroupCopies(
             Math.Max(WantedIn(status), group.Replicas.Count(static replica => !replica.Leaving)),
             living.Count(replica => !replica.State.NeedsSnapshot
+                && (voters.Length == 1 || nodes[replica.Node].Load?.DiskCritical != true)
                 && nodes[replica.Node].Definition.State == NodeState.Active),
             voters.Length,
             living.Length,

@@ -16,20 +16,23 @@ public sealed partial class PartitionState
     /// as exactly that index is applied. The caller disposes of it. One waits at a time: another one ends the waiting
     /// of the one before.
     /// </summary>
-    public Task<StateMoment> TakeMomentAsync(long index)
+    /// <param name="token">Withdraws the wait. A caller that merely stopped waiting would leak the view.</param>
+    public async Task<StateMoment> TakeMomentAsync(long index, CancellationToken token)
     {
+        TaskCompletionSource<StateMoment> taken = new(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_moment)
         {
             if (index <= AppliedIndex)
             {
-                return Task.FromResult(TakeMoment());
+                return TakeMoment();
             }
 
-            _momentTaken?.TrySetCanceled();
-            _momentTaken = new TaskCompletionSource<StateMoment>(TaskCreationOptions.RunContinuationsAsynchronously);
-            _momentIndex = index;
-            return _momentTaken.Task;
+            _momentTaken?.TrySetCanceled(CancellationToken.None);
+            (_momentTaken, _momentIndex) = (taken, index);
         }
+
+        using CancellationTokenRegistration withdrawal = token.Register(() => taken.TrySetCanceled(token));
+        return await taken.Task;
     }
 
     /// <summary>Forward cursors over two parts of the state at one moment.</summary>

@@ -96,7 +96,7 @@ public sealed class FullDiskTests
         RoundTable table = await RoundTable.CreateAsync(cluster.Sdk);
         string others = Path.Combine(disk.Path, "others");
         await Shell.MustAsync($"fallocate -l {new DriveInfo(disk.Path).AvailableFreeSpace - (32 << 20)} {others}");
-        await cluster.Operator.UntilAsync("the replicas pause", _ => cluster.HasLogged(2, "ReplicasPaused"));
+        await cluster.Operator.UntilAsync("the replicas pause", _ => cluster.HasLogged(0, "ReplicasPaused"));
 
         await cluster.Nodes.KillAsync(1); // the quorum needs the paused replica
         await table.WriteRoundAsync();

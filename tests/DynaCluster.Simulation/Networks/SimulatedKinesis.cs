@@ -6,12 +6,14 @@ namespace DynaCluster.Simulation.Networks;
 /// <param name="stream">The records that the stream has stored.</param>
 public sealed class SimulatedKinesis(List<KinesisRecord> stream, TimeProvider time, Random random) : IKinesisEndpoint
 {
+    public required Func<bool> IsDown { get; init; }
+
     public Task<string?> CheckAsync(string streamArn, CancellationToken token) => Task.FromResult<string?>(null);
 
     public async Task<string?> PutAsync(string streamArn, List<KinesisRecord> records, CancellationToken token)
     {
         await Task.Delay(TimeSpan.FromMilliseconds(random.Next(random.Next(8) == 0 ? 2000 : 20)), time, token);
-        KinesisRecord[] accepted = [.. records.Where(_ => random.Next(5) > 0)];
+        KinesisRecord[] accepted = [.. records.Where(_ => !IsDown() && random.Next(5) > 0)];
         stream.AddRange(accepted);
         if (random.Next(8) == 0)
         {

@@ -79,6 +79,8 @@ public sealed class SimulatedCluster
 
     public List<KinesisRecord> KinesisStream { get; } = [];
 
+    public bool IsKinesisDown { get; set; }
+
     public ReplicaDirectory Directory { get; } = new();
 
     public LogWatch Watch { get; }

@@ -194,7 +194,8 @@ public sealed partial class SimulatedNode
             ? new ReplicaLinks(_cluster.Network, Number, process, _cluster.Directory)
             : null;
         SlowReads? slow = log.DiskReads as SlowReads;
-        SimulatedKinesis kinesis = new(_cluster.KinesisStream, process.Time, _world.Random);
+        SimulatedKinesis kinesis =
+            new(_cluster.KinesisStream, process.Time, _world.Random) { IsDown = () => _cluster.IsKinesisDown };
         return new NodeHost(
             new NodeSettings
             {

@@ -93,16 +93,15 @@ public sealed class DiskRoomTests
         Assert.Equal((false, true), (isRefusedAtOnce, _room.IsLackedBy(s_three, isNearlyFull: true)));
     }
 
-    [Theory]
-    [InlineData(true, false, true)]
-    [InlineData(false, false, false)]
-    [InlineData(true, true, false)]
-    [InlineData(true, null, false)]
-    public void HazardE30_A_full_follower_pauses_only_while_the_others_respond_and_have_space(
-        bool isCritical, bool? isThirdFull, bool pauses)
+    [Fact]
+    public void HazardE30_A_full_follower_is_paused_only_while_the_others_respond_and_have_space()
     {
-        _room.ChoosePaused(isCritical, [(2, false), (3, isThirdFull)]);
-        Assert.Equal(pauses, _room.PausedGroups.Contains(1));
+        _room.ChoosePaused(critical: [3], healthy: [1, 2]);
+        Assert.Equal(13UL, Assert.Single(_room.PausedReplicas));
+        _room.ChoosePaused(critical: [3], healthy: [1]);
+        Assert.Empty(_room.PausedReplicas);
+        _room.ChoosePaused(critical: [], healthy: [1, 2]);
+        Assert.Empty(_room.PausedReplicas);
     }
 
     private void Hear(bool isFirstFull, bool? isSecondFull, bool? isThirdFull)

@@ -31,6 +31,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
     private OpenReplica _leader = null!; // set by InitializeAsync
     private SnapshotStore _shelf = null!; // set by InitializeAsync
     private NodePort _port = null!; // set by InitializeAsync
+    private long _availableBytes = long.MaxValue;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -78,6 +79,26 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
         await using OpenReplica learner = await OpenAsync(LearnerRoot, s_learner);
         Assert.Equal("2", learner.Read("second"));
         Assert.Equal(["7.2"], Folders());
+    }
+
+    [Fact]
+    public async Task A_store_can_close_after_a_verification_has_given_up_waiting_for_an_index()
+    {
+        await InstallAsync();
+        OpenReplica learner = await OpenAsync(LearnerRoot, s_learner);
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(
+            () => learner.State.TakeMomentAsync(learner.State.AppliedIndex + 1, new CancellationToken(true)));
+        await WriteAsync("second", "2");
+        await CatchUpAsync(learner);
+        Assert.Null(await Record.ExceptionAsync(() => learner.DisposeAsync().AsTask()));
+    }
+
+    [Fact]
+    public async Task HazardE30_A_snapshot_that_does_not_fit_is_not_fetched()
+    {
+        _availableBytes = 100;
+        Assert.Contains("Free some", (await Assert.ThrowsAsync<SnapshotException>(InstallAsync)).Message);
+        Assert.Empty(Folders());
     }
 
     [Fact]
@@ -138,7 +159,10 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
     }
 
     private SnapshotClient Client()
-        => new(s_cluster, new NodeAddress("127.0.0.1", _port.EndPoint.Port), TimeProvider.System);
+        => new(s_cluster, new NodeAddress("127.0.0.1", _port.EndPoint.Port), TimeProvider.System)
+        {
+            AvailableBytes = () => _availableBytes,
+        };
 
     private async Task<CatchUpOutcome> CatchUpAsync(OpenReplica learner)
     {

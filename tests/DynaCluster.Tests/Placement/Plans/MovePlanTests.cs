@@ -159,6 +159,16 @@ public sealed class MovePlanTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public void HazardE30_A_paused_replica_that_cannot_finish_its_split_does_not_stop_balancing()
+    {
+        ElasticBed bed = new(3, groups: 2);
+        bed.Adjust = status => status.Replicas.ToList()
+            .ForEach(one => one.Load.IsCleaning = status.Load.DiskCritical = status.Node == 1);
+        bed.Grow(4);
+        Assert.NotEmpty(bed.BeginMoves());
+    }
+
+    [Fact]
     public void HazardE46_A_draining_node_stays_a_member_and_keeps_draining_after_a_restart()
     {
         ElasticBed bed = new(4, groups: 1);

@@ -74,6 +74,14 @@ public sealed class DataSafetyTests
         Assert.Equal(2, GroupCopies.Of(status, status.Groups[0]).There);
     }
 
+    [Fact]
+    public void A_paused_replica_fails_the_check()
+    {
+        ClusterStatusResponse status = StatusBed.Cluster();
+        status.Nodes[2].Load = new() { DiskCritical = true };
+        Assert.NotEqual(0, StatusCommand.ExitCodeOf(DataSafety.Of(status)));
+    }
+
     /// <summary>A node was removed and another one is dead: one copy is left, of three that the group had.</summary>
     [Fact]
     public void One_copy_of_three_is_not_healthy()

@@ -1,0 +1,36 @@
+using DynaCluster.Protocol;
+using DynaCluster.Simulation.Workloads;
+using DynaCluster.Tests.Node.Splitting;
+
+namespace DynaCluster.Tests.Node.Kinesis;
+
+public sealed class KinesisOutageTests
+{
+    [Theory]
+    [InlineData(false, false, 660, true)]
+    [InlineData(true, false, 20, true)]
+    [InlineData(true, false, 40, false)]
+    [InlineData(false, true, 540, true)]
+    [InlineData(false, true, 660, false)]
+    public void A_change_outlasts_an_outage_unless_the_disk_is_low_or_the_destination_is_disabled(
+        bool isDiskLow, bool disables, int outageSeconds, bool isDelivered) => SplitBed.Run(async bed =>
+    {
+        Task PassAsync(int seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), bed.Cluster.World.Time); // virtual
+        async Task ChangeAsync(KinesisStatus status) => Assert.Empty((await bed.AskAsync(new CatalogRequest
+        {
+            Kinesis = new() { Table = "rows", StreamArn = "stream", Status = status, Precision = "MICROSECOND" },
+        })).ErrorMessage);
+
+        await ChangeAsync(KinesisStatus.Enabling);
+        await PassAsync(5);
+        (bed.Cluster.IsKinesisDown, bed.Cluster.Nodes[0].IsDiskLow) = (true, isDiskLow);
+        RowTable table = new(bed.Life.Host!.Catalog.Current.Find("rows")!.Definition, bed.Table.Map);
+        Assert.Null((await bed.Client.WriteAsync(table.Put(SplitBed.Kept, 1)))!.Error);
+        await (disables ? ChangeAsync(KinesisStatus.Disabling) : Task.CompletedTask);
+        await PassAsync(outageSeconds);
+
+        (bed.Cluster.IsKinesisDown, bed.Cluster.Nodes[0].IsDiskLow) = (false, false);
+        await PassAsync(30);
+        Assert.Equal(isDelivered, bed.Cluster.KinesisStream.Count > 0);
+    });
+}
