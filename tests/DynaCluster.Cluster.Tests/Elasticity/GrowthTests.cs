@@ -14,9 +14,7 @@ namespace DynaCluster.Cluster.Tests.Elasticity;
 public sealed class GrowthTests
 {
     private const int Registers = 16;
-
-    /// <summary>What balancing charges for a replica in addition to its data.</summary>
-    private const long ReplicaBaseBytes = 16 * 1024 * 1024;
+    private const int Mebibytes = 96;
 
     private readonly HistoryRecorder _history = new();
 
@@ -29,6 +27,7 @@ public sealed class GrowthTests
             await ElasticCluster.StartAsync(3, static place => place with { Server = FormerBuild.Server });
         RoundTable former = await RoundTable.CreateAsync(cluster.Sdk);
         await Clients.CreateTableAsync(cluster.Sdk, RegionPair.Table);
+        await RoundTable.CreateBulkAsync(cluster.Sdk, "bulk", Mebibytes);
         await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.Nodes.TerminateAsync));
         await Task.WhenAll(Enumerable.Range(0, 3).Select(node => cluster.StartNodeAsync(node, ServerBinary.Path)));
         await cluster.Operator.UntilAsync("all nodes are upgraded", static status =>
@@ -61,9 +60,9 @@ public sealed class GrowthTests
 
     private static async Task GrowAndShrinkAsync(ElasticCluster cluster)
     {
-        await cluster.Operator.SplitIntoAsync(7); // with the catalog, the two nodes of a zone can have four each
+        await cluster.Operator.SplitIntoAsync(8);
         await Task.WhenAll(Enumerable.Range(3, 3).Select(node => cluster.StartNodeAsync(node, ServerBinary.Path)));
-        AssertEven(await cluster.UntilBalancedAsync(), nodes: 6);
+        await UntilEvenAsync(cluster, nodes: 6);
         foreach (int node in Enumerable.Range(1, 3)) // two founders and a new node
         {
             ulong id = await cluster.IdOfAsync(node);
@@ -72,17 +71,17 @@ public sealed class GrowthTests
             await cluster.Admin.RemoveNodeAsync(id, Token);
         }
 
-        AssertEven(await cluster.UntilSteadyAsync(), nodes: 3);
+        await UntilEvenAsync(cluster, nodes: 3);
     }
 
     /// <summary>The nodes share one disk, so their capacities are equal.</summary>
-    private static void AssertEven(ClusterStatusResponse status, int nodes)
-    {
-        double[] bytes = [.. status.Nodes.Where(static node => node.Alive).Select(node =>
-            node.Load.Bytes + (ReplicaBaseBytes * ClusterOperator.ReplicasOn(status, node.Definition.Id)))];
-        Assert.Equal(nodes, bytes.Length);
-        Assert.InRange(bytes.Max() / bytes.Min(), 1, 1.1);
-    }
+    private static Task<ClusterStatusResponse> UntilEvenAsync(ElasticCluster cluster, int nodes)
+        => cluster.Operator.UntilAsync("no node stores a tenth more than another", status =>
+        {
+            long[] bytes = [.. status.Groups.SelectMany(static group => group.Replicas).GroupBy(static one => one.Node)
+                .Select(static node => node.Sum(static replica => replica.State?.Load?.ItemBytes ?? 0))];
+            return ClusterOperator.IsSteady(status, 3) && bytes.Length == nodes && bytes.Max() < 1.1 * bytes.Min();
+        });
 
     /// <summary>Writes and reads through one node without retries, which could apply a write twice.</summary>
     private async Task RecordAsync(ElasticCluster cluster, int node, CancellationToken stop)
