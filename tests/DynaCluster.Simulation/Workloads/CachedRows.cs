@@ -190,7 +190,7 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
         {
             WriteRequest update = Table.Add(key, value: 0, count: 1);
             update.Condition = World.Random.Next(4) == 0 ? Table.Condition("n < :x", 0) : ByteString.Empty;
-            Outcome<WriteResponse> outcome = await _client.AskAsync(update, CancellationToken.None);
+            Outcome<WriteResponse> outcome = await _client.AskAsync(RowTable.HashOf(key.Partition), update, default);
             Tell(key, RowTable.RowOf(
                 outcome.Error is { } error ? ByteString.CopyFrom(error.Item.Span) : outcome.Value.Attributes)?.Count
                     ?? 0);

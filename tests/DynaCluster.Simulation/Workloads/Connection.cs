@@ -48,11 +48,12 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
     }
 
     /// <summary>Recording starts with a new schema version, which a deposed leader may not know yet. It then applies
-    /// nothing, and a router retries.</summary>
-    private bool IsLatestRecordedSchema(Target target)
-        => cluster.Serving.Select(life => life.Host?.Catalog.Current.Find(target.Table)?.Schema)
-            .MaxBy(static schema => schema?.Version) is { Recording: > 0 } latest
-            && latest.Version == target.SchemaVersion;
+    /// nothing, and a router retries. All nodes that know the version may be down at that moment.</summary>
+    private bool IsLatestRecordedSchema(Target target) => cluster.Forms.Backups is not null && (!cluster.Serving.Any()
+        || (cluster.Serving.Select(life => life.Host?.Catalog.Current.Find(target.Table)?.Schema)
+                .MaxBy(static schema => schema?.Version) is { } latest
+            && (latest.Version < target.SchemaVersion
+                || (latest.Version == target.SchemaVersion && latest.Recording > 0))));
 
     /// <summary>Drives transactions as a router does.</summary>
     /// <param name="through">Wraps the channel to the groups.</param>
