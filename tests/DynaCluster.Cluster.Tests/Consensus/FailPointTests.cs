@@ -113,6 +113,8 @@ public sealed class FailPointTests
         await WriteAWhileAsync(history);
         // If the new voter does not answer at once, the leader steps down before it reaches the fail point.
         await trio.WaitUntilLevelAsync(2);
+        await trio.UntilAsync("the link to the new voter", async () =>
+            bool.Parse(await trio.ControlAsync(1, $"reaches {HostTrio.Group} 2")));
         await Assert.ThrowsAsync<HostLostException>(async () => Assert.Fail(
             $"The leader answered {await trio.ControlAsync(1, $"add {HostTrio.Group} 2")}"));
         await trio.Process(1).WaitForExitAsync();

@@ -49,6 +49,7 @@ public sealed partial class HostNode
             $"leader {group.LeaderReplica}, commit {group.CommitIndex}, {group.RestartCount} engine restarts, "
             + $"{_log.CommitCount} syncs"),
         "voters" => string.Join(' ', group.Members.Voters.Select(_places.NodeOf)),
+        "reaches" => (await group.ReachesAsync(replica, CancellationToken.None)).ToString(),
         "add" => (await group.AddVoterAsync(replica, CancellationToken.None)).ToString(),
         "remove" => (await group.RemoveVoterAsync(replica, CancellationToken.None)).ToString(),
         "transfer" => (await group.TransferLeadershipAsync(replica, CancellationToken.None)).ToString(),
