@@ -26,6 +26,7 @@ public sealed class DynaCommandTests
     [InlineData("x is not a valid node", "node", "replace", "1", "x")]
     [InlineData("--zone must consist of", "node", "add", "--zone", "a b")]
     [InlineData("0x0 is not a valid hash", "group", "split", "1", "--at", "0x0")]
+    [InlineData("is not a valid hash", "group", "split", "1", "--at", "0000000000000000")]
     [InlineData("Specify 16 hexadecimal digits", "group", "split", "1", "--at", "8")]
     [InlineData("is not a valid hash", "group", "split", "1", "--at", "10000000000000000")]
     [InlineData("x is not a task id", "task", "wait", "x")]
