@@ -22,6 +22,14 @@ public static partial class ApiErrors
     public static ApiError TlsRequired { get; } = AccessDenied(
         "This port does not accept plaintext connections from your address. Connect with TLS (https://).");
 
+    public static ApiError AccessManagementNeedsTls { get; } = AccessDenied(
+        "Requests for users, keys and policies must use HTTPS or come from the node's own machine. Start the nodes "
+        + "with --certs, or name your TLS proxy in --proxies.");
+
+    public static ApiError AccessManagementNeedsAuthentication { get; } = AccessDenied(
+        "While authentication is not required, the HTTP API shows users, keys and policies only on the node's own "
+        + "machine, and does not change them. Use dyna, or start the server with --auth on.");
+
     public static ApiError SignedInClearText { get; } = AccessDenied(
         "gRPC calls that require credentials must use TLS or come from the node's own machine. Start the nodes with "
         + "--certs and connect with TLS.");

@@ -25,6 +25,9 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
     /// <summary>What operators ask, to be mapped where they come.</summary>
     public NodePortService ForOperators => NodePortService.Of<AccessService>(this);
 
+    /// <summary>The same service, for the HTTP API.</summary>
+    public Access.AccessBase ForConsole => new AccessService(this);
+
     /// <summary>What other nodes ask, for the node port.</summary>
     public NodePortService ForNodes => NodePortService.Of<NodeAccessService>(this);
 

@@ -47,6 +47,7 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
                 Title = graph.Title,
                 Unit = graph.Unit,
                 Metric = graph.Series,
+                Section = GraphList.Sections.First(section => section.Graphs.Contains(graph)).Title,
                 Values = { _points.Select(point => point.Values[i]) },
             }));
         }

@@ -2,8 +2,10 @@ using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Security;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Json;
+using DynaCluster.Router.PartiQl;
 using DynaCluster.Router.Requests;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
@@ -19,30 +21,19 @@ public sealed class OperatorBridge : ServiceBinderBase
 {
     private readonly OperatorAuthorizer _authorizer;
 
-    /// <param name="regions">Null if this node is no replicator.</param>
-    public OperatorBridge(
-        RouterContext router, Admin.AdminBase cluster, RegionAdmin.RegionAdminBase? regions,
-        Backups.BackupsBase? backups = null, CapacityAdmin.CapacityAdminBase? capacity = null)
+    public OperatorBridge(RouterContext router, OperatorServices services)
     {
+        ArgumentNullException.ThrowIfNull(services);
         _authorizer = new OperatorAuthorizer(router);
-        Admin.BindService(this, cluster);
-        if (regions is not null)
-        {
-            RegionAdmin.BindService(this, regions);
-        }
-
-        if (backups is not null)
-        {
-            Backups.BindService(this, backups);
-        }
-
-        if (capacity is not null)
-        {
-            CapacityAdmin.BindService(this, capacity);
-        }
+        Operations = [new CheckPermissionOperation(), new ExplainStatementOperation(new ItemContext(router))];
+        Admin.BindService(this, services.Cluster);
+        Access.BindService(this, services.Access);
+        RegionAdmin.BindService(this, services.Regions);
+        Backups.BindService(this, services.Backups);
+        CapacityAdmin.BindService(this, services.Capacity);
     }
 
-    internal List<DynamoOperation> Operations { get; } = [];
+    internal List<DynamoOperation> Operations { get; }
 
     public override void AddMethod<TRequest, TResponse>(
         Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
@@ -74,7 +65,7 @@ public sealed class OperatorBridge : ServiceBinderBase
 
             MethodDescriptor described = Admin.Descriptor.FindMethodByName(method)
                 ?? RegionAdmin.Descriptor.FindMethodByName(method) ?? Backups.Descriptor.FindMethodByName(method)
-                ?? CapacityAdmin.Descriptor.FindMethodByName(method);
+                ?? CapacityAdmin.Descriptor.FindMethodByName(method) ?? Access.Descriptor.FindMethodByName(method);
             IMessage request;
             try
             {
@@ -93,8 +84,11 @@ public sealed class OperatorBridge : ServiceBinderBase
             }
 
             JsonFormatter formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));
-            string json = formatter.Format(await answer(request, new BridgedCall(Name, token)));
-            response.Json.WriteRawValue(json, skipInputValidation: true);
+            BridgedCall call = new(Name, token);
+            call.SetOrigin(access.Origin);
+            IMessage result = await answer(request, call);
+            access.RefusalInResponse = OperatorAuthorizer.RefusalOf(result);
+            response.Json.WriteRawValue(formatter.Format(result), skipInputValidation: true);
             return null;
         }
     }
@@ -129,3 +123,8 @@ public sealed class OperatorBridge : ServiceBinderBase
             => throw new NotSupportedException();
     }
 }
+
+/// <summary>The services behind an <see cref="OperatorBridge"/>. Each is null if this node does not have it.</summary>
+public sealed record OperatorServices(
+    Admin.AdminBase? Cluster, Access.AccessBase? Access, RegionAdmin.RegionAdminBase? Regions,
+    Backups.BackupsBase? Backups, CapacityAdmin.CapacityAdminBase? Capacity);

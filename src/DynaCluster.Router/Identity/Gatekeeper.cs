@@ -22,6 +22,8 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     private const int UsualKeyIdLength = 20;
     private const int ShownKeyIdLength = 4;
 
+    private static readonly string[] s_proxyHeaders = ["Forwarded", "X-Forwarded-For", "X-Real-IP", "Via"];
+
     private readonly SigV4Verifier _dynamo = new(options.Region, "dynamodb", state.Time);
     private readonly SigV4Verifier _sts = new(options.Region, "sts", state.Time);
     private readonly SigV4Verifier _scaling = new(options.Region, ScalingOperation.Service, state.Time);
@@ -80,7 +82,9 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         Outcome<Caller>? caller = claim is not { } signed ? default(Outcome<Caller>?)
             : Verify(context.Request, signed, body) is { } error ? error
             : (Outcome<Caller>)signed.Signer!.Caller; // it has signed
-        return Admit(context, permit, caller, Mode == AuthMode.On);
+        return permit.IsAboutSecrets && CheckAccessManagement(context, permit) is { } rejection
+            ? Admit(context, permit, (Outcome<Caller>)rejection, isEnforced: true)
+            : Admit(context, permit, caller, Mode == AuthMode.On);
     }
 
     /// <summary>Reports a request that is rejected before its body is read.</summary>
@@ -138,6 +142,18 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         }
 
         return access;
+    }
+
+    /// <summary>Stricter than for gRPC, because web pages and proxies make strangers' HTTP requests look local.
+    /// </summary>
+    private ApiError? CheckAccessManagement(HttpContext context, Permit permit)
+    {
+        bool isLocal = Loopback.Is(context.Connection.RemoteIpAddress)
+            && context.Features.Get<ForwardedCaller>() is null && context.Features.Get<TrustedProxy>() is null
+            && !Array.Exists(s_proxyHeaders, context.Request.Headers.ContainsKey);
+        return Mode == AuthMode.On
+            ? (isLocal || RequestAccess.IsSecureTransport(context) ? null : ApiErrors.AccessManagementNeedsTls)
+            : (isLocal && permit.IsReadOnly ? null : ApiErrors.AccessManagementNeedsAuthentication);
     }
 
     private static bool IsFromThisMachine(HttpContext context)

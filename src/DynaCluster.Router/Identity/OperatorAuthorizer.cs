@@ -22,7 +22,8 @@ internal sealed class OperatorAuthorizer(RouterContext context)
         CreateKeyRequest key => JsonFormatter.Default.Format(new CreateKeyRequest(key) { Secret = "" }),
         AccessChange { Keys.Count: 0 } or KeyRequest or RemoveNodeRequest or TransferLeadershipRequest
             or AddRegionRequest or RemoveRegionRequest or ScheduleChange or JobId or BeginRestoreRequest
-            or ArchiveSelection or SetThroughputModeRequest or HotKeysRequest => JsonFormatter.Default.Format(request),
+            or ArchiveSelection or SetThroughputModeRequest or HotKeysRequest or Protocol.Shapes.CheckPermissionInput
+            => JsonFormatter.Default.Format(request),
         _ => null,
     };
 

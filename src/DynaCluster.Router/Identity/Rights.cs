@@ -20,6 +20,7 @@ public static class Rights
     internal const string DaxPrefix = "dax:";
 
     private const string Package = "/dynacluster.v1.";
+    private const string PartiQlActions = "PartiQLSelect PartiQLInsert PartiQLUpdate PartiQLDelete";
 
     private static readonly FrozenDictionary<string, Permit> s_all = DynamoDbPermits()
         .SelectMany(static permit => Keys(permit, "", Package + "Items/"))
@@ -39,11 +40,7 @@ public static class Rights
         Permit change = read with { Category = AuditCategory.Change, IsReadOnly = false };
         Permit dataRead = read with { Category = AuditCategory.Data };
         Permit dataWrite = dataRead with { IsReadOnly = false };
-        Permit statements = dataWrite with
-        {
-            Actions = Actions("PartiQLSelect PartiQLInsert PartiQLUpdate PartiQLDelete"),
-            IsOfStatements = true,
-        };
+        Permit statements = dataWrite with { Actions = Actions(PartiQlActions), IsOfStatements = true };
         return
         [
             .. Named(read with { Scope = PermitScope.Cluster }, "DescribeEndpoints DescribeLimits ListGlobalTables"),
@@ -135,13 +132,15 @@ public static class Rights
             .. BothApis("CapacityAdmin", read, "CapacityStatus Usage HeatMap"),
             .. BothApis("CapacityAdmin", OnTable(export), "HotKeys"),
             .. Grpc("CapacityAdmin", change, "SetThroughputMode"),
-            .. Grpc("Access", Secret(read), "ListKeys AuthReport ListAccess CheckAccess"),
+            .. BothApis("Access", Secret(read), "ListKeys ListAccess CheckAccess"),
+            .. BothApis("Access", Secret(change), "CreateKey DisableKey EnableKey DeleteKey ChangeAccess"),
+            .. Grpc("Access", Secret(read), "AuthReport"),
             .. Grpc("Access", Secret(export), "ExportIdentities"),
-            .. Grpc(
-                "Access",
-                Secret(change),
-                "CreateKey DisableKey EnableKey DeleteKey RequireCredentials ChangeAccess ImportIdentities "
-                + "RotateKeyring"),
+            .. Grpc("Access", Secret(change), "RequireCredentials ImportIdentities RotateKeyring"),
+            .. Keys(read.For("CheckPermission") with { Scope = PermitScope.Open }, OperatorPrefix),
+            .. Keys(
+                OnTable(read).For("ExplainStatement") with { Actions = Actions(PartiQlActions), IsOfStatements = true },
+                OperatorPrefix),
             .. Grpc(
                 "Regions", read with { Scope = PermitScope.Open, IsByCertificate = true },
                 "Hello Deliver Sync Digest Versions Forward"),

@@ -127,7 +127,8 @@ internal sealed class ExecuteStatementOperation(ItemContext context) : DynamoOpe
         return constraints.Error;
     }
 
-    private StatementPlan Explain(ExecuteStatementRequest request, RequestAccess access)
+    /// <exception cref="ApiException">The caller may not use the table in that way.</exception>
+    public StatementPlan Explain(ExecuteStatementRequest request, RequestAccess access)
     {
         try
         {

@@ -54,20 +54,24 @@ internal sealed class StatementRunner(StatementOperations operations, RequestAcc
     {
         TableSchema table = FindTable(parsed).Schema;
         string[] keys = table.SortKey is { } sort ? [table.PartitionKey.Name, sort.Name] : [table.PartitionKey.Name];
+        StatementPlan plan = new() { TableName = table.Name, KeyAttributes = { keys } };
         if (parsed is SelectStatement select)
         {
             return PlanOf(select).Ranges is { } ranges
-                ? new StatementPlan { Ranges = ranges.Count, KeyAttributes = { keys } }
-                : new StatementPlan { ReadsEverything = true, KeyAttributes = { keys } };
+                ? new StatementPlan(plan) { Ranges = ranges.Count }
+                : new StatementPlan(plan) { ReadsEverything = true };
         }
 
-        _ = parsed switch
+        AttributeMap written = parsed switch
         {
-            InsertStatement insert => (object)StatementWrites.Insert(table, insert),
-            UpdateStatement update => StatementWrites.Update(table, update),
-            _ => StatementWrites.Delete(table, (DeleteStatement)parsed),
+            InsertStatement insert => StatementWrites.Insert(table, insert).Item,
+            UpdateStatement update => StatementWrites.Update(table, update).Key,
+            _ => StatementWrites.Delete(table, (DeleteStatement)parsed).Key,
         };
-        return new StatementPlan { Writes = true, KeyAttributes = { keys } };
+        AttributeMap key = new() { Values = { written.Values.Where(one => keys.Contains(one.Key)).ToDictionary() } };
+        using ItemWriter scratch = new(1 + key.CalculateSize());
+        bool isValid = key.Values.Count == keys.Length && ItemMessageReader.ReadItem(key, scratch) is null;
+        return new StatementPlan(plan) { Writes = true, Key = isValid ? key : null };
     }
 
     /// <param name="parsed">Of the request's statement.</param>

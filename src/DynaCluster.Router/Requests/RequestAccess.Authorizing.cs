@@ -17,6 +17,9 @@ public sealed partial class RequestAccess
         [PolicyAction.Of("GetResourcePolicy"), PolicyAction.Of("PutResourcePolicy"),
             PolicyAction.Of("DeleteResourcePolicy")];
 
+    private static readonly PolicyAction[] s_withRequestTags =
+        [PolicyAction.Of("CreateTable"), PolicyAction.Of("TagResource"), PolicyAction.Of("UntagResource")];
+
     private static readonly string?[] s_enclosing = [null, "TransactGetItems", "TransactWriteItems"];
 
     private List<AccessResource>? _resources;
@@ -111,6 +114,30 @@ public sealed partial class RequestAccess
         => Caller is null || catalog.UserTables().Any(table => MayUse(catalog, table, actions))
             ? null
             : Reject(Caller.Deny(actions[0], "*"), actions[0]);
+
+    /// <summary>The denial that the caller would get for an action, whatever items or tags the request had. It is not
+    /// recorded as a denial of this request.</summary>
+    /// <param name="resourceName">Empty if the resource is not known yet.</param>
+    internal ApiError? Predict(PolicyAction action, string resourceName)
+    {
+        if (Caller is null || !IsEnforced)
+        {
+            return null;
+        }
+
+        CatalogSnapshot catalog = State!.Catalog.Current; // a caller comes from a gatekeeper
+        AccessDirectory directory = State.DirectoryOf(catalog);
+        if (AccessResource.Find(resourceName, catalog, directory) is not { } resource)
+        {
+            return IdentityMayAllow(Caller.Principal, [action]) ? null : Caller.Deny(action, "*");
+        }
+
+        PolicyEvaluator evaluator = new(Caller.Principal, action, resource.Arn, resource.Policy);
+        Decision decision = evaluator.Constant ?? (s_withRequestTags.Contains(action)
+            ? new Decision(Verdict.Allow)
+            : evaluator.Decide(FactsOf(Caller.Principal, directory, resource.Tags, null, isPreliminary: true)));
+        return decision.IsAllowed ? null : Caller.Deny(action, resource.Arn, decision);
+    }
 
     /// <summary>Whether a new resource policy would keep the caller from replacing it. If nobody is authenticated, the
     /// caller counts as the root.</summary>
@@ -243,13 +270,16 @@ public sealed partial class RequestAccess
     /// <summary>For a request that names no valid resource: denies it unless one of the actions is allowed somewhere.
     /// </summary>
     private ApiError? AuthorizeAnywhere(IReadOnlyList<PolicyAction> actions)
-        => Caller is null || Caller.Principal.Kind == PrincipalKind.Account
-            || Caller.Principal.Policies.Where(static policy => policy.Layer == PolicyLayer.Identity)
-                .SelectMany(static policy => policy.Document.Statements)
-                .Any(statement => !statement.IsDenial && statement.Actions.Overlaps(actions))
+        => Caller is null || IdentityMayAllow(Caller.Principal, actions)
             || State!.Catalog.Current.Access.HasResourcePolicies // one of them may allow it
             ? null
             : Reject(Caller.Deny(actions[0], "*"), actions[0]);
+
+    private static bool IdentityMayAllow(Principal principal, IReadOnlyList<PolicyAction> actions)
+        => principal.Kind == PrincipalKind.Account
+            || principal.Policies.Where(static policy => policy.Layer == PolicyLayer.Identity)
+                .SelectMany(static policy => policy.Document.Statements)
+                .Any(statement => !statement.IsDenial && statement.Actions.Overlaps(actions));
 
     private ApiError? Deny(PolicyAction action, AccessResource resource, Decision decision)
     {

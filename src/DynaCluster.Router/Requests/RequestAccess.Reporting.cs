@@ -16,9 +16,13 @@ public sealed partial class RequestAccess
     /// <summary>The key id of the temporary credentials that the request was given, for the audit log.</summary>
     internal string? IssuedKeyId { get; set; }
 
+    /// <summary>A rejection that the caller gets in a field of a successful response, for the audit log.</summary>
+    internal ApiError? RefusalInResponse { get; set; }
+
     /// <param name="claimedKeyId">The key that a request with an invalid signature names.</param>
     internal void Report(ApiError? error, string? claimedKeyId = null)
     {
+        error ??= RefusalInResponse;
         if (_denial is var (denial, action))
         {
             State?.Refusals.Add(
@@ -49,6 +53,8 @@ public sealed partial class RequestAccess
             : error == ApiErrors.WrongSignature ? "wrong secret, or request modified in transit"
             : error == ApiErrors.SignedInClearText ? "gRPC without TLS"
             : error == ApiErrors.DaxInClearText ? "DAX without TLS"
+            : error == ApiErrors.AccessManagementNeedsTls ? "access management over HTTP without TLS"
+            : error == ApiErrors.AccessManagementNeedsAuthentication ? "access management over HTTP without --auth on"
             : error == ApiErrors.SessionExpired ? "session expired"
             : error == ApiErrors.SessionRevoked ? "session revoked"
             : error.Type == ApiErrors.AccessDeniedType ? "not allowed by its policy"

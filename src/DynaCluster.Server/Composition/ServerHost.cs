@@ -186,7 +186,9 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
                 [Regions.Descriptor, RegionAdmin.Descriptor], _replicator.AddServices, RegionReplicator.MapServices));
         }
 
-        string? endpoint = await OpenApisAsync(_node, secrets, gate, router, services);
+        OperatorServices operators =
+            new(_node.Admin, keys.ForConsole, _replicator?.Admin, _jobs.Service, capacity.Service);
+        string? endpoint = await OpenApisAsync(operators, secrets, gate, router, services);
         _grpc = GrpcListener.Build(_grpcPort, logging, services, secrets, new CallGate(gate, options.TakesClearText));
         string grpc = await HttpHost.StartAsync(_grpc, _grpcPort.EndPoint, OptionTable.GrpcPort.Name);
         _replicator?.Start();
@@ -257,14 +259,11 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     /// <param name="services">What the gRPC door is to have.</param>
     /// <returns>Where the HTTP API listens; null without the router role.</returns>
     private async Task<string?> OpenApisAsync(
-        ClusterNode node, ServerSecrets secrets, Gatekeeper gate, RouterContext router,
+        OperatorServices operators, ServerSecrets secrets, Gatekeeper gate, RouterContext router,
         List<GrpcListenerService> services)
     {
-        OperationTable operations = OperationTable.Of(
-            router,
-            options.HasConsole
-                ? new OperatorBridge(router, node.Admin, _replicator?.Admin, _jobs?.Service, _capacity?.Service)
-                : null);
+        OperationTable operations =
+            OperationTable.Of(router, options.HasConsole ? new OperatorBridge(router, operators) : null);
         DynamoEndpoint endpoint = new(router, operations) { Gate = gate, Forwarder = _forwarder };
         if (_replicator is not null)
         {
@@ -285,7 +284,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             GrpcLocation.FingerprintOf(router.Catalog.Current.Cluster.ClusterId));
         if (options.DaxPort is not null)
         {
-            _dax = new DaxListener(options, node);
+            _dax = new DaxListener(options, _node!); // it has started
             _daxUrl = await _dax.StartAsync(router, operations, gate, logging, secrets.ForClients);
         }
 

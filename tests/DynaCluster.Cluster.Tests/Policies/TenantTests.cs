@@ -33,6 +33,9 @@ public sealed class TenantTests(PolicyServer server)
         Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
         """;
 
+    /// <summary>They read no items. ConsoleOperationTests covers their permissions.</summary>
+    private const string Previews = "CheckPermission ExplainStatement";
+
     /// <summary>They name no partition key. RoleTests covers AssumeRole, and reflection reveals only the API.</summary>
     private const string Denied = """
         Scan CreateTable DescribeTable ListTables UpdateTable DeleteTable DescribeLimits DescribeEndpoints
@@ -145,7 +148,7 @@ public sealed class TenantTests(PolicyServer server)
     [Fact]
     public void Every_operation_is_classified() => Assert.Equal(
         Rights.All.Values.Select(static permit => permit.Operation).Distinct().Order(),
-        s_requests.Keys.Concat(Words($"{Open} {Denied}")).Order());
+        s_requests.Keys.Concat(Words($"{Open} {Previews} {Denied}")).Order());
 
     [Fact]
     public async Task HazardS07_S16_S20_A_tenant_reaches_only_its_own_items_and_attributes()

@@ -10,6 +10,7 @@ using DynaCluster.Protocol.Security;
 using DynaCluster.Router.Http;
 using DynaCluster.Router.Identity;
 using DynaCluster.Tests.Placement.Catalog;
+using Grpc.Core;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Extensions.Time.Testing;
@@ -31,7 +32,8 @@ internal sealed class GateBed : IDisposable
             IsOperatorLocal = isEncrypted,
         };
         Gate = new Gatekeeper(State, Router.Context.Options);
-        _door = new DynamoEndpoint(Router.Context) { Gate = Gate };
+        OperatorBridge operators = new(Router.Context, new(null, new EmptyAccessService(), null, null, null));
+        _door = new DynamoEndpoint(Router.Context, OperationTable.Of(Router.Context, operators)) { Gate = Gate };
         Writer = Add("writer", ManagedPolicies.FullAccess);
         Reader = Add("reader", ManagedPolicies.ReadOnly);
     }
@@ -117,5 +119,14 @@ internal sealed class GateBed : IDisposable
         Array.ForEach(headers, header => context.Request.Headers[header.Item1] = header.Item2);
         context.Request.Headers.Authorization = key is null ? "" : SigV4.Authorize(key, scope, path, headers, payload);
         return context.Request;
+    }
+
+    private sealed class EmptyAccessService : Access.AccessBase
+    {
+        public override Task<ListKeysResponse> ListKeys(ListKeysRequest request, ServerCallContext context)
+            => Task.FromResult(new ListKeysResponse());
+
+        public override Task<AccessChangeResponse> CreateKey(CreateKeyRequest request, ServerCallContext context)
+            => Task.FromResult(new AccessChangeResponse());
     }
 }
