@@ -1,11 +1,10 @@
 // The Capacity tab and the heat map. Their permissions are tested in doors.test.mjs.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { HANDS, visit } from './visitor.mjs'
+import { HANDS, MARKUP, visit } from './visitor.mjs'
 import { Server, until } from './servers.mjs'
 
 const server = await Server.start('--groups', '2')
-const MARKUP = '"\'><img src=//other.test/x onerror=alert(1)>'
 const MINUTE_MS = 60_000
 const NOON = Date.parse('2030-01-01T12:00:00Z') // far from the browser's clock
 const PHONE = { viewport: { width: 390, height: 800 } }
@@ -192,12 +191,13 @@ test('a missing minute is drawn as zero, and the current minute is not drawn as 
     ['12:00 (so far)', '6', '–', '20', '3'], ['11:59', '1,200', '20', '20', '600'],
     ['11:58', '1,200', '20', '20', '600'], ['11:57', '0', '0', '10', '0'], ['11:56', '600', '10', '10', '300'],
   ])
-  const heights = async (line) => [...(await writes.locator(line).getAttribute('d')).matchAll(/ ([\d.]+)H/g)]
-    .map(([, y]) => (128 - y) / 6) // 20 units are 120 pixels
-  assert.deepEqual(await heights('.consumed'), [10, 0, 20, 20])
-  assert.deepEqual(await heights('.replicated'), [5, 0, 10, 10])
-  assert.deepEqual(await heights('.limit'), [10, 10, 20, 20, 20])
-  assert.equal(await panel(user, 'Reads').locator('.replicated').count(), 0)
+  const drawn = []
+  for (const key of ['End', ...Array(5).fill('ArrowLeft')]) {
+    await writes.getByRole('slider').press(key)
+    drawn.unshift((await writes.locator('.values strong').allTextContents()).map((text) => text.split(': ')[1]).join())
+  }
+  assert.deepEqual(drawn, ['–,–,–', '10,10,5', '0,10,0', '20,20,10', '20,20,10', '–,20,–'])
+  assert.equal(await panel(user, 'Reads').getByText('replicated').count(), 0)
   await user.looks('consumption')
 })
 

@@ -32,24 +32,46 @@ test('the last hour counts requests where they came in, under names that /metric
 })
 
 for (const hand of HANDS) {
-  test(`${hand}: overview and last hour`, async (t) => {
+  test(`${hand}: overview, graphs and a node's page`, async (t) => {
     const user = await visit(t, server.endpoint, hand)
     await user.follow('Overview')
     await user.sees('All 3 nodes are up: each group has 3 replicas and tolerates a node failure.')
     await user.sees(`Region ${RegionName}`)
     await user.sees(/^lag \d/)
     await user.looks('overview')
-    const clip = { x: 0, y: 0, width: 1180, height: 472 } // for the README
+    const clip = { x: 0, y: 0, width: 1180, height: 440 } // for the README
     await user.page.screenshot({ path: `../../artifacts/console/map-${hand}.png`, clip })
     await user.unfold('Groups as a table')
     await user.sees(/^Catalog$/)
     await user.follow('Last hour')
     const graph = user.page.getByRole('region', { name: 'Write latency, p99' })
     await graph.waitFor()
-    assert.equal(await graph.locator('.line[d^=M]').count(), 3)
+    assert.equal(await graph.locator('.values strong').count(), 3)
+    assert.deepEqual(await user.page.locator('h2').allTextContents(),
+      ['Requests', 'Cluster', 'Tables and regions', 'Machines'])
     await user.looks('history')
     await user.unfold('As a table', graph)
     await until(async () => (await user.column(3)).some((ms) => ms > 0))
+
+    await user.choose('Time range', 'Last 30 minutes')
+    const memory = user.page.getByRole('region', { name: 'Memory' }), slider = memory.getByRole('slider')
+    assert.equal(await slider.getAttribute('aria-valuemax'), '180')
+    await memory.getByText(/Node 2: \d/).waitFor()
+    await (hand === 'mouse' ? slider.hover() : user.use(slider, 'Home'))
+    await memory.getByText('Node 2: –').waitFor() // the node had not started then
+    await user.choose('Table', TableName)
+    await user.page.reload()
+    await user.sees(/3\d\d units in the last hour/)
+    await user.looks('table-history')
+
+    await user.follow('Details')
+    await user.follow('Node 2')
+    await user.sees('Feature level')
+    await user.sees('127.0.0.1:15412')
+    await memory.waitFor()
+    assert.match(`${await memory.locator('.values strong').allTextContents()}`, /^━ Node 2: [\d.]+$/)
+    assert.equal((await user.column(1)).length, (await ask('ClusterStatus')).groups.length)
+    await user.looks('node')
   })
 }
 
@@ -59,8 +81,14 @@ test('nodes are killed while one looks', async (t) => {
   await dyna('lab', 'kill', '3', '--region', 'us-east-1')
   await user.sees(/1 of 3 nodes unreachable since .*: one more failure would stop all groups/)
   const silent = user.page.locator('.replica', { hasText: ': unreachable' })
-  assert.equal(await silent.count(), (await ask('ClusterStatus')).groups.length)
+  await until(async () => await silent.count() === (await ask('ClusterStatus')).groups.length)
   await user.looks('killed')
+  await user.follow('Node 3')
+  await user.sees('The node is unreachable')
+  for (const page of ['Tables', 'PartiQL', 'Last hour', 'Heat map', 'Access', 'Overview']) {
+    await user.follow(page)
+    assert.match(await user.field('Cluster health').innerText(), /1 of 3 nodes unreachable/)
+  }
   await dyna('lab', 'start', '3', '--region', 'us-east-1')
   await user.sees('All 3 nodes are up')
   await dyna('lab', 'kill', '1', '--region', 'us-east-1')

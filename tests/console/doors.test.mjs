@@ -6,25 +6,14 @@ import { createServer } from 'node:http'
 import { request } from 'node:https'
 import { test } from 'node:test'
 import { HANDS, OTHER_HOST, visit } from './visitor.mjs'
-import { Server, dyna, folder, run, startLab } from './servers.mjs'
+import { Server, createKey, dyna, folder, run, startLab } from './servers.mjs'
 
 const [open, without] = await Promise.all([Server.start(), Server.start('--console', 'off')])
 await startLab('--auth', '--zones', '1', '--port', '15420')
 const LOCKED = 'https://127.0.0.1:15421'
 const { id, secret } = await createKey('reader', 'AmazonDynamoDBReadOnlyAccess')
 
-async function createKey(user, policy) {
-  await dyna('keys', 'create', '--user', user, '--policy', policy, '--out', `${user}.key`)
-  const file = readFileSync(`${folder}/${user}.key`, 'utf8')
-  const [, id, secret] = file.match(/key_id = (\S+)\s+aws_secret_access_key = (\S+)/)
-  return { id, secret }
-}
-
-async function signIn(user, secret, keyId = id) {
-  await user.type('Access key ID', keyId)
-  await user.type('Secret access key', secret)
-  await user.press('Sign in')
-}
+const signIn = (user, secret, keyId = id) => user.signIn({ id: keyId, secret })
 
 /** The AWS CLI against the server that requires credentials. */
 function aws(key, ...words) {
@@ -50,12 +39,13 @@ test('one address serves browsers and programs, unless the console is off', asyn
   assert.match(await (await without.post('DynaCluster.ClusterStatus', {})).text(), /UnknownOperation/)
 })
 
-test("operators' methods take JSON; those about secrets are not there", async () => {
+test("operators' methods take JSON; none returns secrets without authentication", async () => {
   assert.equal((await (await open.post('DynaCluster.VerifyGroup', { group: 1 })).json()).replicas.length, 1)
   for (const wrong of [{ group: 'one' }, { other: 1 }, [], null]) {
     assert.equal((await open.post('DynaCluster.VerifyGroup', wrong)).status, 400)
   }
-  for (const method of ['CreateKey', 'InviteRegion']) {
+  assert.match(await (await open.post('DynaCluster.CreateKey', { user: 'stranger' })).text(), /AccessDenied.*--auth on/)
+  for (const method of ['ExportIdentities', 'InviteRegion']) {
     assert.match(await (await open.post(`DynaCluster.${method}`, {})).text(), /UnknownOperation/)
   }
 })
@@ -129,8 +119,7 @@ test('a denial in the Capacity tab names the permission, and the other panels st
   await reader.sees('You are not allowed to see the top keys. This requires the permission dynacluster:HotKeys')
   await reader.sees('1 unit in the last hour')
   await reader.sees('Busiest: part')
-  await reader.press('Enable Contributor Insights')
-  await reader.sees('not authorized to perform: dynamodb:UpdateContributorInsights')
+  await reader.sees('Requires dynamodb:UpdateContributorInsights')
   assert.equal(await reader.page.getByText('private-key').count(), 0)
   await reader.looks('keys-denied')
 

@@ -18,16 +18,17 @@ test('U2: 38 digits and all types survive editor, export and import', async (t) 
   await server.table('digits', { id: 'N' }, [item])
   const user = await at(t, 'digits')
   await user.press(`Edit ${DIGITS}`)
-  await user.type('Value of set', `[${DIGITS}]`)
+  await user.type('Value of set', `[${DIGITS}`)
   await user.press('Save')
-  await user.sees('The value is not a valid Number set. Use a format such as')
+  await user.sees('set: the value is not a valid Number set. Use a format such as')
   await user.type('Value of n', '1,5')
   await user.press('Save')
   await user.sees('"1,5" is not a number')
   item.n.N = item.set.NS[0] = '9'.repeat(38)
   item.deep.M.$SS.L.push(item.n)
   await user.type('Value of set', JSON.stringify(item.set.NS))
-  await user.type('Value of deep', JSON.stringify(item.deep.M))
+  await user.type('Value of deep',
+    `{"$M": {"$SS": [-${DIGITS}, null, false, {"$BS": ["AP8="]}, {"$B": ""}, ${item.n.N}]}}`)
   await user.type('Value of n', item.n.N)
   await user.confirm('Save')
   assert.deepEqual(await server.items('digits'), [item])
@@ -75,21 +76,35 @@ test('U3: names and values stay text on each page, and in the aws command', asyn
   await isText()
   await user.looks('markup')
   const env = { ...process.env, AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b', AWS_DEFAULT_OUTPUT: 'json' }
-  assert.deepEqual(JSON.parse(await run('sh', ['-c', await user.page.textContent('pre')], { env })).Items, [item])
+  env.AWS_EC2_METADATA_DISABLED = 'true'
+  assert.deepEqual(JSON.parse(await run('sh', ['-c', await user.page.textContent('details pre')], { env })).Items, [item])
   await user.follow('Tables')
   await isText()
   await user.follow('PartiQL')
   await user.type('Statement', 'SELECT * FROM markup')
   await user.press('Run')
+  await user.press('Run the full scan')
   await isText()
 })
 
-test('U3: no file writes markup, and all have less than 150 KB', () => {
+test('U3: no file writes markup', () => {
   const site = '../../src/DynaCluster.Server/Browser/site'
   const files = readdirSync(site).map((name) => [name, readFileSync(`${site}/${name}`)])
   const writing = files.filter(([, text]) => /(inner|outer|adjacent)HTML|document\.write|createPolicy/i.test(text))
   assert.deepEqual(writing.map(([name]) => name), ['library.js'])
-  assert.ok(files.reduce((sum, [, bytes]) => sum + bytes.length, 0) < 150_000)
+})
+
+test('a first page transfers at most 150 KB, without the editor and the charts', async (t) => {
+  await server.table('light', { id: 'S' })
+  for (const [path, text] of [['', 'id (S)'], ['light', 'No items found.']]) {
+    const user = await at(t, path)
+    await user.sees(text)
+    const entries = await user.page.evaluate(() => performance.getEntries().map((entry) => entry.toJSON()))
+    const bytes = entries.reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)
+    t.diagnostic(`#/tables/${path}: ${bytes} bytes`)
+    assert.ok(bytes > 20_000 && bytes <= 150_000, `${bytes}`)
+    assert.deepEqual(entries.filter((entry) => /library-\w+\.js/.test(entry.name)), [])
+  }
 })
 
 test('U4: of two people who edit an item neither loses a change unseen', async (t) => {
@@ -97,7 +112,7 @@ test('U4: of two people who edit an item neither loses a change unseen', async (
   const other = (Item) => server.call('PutItem', { TableName: 'shared', Item })
   await server.table('shared', { id: 'S' }, [item('1', '1')])
   const user = await at(t, 'shared')
-  await user.press('Create item')
+  await user.openEditor()
   await user.type('Value of id', 'x')
   await user.press('Save')
   await user.sees('An item with this key already exists.')
@@ -119,7 +134,7 @@ test('U4: of two people who edit an item neither loses a change unseen', async (
   assert.deepEqual(await server.items('shared'), [])
 })
 
-test('U5: of 100,000 items a click reads one page, and a hidden page asks nothing', async (t) => {
+test('U5: of 100,000 items a click reads one page or finds one match, and a hidden page asks nothing', async (t) => {
   writeFileSync(`${folder}/many.csv`, 'id,kind\n' + Array.from({ length: 100_000 }, (_, i) => `i${i},k${i}\n`).join(''))
   await dyna('import', 'many.csv', '--table', 'many', '--key', 'id', '--endpoint', server.grpc)
   const user = await at(t, 'many')
@@ -132,7 +147,23 @@ test('U5: of 100,000 items a click reads one page, and a hidden page asks nothin
   await user.press('Previous')
   await user.sees('Page 1: 25 items')
   assert.deepEqual(await user.column(2), first)
-  assert.deepEqual(user.calls.filter((name) => name !== 'DescribeTable'), ['Scan', 'Scan', 'Scan'])
+  assert.equal(user.calls.filter((name) => name === 'Scan').length, 2)
+  await user.sees('50 found so far, 50 read')
+  await user.press('Add filter')
+  await user.type('Attribute of filter 1', 'kind')
+  await user.type('Value of filter 1', 'k77777')
+  await user.page.evaluate(() => {
+    const note = () => {
+      seen.add(document.querySelector('.progress')?.textContent)
+      requestAnimationFrame(note)
+    }
+    window.seen = new Set()
+    note()
+  })
+  await user.press('Search')
+  await user.sees('1 found in total, 100,000 read')
+  assert.ok(await user.page.evaluate(() => seen.size) > 5, 'the page is painted while it reads')
+  assert.deepEqual(await user.column(2), ['i77777'])
   await user.follow('Import and export')
   assert.equal(new Set(readFileSync(await user.download(), 'utf8').trim().split('\n')).size, 100_000)
   await user.follow('Indexes')

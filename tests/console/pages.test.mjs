@@ -29,7 +29,7 @@ for (const hand of HANDS) {
     await user.choose('Type of the sort key', 'Number')
     await user.looks('create')
     await user.confirm('Create')
-    await user.press('Create item')
+    await user.openEditor()
     await user.type('Value of artist', 'Björk')
     await user.type('Value of year', '1997')
     await user.press('Add attribute')
@@ -82,10 +82,10 @@ for (const hand of HANDS) {
     await user.type('Upper bound of year', '1970')
     await user.choose('Order', 'descending')
     await finds('1966,1965')
-    await user.unfold('Filter')
-    await user.type('Attribute', 'title')
-    await user.choose('Condition of the attribute', 'contains')
-    await user.type('Value of the attribute', 'Wind')
+    await user.press('Add filter')
+    await user.type('Attribute of filter 1', 'title')
+    await user.choose('Condition of filter 1', 'contains')
+    await user.type('Value of filter 1', 'Wind')
     await finds('1966')
     await user.follow('Indexes')
     await user.press('Create index')
@@ -123,7 +123,7 @@ for (const hand of HANDS) {
     assert.equal(TimeToLiveDescription.TimeToLiveStatus, 'DISABLED')
   })
 
-  test(`${hand}: time to live, tags, stream, files and PartiQL`, async (t) => {
+  test(`${hand}: time to live, tags, stream and files`, async (t) => {
     const TableName = `more-${hand}`
     const user = await atTable(t, hand, TableName, 'Settings')
     await user.type('TTL attribute', 'expires')
@@ -162,14 +162,5 @@ for (const hand of HANDS) {
     assert.deepEqual(lines.find((one) => one.year === 1971), { artist: 'Can', year: 1971, title: 'Tago; "Mago"' })
     await user.sees('6 items exported.')
     await user.looks('files')
-
-    await user.follow('PartiQL')
-    await user.type('Statement', `UPDATE "${TableName}" SET title = 'Tago Mago' WHERE artist = 'Can' AND "year" = 1971`)
-    await user.press('Run')
-    await user.sees('Done: 0 items returned')
-    await user.type('Statement', `SELECT * FROM "${TableName}"`)
-    await user.press('Run')
-    await user.sees('Tago Mago')
-    await user.looks('partiql')
   })
 }

@@ -1,7 +1,7 @@
 // Real servers, which end with the test file that started them.
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -62,6 +62,13 @@ export class Server {
 export async function startLab(...options) {
   after(() => dyna('lab', 'down', '--delete'))
   await dyna('lab', 'up', '--server', program, ...options)
+}
+
+export async function createKey(user, policy) {
+  await dyna('keys', 'create', '--user', user, '--policy', policy, '--out', `${user}.key`)
+  const file = readFileSync(`${folder}/${user}.key`, 'utf8')
+  const [, id, secret] = file.match(/key_id = (\S+)\s+aws_secret_access_key = (\S+)/)
+  return { id, secret }
 }
 
 export async function until(holds) {

@@ -4,10 +4,12 @@ import { execSync } from 'node:child_process'
 import { after } from 'node:test'
 import axe from 'axe-core'
 import { chromium } from 'playwright-core'
+import { until } from './servers.mjs'
 
 /** Leads to loopback, but is another machine's name to browser and server. */
 export const OTHER_HOST = 'db.test'
 export const HANDS = ['mouse', 'keyboard']
+export const MARKUP = '"\'><img src=//other.test/x onerror=alert(1)>'
 
 const browser = await chromium.launch({
   executablePath: execSync('command -v chromium', { encoding: 'utf8' }).trim(),
@@ -56,6 +58,23 @@ class Visitor {
       .catch(async () => assert.fail(`no ${text} in:\n${await this.page.innerText('body')}`))
   }
 
+  /** The editor loads on demand, and until then the search form has fields with the same labels. */
+  async openEditor() {
+    await this.press('Create item')
+    await this.page.locator('dialog').waitFor()
+  }
+
+  async seesColumn(number, expected) {
+    await until(async () => `${await this.column(number)}` === `${expected}`)
+      .catch(async () => assert.deepEqual(await this.column(number), expected, await this.page.innerText('main')))
+  }
+
+  async signIn({ id, secret }) {
+    await this.type('Access key ID', id)
+    await this.type('Secret access key', secret)
+    await this.press('Sign in')
+  }
+
   /** Presses a dialog's button, and waits until that has succeeded. */
   async confirm(verb) {
     await this.press(verb)
@@ -76,6 +95,7 @@ class Visitor {
 
   async choose(label, option) {
     const select = this.field(label)
+    await select.locator('option', { hasText: option }).first().waitFor({ state: 'attached' })
     if (this.hand === 'mouse') return select.selectOption({ label: option })
     await this.#reach(select)
     await this.keys.press('Home')
@@ -89,25 +109,33 @@ class Visitor {
   }
 
   /** @returns The path of the file. */
-  async download() {
-    const [file] = await Promise.all([this.page.waitForEvent('download'), this.press('Export')])
+  async download(button = 'Export') {
+    const [file] = await Promise.all([this.page.waitForEvent('download'), this.press(button)])
     return file.path()
   }
 
-  /** A screenshot, and axe's judgement. */
+  /** Takes screenshots at both widths, and checks accessibility and that nothing sticks out of a phone's screen. */
   async looks(name) {
     await this.page.screenshot({ path: `../../artifacts/console/${name}-${this.hand}.png`, fullPage: true })
     if (!await this.page.evaluate(() => 'axe' in window)) await this.page.evaluate(axe.source)
     const violations = await this.page.evaluate(async () => (await window.axe.run({ preload: false })).violations
       .map((one) => `${one.id}: ${one.nodes[0].html}`))
     assert.deepEqual(violations, [])
+    const viewport = this.page.viewportSize()
+    await this.page.setViewportSize({ width: 390, height: 800 })
+    await this.page.screenshot({ path: `../../artifacts/console/${name}-${this.hand}-390.png`, fullPage: true })
+    const tooWide = await this.page.locator('html, dialog').evaluateAll((all) =>
+      all.filter((one) => one.scrollWidth > one.clientWidth).map((one) => `${one.tagName}: ${one.scrollWidth} px`))
+    assert.deepEqual(tooWide, [], name)
+    await this.page.setViewportSize(viewport)
   }
 
   async #reach(element) {
     if (this.hand === 'mouse') return element.click()
     const handle = await element.elementHandle()
     for (let tabs = 0; tabs < 100; tabs++) {
-      const key = await handle.evaluate((one) => {
+      const key = await handle.evaluate((inner) => {
+        const one = inner.getRootNode().host ?? inner // the code editor is in a shadow root
         const isPassed = one.compareDocumentPosition(document.activeElement) & Node.DOCUMENT_POSITION_FOLLOWING
         return one !== document.activeElement && (isPassed ? 'Shift+Tab' : 'Tab')
       })

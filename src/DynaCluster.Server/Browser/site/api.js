@@ -1,4 +1,4 @@
-// Calls to the server that sent this page. Errors bear the server's name of their type.
+// Calls to the server that sent this page. The name of an error is its type, as the server reports it.
 import { recallKey, sign } from './sign.js'
 
 const PATIENCE_MS = 30_000 // longer than the server's own deadline
@@ -9,22 +9,33 @@ export const BATCH_ITEMS = 25
 export const session = await (await fetch('settings.json')).json()
 if (session.asksForCredentials) session.key = await recallKey().catch(() => undefined)
 
-export const dynamo = (operation, request = {}) => call('dynamodb', `DynamoDB_20120810.${operation}`, request)
+/** @type {<K extends keyof DynamoResponses>(operation: K, request: object) => Promise<DynamoResponses[K]>} */
+export const dynamo = (operation, request) => call('dynamodb', `DynamoDB_20120810.${operation}`, request)
+/** @type {<K extends keyof StreamResponses>(operation: K, request: object) => Promise<StreamResponses[K]>} */
 export const streams = (operation, request) => call('dynamodb', `DynamoDBStreams_20120810.${operation}`, request)
-export const cluster = (method, request = {}) => call('dynacluster', `DynaCluster.${method}`, request)
 
-/** For the methods that report a rejection in the field `refusal` of their response. */
-export async function clusterOrThrow(method, request) {
-  const response = await cluster(method, request)
+/** @type {<K extends keyof ClusterResponses>(method: K, request?: object) => Promise<ClusterResponses[K]>} */
+export async function cluster(method, request = {}) {
+  const response = await call('dynacluster', `DynaCluster.${method}`, request)
   if (response.refusal) throw new Error(response.refusal)
   return response
 }
+
+/** @param {Error | undefined} error */
+export const isDenial = (error) => error?.name === 'AccessDeniedException'
+/** @param {number} ms */
+export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 
 let serverAheadMs = 0
 
 /** The server's time, to about a second, from the Date header of its last response. The browser's may be wrong. */
 export const serverNow = () => Date.now() + serverAheadMs
 
+/**
+ * @param {string} service
+ * @param {string} target
+ * @param {object} request
+ */
 async function call(service, target, request) {
   const body = JSON.stringify(request)
   const signature = session.key && await sign(session.key, { region: session.region, service, target, body })
@@ -44,6 +55,7 @@ async function call(service, target, request) {
   throw Object.assign(new Error(message), { name })
 }
 
+/** @type {(name: string, status: number) => string | undefined} */
 function advice(name, status) {
   if (name === 'InvalidSignatureException' && session.host !== location.host) {
     return `This page signs requests for the host ${location.host}, but the server sees ${session.host}. `
@@ -61,23 +73,16 @@ function advice(name, status) {
   }
 }
 
-/** At most BATCH_ITEMS requests of BatchWriteItem; what is left unprocessed is sent again. */
+/**
+ * At most BATCH_ITEMS requests of BatchWriteItem; what is left unprocessed is sent again.
+ * @type {(table: string, requests: object[]) => Promise<void>}
+ */
 export async function writeBatch(table, requests) {
   let RequestItems = { [table]: requests }
   for (let tries = 0; tries < BATCH_TRIES; tries++) {
     RequestItems = (await dynamo('BatchWriteItem', { RequestItems })).UnprocessedItems ?? {}
     if (Object.keys(RequestItems).length === 0) return
-    await new Promise((resolve) => setTimeout(resolve, 50 * 2 ** tries))
+    await sleep(50 * 2 ** tries)
   }
   throw new Error('The server left some items unprocessed after several attempts. Retry later.')
-}
-
-export const shellWord = (text) => /^[\w.:/-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
-
-/** For a POSIX shell. Controls are escaped, so that a terminal shows what it will run. */
-export function awsCommand(verb, request) {
-  const json = JSON.stringify(request)
-    .replace(/[\x7f-\x9f\u2028-\u202e\u2066-\u2069]/g, (one) => '\\u' + one.charCodeAt(0).toString(16).padStart(4, '0'))
-  return `aws dynamodb ${verb} --endpoint-url ${shellWord(location.origin)} --region ${session.region} `
-    + `--cli-input-json ${shellWord(json)}`
 }

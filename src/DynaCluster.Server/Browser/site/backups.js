@@ -1,19 +1,26 @@
 // A table's point-in-time recovery and backups, and restoring them into a new table.
 import { html, useState } from './library.js'
 import { dynamo } from './api.js'
+import { DialogButton } from './dialog.js'
+import { Choice, Field } from './forms.js'
 import { useAnswer } from './hooks.js'
-import { Choice, DialogButton, Field, Grid, Pending, Problem, Waiting, countOf, size } from './parts.js'
+import { Grid, Pending, Problem, Waiting } from './parts.js'
+import { describeTable } from './schema.js'
+import { RECOVERY_DAYS_MAX } from './table-definition.js'
+import { countOf, size } from './text.js'
 
-const PERIOD_DAYS_MAX = 35
+/** @typedef {(operation: RestoreOperation, target: string, request: object) => Promise<void>} StartRestore */
+
 const ZONE = Intl.DateTimeFormat().resolvedOptions().timeZone
 const NOT_RESTORED = 'The new table gets the items, indexes and capacity settings. '
   + 'It does not get the stream, TTL, tags, deletion protection or point-in-time recovery.'
 
-/** Unix seconds in the browser's time zone, in the form of a datetime-local field. */
+/** Unix seconds in the browser's time zone, in the form of a datetime-local field. @param {number} seconds */
 function localTime(seconds) {
   const time = new Date(seconds * 1000)
   return new Date(time.getTime() - time.getTimezoneOffset() * 60_000).toISOString().slice(0, 19)
 }
+/** @param {number} seconds */
 const shownTime = (seconds) => localTime(seconds).replace('T', ' ')
 
 /** The time in UTC is also shown, because a local time is ambiguous when clocks are set back. */
@@ -30,16 +37,22 @@ function TimeFields() {
   </div>`
 }
 
+/** @param {{ TableName: string, restore: StartRestore }} props */
 function Recovery({ TableName, restore }) {
   const answer = useAnswer(() => dynamo('DescribeContinuousBackups', { TableName }), [], 5000)
   const recovery = answer.value?.ContinuousBackupsDescription.PointInTimeRecoveryDescription ?? {}
-  const { RecoveryPeriodInDays, EarliestRestorableDateTime: earliest, LatestRestorableDateTime: latest } = recovery
+  const { RecoveryPeriodInDays = 0, EarliestRestorableDateTime: earliest, LatestRestorableDateTime: latest } = recovery
+  /** @param {object} PointInTimeRecoverySpecification */
   const update = (PointInTimeRecoverySpecification) =>
     dynamo('UpdateContinuousBackups', { TableName, PointInTimeRecoverySpecification }).then(answer.reload)
+  /** @param {Fields} fields */
   const restoreToTime = ({ target, time }) => restore('RestoreTableToPointInTime', target, {
     SourceTableName: TableName,
     ...time ? { RestoreDateTime: new Date(time).getTime() / 1000 } : { UseLatestRestorableTime: true },
   })
+  /** @param {Fields} fields */
+  const turnOn = ({ days }) => update({ PointInTimeRecoveryEnabled: true, RecoveryPeriodInDays: Number(days) })
+  const mayUpdate = ['dynamodb:UpdateContinuousBackups', TableName]
   const whenOn = () => html`
     <p>${`Point-in-time recovery is on, with a period of ${countOf(RecoveryPeriodInDays, 'day')}.`}</p>
     <p>${earliest && latest
@@ -47,46 +60,50 @@ function Recovery({ TableName, restore }) {
       : 'The restorable times appear when the first copy of the table is made.'}</p>
     <div class="row">
       <${DialogButton} key="restore" look="primary" title="Restore to a point in time" verb="Restore"
-        act=${restoreToTime}>
+        needs=${['dynamodb:RestoreTableToPointInTime', TableName]} act=${restoreToTime}>
         <${Field} label="New table name" name="target" required /><${TimeFields} /><p>${NOT_RESTORED}</p>
       <//>
       <${DialogButton} key="off" look="bad" title="Turn off point-in-time recovery" verb="Turn off"
-        act=${() => update({ PointInTimeRecoveryEnabled: false })}>
+        needs=${mayUpdate} act=${() => update({ PointInTimeRecoveryEnabled: false })}>
         <p>This permanently discards the history of ${TableName}. Its backups are not deleted.</p>
       <//>
     </div>`
   const whenOff = () => html`
     <p>Point-in-time recovery is off. When it is on, you can restore the table to any second of the recovery period.</p>
     <${DialogButton} key="on" title="Turn on point-in-time recovery" verb="Turn on"
-      act=${({ days }) => update({ PointInTimeRecoveryEnabled: true, RecoveryPeriodInDays: Number(days) })}>
-      <${Field} label="Recovery period in days" name="days" type="number" min="1" max=${PERIOD_DAYS_MAX}
-        defaultValue=${PERIOD_DAYS_MAX} required />
+      needs=${mayUpdate} act=${turnOn}>
+      <${Field} label="Recovery period in days" name="days" type="number" min="1" max=${RECOVERY_DAYS_MAX}
+        defaultValue=${RECOVERY_DAYS_MAX} required />
     <//>`
   return html`<section><h2>Point-in-time recovery</h2><${Pending} answer=${answer} />
     ${answer.value && (recovery.PointInTimeRecoveryStatus === 'ENABLED' ? whenOn() : whenOff())}
   </section>`
 }
 
+/** @type {(table: string, after?: string) => Promise<BackupSummary[]>} */
 async function listBackups(TableName, ExclusiveStartBackupArn) {
   const page = await dynamo('ListBackups', { TableName, BackupType: 'ALL', ExclusiveStartBackupArn })
   const next = page.LastEvaluatedBackupArn
   return [...page.BackupSummaries ?? [], ...next ? await listBackups(TableName, next) : []]
 }
 
+/** @param {{ table: TableDescription, restore: StartRestore }} props */
 function BackupList({ table, restore }) {
   const { TableName, TableId } = table
   const answer = useAnswer(() => listBackups(TableName), [], 2000)
-  const [created, setCreated] = useState()
+  const [created, setCreated] = useState('')
   // A backup that fails disappears from the list, so the one created here is followed separately.
   const outcome = useAnswer(async () => created && dynamo('DescribeBackup', { BackupArn: created }).then(
     (found) => found.BackupDescription.BackupDetails.BackupStatus,
     (error) => error.name === 'BackupNotFoundException' ? 'DELETED' : undefined), [created], 2000)
+  /** @param {Fields} fields */
   async function create({ BackupName }) {
     setCreated((await dynamo('CreateBackup', { TableName, BackupName })).BackupDetails.BackupArn)
     answer.reload()
   }
+  /** @param {string} BackupArn */
   async function remove(BackupArn) {
-    setCreated(undefined)
+    setCreated('')
     await dynamo('DeleteBackup', { BackupArn }).then(answer.reload)
   }
   const rows = answer.value?.toReversed().map(({ BackupArn, BackupName, BackupStatus, BackupType, ...backup }) => [
@@ -96,18 +113,21 @@ function BackupList({ table, restore }) {
     BackupStatus === 'CREATING' ? html`<progress aria-label="Backup ${BackupName}" /> CREATING` : BackupStatus,
     size(backup.BackupSizeBytes ?? 0),
     BackupStatus === 'AVAILABLE' && html`<${DialogButton} key=${BackupArn} look="link" title="Restore ${BackupName}"
-      verb="Restore" act=${({ target }) => restore('RestoreTableFromBackup', target, { BackupArn })}>
+      text="Restore" verb="Restore" needs=${['dynamodb:RestoreTableFromBackup', BackupArn]}
+      act=${(/** @type {Fields} */ { target }) => restore('RestoreTableFromBackup', target, { BackupArn })}>
       <${Field} label="New table name" name="target" required /><p>${NOT_RESTORED}</p>
     <//>`,
     BackupStatus === 'AVAILABLE' && BackupType === 'USER' && html`<${DialogButton} key=${BackupArn} look="link bad"
-      title="Delete ${BackupName}" verb="Delete" act=${() => remove(BackupArn)}>
+      title="Delete ${BackupName}" text="Delete" verb="Delete" needs=${['dynamodb:DeleteBackup', BackupArn]}
+      act=${() => remove(BackupArn)}>
       <p>This permanently deletes the backup of ${shownTime(backup.BackupCreationDateTime)}.</p>
     <//>`,
   ])
   const failure = created && outcome.value === 'DELETED'
     && new Error(`The backup failed or was deleted. To see why, run: dyna backup show ${created.split('/').pop()}`)
   return html`<section><h2>Backups</h2><${Pending} answer=${answer} /><${Problem} error=${failure} />
-    <${DialogButton} look="primary" title="Create backup" verb="Create" act=${create}>
+    <${DialogButton} look="primary" title="Create backup" verb="Create" act=${create}
+      needs=${['dynamodb:CreateBackup', TableName]}>
       <${Field} label="Backup name" name="BackupName" required />
     <//>
     ${rows && html`<${Grid} label="Backups" rows=${rows} empty="This table has no backups."
@@ -115,11 +135,11 @@ function BackupList({ table, restore }) {
   </section>`
 }
 
-/** DynamoDB has no state for a failed restore: the new table is deleted. */
+/** DynamoDB has no state for a failed restore: the new table is deleted. @param {{ name: string }} props */
 function Restore({ name }) {
-  const answer = useAnswer(() => dynamo('DescribeTable', { TableName: name }).then(({ Table }) => Table, (error) => {
+  const answer = useAnswer(() => describeTable(name).catch((error) => {
     if (error.name !== 'ResourceNotFoundException') throw error
-    return { TableStatus: 'DELETING' }
+    return { TableStatus: 'DELETING', ItemCount: 0 }
   }), [], 1000)
   const { TableStatus = 'CREATING', ItemCount = 0 } = answer.value ?? {}
   if (TableStatus === 'DELETING') {
@@ -133,8 +153,10 @@ function Restore({ name }) {
   </p>`
 }
 
+/** @param {TabProps} props */
 export function Backups({ table }) {
   const [targets, setTargets] = useState(/** @type {string[]} */ ([]))
+  /** @type {StartRestore} */
   async function restore(operation, TargetTableName, request) {
     await dynamo(operation, { TargetTableName, ...request })
     setTargets((before) => [...before.filter((name) => name !== TargetTableName), TargetTableName])

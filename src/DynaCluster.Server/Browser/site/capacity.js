@@ -1,13 +1,16 @@
 // The Capacity tab: the table's mode, then consumption, auto scaling and top keys of the table or one GSI.
 import { html, useState } from './library.js'
-import { clusterOrThrow, serverNow } from './api.js'
-import { useAnswer } from './hooks.js'
-import { Choice, Folded, Grid, MissingNodes, PendingOrDenied, count } from './parts.js'
-import { Consumption } from './consumption.js'
+import { CapacityState, Consumption, useCapacity } from './consumption.js'
+import { Choice } from './forms.js'
 import { HeatMap } from './heat.js'
 import { TopKeys } from './keys.js'
+import { Folded, Grid, wrapped } from './parts.js'
+import { lastWord } from './status.js'
+import { count, dateTime } from './text.js'
 
-const POLL_MS = 5000
+/** @typedef {{ kind: string, limit: Int64, scaling: ScalingTarget }} Target */
+
+/** @type {Record<string, string>} */
 const MODE_EFFECTS = {
   off: 'Units are counted, but provisioned units and on-demand maximums are not enforced.',
   on: 'Requests above the provisioned units or the on-demand maximum are throttled.',
@@ -15,10 +18,7 @@ const MODE_EFFECTS = {
     + 'are throttled.',
 }
 
-const modeName = (mode) => mode.replace('THROUGHPUT_MODE_', '').toLowerCase()
-const dateTime = (ms) => new Date(Number(ms)).toLocaleString('sv') // this locale writes 2030-12-31 23:59:59
-const wrapped = (text) => html`<span class="wrap">${text}</span>`
-
+/** @param {{ status: CapacityStatus }} props */
 function Mode({ status }) {
   const { table, mode, isOnDemand, refuseEvery } = status.resources[0]
   const help = () => html`<ul>
@@ -30,25 +30,16 @@ function Mode({ status }) {
     <li>To change the units, or to switch between provisioned and on-demand capacity, call UpdateTable.</li>
   </ul>`
   return html`<section aria-label="Mode">
-    <h2>${isOnDemand ? 'On-demand' : 'Provisioned'} capacity, throughput mode ${modeName(mode)}</h2>
-    <p>${MODE_EFFECTS[modeName(mode)]} ${mode === status.mode ? "This is the cluster's mode."
-      : `A tag of this table sets the mode. The cluster's mode is ${modeName(status.mode)}.`}</p>
+    <h2>${isOnDemand ? 'On-demand' : 'Provisioned'} capacity, throughput mode ${lastWord(mode)}</h2>
+    <p>${MODE_EFFECTS[lastWord(mode)]} ${mode === status.mode ? "This is the cluster's mode."
+      : `A tag of this table sets the mode. The cluster's mode is ${lastWord(status.mode)}.`}</p>
     ${refuseEvery > 0
       && html`<p class="warn">The tag dynacluster:refuse-every throttles 1 request in ${count(refuseEvery)}.</p>`}
     <${Folded} summary="How to change the mode" content=${help} />
   </section>`
 }
 
-/** Why the figures may be incomplete. */
-const Warnings = ({ status: { olderNodes, unreachableNodes, unreachableGroups } }) => html`
-  ${olderNodes.length > 0 && html`<p class="notice warn">
-    Throttling and auto scaling are paused until these nodes are upgraded: ${olderNodes.join(', ')}.
-  </p>`}
-  ${unreachableGroups.length > 0 && html`<p class="notice warn">
-    ${`History or scaling activity is missing, because these groups did not respond: ${unreachableGroups.join(', ')}.`}
-  </p>`}
-  <${MissingNodes} nodes=${unreachableNodes} />`
-
+/** @param {Target} target */
 function boundsRow({ kind, limit, scaling }) {
   const suspended = [
     scaling.isScaleOutSuspended && 'scale-out', scaling.isScaleInSuspended && 'scale-in',
@@ -60,26 +51,31 @@ function boundsRow({ kind, limit, scaling }) {
   ]
 }
 
+/** @param {Target} target */
 const policyRows = ({ kind, scaling }) => scaling.policies.map((policy) => [
   kind, wrapped(policy.name), `${policy.targetPercent}%`, `${count(policy.scaleOutCooldown ?? 0)} s`,
   policy.disablesScaleIn ? 'Scale-in is disabled' : `${count(policy.scaleInCooldown ?? 0)} s`,
 ])
 
+/** @param {Target} target */
 const scheduleRows = ({ kind, scaling }) => scaling.schedules.map((action) => [
   kind, wrapped(action.name), `${action.expression} ${action.timeZone || 'UTC'}`,
   ...[action.minUnits, action.maxUnits].map((units) => units === undefined ? 'unchanged' : count(units)),
   Number(action.nextMs) ? dateTime(action.nextMs) : 'never',
 ])
 
+/** @param {ScalingActivity} activity */
 const activityRow = ({ atMs, description, cause, failure }) => [
   dateTime(atMs), wrapped(description), wrapped(cause),
   failure ? html`<span class="wrap bad">Failed: ${failure}</span>` : 'Successful',
 ]
 
+/** @param {{ resource: ResourceStatus, activities: ScalingActivity[] }} props */
 function Scaling({ resource, activities }) {
   const targets = [{ kind: 'Reads', ...resource.reads }, { kind: 'Writes', ...resource.writes }]
-    .filter((target) => target.scaling)
+    .flatMap(({ kind, limit, scaling }) => scaling ? { kind, limit, scaling } : [])
   const own = activities.filter((activity) => activity.resource === resource.resource)
+  /** @type {(label: string, head: string[], rows: View[][]) => View} */
   const list = (label, head, rows) =>
     html`<h3>${label}</h3><${Grid} label=${label} head=${head} rows=${rows} empty="None." />`
   return html`<section aria-label="Auto scaling"><h2>Auto scaling</h2>
@@ -99,10 +95,10 @@ function Scaling({ resource, activities }) {
   </section>`
 }
 
+/** @param {TabProps} props */
 export function Capacity({ table }) {
   const { TableName } = table
-  const read = async () => ({ ...await clusterOrThrow('CapacityStatus', { table: TableName }), nowMs: serverNow() })
-  const answer = useAnswer(read, [], POLL_MS)
+  const answer = useCapacity(TableName)
   const [chosen, setChosen] = useState('')
   const indexes = (table.GlobalSecondaryIndexes ?? []).map((one) => one.IndexName)
   const index = indexes.includes(chosen) ? chosen : '' // the chosen index may have been deleted
@@ -111,15 +107,14 @@ export function Capacity({ table }) {
   const options = new Map([['', `Table ${TableName}`]])
   for (const name of indexes) options.set(name, `Index ${name}`)
   return html`
-    <${PendingOrDenied} answer=${answer} what="this table's capacity"
-      action="the permission dynacluster:CapacityStatus" />
-    ${status && html`<${Warnings} status=${status} /><${Mode} status=${status} />`}
+    <${CapacityState} answer=${answer} />
+    ${status && html`<${Mode} status=${status} />`}
     <div class="row">
       ${indexes.length > 0 && html`<${Choice} label="Table or index" options=${options} value=${index}
         onChange=${(event) => setChosen(event.target.value)} />`}
-      ${resource && html`<p class="end quiet">Each step is one minute. The shaded minute is incomplete.</p>`}
+      ${resource && html`<p class="end quiet">Each point is the average of one minute.</p>`}
     </div>
-    ${resource && html`<div class=${answer.error ? 'stale' : ''}>
+    ${status && resource && html`<div class=${answer.error ? 'stale' : ''}>
       <${Consumption} resource=${resource} nowMs=${status.nowMs} />
       <${Scaling} resource=${resource} activities=${status.activities} />
     </div>`}

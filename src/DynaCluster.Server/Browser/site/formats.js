@@ -1,69 +1,43 @@
 // The files of docs/how-to/import-export.md, as far as they need no options. What is in doubt is refused.
-import { checked, fromText, isObject, mapValues, own, shorten, typeOf } from './values.js'
+import { parseJson, plainItem } from './plain-json.js'
+import { messageOf, shorten } from './text.js'
+import { checkedItem } from './validation.js'
+import { fromText } from './value-text.js'
+import { isObject, own } from './values.js'
 
-const MARKS = ['$SS', '$NS', '$BS', '$B', '$M']
-const isMark = (object) => Object.keys(object).length === 1 && MARKS.includes(typeOf(object))
-
-/** @type {(item: Item) => string} */
-export const toJson = (item) =>
-  `{${Object.entries(item).map(([name, value]) => `${JSON.stringify(name)}:${valueToJson(value)}`)}}`
-
-function valueToJson(value) {
-  const type = typeOf(value)
-  switch (type) {
-    case 'N': return value.N
-    case 'NULL': return 'null'
-    case 'S': case 'BOOL': return JSON.stringify(value[type])
-    case 'L': return `[${value.L.map(valueToJson)}]`
-    case 'M': return isMark(value.M) ? `{"$M":${toJson(value.M)}}` : toJson(value.M)
-    case 'NS': return `{"$NS":[${value.NS}]}`
-    default: return JSON.stringify({ ['$' + type]: value[type] })
-  }
-}
-
-class Digits {
-  constructor(text) { this.text = text }
-}
-
-const parse = (text) => JSON.parse(text, (_, value, context) => {
-  if (typeof value !== 'number') return value
-  if (!context) throw new Error('this browser cannot read JSON numbers without rounding them')
-  return new Digits(context.source)
-})
-
-function valueOf(json) {
-  if (json instanceof Digits) return { N: json.text }
-  if (Array.isArray(json)) return { L: json.map(valueOf) }
-  if (!isObject(json)) return json === null ? { NULL: true } : typeof json === 'string' ? { S: json } : { BOOL: json }
-  if (!isMark(json)) return { M: mapValues(json, valueOf) }
-  if (isObject(json.$M)) return { M: mapValues(json.$M, valueOf) }
-  if (Array.isArray(json.$NS)) return checked({ NS: json.$NS.map((one) => one instanceof Digits ? one.text : one) })
-  return checked({ [typeOf(json).slice(1)]: json[typeOf(json)] })
-}
-
-/** A key is never a map, so its value tells DynamoDB JSON from plain JSON. */
+/**
+ * A key is never a map, so its value tells DynamoDB JSON from plain JSON.
+ * @type {(row: unknown, key: KeyAttribute) => Item}
+ */
 function itemOf(row, key) {
   if (!isObject(row)) throw new Error('the row is not a JSON object')
-  const typed = [row, ...Object.keys(row).length === 1 ? [row.Item] : []]
-    .find((one) => own(own(one, key.name), key.type) !== undefined)
-  return typed ? checked({ M: typed }).M : mapValues(row, valueOf)
+  const typed = [row, ...Object.keys(row).length === 1 ? [row.Item] : []].filter(isObject).find((one) => {
+    const value = own(one, key.name)
+    return isObject(value) && key.type in value
+  })
+  return typed ? checkedItem(typed) : plainItem(row)
 }
 
 /** @typedef {[place: string, read: () => Item]} Row */
 
-/** @returns {Row[]} */
+/** @type {(text: string, key: KeyAttribute) => Row[]} */
 function jsonRows(text, key) {
   let whole
   try {
-    whole = parse(text)
+    whole = parseJson(text)
   } catch (error) {
     if (/^\s*(\[|\{\s*\n)/.test(text)) throw error // one document, not one for each line
-    return text.split('\n').flatMap((line, i) => line.trim() ? [[`Line ${i + 1}`, () => itemOf(parse(line), key)]] : [])
+    return text.split('\n')
+      .flatMap((line, i) => line.trim() ? [[`Line ${i + 1}`, () => itemOf(parseJson(line), key)]] : [])
   }
-  const rows = Array.isArray(whole?.Items) && !own(whole, key.name) ? whole.Items : [whole].flat()
+  const rows = isObject(whole) && Array.isArray(whole.Items) && !own(whole, key.name) ? whole.Items : [whole].flat()
   return rows.map((row, i) => [`Item ${i + 1}`, () => itemOf(row, key)])
 }
 
+/**
+ * @param {string} text
+ * @param {string} delimiter
+ */
 function* csvRecords(text, delimiter) {
   const cell = new RegExp(`(?:"([^"]*(?:""[^"]*)*)"|(?!")([^${delimiter}\r\n]*))([${delimiter}]|\r\n?|\n|$)`, 'y')
   for (let number = 1; cell.lastIndex < text.length; number++) {
@@ -78,7 +52,10 @@ function* csvRecords(text, delimiter) {
   }
 }
 
-/** Columns are text unless they are keys of the table or of an index. @returns {Row[]} */
+/**
+ * Columns are text unless they are keys of the table or of an index.
+ * @type {(text: string, keys: KeyAttribute[], types: Map<string, string>) => Row[]}
+ */
 function csvRows(text, keys, types) {
   const first = text.match(/.+/)?.[0] ?? ''
   const delimiter = [',', ';', '\t', '|']
@@ -87,6 +64,7 @@ function csvRows(text, keys, types) {
   const [{ cells: names }, ...records] = csvRecords(text, delimiter)
   const odd = names.find((name, i) => name !== name.trim() || (name && names.indexOf(name) < i))
   if (odd) throw new Error(`The column "${odd}" appears twice, or has spaces around its name`)
+  /** @param {string[]} cells */
   function read(cells) {
     if (cells.length !== names.length) {
       throw new Error(`the number of fields is ${cells.length}, but the header has ${names.length}`)
@@ -97,13 +75,14 @@ function csvRows(text, keys, types) {
       if (types.get(name) === 'N' && delimiter === ';' && /\.\d{3}\s*$/.test(cells[i])) {
         throw new Error(`the period in ${cells[i]} could be a decimal point or a thousands separator`)
       }
-      return [[name, fromText(types.get(name) ?? 'S', cells[i])]]
+      return [[name, fromText(types.get(name) ?? 'S', cells[i], [name])]]
     }))
   }
   return records.filter(({ cells }) => names.length === 1 || cells.join() !== names.join())
     .map(({ number, cells }) => [`Row ${number}`, () => read(cells)])
 }
 
+/** @param {Uint8Array} bytes */
 function decode(bytes) {
   const encoding = { '255,254': 'utf-16le', '254,255': 'utf-16be' }[bytes.slice(0, 2).join()] ?? 'utf-8'
   try {
@@ -129,7 +108,7 @@ export function readItems(bytes, keys, types) {
       if (lacking) throw new Error(`the key attribute ${lacking.name} is missing or is not of type ${lacking.type}`)
       return { place, item }
     } catch (error) {
-      throw new Error(`${place}: ${/** @type {Error} */ (error).message}`)
+      throw new Error(`${place}: ${messageOf(error)}`)
     }
   })
 }

@@ -1,37 +1,38 @@
+// The state of asynchronous reads and actions.
 import { useEffect, useRef, useState } from './library.js'
+import { isDenial } from './api.js'
 
 /**
- * What `ask` gives: anew when `inputs` change, and every so often while the page is visible. The last answer stays
- * beside an error.
- * @param {() => Promise<any>} ask
- * @param {unknown[]} inputs
- * @returns {{ value?: any, error?: Error, reload: () => void }}
+ * Calls `ask` when `inputs` change, and every `everyMs` while the page is visible. An error keeps the last value. A
+ * denial ends the polling, because the audit log records each one.
+ * @type {<T>(ask: () => Promise<T>, inputs: unknown[], everyMs?: number) => Answer<T>}
  */
 export function useAnswer(ask, inputs, everyMs = 0) {
   const [state, setState] = useState({})
   const [round, setRound] = useState(0)
   useEffect(() => {
-    let isWanted = true, timer
-    const wait = () => { timer = setTimeout(() => document.hidden ? wait() : look(), everyMs) }
-    async function look() {
+    let isWanted = true, timer = 0
+    const wait = () => { timer = setTimeout(() => document.hidden ? wait() : poll(), everyMs) }
+    async function poll() {
       const next = await ask().then((value) => ({ value, error: undefined }), (error) => ({ error }))
       if (!isWanted) return
       setState((before) => ({ ...before, ...next }))
-      if (everyMs) wait()
+      if (everyMs && !isDenial(next.error)) wait()
     }
-    look()
+    poll()
     return () => { isWanted = false; clearTimeout(timer) }
   }, [...inputs, round, everyMs])
   return { ...state, reload: () => setRound((before) => before + 1) }
 }
 
 /**
- * Runs one thing at a time: a double click does not write twice.
+ * Runs one action at a time, so that a double click does not write twice.
  * @returns {{ run: (act: () => unknown) => Promise<void>, isBusy?: boolean, error?: Error }}
  */
 export function useAction() {
   const [state, setState] = useState({})
   const running = useRef(false)
+  /** @param {() => unknown} act */
   async function run(act) {
     if (running.current) return
     running.current = true

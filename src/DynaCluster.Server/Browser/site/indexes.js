@@ -1,11 +1,15 @@
 // A table's indexes, and how far a new one is filled.
-import { html } from './library.js'
+import { html, useState } from './library.js'
 import { cluster, dynamo } from './api.js'
+import { IndexFields } from './create-table.js'
+import { DialogButton } from './dialog.js'
 import { useAnswer } from './hooks.js'
-import { Choice, DialogButton, Field, Grid, count } from './parts.js'
-import { describeKeys, indexesOf, keysOf } from './values.js'
-import { KeyFields, schemaOf } from './tables.js'
+import { Grid } from './parts.js'
+import { describeKeys, indexesOf, keysOf } from './schema.js'
+import { definitionsOf, indexOf } from './table-definition.js'
+import { count } from './text.js'
 
+/** @param {{ table: TableDescription, name: string }} props */
 function Backfill({ table, name }) {
   const status = useAnswer(() => cluster('ClusterStatus'), [], 1000)
   const report = status.value?.indexes.find((one) => one.table === table.TableName && one.index === name)
@@ -14,17 +18,18 @@ function Backfill({ table, name }) {
     ${` ${count(done)} of ${count(table.ItemCount)}`}`
 }
 
+/** @param {TabProps} props */
 export function Indexes({ table, reload }) {
+  /** @type {(update: object, more?: object) => Promise<void>} */
   const change = (update, more) =>
     dynamo('UpdateTable', { TableName: table.TableName, GlobalSecondaryIndexUpdates: [update], ...more }).then(reload)
-  function create(fields) {
-    const { KeySchema, AttributeDefinitions } = schemaOf(fields)
-    const { ReadCapacityUnits, WriteCapacityUnits } = table.ProvisionedThroughput ?? {}
-    const Create = {
-      IndexName: fields.index, KeySchema, Projection: { ProjectionType: fields.projection },
-      ProvisionedThroughput: ReadCapacityUnits ? { ReadCapacityUnits, WriteCapacityUnits } : undefined,
-    }
-    return change({ Create }, { AttributeDefinitions })
+  const { ReadCapacityUnits = 0, WriteCapacityUnits = 0 } = table.ProvisionedThroughput ?? {}
+  const blank = { reads: `${ReadCapacityUnits}`, writes: `${WriteCapacityUnits}` }
+  const [draft, setDraft] = useState(/** @type {Fields} */ (blank))
+  const isProvisioned = ReadCapacityUnits > 0, needs = ['dynamodb:UpdateTable', table.TableName]
+  async function create() {
+    await change({ Create: indexOf(draft, isProvisioned) }, { AttributeDefinitions: definitionsOf([draft]) })
+    setDraft(blank)
   }
   const rows = indexesOf(table).map(({ IndexName, IndexStatus, Projection, ...index }) => [
     IndexName,
@@ -34,14 +39,13 @@ export function Indexes({ table, reload }) {
     IndexStatus === 'CREATING' ? html`<${Backfill} table=${table} name=${IndexName} />` : IndexStatus ?? 'ACTIVE',
     count(index.ItemCount ?? 0),
     IndexStatus && html`<${DialogButton} key=${IndexName} look="link bad" title="Delete ${IndexName}" verb="Delete"
-      act=${() => change({ Delete: { IndexName } })}>
+      text="Delete" needs=${needs} act=${() => change({ Delete: { IndexName } })}>
       <p>Queries on this index will fail. The table's items are not deleted.</p>
     <//>`,
   ])
   return html`
-    <${DialogButton} look="primary" title="Create index" verb="Create" act=${create}>
-      <${Field} label="Index name" name="index" required /><${KeyFields} />
-      <${Choice} label="Projection" name="projection" options=${['ALL', 'KEYS_ONLY']} />
+    <${DialogButton} look="primary" title="Create index" verb="Create" needs=${needs} act=${create}>
+      <${IndexFields} index=${draft} change=${setDraft} isProvisioned=${isProvisioned} />
     <//>
     <${Grid} label="Indexes" rows=${rows}
       empty="This table has no secondary indexes. An index lets you query items by a different key."

@@ -1,95 +1,118 @@
-// A table's items: a click reads one page, however large the table is.
-import { html, useState } from './library.js'
-import { BATCH_ITEMS, awsCommand, dynamo, writeBatch } from './api.js'
-import { useAction, useAnswer } from './hooks.js'
-import { Button, Command, DialogButton, Folded, Grid, Pending, Problem, count, countOf } from './parts.js'
-import { keyOf, keysOf, own, preview, shorten, typeOf } from './values.js'
-import { Editor } from './editor.js'
-import { Search } from './search.js'
+// The Items tab: a search, its results, and the actions on them.
+import { html, useEffect, useMemo, useRef, useState } from './library.js'
+import { dynamo } from './api.js'
+import { DialogButton } from './dialog.js'
+import { Button } from './forms.js'
+import { useAction } from './hooks.js'
+import { readItem } from './item-store.js'
+import { Command, Folded, Lazy, Problem } from './parts.js'
+import { useDenial } from './permissions.js'
+import { toJson } from './plain-json.js'
+import { useReader } from './reader.js'
+import { Results } from './results.js'
+import { navigate, queryText } from './route.js'
+import { itemName, keyNamesOf, keyOf } from './schema.js'
+import { SearchForm } from './search.js'
+import { operationOf, queryOf, requestOf, searchOf } from './search-request.js'
+import { awsCommand } from './shell.js'
+import { countOf, messageOf } from './text.js'
+import { useTtlAttribute } from './ttl.js'
 
-const PAGE_ITEMS = 25
-const FILTERED_ITEMS = 500 // read for a page of which a filter keeps few
-const COLUMNS_MAX = 30
+/** @import { Search } from './search-request.js' */
+/** `row` is the listed item that is edited. @typedef {{ item?: Item, row?: Item, isNew: boolean }} Draft */
+/** @typedef {{ text: string, item?: Item }} Outcome */
 
-/** Head and rows for a Grid. @type {(items: Item[], first?: string[]) => { head: string[], rows: unknown[][] }} */
-export function tabulate(items, first = []) {
-  const all = [...new Set([...first, ...items.flatMap(Object.keys).sort()])]
-  const names = all.slice(0, COLUMNS_MAX)
-  const rest = all.length > names.length ? [`and ${count(all.length - names.length)} more`] : []
-  const cell = (value) => value && html`<bdi class="value ${typeOf(value)}">${preview(value)}</bdi>`
-  return {
-    head: [...names.map(shorten), ...rest],
-    rows: items.map((item) => [...names.map((name) => cell(own(item, name))), ...rest.map(() => '…')]),
-  }
-}
+const loadEditor = async () => (await import('./editor.js')).Editor
 
-function ItemGrid({ page, keys, chosen, choose, open }) {
-  const items = page.Items
-  const { head, rows } = tabulate(items, keys.map((key) => key.name))
-  const nameOf = (item) => keys.map((key) => preview(item[key.name])).join(', ')
-  const box = (label, some) => html`<input type="checkbox" aria-label=${label}
-    checked=${some.every((item) => chosen.includes(item))}
-    onChange=${(event) => choose(items.filter((item) =>
-      some.includes(item) ? event.target.checked : chosen.includes(item)))} />`
-  return html`<${Grid} label="Items" head=${[html`<label>${box('Select all', items)} all</label>`, ...head]}
-    empty=${page.LastEvaluatedKey ? 'No items on this page match. The next page may have matches.' : 'No items.'}
-    rows=${items.map((item, i) => [
-      box(`Select ${nameOf(item)}`, [item]),
-      html`<${Button} class="link" aria-label="Edit ${nameOf(item)}" onClick=${() => open(item)}>${rows[i][0]}<//>`,
-      ...rows[i].slice(1),
-    ])} />`
-}
-
-export function Items({ table, reload }) {
-  const { TableName } = table
-  const keys = keysOf(table)
-  const [place, setPlace] = useState(/** @type {{ search: any, starts: Item[] }} */ ({ search: {}, starts: [] }))
-  const [selection, choose] = useState([])
-  const [editing, setEditing] = useState()
-  const opening = useAction()
-  const { search, starts } = place
-  const operation = search.KeyConditionExpression ? 'Query' : 'Scan'
-  const answer = useAnswer(async () => ({
-    place,
-    ...await dynamo(operation, {
-      TableName, ...search, ExclusiveStartKey: starts.at(-1), ConsistentRead: !search.IndexName,
-      Limit: search.FilterExpression ? FILTERED_ITEMS : PAGE_ITEMS,
-    }),
-  }), [place])
-  const page = answer.error ? undefined : answer.value
-  const chosen = selection.filter((item) => page?.Items.includes(item))
-  const changed = () => { answer.reload(); reload() }
-  const next = () => setPlace({ ...page.place, starts: [...page.place.starts, page.LastEvaluatedKey] })
-
-  // An index may have only a part of the item.
-  const open = (item) => opening.run(async () => {
-    const { Item } = await dynamo('GetItem', { TableName, Key: keyOf(keys, item), ConsistentRead: true })
-    if (!Item) throw new Error('This item was deleted after the list was loaded.')
-    setEditing({ item: Item })
-  })
-  async function remove() {
-    const requests = chosen.map((item) => ({ DeleteRequest: { Key: keyOf(keys, item) } }))
-    while (requests.length > 0) await writeBatch(TableName, requests.splice(0, BATCH_ITEMS))
-    changed()
-  }
-  return html`
-    <${Search} table=${table} run=${(search) => setPlace({ search, starts: [] })} />
+/** @param {{ outcome: Outcome, close: () => void }} props */
+function Confirmation({ outcome, close }) {
+  const box = useRef(/** @type {HTMLElement?} */ (null))
+  useEffect(() => box.current?.focus(), [outcome])
+  return html`<section class="saved" aria-label="Last change" tabindex="-1" ref=${box}>
     <div class="row">
-      <${Button} onClick=${() => setEditing({})}>Create item<//>
-      <${DialogButton} look="bad" disabled=${chosen.length === 0} title="Delete selected" verb="Delete" act=${remove}>
+      <strong class="good" role="status">${outcome.text}</strong>
+      <${Button} class="link end" onClick=${close}>Dismiss<//>
+    </div>
+    ${outcome.item && html`<pre tabindex="0">${toJson(outcome.item, '\n')}</pre>`}
+  </section>`
+}
+
+/** @param {TabProps} props */
+export function Items({ table, reload, query }) {
+  const { TableName } = table, keys = keyNamesOf(table)
+  const searchText = queryText(queryOf(searchOf(query)))
+  const search = useMemo(() => searchOf(query), [searchText])
+  const [round, setRound] = useState(0)
+  const reader = useReader((request, last) => dynamo(operationOf(search), {
+    ...requestOf(table, search), ...request, ExclusiveStartKey: last?.LastEvaluatedKey,
+  }), [search, round])
+  const [chosen, choose] = useState(/** @type {Item[]} */ ([]))
+  const [draft, setDraft] = useState(/** @type {Draft?} */ (null))
+  const [outcome, setOutcome] = useState(/** @type {Outcome?} */ (null))
+  const opening = useAction(), ttl = useTtlAttribute(TableName)
+  const readDenial = useDenial(['dynamodb:GetItem', TableName])
+
+  /** @param {Search} next */
+  function run(next) {
+    const { size, columns, sort, descending } = query
+    navigate({ size, columns, sort, descending, ...queryOf(next) })
+    setRound(round + 1)
+    setOutcome(null)
+  }
+  /** @param {Draft} next */
+  function edit(next) {
+    setOutcome(null)
+    setDraft(next)
+  }
+  /** Reads the item again, because an index may have only a part of it. @param {Item} row */
+  const open = (row, isNew = false) => opening.run(async () => {
+    const item = await readItem(TableName, keyOf(table, row))
+    if (!item) throw new Error('This item was deleted after the list was loaded. Search again.')
+    edit({ item, row, isNew })
+  })
+  /** @type {(item: Item, isNew: boolean) => void} */
+  function saved(item, isNew) {
+    if (!isNew && draft?.row) reader.replace([draft.row], item)
+    else if (search.filters.length === 0) setRound(round + 1) // repeating a filtered search can take long
+    choose([])
+    setOutcome({ text: `${isNew ? 'Created' : 'Saved'} the item ${itemName(keys, item)}.`, item })
+    reload()
+  }
+  async function remove() {
+    const deleted = []
+    try {
+      for (const item of chosen) {
+        await dynamo('DeleteItem', { TableName, Key: keyOf(table, item) })
+        deleted.push(item)
+      }
+    } catch (error) {
+      throw new Error(`${deleted.length} of ${countOf(chosen.length, 'item')} were deleted. ${messageOf(error)}`)
+    } finally {
+      reader.replace(deleted)
+    }
+    if (search.filters.length === 0) reader.read(reader.items.length + deleted.length)
+    setOutcome({ text: `Deleted ${countOf(chosen.length, 'item')}.` })
+    reload()
+  }
+  const command = () =>
+    html`<${Command} text=${awsCommand(operationOf(search).toLowerCase(), requestOf(table, search))} />`
+  const put = ['dynamodb:PutItem', TableName]
+  return html`
+    <${SearchForm} ...${{ table, search, run }} />
+    ${outcome && !draft && html`<${Confirmation} outcome=${outcome} close=${() => setOutcome(null)} />`}
+    ${readDenial && html`<p class="quiet">Items cannot be opened. ${readDenial.reason}</p>`}
+    <${Problem} error=${opening.error} />
+    <${Results} name=${TableName} ...${{ reader, keys, query, ttl }}
+      editing=${{ keys, chosen, choose, open: readDenial ? undefined : open }}>
+      <${Button} needs=${put} onClick=${() => edit({ isNew: true })}>Create item<//>
+      <${DialogButton} look="bad" disabled=${chosen.length === 0} needs=${['dynamodb:DeleteItem', TableName]}
+        title="Delete selected" verb="Delete" act=${remove}>
         <p>This permanently deletes ${countOf(chosen.length, 'item')}.</p>
       <//>
-      <span class="end quiet" role="status">${page && `Page ${page.place.starts.length + 1}: `
-        + countOf(page.Count, 'item') + (page.Count < page.ScannedCount ? ` of ${page.ScannedCount} read` : '')}</span>
-      <${Button} disabled=${starts.length === 0} onClick=${() => setPlace({ search, starts: starts.slice(0, -1) })}>
-        Previous
-      <//>
-      <${Button} disabled=${!page?.LastEvaluatedKey} onClick=${next}>Next<//>
-    </div>
-    <${Pending} answer=${answer} /><${Problem} error=${opening.error} />
-    ${page && html`<${ItemGrid} ...${{ page, keys, chosen, choose, open }} />`}
-    <${Folded} summary="Copy as AWS CLI command"
-      content=${() => html`<${Command} text=${awsCommand(operation.toLowerCase(), { TableName, ...search })} />`} />
-    ${editing && html`<${Editor} table=${table} item=${editing.item} saved=${changed}
-      close=${() => setEditing(undefined)} />`}`
+      ${chosen.length === 1
+        && html`<${Button} needs=${put} onClick=${() => open(chosen[0], true)}>Duplicate selected<//>`}
+    <//>
+    ${reader.units > 0 && html`<${Folded} summary="Copy as AWS CLI command" content=${command} />`}
+    ${draft && html`<${Lazy} load=${loadEditor} ...${{ table, ttl, saved }} item=${draft.item} isNew=${draft.isNew}
+      duplicate=${() => setDraft({ ...draft, isNew: true })} close=${() => setDraft(null)} />`}`
 }

@@ -1,84 +1,50 @@
-// The frame around all pages, and signing in. The page is named behind #, so that links and Back work.
+// The frame around all pages.
 import { html, render, useLayoutEffect, useState } from './library.js'
-import { dynamo, session } from './api.js'
-import { forgetKey, keepKey, makeKey } from './sign.js'
-import { Button, Field, Form, Links } from './parts.js'
-import { HeatMapPage } from './heat.js'
-import { History } from './history.js'
-import { Overview } from './overview.js'
-import { PartiQl } from './partiql.js'
-import { Table } from './table.js'
-import { Tables } from './tables.js'
+import { session } from './api.js'
+import { Button } from './forms.js'
+import { HealthBanner } from './health.js'
+import { Lazy, Links } from './parts.js'
+import { useRoute } from './route.js'
+import { SignIn, signOut } from './sign-in.js'
 
-const HOME = { title: 'Tables', Page: Tables }
+const HOME = { title: 'Tables', load: async () => (await import('./tables.js')).Tables }
+/** `detail` loads the page of one table or node. @type {Map<string, { title: string, load: View, detail?: View }>} */
 const PAGES = new Map([
-  ['tables', HOME],
-  ['overview', { title: 'Overview', Page: Overview }],
-  ['history', { title: 'Last hour', Page: History }],
-  ['heat', { title: 'Heat map', Page: HeatMapPage }],
-  ['partiql', { title: 'PartiQL', Page: PartiQl }],
+  ['tables', { ...HOME, detail: async () => (await import('./table.js')).Table }],
+  ['partiql', { title: 'PartiQL', load: async () => (await import('./partiql.js')).PartiQl }],
+  ['overview', {
+    title: 'Overview',
+    load: async () => (await import('./overview.js')).Overview,
+    detail: async () => (await import('./node.js')).NodePage,
+  }],
+  ['history', { title: 'Last hour', load: async () => (await import('./history.js')).History }],
+  ['heat', { title: 'Heat map', load: async () => (await import('./heat.js')).HeatMapPage }],
+  ['access', { title: 'Access', load: async () => (await import('./access.js')).Access }],
 ])
 
-const tabs = new BroadcastChannel('sign-out')
-tabs.onmessage = () => location.reload()
-
-async function signOut() {
-  await forgetKey()
-  tabs.postMessage('')
-  location.reload()
-}
-
-function SignIn({ done }) {
-  async function signIn({ id, secret, token }) {
-    session.key = await makeKey(id.trim(), secret.trim(), token.trim())
-    await dynamo('ListTables', { Limit: 1 }).catch((error) => {
-      if (error.name !== 'AccessDeniedException') throw error // a denial proves that the key is valid
-    })
-    await keepKey(session.key)
-    done(session.key)
-  }
-  if (!isSecureContext) {
-    return html`<h1>Sign in</h1>
-      <p class="notice bad" role="alert">
-        Browsers can sign requests only over HTTPS or on localhost. Open the console at such an address.
-      </p>`
-  }
-  return html`<h1>Sign in</h1><section>
-    <${Form} act=${signIn}><div class="row">
-      <${Field} label="Access key ID" name="id" autocomplete="username" size="26" required />
-      <${Field} label="Secret access key" name="secret" type="password" autocomplete="current-password" size="42"
-        required />
-      <${Field} label="Session token (optional)" name="token" type="password" autocomplete="off" size="20" />
-      <button class="primary">Sign in</button>
-    </div><//>
-    <p class="quiet">This browser stores the secret until you sign out.
-      To create an access key, run this command on a node's machine:</p>
-    <pre>dyna keys create --user NAME --data DIR</pre>
-  </section>`
-}
-
 function Frame() {
-  const [hash, setHash] = useState(location.hash)
+  const { path: [name = 'tables', ...path], query } = useRoute()
   const [key, setKey] = useState(session.key)
-  const [, path = 'tables', table, tab = 'items'] = hash.split('/')
-  const { title, Page } = PAGES.get(path) ?? HOME
+  const { title, load } = PAGES.get(name) ?? HOME
+  const detail = path[0] && PAGES.get(name)?.detail
+  const subject = detail ? path[0] : title
   const isOpen = key || !session.asksForCredentials
-  useLayoutEffect(() => addEventListener('hashchange', () => setHash(location.hash)), [])
   useLayoutEffect(() => {
-    document.title = `${table || title} · DynaCluster`
+    document.title = `${subject} · DynaCluster`
     document.querySelector('main')?.focus({ preventScroll: true })
-  }, [path, table])
+  }, [name, subject])
   return html`
     <header>
       <img src="icon.svg" alt="" width="24" height="24" /><strong>DynaCluster</strong>
-      ${isOpen && html`<${Links} label="Pages" base="#/" pages=${PAGES} current=${path} />`}
+      ${isOpen && html`<${Links} label="Pages" base="#/" pages=${PAGES} current=${name} />`}
       <span class="end quiet">${session.region}</span>
       ${key && html`<code>${key.id}</code><${Button} onClick=${signOut}>Sign out<//>`}
     </header>
+    ${isOpen && html`<${HealthBanner} />`}
     <main tabindex="-1">
-      ${!isOpen ? html`<${SignIn} done=${setKey} />`
-        : table ? html`<${Table} key=${table} name=${table} tab=${tab} />`
-        : html`<h1>${title}</h1><${Page} />`}
+      ${!isOpen ? html`<${SignIn} done=${setKey} />` : html`
+        ${!detail && html`<h1>${title}</h1>`}
+        <${Lazy} key=${[name, subject, !detail].join()} load=${detail || load} path=${path} query=${query} />`}
     </main>`
 }
 

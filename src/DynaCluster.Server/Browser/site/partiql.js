@@ -1,37 +1,107 @@
-// One statement, and one page of its answer for a click.
-import { html, useState } from './library.js'
-import { awsCommand, dynamo } from './api.js'
-import { Command, Folded, Form, Grid, countOf } from './parts.js'
-import { tabulate } from './items.js'
+// The PartiQL page. The URL holds the last SELECT; a link never starts a write or a full scan by itself.
+import { html, useLayoutEffect, useMemo, useState } from './library.js'
+import { cluster, dynamo } from './api.js'
+import { CodeEditor } from './code-editor.js'
+import { Button, Form, Submit } from './forms.js'
+import { useAnswer } from './hooks.js'
+import { partiQlLanguage } from './partiql-language.js'
+import { runWrite } from './partiql-write.js'
+import { Command, Folded, Pending, Problem } from './parts.js'
+import { readPreferences, savePreferences } from './preferences.js'
+import { useReader } from './reader.js'
+import { Results } from './results.js'
+import { navigate } from './route.js'
+import { describeTable } from './schema.js'
+import { awsCommand } from './shell.js'
+import { countOf, describeMistake, size } from './text.js'
+import { useTtlAttribute } from './ttl.js'
 
-const PAGE_ITEMS = 100
+const HISTORY_MAX = 50
 
-function runOnControlEnter(event) {
-  if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) event.target.form.requestSubmit()
+/** @param {string} Statement */
+const explain = (Statement) => cluster('ExplainStatement', { Statement })
+
+/** @type {(text: string, plan: StatementPlan) => Error} */
+function errorOf(text, { Mistake = '', MistakeAt: at }) {
+  const message = Mistake.replace(/: $/, ': a quote or comment is not closed, or a character is invalid')
+    .replace(/^Requested resource not found$/, 'The table does not exist. Check its name, which is case-sensitive.')
+  return new Error(at === undefined ? message : describeMistake(text, { message, at }))
 }
 
-export function PartiQl() {
-  const [page, setPage] = useState()
-  async function run({ Statement, NextToken, number = 0 }) {
-    if (!NextToken) setPage(undefined)
-    const answer = await dynamo('ExecuteStatement', { Statement, NextToken, Limit: PAGE_ITEMS })
-    setPage({ Items: [], ...answer, Statement, number: number + 1 })
+/** @param {{ plan: StatementPlan, query: Fields }} props */
+function Rows({ plan: { TableName, KeyAttributes }, query }) {
+  const Statement = query.statement
+  const reader = useReader((request, last) =>
+    dynamo('ExecuteStatement', { Statement, ...request, NextToken: last?.NextToken }), [])
+  const ttl = useTtlAttribute(TableName)
+  return html`<${Results} name=${TableName} keys=${KeyAttributes} ...${{ reader, query, ttl }} />
+    <${Folded} summary="Copy as AWS CLI command"
+      content=${() => html`<${Command} text=${awsCommand('execute-statement', { Statement })} />`} />`
+}
+
+/** @param {{ name: string, accept: () => void }} props */
+function ScanWarning({ name, accept }) {
+  const table = useAnswer(() => describeTable(name), []).value
+  const facts = table ? `, which has ${countOf(table.ItemCount, 'item')} (${size(table.TableSizeBytes)})` : ''
+  return html`<p class="notice warn" role="status">${`This statement is a full scan of ${name}${facts}. `}
+      To read less, compare the partition key with = or IN.</p>
+    <${Button} onClick=${accept}>Run the full scan<//>`
+}
+
+/** Shows the statement of the URL. @param {{ query: Fields }} props */
+function Select({ query }) {
+  const answer = useAnswer(() => explain(query.statement), [])
+  const [isAccepted, setAccepted] = useState(false)
+  const plan = answer.value
+  return !plan ? html`<${Pending} answer=${answer} />`
+    : plan.Mistake ? html`<${Problem} error=${errorOf(query.statement, plan)} />`
+    : plan.Writes ? html`<p class="notice warn">This statement changes data. Check it before you press Run.</p>`
+    : plan.ReadsEverything && !isAccepted
+      ? html`<${ScanWarning} name=${plan.TableName} accept=${() => setAccepted(true)} />`
+    : html`<${Rows} plan=${plan} query=${query} />`
+}
+
+/** @param {PageProps} props */
+export function PartiQl({ query }) {
+  const [text, setText] = useState(query.statement ?? '')
+  const [failed, setFailed] = useState(/** @type {(Mistake & { text: string })?} */ (null))
+  const [written, setWritten] = useState(/** @type {View} */ (null))
+  const [history, setHistory] = useState(() => readPreferences().statements)
+  const [round, setRound] = useState(0)
+  const language = useMemo(partiQlLanguage, [])
+  useLayoutEffect(() => { if (query.statement) setText(query.statement) }, [query.statement])
+  /** @param {string[]} statements */
+  function remember(statements) {
+    savePreferences({ statements })
+    setHistory(statements)
   }
+  async function run() {
+    if (!text.trim()) throw new Error('Enter a statement.')
+    setWritten(null)
+    const plan = await explain(text).catch((error) => {
+      navigate({}) // hides the rows of the previous statement
+      throw error
+    })
+    const isSelect = !plan.Mistake && !plan.Writes
+    navigate(!isSelect ? {} : text === query.statement ? { ...query, page: '' } : { statement: text, size: query.size })
+    setRound(round + 1)
+    if (plan.Mistake) {
+      setFailed(plan.MistakeAt === undefined ? null : { text, message: plan.Mistake, at: plan.MistakeAt })
+      throw errorOf(text, plan)
+    }
+    remember([...new Set([text, ...readPreferences().statements])].slice(0, HISTORY_MAX))
+    if (plan.Writes) setWritten(await runWrite(text, plan))
+  }
+  const entries = () => html`<ul class="statements">
+      ${history.map((one) => html`<li><${Button} class="link" onClick=${() => setText(one)}>${one}<//></li>`)}
+    </ul>
+    <${Button} onClick=${() => remember([])}>Clear history<//>`
   return html`
     <${Form} act=${run}>
-      <textarea class="tall" name="Statement" aria-label="Statement" rows="5" required spellcheck=${false}
-        placeholder=${`SELECT * FROM "songs" WHERE artist = 'Nina Simone'`} onKeyDown=${runOnControlEnter} />
-      <div class="row"><button class="primary">Run</button><span class="quiet">or Ctrl+Enter</span></div>
+      <${CodeEditor} label="Statement" ...${{ text, language }} change=${setText}
+        mistake=${failed?.text === text ? failed : undefined} />
+      <div class="row"><${Submit}>Run<//><span class="quiet">Ctrl+Enter runs. Ctrl+Space completes a name.</span></div>
     <//>
-    ${page && html`
-      <${Form} act=${() => run(page)}><div class="row">
-        <span role="status">${page.NextToken || page.number > 1 ? `Page ${page.number}` : 'Done'}
-          : ${countOf(page.Items.length, 'item')} returned</span>
-        ${page.NextToken && html`<button class="end">Next</button>`}
-      </div><//>
-      <${Grid} label="Items" ...${tabulate(page.Items)} />
-      <${Folded} summary="As DynamoDB JSON" content=${() => html`<pre>${JSON.stringify(page.Items, null, 2)}</pre>`} />
-      <${Folded} summary="Copy as AWS CLI command"
-        content=${() => html`<${Command} text=${awsCommand('execute-statement', { Statement: page.Statement })} />`} />
-    `}`
+    ${history.length > 0 && html`<${Folded} summary="History" content=${entries} />`}
+    ${query.statement ? html`<${Select} key="${round} ${query.statement}" query=${query} />` : written}`
 }

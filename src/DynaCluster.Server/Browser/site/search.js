@@ -1,67 +1,110 @@
-// The form above a table's items, which makes a Scan or a Query.
-import { html, useState } from './library.js'
-import { Choice, Field, Form } from './parts.js'
-import { TYPES, fromText, indexesOf, keysOf } from './values.js'
+// The form above a table's items.
+import { html, useLayoutEffect, useMemo, useState } from './library.js'
+import { sampleAttributes } from './attributes.js'
+import { AddButton, Button, Choice, Field, Form, Submit, Suggestions, bindTo } from './forms.js'
+import { useAnswer } from './hooks.js'
+import { pathText } from './paths.js'
+import { indexesOf } from './schema.js'
+import { FILTER_TESTS, KEY_TESTS, operandCount, operationOf, requestOf, searchKeysOf } from './search-request.js'
+import { TYPES, own } from './values.js'
 
-const KEY_TESTS = ['=', '<', '<=', '>', '>=', 'BETWEEN', 'begins_with']
-const FILTER_TESTS = [...KEY_TESTS, '<>', 'contains', 'attribute_exists', 'attribute_not_exists']
-const operandsOf = (test) => test === 'BETWEEN' ? 2 : test.startsWith('attribute_') ? 0 : 1
+/** @import { KnownAttributes } from './attributes.js' */
+/** @import { Search } from './search-request.js' */
+/** @typedef {{ condition: Fields, change: (condition: Fields) => void }} ConditionProps */
 
-/** Names and values go by placeholders only. @param {KeyAttribute[]} keys */
-function requestOf(fields, keys) {
-  const request = { IndexName: fields.index || undefined }
-  function condition(id, { name, type }) {
-    const test = fields[id + 'Test'] ?? '='
-    const operands = [id, id + 'End'].slice(0, operandsOf(test)).map((field) => {
-      const value = fromText(type, fields[field])
-      request.ExpressionAttributeValues = { ...request.ExpressionAttributeValues, [':' + field]: value }
-      return ':' + field
-    })
-    request.ExpressionAttributeNames = { ...request.ExpressionAttributeNames, ['#' + id]: name }
-    return /^[a-z]/.test(test)
-      ? `${test}(${['#' + id, ...operands].join(', ')})`
-      : `#${id} ${test} ${operands.join(' AND ')}`
-  }
-  const conditions = keys.flatMap((key, i) => fields[`k${i}`] || fields[`k${i}End`] ? condition(`k${i}`, key) : [])
-  if (fields.k0) {
-    request.KeyConditionExpression = conditions.join(' AND ')
-    request.ScanIndexForward = fields.order !== 'descending'
-  } else if (conditions.length > 0 || fields.order === 'descending') {
-    throw new Error('A sort key condition or descending order requires a partition key value. '
-      + `Enter a value for ${keys[0].name}, or use a filter.`)
-  }
-  if (fields.filter) request.FilterExpression = condition('f', { name: fields.filter, type: fields.type })
-  return request
+const FILTERS_MAX = 20
+
+/**
+ * Finds a filter's attribute in the sample. The type is empty unless all its values there have the same one.
+ * @type {(filter: Fields, known?: KnownAttributes) => { path: string, type: string, isKnown: boolean }}
+ */
+function infer({ path: typed = '', test, value }, known) {
+  const find = (/** @type {string} */ text) => known?.get(text) ?? known?.get(text.trim().replace(/\[\d+\]/g, '[0]'))
+  const path = !find(typed) && find(pathText([typed])) ? pathText([typed]) : typed // a name may contain dots
+  const types = [...find(path)?.types ?? []].filter((type) => type !== 'NULL' || value === 'null')
+  const operands = test !== 'contains' ? types : types.flatMap((type) =>
+    type === 'L' ? [...find(`${path}[0]`)?.types ?? []] : own({ SS: 'S', NS: 'N', BS: 'B' }, type) ?? type)
+  return { path, type: new Set(operands).size === 1 ? operands[0] : '', isKnown: Boolean(find(path)) }
 }
 
-function Condition({ id, label, tests }) {
-  const [test, setTest] = useState('=')
+/** @param {ConditionProps & { label: string, tests: string[] }} props */
+function Condition({ label, tests, condition, change }) {
+  const bind = bindTo(condition, change), operands = operandCount(condition.test)
   return html`
-    <${Choice} label="Condition of ${label}" name="${id}Test" options=${tests}
-      onChange=${(event) => setTest(event.target.value)} />
-    ${operandsOf(test) > 0 && html`<${Field} label="Value of ${label}" name=${id} size="14" />`}
-    ${operandsOf(test) > 1 && html`<${Field} label="Upper bound of ${label}" name="${id}End" size="14" />`}`
+    <${Choice} label="Condition of ${label}" options=${tests} value=${condition.test ?? '='}
+      onInput=${(event) => change({ ...condition, test: event.target.value, end: '' })} />
+    ${operands > 0 && html`<${Field} label="Value of ${label}" size="14" ...${bind('value')} />`}
+    ${operands > 1 && html`<${Field} label="Upper bound of ${label}" size="14" ...${bind('end')} />`}`
 }
 
-export function Search({ table, run }) {
-  const [index, setIndex] = useState('')
-  const indexes = indexesOf(table)
-  const keys = keysOf(table, indexes.find((one) => one.IndexName === index))
-  const sources = { '': 'the table', ...Object.fromEntries(indexes.map((one) => [one.IndexName, one.IndexName])) }
-  return html`<${Form} act=${(fields) => run(requestOf(fields, keys))}>
+/** @param {ConditionProps & { label: string, known?: KnownAttributes, remove: () => void }} props */
+function Filter({ label, condition, known, change, remove }) {
+  const { path, type, isKnown } = infer(condition, known)
+  const types = { '': `Auto: ${TYPES[type] ?? 'any type'}`, ...TYPES }
+  return html`<div class="row filter">
+    <${Field} label="Attribute of ${label}" list="paths" placeholder="address.city" required
+      ...${bindTo(condition, change)('path')} />
+    <${Condition} ...${{ label, condition, change }} tests=${FILTER_TESTS} />
+    ${operandCount(condition.test) > 0 && html`<${Choice} label="Type of ${label}" options=${types}
+      value=${condition.auto ? '' : condition.type}
+      onInput=${({ target }) => change({ ...condition, type: target.value, auto: target.value ? '' : '1' })} />`}
+    <${Button} aria-label="Remove ${label}" onClick=${remove}>Remove<//>
+    ${known && path && !isKnown && html`<span class="warn">No sampled item has this attribute.</span>`}
+  </div>`
+}
+
+/** @param {{ table: TableDescription, search: Search, run: (search: Search) => void }} props */
+export function SearchForm({ table, search, run }) {
+  const [draft, setDraft] = useState(search)
+  useLayoutEffect(() => setDraft(search), [search])
+  const { options, filters } = draft
+  const sample = useMemo(async () => filters.length > 0 ? sampleAttributes(table) : undefined, [filters.length > 0])
+  const known = useAnswer(() => sample, [sample]).value
+  const schema = searchKeysOf(table, options.index)
+  const keys = schema.map((_, i) => draft.keys[i] ?? {})
+  const sources = new Map([['', 'the table']])
+  for (const { IndexName } of indexesOf(table)) sources.set(IndexName, IndexName)
+  const bind = bindTo(options, (next) => setDraft({ ...draft, options: next }))
+  /** @param {Fields[]} next */
+  const setFilters = (next) => setDraft({ ...draft, filters: next })
+
+  // The inferred types go into the URL, so that a link does not depend on a later sample.
+  async function submit() {
+    const attributes = await sample
+    const next = { ...draft, filters: filters.map((filter) => {
+      const { path, type } = infer(filter, attributes)
+      return { ...filter, path, type: filter.auto ? type : filter.type }
+    }) }
+    requestOf(table, next) // reports mistakes before the URL changes
+    run(next)
+  }
+  const keyFields = schema.map(({ name, isSort }, i) => {
+    const change = (/** @type {Fields} */ next) => setDraft({ ...draft, keys: keys.with(i, next) })
+    return isSort ? html`<${Condition} label=${name} tests=${KEY_TESTS} condition=${keys[i]} change=${change} />`
+      : html`<${Field} label="Value of ${name}" placeholder="any" ...${bindTo(keys[i], change)('value')} />`
+  })
+  const resource = table.TableName + (options.index ? `/index/${options.index}` : '')
+  return html`<section><${Form} act=${submit}>
     <div class="row">
-      ${indexes.length > 0 && html`<${Choice} label="Read from" name="index" options=${sources} value=${index}
-        onChange=${(event) => setIndex(event.target.value)} />`}
-      ${keys.map((key, i) => key.isSort
-        ? html`<${Condition} key=${index + i} id="k${i}" label=${key.name} tests=${KEY_TESTS} />`
-        : html`<${Field} key=${index + i} label="Value of ${key.name}" name="k${i}" placeholder="any" />`)}
-      ${keys.some((key) => key.isSort)
-        && html`<${Choice} label="Order" name="order" options=${['ascending', 'descending']} />`}
-      <button class="primary">Search</button>
+      ${(sources.size > 1 || options.index) && html`<${Choice} label="Read from" options=${sources}
+        value=${options.index ?? ''}
+        onInput=${({ target }) =>
+          setDraft({ filters, keys: [], options: { ...options, index: target.value, order: '' } })} />`}
+      ${keyFields}
+      ${schema.some((key) => key.isSort)
+        && html`<${Choice} label="Order" options=${['ascending', 'descending']} ...${bind('order', 'ascending')} />`}
     </div>
-    <details><summary>Filter</summary><div class="row">
-      <${Field} label="Attribute" name="filter" /><${Choice} label="Type" name="type" options=${TYPES} />
-      <${Condition} id="f" label="the attribute" tests=${FILTER_TESTS} />
-    </div></details>
-  <//>`
+    ${filters.map((condition, i) => html`<${Filter} label="filter ${i + 1}" ...${{ condition, known }}
+      change=${(/** @type {Fields} */ next) => setFilters(filters.with(i, next))}
+      remove=${() => setFilters(filters.toSpliced(i, 1))} />`)}
+    <${Suggestions} id="paths" values=${known?.keys() ?? []} />
+    <div class="row">
+      <${Submit} needs=${[`dynamodb:${operationOf(draft)}`, resource]}>Search<//>
+      <${AddButton} disabled=${filters.length >= FILTERS_MAX} add=${() => setFilters([...filters, { auto: '1' }])}>
+        Add filter
+      <//>
+      ${filters.length > 1 && html`<${Choice} label="Items must match"
+        options=${{ '': 'all filters', any: 'any filter' }} ...${bind('match')} />`}
+    </div>
+  <//></section>`
 }

@@ -1,14 +1,22 @@
 // A table's time to live and tags, and its deletion.
 import { html, useState } from './library.js'
 import { dynamo } from './api.js'
+import { Dialog, DialogButton } from './dialog.js'
+import { Button, Field, Form } from './forms.js'
 import { useAction, useAnswer } from './hooks.js'
-import { Button, Dialog, DialogButton, Field, Folded, Form, Grid, Pending, Problem, count, countOf } from './parts.js'
+import { Folded, Grid, Pending, Problem } from './parts.js'
+import { count, countOf } from './text.js'
 import { own } from './values.js'
+
+/** @typedef {{ attribute: string, expired: number, size: number, isWhole: boolean }} ExpirySample */
 
 const SAMPLE_ITEMS = 1000
 const EXPIRY_AGE_MAX_SECONDS = 5 * 365 * 24 * 3600 // like DynamoDB, the server leaves older timestamps alone
 
-/** Counts the items of one Scan page that would be deleted at once. */
+/**
+ * Counts the items of one Scan page that would be deleted at once.
+ * @type {(table: string, attribute: string) => Promise<ExpirySample>}
+ */
 async function sampleExpiry(TableName, attribute) {
   const { Items, LastEvaluatedKey } = await dynamo('Scan', {
     TableName, Limit: SAMPLE_ITEMS, ProjectionExpression: '#time', ExpressionAttributeNames: { '#time': attribute },
@@ -18,27 +26,31 @@ async function sampleExpiry(TableName, attribute) {
   return { attribute, expired, size: Items.length, isWhole: !LastEvaluatedKey }
 }
 
+/** @param {{ TableName: string }} props */
 function TimeToLive({ TableName }) {
   const answer = useAnswer(() => dynamo('DescribeTimeToLive', { TableName }), [], 5000)
-  const [sample, setSample] = useState()
+  const [sample, setSample] = useState(/** @type {ExpirySample?} */ (null))
   const { TimeToLiveStatus: status, AttributeName } = answer.value?.TimeToLiveDescription ?? {}
   const isOn = status?.startsWith('ENABL')
+  /** @type {(isEnabled: boolean, attribute?: string) => Promise<void>} */
   const update = (Enabled, attribute) => dynamo('UpdateTimeToLive', {
     TableName, TimeToLiveSpecification: { Enabled, AttributeName: attribute },
   }).then(answer.reload)
+  /** @param {Fields} fields */
   const submit = (fields) =>
     isOn ? update(false, AttributeName) : sampleExpiry(TableName, fields.attribute).then(setSample)
+  const all = ['UpdateTimeToLive', ...isOn ? [] : ['Scan']].map((action) => [`dynamodb:${action}`, TableName])
   return html`<section><h2>Time to live (TTL)</h2><${Pending} answer=${answer} />
     ${status && html`<${Form} act=${submit}>
       <p>${isOn ? `TTL is on. An item is deleted after the time in its attribute ${AttributeName}.`
         : 'TTL is off. When it is on, an item is deleted after the time in its TTL attribute (Unix seconds).'}</p>
       <div class="row">
         ${!isOn && html`<${Field} label="TTL attribute" name="attribute" required />`}
-        <button>${isOn ? 'Turn off' : 'Turn on'}</button>
+        <${Button} type="submit" needs=${{ all }}>${isOn ? 'Turn off' : 'Turn on'}<//>
       </div>
     <//>`}
     ${sample && html`<${Dialog} title="Turn on time to live?" verb="Turn on time to live"
-      act=${() => update(true, sample.attribute)} close=${() => setSample(undefined)}>
+      act=${() => update(true, sample.attribute)} close=${() => setSample(null)}>
       <p class=${sample.expired > 0 ? 'notice bad' : ''}>
         ${`${count(sample.expired)} of ${countOf(sample.size, 'item')} would expire now.`}
       </p>
@@ -48,27 +60,35 @@ function TimeToLive({ TableName }) {
   </section>`
 }
 
+/** @type {(arn: string, token?: string) => Promise<Tag[]>} */
 async function listTags(ResourceArn, NextToken) {
   const page = await dynamo('ListTagsOfResource', { ResourceArn, NextToken })
   return [...page.Tags ?? [], ...page.NextToken ? await listTags(ResourceArn, page.NextToken) : []]
 }
 
+/** @param {{ ResourceArn: string }} props */
 function Tags({ ResourceArn }) {
   const tags = useAnswer(() => listTags(ResourceArn), [])
   const removal = useAction()
+  /** @param {string} key */
   const remove = (key) => removal.run(() => dynamo('UntagResource', { ResourceArn, TagKeys: [key] }).then(tags.reload))
-  const rows = tags.value?.map(({ Key, Value }) =>
-    [Key, Value, html`<${Button} class="link" aria-label="Remove ${Key}" onClick=${() => remove(Key)}>Remove<//>`])
+  /** @param {Fields} tag */
+  const set = (tag) => dynamo('TagResource', { ResourceArn, Tags: [tag] }).then(tags.reload)
+  const rows = tags.value?.map(({ Key, Value }) => [Key, Value, html`<${Button} class="link" aria-label="Remove ${Key}"
+    needs=${['dynamodb:UntagResource', ResourceArn]} onClick=${() => remove(Key)}>Remove<//>`])
   return html`<section><h2>Tags</h2><${Pending} answer=${tags} /><${Problem} error=${removal.error} />
     ${rows && html`<${Grid} label="Tags" head=${['Key', 'Value', 'Action']} rows=${rows} empty="No tags." />`}
-    <${Form} act=${(tag) => dynamo('TagResource', { ResourceArn, Tags: [tag] }).then(tags.reload)}><div class="row">
-      <${Field} label="Key" name="Key" required /><${Field} label="Value" name="Value" /><button>Set tag</button>
+    <${Form} act=${set}><div class="row">
+      <${Field} label="Key" name="Key" required /><${Field} label="Value" name="Value" />
+      <${Button} type="submit" needs=${['dynamodb:TagResource', ResourceArn]}>Set tag<//>
     </div><//>
   </section>`
 }
 
+/** @param {TabProps} props */
 export function Settings({ table }) {
   const { TableName } = table
+  /** @param {Fields} fields */
   async function remove(fields) {
     if (fields.table !== TableName) throw new Error(`The name does not match. Type ${TableName} to delete the table.`)
     await dynamo('DeleteTable', { TableName })
@@ -77,7 +97,8 @@ export function Settings({ table }) {
   return html`<${TimeToLive} TableName=${TableName} /><${Tags} ResourceArn=${table.TableArn} />
     <section><h2>Table</h2>
       <${Folded} summary="DescribeTable" content=${() => html`<pre>${JSON.stringify(table, null, 2)}</pre>`} />
-      <${DialogButton} look="bad" title="Delete table" verb="Delete" act=${remove}>
+      <${DialogButton} look="bad" title="Delete table" verb="Delete" act=${remove}
+        needs=${['dynamodb:DeleteTable', TableName]}>
         <p>This permanently deletes ${TableName} and all its items.</p>
         <${Field} label="Type the table name to confirm" name="table" required />
       <//>

@@ -1,8 +1,13 @@
 // Signature Version 4, with a secret that no script can read once it has been typed in.
+/** @param {string} text */
 const utf8 = (text) => new TextEncoder().encode(text)
+/** @param {ArrayBuffer} bytes */
 const hex = (bytes) => Array.from(new Uint8Array(bytes), (byte) => byte.toString(16).padStart(2, '0')).join('')
+/** @param {string} text */
 const hash = async (text) => hex(await crypto.subtle.digest('SHA-256', utf8(text)))
+/** @type {(key: CryptoKey, text: string) => Promise<ArrayBuffer>} */
 const hmac = (key, text) => crypto.subtle.sign('HMAC', key, utf8(text))
+/** @param {BufferSource} bytes */
 const importKey = (bytes) => crypto.subtle.importKey('raw', bytes, { name: 'HMAC', hash: 'SHA-256' }, false, ['sign'])
 
 /** @type {(id: string, secret: string, token?: string) => Promise<AccessKey>} */
@@ -48,5 +53,6 @@ const inStore = (act) => new Promise((resolve, reject) => {
 })
 
 export const recallKey = () => inStore((store) => store.get('key'))
+/** @param {AccessKey} key */
 export const keepKey = (key) => inStore((store) => store.put(key, 'key'))
 export const forgetKey = () => inStore((store) => store.clear())

@@ -1,30 +1,26 @@
-// One table, with a tab for each side of it.
+// One table and its tabs.
 import { html } from './library.js'
-import { dynamo } from './api.js'
 import { useAnswer } from './hooks.js'
-import { Links, Pending, countOf, size } from './parts.js'
-import { describeKeys, keysOf } from './values.js'
-import { Backups } from './backups.js'
-import { Capacity } from './capacity.js'
-import { Files } from './files.js'
-import { Indexes } from './indexes.js'
-import { Items } from './items.js'
-import { Settings } from './settings.js'
-import { Stream } from './stream.js'
+import { Lazy, Links, Pending } from './parts.js'
+import { describeKeys, describeTable, keysOf } from './schema.js'
+import { countOf, size } from './text.js'
 
+const ITEMS = { title: 'Items', load: async () => (await import('./items.js')).Items }
+/** @type {Map<string, { title: string, load: () => Promise<(props: TabProps) => View> }>} */
 const TABS = new Map([
-  ['items', { title: 'Items', Tab: Items }],
-  ['indexes', { title: 'Indexes', Tab: Indexes }],
-  ['capacity', { title: 'Capacity', Tab: Capacity }],
-  ['stream', { title: 'Stream', Tab: Stream }],
-  ['files', { title: 'Import and export', Tab: Files }],
-  ['backups', { title: 'Backups', Tab: Backups }],
-  ['settings', { title: 'Settings', Tab: Settings }],
+  ['items', ITEMS],
+  ['indexes', { title: 'Indexes', load: async () => (await import('./indexes.js')).Indexes }],
+  ['capacity', { title: 'Capacity', load: async () => (await import('./capacity.js')).Capacity }],
+  ['stream', { title: 'Stream', load: async () => (await import('./stream.js')).Stream }],
+  ['files', { title: 'Import and export', load: async () => (await import('./files.js')).Files }],
+  ['backups', { title: 'Backups', load: async () => (await import('./backups.js')).Backups }],
+  ['settings', { title: 'Settings', load: async () => (await import('./settings.js')).Settings }],
 ])
 
-export function Table({ name, tab }) {
-  const answer = useAnswer(() => dynamo('DescribeTable', { TableName: name }), [name], 2000)
-  const table = answer.value?.Table
+/** @param {PageProps} props */
+export function Table({ path: [name, tab = 'items'], query }) {
+  const answer = useAnswer(() => describeTable(name), [name], 2000)
+  const table = answer.value
   if (!table) return html`<h1>${name}</h1><${Pending} answer=${answer} />`
   const facts = [
     table.TableStatus, describeKeys(keysOf(table)), countOf(table.ItemCount, 'item'), size(table.TableSizeBytes),
@@ -35,5 +31,6 @@ export function Table({ name, tab }) {
     <${Links} label="Table" base="#/tables/${name}/" pages=${TABS} current=${tab} />
     ${table.TableStatus === 'CREATING' && tab !== 'settings'
       ? html`<p>The table is being created or loaded with data.</p>`
-      : html`<${TABS.get(tab)?.Tab ?? Items} key=${table.TableId} table=${table} reload=${answer.reload} />`}`
+      : html`<${Lazy} key="${table.TableId} ${tab}" load=${(TABS.get(tab) ?? ITEMS).load} ...${{ table, query }}
+        reload=${answer.reload} />`}`
 }

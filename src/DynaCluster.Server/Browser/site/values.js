@@ -1,79 +1,40 @@
-// Attribute values as people read and type them. No number ever becomes one of JavaScript's.
-const NUMBER = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i
+// Attribute values and their display. A number is never stored as a JavaScript number.
+import { shorten } from './text.js'
 
+/** @type {Record<string, string>} */
 export const KEY_TYPES = { S: 'String', N: 'Number', B: 'Binary (Base64)' }
+/** @type {Record<string, string>} */
 export const TYPES = {
   ...KEY_TYPES, BOOL: 'Boolean', NULL: 'Null', L: 'List', M: 'Map', SS: 'String set', NS: 'Number set',
   BS: 'Binary set',
 }
-export const EXAMPLES = {
-  BOOL: 'true', NULL: 'true', L: '[{"S": "a"}, {"N": "1"}]', M: '{"name": {"S": "a"}}', SS: '["a", "b"]',
-  NS: '["1", "2"]', BS: '["YQ=="]',
-}
 
-/** @param {Value} value */
-export const typeOf = (value) => Object.keys(value)[0]
+/** @param {object} value */
+export const typeOf = (value) => /** @type {keyof Value} */ (Object.keys(value)[0])
 
-/** Attributes may be called constructor or __proto__. */
+/**
+ * Attributes may be named constructor or __proto__.
+ * @type {<T>(object: Record<string, T> | undefined, name: string) => T | undefined}
+ */
 export const own = (object, name) => object && Object.hasOwn(object, name) ? object[name] : undefined
+/** @param {unknown} json @returns {json is Record<string, unknown>} */
 export const isObject = (json) => json != null && Object.getPrototypeOf(json) === Object.prototype
+/** @type {<T, U>(object: Record<string, T>, change: (value: T, name: string) => U) => Record<string, U>} */
 export const mapValues = (object, change) =>
-  Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value)]))
+  Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value, name)]))
 
-/** @param {Value} value */
-export const toText = (value) => value.S ?? value.N ?? value.B ?? JSON.stringify(value[typeOf(value)])
-
-/** @type {(type: string, text: string) => Value} */
-export function fromText(type, text) {
-  if (type === 'N' && !NUMBER.test(text.trim())) {
-    throw new Error(`"${shorten(text)}" is not a number. Use a format such as -12.5 or 1e9`)
-  }
-  if (type in KEY_TYPES) return { [type]: type === 'S' ? text : text.trim() }
-  try {
-    return checked({ [type]: type === 'NULL' || JSON.parse(text) })
-  } catch {
-    throw new Error(`The value is not a valid ${TYPES[type]}. Use a format such as ${EXAMPLES[type]}`)
-  }
-}
-
-/** Its shape only: the server judges the rest. A number without quotes would have lost digits. */
-export function checked(value) {
-  const type = isObject(value) && Object.keys(value).length === 1 ? typeOf(value) : ''
-  const content = own(TYPES, type) && value[type]
-  const isText = (one) => typeof one === 'string'
-  const fits = type in KEY_TYPES ? isText(content)
-    : type === 'M' ? isObject(content) && Object.values(content).every(checked)
-    : type === 'BOOL' || type === 'NULL' ? typeof content === 'boolean'
-    : Array.isArray(content) && content.every(type === 'L' ? checked : isText)
-  if (!fits) {
-    throw new Error('In DynamoDB JSON, each value must name its type and numbers must be quoted, as in {"N": "1"}')
-  }
-  return value
-}
-
-/** @type {(value: Value) => string} */
-function show(value) {
-  const list = (members) => members.join(', ')
+/** The whole value on one line. Equal values give equal texts. @type {(value: Value) => string} */
+export function show(value) {
+  const { L, M } = value
   const set = value.NS ?? value.BS ?? value.SS?.map((text) => JSON.stringify(text))
-  return set ? `<<${list(set)}>>`
-    : value.L ? `[${list(value.L.map(show))}]`
-    : value.M ? `{${list(Object.entries(value.M).map(([name, member]) => `${name}: ${show(member)}`))}}`
+  return set ? `<<${set.toSorted().join(', ')}>>`
+    : L ? `[${L.map(show).join(', ')}]`
+    : M ? `{${Object.keys(M).sort().map((name) => `${name}: ${show(M[name])}`).join(', ')}}`
     : value.NULL ? 'null' : value.N ?? value.B ?? JSON.stringify(value.S ?? value.BOOL)
 }
 
-export const shorten = (text) => (text.length > 80 ? text.slice(0, 80) + '…' : text).replace(/\r?\n/g, '↵')
-
-/** One line; a number is never cut. @param {Value} value */
+/** One short line, but a number is never cut. @param {Value} value */
 export const preview = (value) => value.N ?? shorten(value.S || show(value))
 
-/** Of a table's description, or of one of its indexes. @returns {KeyAttribute[]} */
-export const keysOf = (table, index = table) => index.KeySchema.map(({ AttributeName: name, KeyType }) => ({
-  name,
-  type: table.AttributeDefinitions.find((one) => one.AttributeName === name)?.AttributeType ?? 'S',
-  isSort: KeyType === 'RANGE',
-}))
-
-/** @type {(keys: KeyAttribute[], item: Item) => Item} */
-export const keyOf = (keys, item) => Object.fromEntries(keys.map(({ name }) => [name, own(item, name)]))
-export const describeKeys = (keys) => keys.map(({ name, type }) => `${name} (${type})`).join(', ')
-export const indexesOf = (table) => [...table.GlobalSecondaryIndexes ?? [], ...table.LocalSecondaryIndexes ?? []]
+/** The names of all attributes, after the `first` ones. @type {(items: Item[], first: string[]) => string[]} */
+export const namesOf = (items, first) => [...new Set([...first, ...[...new Set(items.flatMap(Object.keys))].sort()])]

@@ -1,0 +1,10 @@
+// The exports of library-editor.js, and the input of its build.
+export { autocompletion, closeBrackets, closeBracketsKeymap } from '@codemirror/autocomplete'
+export { defaultKeymap, history, historyKeymap } from '@codemirror/commands'
+export { jsonLanguage } from '@codemirror/lang-json'
+export { SQLDialect } from '@codemirror/lang-sql'
+export { HighlightStyle, bracketMatching, foldGutter, indentOnInput, syntaxHighlighting } from '@codemirror/language'
+export { setDiagnostics } from '@codemirror/lint'
+export { EditorState } from '@codemirror/state'
+export { EditorView, highlightSpecialChars, keymap, lineNumbers, placeholder } from '@codemirror/view'
+export { tags } from '@lezer/highlight'

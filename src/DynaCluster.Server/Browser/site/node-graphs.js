@@ -1,0 +1,84 @@
+// The graphs of MetricHistory, in sections, with a line for each node.
+import { html, useMemo } from './library.js'
+import { cluster } from './api.js'
+import { Chart, figure } from './chart.js'
+import { Choice, bindTo } from './forms.js'
+import { useAnswer } from './hooks.js'
+import { MINUTE_MS } from './minutes.js'
+import { Folded, Grid, PendingOrDenied } from './parts.js'
+import { navigate } from './route.js'
+import { clock } from './text.js'
+
+const STEP_MS = 10_000
+const SPANS = [5, 15, 30, 60]
+
+/** The chosen number of minutes, if any. @param {Fields} query */
+export const spanOf = (query) => SPANS.find((span) => `${span}` === query.minutes)
+
+/** @param {{ query: Fields }} props */
+export function RangeChoice({ query }) {
+  const options = new Map([['', 'All recorded data']])
+  for (const span of SPANS) options.set(`${span}`, `Last ${span} minutes`)
+  return html`<${Choice} label="Time range" options=${options} ...${bindTo(query, navigate)('minutes')} />`
+}
+
+/**
+ * Moves a node's points onto the times that all nodes share.
+ * @param {NodeHistory} node
+ * @param {string} title
+ * @param {number[]} times
+ */
+function valuesOf({ timesMs, series }, title, times) {
+  const phase = Number(timesMs.at(-1)) % STEP_MS
+  const byTime = new Map(series.find((one) => one.title === title)?.values.map((value, i) =>
+    [Math.round((Number(timesMs[i]) - phase) / STEP_MS) * STEP_MS, typeof value === 'number' ? value : null]))
+  return times.map((time) => byTime.get(time) ?? null)
+}
+
+/** @param {{ series: MetricSeries, nodes: NodeHistory[], times: number[] }} props */
+function Graph({ series: { title, unit, metric }, nodes, times }) {
+  const lines = nodes.map((node) => ({ label: `Node ${node.node}`, values: valuesOf(node, title, times) }))
+  const table = () => html`<${Grid} label=${title} head=${['Time', ...lines.map((line) => line.label)]}
+    empty="There are no data points."
+    rows=${times
+      .map((time, i) => [clock(time), ...lines.map(({ values: { [i]: one } }) => one !== null && figure(one))])
+      .filter((row) => row.slice(1).some(Boolean)).reverse()} />`
+  return html`<${Chart} ...${{ title, unit, times, lines }}>
+    <code class="quiet">${metric}</code><${Folded} summary="As a table" content=${table} />
+  <//>`
+}
+
+/** @type {(history: ClusterResponses['MetricHistory'], only?: string, minutes?: number) => View} */
+function sectionsOf(history, only, minutes) {
+  const nodes = history.nodes.filter((one) => !only || one.node === only), now = Number(history.nowMs)
+  const age = now - Math.min(...nodes.map((node) => Number(node.timesMs[0] ?? now)))
+  const steps = (minutes ?? SPANS.find((span) => span * MINUTE_MS >= age) ?? 60) * MINUTE_MS / STEP_MS
+  const times = Array.from({ length: steps + 1 }, (_, i) => now - now % STEP_MS - (steps - i) * STEP_MS)
+  const all = history.nodes.find((node) => node.series[0]?.section)?.series ?? [] // older nodes name no sections
+  /** @param {MetricSeries} series */
+  const hasData = ({ title }) => nodes.some((node) => valuesOf(node, title, times).some((value) => value !== null))
+  return html`
+    ${nodes.filter((node) => node.silence).map(({ node, silence }) =>
+      html`<p class="notice warn">Node ${node} is unreachable, so its lines are missing: ${silence}</p>`)}
+    ${[...Map.groupBy(all, (series) => series.section)].map(([section, graphs]) => {
+      const drawn = graphs.filter(hasData), empty = graphs.filter((one) => !drawn.includes(one))
+      return html`<details key=${section} class="group" open>
+        <summary><h2>${section}</h2></summary>
+        <div class="graphs">
+          ${drawn.map((series) => html`<${Graph} key=${series.title} ...${{ series, nodes, times }} />`)}
+        </div>
+        ${empty.length > 0
+          && html`<p class="quiet">No data in this range: ${empty.map((one) => one.title).join('; ')}.</p>`}
+      </details>`
+    })}`
+}
+
+/** Shows all nodes unless `node` is given. @param {{ node?: string, query: Fields }} props */
+export function NodeGraphs({ node, query }) {
+  const answer = useAnswer(() => cluster('MetricHistory'), [], STEP_MS), minutes = spanOf(query)
+  const sections = useMemo(() => answer.value && sectionsOf(answer.value, node, minutes), [answer.value, minutes])
+  return html`<${PendingOrDenied} answer=${answer} what="the graphs"
+    action="the permission dynacluster:MetricHistory" />
+    <div class=${answer.error ? 'stale' : ''}>${sections}</div>
+    <p class="quiet">Each node records a point every 10 seconds, and counts the requests that clients sent to it.</p>`
+}

@@ -1,0 +1,95 @@
+// The parts of the messages in proto/ that the console reads.
+
+/** The JSON mapping of Protobuf writes 64-bit integers as text. */
+type Int64 = string
+
+type NodeDefinition = {
+  id: Int64, zone: string, nodeAddress: string, grpcAddress: string, httpAddress: string, storage: boolean,
+  replicator: boolean, state: string, level: number, tls: boolean, standing?: { evacuation: string },
+}
+type NodeReport = {
+  definition: NodeDefinition, alive: boolean, silence: string, silentSinceMs: Int64, uptimeMs: Int64,
+  diskNearlyFull: boolean, clockOff: boolean,
+  load?: { bytes: Int64, capacityBytes: Int64, cpu: number, processors: number },
+}
+type ReplicaReport = {
+  node: Int64, voter: boolean,
+  state?: {
+    appliedIndex: Int64, lag: Int64, needsSnapshot: boolean,
+    load?: { bytes: Int64, requestsPerSecond: number, hotHash: Int64 },
+  },
+}
+type GroupReport = { group: number, lowHash: Int64, highHash: Int64, leaderNode: Int64, replicas: ReplicaReport[] }
+type ClusterTask = {
+  id: number, kind: string, state: string, cause: string, node: Int64, replacement: Int64, group: number, child: number,
+  replicas: number, note: string, startedAtMs: Int64, startedBy: string,
+}
+type TaskReport = { task: ClusterTask, replicasLeft: number, bytesLeft: Int64 }
+type ClusterStatus = {
+  region: string, answeredBy: Int64, summary: string, complete: boolean, writable: boolean, nodes: NodeReport[],
+  groups: GroupReport[], tasks: TaskReport[], indexes: { table: string, index: string, backfilledItems: Int64 }[],
+}
+type RegionReport = {
+  definition: { name: string }, reachable: boolean, problem: string,
+  links: { lagMs: Int64, state?: { detached: boolean, pendingRecords: Int64 } }[],
+}
+type MetricSeries = { title: string, unit: string, metric: string, section: string, values: (number | 'NaN')[] }
+type NodeHistory = { node: Int64, silence: string, timesMs: Int64[], series: MetricSeries[] }
+
+type ScalingTarget = {
+  minUnits: Int64, maxUnits: Int64,
+  isScaleOutSuspended: boolean, isScaleInSuspended: boolean, isScheduleSuspended: boolean,
+  policies: {
+    name: string, targetPercent: number, scaleOutCooldown?: number, scaleInCooldown?: number, disablesScaleIn: boolean,
+  }[],
+  schedules: {
+    name: string, expression: string, timeZone: string, minUnits?: Int64, maxUnits?: Int64, nextMs: Int64,
+  }[],
+}
+type ScalingActivity = { resource: number, atMs: Int64, description: string, cause: string, failure: string }
+type Consumed = { units: number, replicatedUnits: number, throttled: Int64 }
+type BucketStatus = {
+  limit: Int64, scaling?: ScalingTarget,
+  lastHour: Consumed & { excessUnits: number, minutes: (Consumed & { startMs: Int64, limit: number })[] },
+}
+type ResourceStatus = {
+  table: string, index: string, resource: number, mode: string, refuseEvery: number, isOnDemand: boolean,
+  reads: BucketStatus, writes: BucketStatus,
+}
+type CapacityStatus = {
+  mode: string, olderNodes: Int64[], unreachableNodes: Int64[], unreachableGroups: number[],
+  resources: ResourceStatus[], activities: ScalingActivity[],
+}
+type HotKey = {
+  index: string, partitionKey: string[], sortKey: string[], isCut: boolean, requests: Int64, overcount: Int64,
+  group: number, leaderNode: Int64,
+}
+
+type AccessRecord = {
+  name: string, document: string, policies: string[], inlinePolicies: Record<string, string>, boundary: string,
+  groups: string[], tags: Record<string, string>, changedAtMs: Int64,
+}
+type KeyReport = { keyId: string, user: string, disabled: boolean, secretLost: boolean, createdAtMs: Int64 }
+type AccessMethod = 'ChangeAccess' | 'CreateKey' | 'DisableKey' | 'EnableKey' | 'DeleteKey'
+type AccessChangeResponse = { unawareNodes: Int64[], warnings: string[], key?: KeyReport, secret: string }
+type StatementPlan = {
+  Mistake?: string, MistakeAt?: number, ReadsEverything?: boolean, Writes?: boolean, KeyAttributes?: string[],
+  TableName: string, Key?: Item,
+}
+
+type ClusterResponses = Record<AccessMethod, AccessChangeResponse> & {
+  CapacityStatus: CapacityStatus,
+  CheckAccess: {
+    allowed: boolean, summary: string, context: { key: string, value: string }[],
+    statements: { policy: string, statement: string, effect: string, mismatch: string }[],
+  },
+  CheckPermission: { Denial?: string },
+  ClusterStatus: ClusterStatus,
+  ExplainStatement: StatementPlan,
+  HeatMap: { minutes: { startMs: Int64, requests: Int64[] }[], unreachableNodes: Int64[] },
+  HotKeys: { keys: HotKey[], total: Int64, unreachableNodes: Int64[] },
+  ListAccess: { records: AccessRecord[] },
+  ListKeys: { keys: KeyReport[] },
+  MetricHistory: { nowMs: Int64, nodes: NodeHistory[] },
+  RegionStatus: { regions: RegionReport[] },
+}
