@@ -135,3 +135,12 @@ test('rows that leave the page are no longer selected', async (t) => {
   await user.press('Delete selected')
   await user.sees(`This permanently deletes ${kept.length} item`)
 })
+
+test('a filtered page is refilled after a deletion', async (t) => {
+  await server.table('refill', { id: 'N' }, Array.from({ length: 30 }, (_, i) => ({ id: { N: `${i}` } })))
+  const user = await visit(t, `${server.endpoint}/console/#/tables/refill?f0.path=id&f0.test=attribute_exists`)
+  await user.tick('Select all')
+  await user.press('Delete selected')
+  await user.confirm('Delete')
+  await user.sees('Page 1: 5 items')
+})

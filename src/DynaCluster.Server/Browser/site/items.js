@@ -90,7 +90,7 @@ export function Items({ table, reload, query }) {
     } finally {
       reader.replace(deleted)
     }
-    if (search.filters.length === 0) reader.read(reader.items.length + deleted.length)
+    reader.read(reader.items.length + deleted.length)
     setOutcome({ text: `Deleted ${countOf(chosen.length, 'item')}.` })
     reload()
   }
