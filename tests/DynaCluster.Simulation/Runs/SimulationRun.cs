@@ -61,8 +61,8 @@ public static class SimulationRun
         Task reshaping = reshaper?.RunAsync() ?? Task.CompletedTask;
         Restores? restores = cluster.Forms.Backups is null ? null : new(cluster, Connect(), report);
         table = restores is null ? table : await restores.ProtectAsync(table);
-        RowClient[] clients = [.. Enumerable.Range(1, ClientCount)
-            .Select(id => new RowClient(world, table, Connect(), report, id))];
+        RowClient[] clients = [.. Enumerable.Range(1, ClientCount).Select(id =>
+            new RowClient(world, table, Connect(), report, id) { MayReorder = cluster.Forms.HasSlowReads })];
         SharedCounter counter = new(world, table, report);
         bool isOver = false;
         SharedRows shared = new(world, table, report);

@@ -4,8 +4,10 @@ namespace DynaCluster.Simulation.Workloads;
 /// What one key of a table with time to live may hold: what is certain, what writes of unknown outcome may have made
 /// of it, and nothing, once something that it may hold may have expired on some node's clock.
 /// </summary>
-internal sealed class LeaseModel
+/// <param name="mayReorder">Later writes may overtake those of unknown outcome.</param>
+internal sealed class LeaseModel(bool mayReorder)
 {
+    private readonly LateWrites _late = new();
     private readonly List<Row?> _unknown = [];
     private HashSet<Row?> _certain = [null];
 
@@ -13,8 +15,8 @@ internal sealed class LeaseModel
     /// <param name="mayExpire">Whether a row may be deleted by now.</param>
     public IEnumerable<Row?> Possible(Func<Row, bool> mayExpire)
     {
-        HashSet<Row?> rows = [.. _certain, .. _unknown];
-        return rows.Any(row => row is not null && mayExpire(row)) ? rows.Append(null).Distinct() : rows;
+        HashSet<Row?> rows = [.. _certain.SelectMany(_late.ResultsFrom), .. _unknown];
+        return rows.Any(row => row is not null && mayExpire(row)) ? rows.Union(_late.ResultsFrom(null)) : rows;
     }
 
     /// <summary>It was seen to hold this.</summary>
@@ -33,5 +35,9 @@ internal sealed class LeaseModel
     {
         Row?[] results = [.. _certain.Concat(_unknown).Append(null).Select(effect).Distinct()];
         _unknown.AddRange(results);
+        if (mayReorder)
+        {
+            _late.Add(effect);
+        }
     }
 }

@@ -30,6 +30,7 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
     private readonly Dictionary<RowKey, LeaseModel> _models = [];
     private readonly SimulatedWorld _world = cluster.World;
     private uint _table;
+    private long _revision;
 
     private long Now => _world.Time.GetUtcNow().ToUnixTimeSeconds();
 
@@ -179,7 +180,8 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
     {
         while (true)
         {
-            CatalogSnapshot catalog = await connection.CatalogAsync(revisionMin: 0);
+            CatalogSnapshot catalog = await connection.CatalogAsync(_revision); // a lagging node shows an old setting
+            _revision = catalog.Revision;
             if (catalog.Find(Name) is { } table && done(table.Definition))
             {
                 _table = table.Definition.Id;
@@ -240,7 +242,7 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
     {
         if (!_models.TryGetValue(key, out LeaseModel? model))
         {
-            model = new LeaseModel();
+            model = new LeaseModel(cluster.Forms.HasSlowReads);
             _models.Add(key, model);
         }
 

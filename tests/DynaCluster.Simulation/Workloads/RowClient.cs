@@ -18,6 +18,9 @@ public sealed class RowClient(SimulatedWorld world, RowTable table, Connection c
     private readonly Dictionary<RowKey, RowModel> _models = [];
     private long _values;
 
+    /// <summary>See <see cref="LateWrites"/>.</summary>
+    public bool MayReorder { get; init; }
+
     public async Task RunAsync(int operations)
     {
         for (int at = 0; at < operations; at++)
@@ -87,7 +90,7 @@ public sealed class RowClient(SimulatedWorld world, RowTable table, Connection c
         Row? image = RowTable.RowOf(answer.Attributes);
         if (write.Kind == WriteKind.Update)
         {
-            bool right = model.Possible.Any(old => condition(old) && effect(old, value) == image);
+            bool right = model.MayHold(old => condition(old) && effect(old, value) == image);
             Check(right, key, $"the update \"{text}\" made {image}", model);
             model.Wrote(image);
         }
@@ -195,7 +198,7 @@ public sealed class RowClient(SimulatedWorld world, RowTable table, Connection c
     {
         if (!_models.TryGetValue(key, out RowModel? model))
         {
-            model = new RowModel();
+            model = new RowModel(MayReorder);
             _models.Add(key, model);
         }
 

@@ -6,23 +6,27 @@ public sealed record Row(long Value, long Count);
 
 /// <summary>
 /// What one key may hold, for one client that does one thing at a time: what is certain, and what writes of unknown
-/// outcome may make of it, at any later moment, in their order. This is the whole model.
+/// outcome may make of it, at any later moment, in their order.
 /// </summary>
-public sealed class RowModel
+/// <param name="mayReorder">Later writes may overtake those of unknown outcome.</param>
+public sealed class RowModel(bool mayReorder = false)
 {
+    private readonly LateWrites _late = new();
     private readonly List<(int Write, Row? Result)> _unknown = [];
     private Row? _certain;
     private int _writes;
 
-    /// <summary>Everything that may be there now.</summary>
+    /// <summary>Everything that may be there now, if no write was overtaken.</summary>
     public IEnumerable<Row?> Possible => _unknown.Select(unknown => unknown.Result).Prepend(_certain);
 
     /// <summary>No write of unknown outcome can still change it.</summary>
-    public bool IsCertain => _unknown.Count == 0;
+    public bool IsCertain => _unknown.Count == 0 && _late.IsEmpty;
 
     public static Row Put(Row? old, long value) => new(value, 0);
 
     public static Row Update(Row? old, long value) => new(value, (old?.Count ?? 0) + 1);
+
+    public bool MayHold(Func<Row?, bool> matches) => Possible.Concat(_late.ResultsFrom(_certain)).Any(matches);
 
     /// <summary>A read, or the old image of a write, answered this.</summary>
     /// <returns>False: it cannot be.</returns>
@@ -31,7 +35,13 @@ public sealed class RowModel
         int at = _unknown.FindIndex(unknown => unknown.Result == row);
         if (_certain != row && at < 0)
         {
-            return false;
+            bool isLate = _late.ResultsFrom(_certain).Contains(row);
+            if (isLate)
+            {
+                Wrote(row);
+            }
+
+            return isLate;
         }
 
         if (_certain != row)
@@ -57,5 +67,9 @@ public sealed class RowModel
         Row?[] results = [.. Possible.Where(condition).Select(effect)];
         _writes++;
         _unknown.AddRange(results.Select(result => (_writes, result)));
+        if (mayReorder)
+        {
+            _late.Add(row => condition(row) ? effect(row) : row);
+        }
     }
 }

@@ -73,6 +73,19 @@ public sealed class SimulationRunTests
         Assert.False(model.Saw(new Row(1, 0)));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void The_model_lets_an_unknown_write_be_overtaken_only_with_slow_reads(bool mayReorder)
+    {
+        RowModel model = new(mayReorder);
+        model.MayHaveWritten(static _ => true, old => RowModel.Update(old, 1));
+        model.Wrote(new Row(2, 1));
+        Assert.False(model.Saw(new Row(1, 1))); // the acknowledged update would be lost
+        Assert.False(model.Saw(new Row(1, 3))); // the unknown one would be applied twice
+        Assert.Equal(mayReorder, model.Saw(new Row(1, 2)));
+    }
+
     private static IEnumerable<string> Findings(NodeForms forms)
         => Enumerable.Range(1, SeedCount)
             .Select(seed => SimulationRun.Run(seed, forms, Operations))
