@@ -76,6 +76,10 @@ for (const hand of HANDS) {
     assert.deepEqual(await user.page.locator('.diff li').allTextContents(),
       [`address.city: "Oslo" → ${JSON.stringify(MARKUP)}`, 'count added: 2', 'gone removed: true'])
     await user.looks('modify')
+    await user.page.reload()
+    await user.sees('Live: 0 changes')
+    await user.press('Show earlier changes')
+    await user.sees('count added: 2')
   })
 }
 
@@ -88,4 +92,18 @@ test('Escape keeps an edited item, and an added attribute gets the focus', async
   await user.keys.insertText('name')
   await user.confirm('Save')
   assert.deepEqual(await server.items('escape'), [{ id: { N: '1' }, name: { S: '' } }])
+})
+
+test('Back asks before it discards JSON that was typed over several lines', async (t) => {
+  const user = await open(t, 'mouse', 'back', [], 'stream')
+  await user.follow('Items')
+  await user.openEditor()
+  await user.press('Edit as JSON')
+  await user.type('JSON', ' ')
+  await user.keys.type('{\n"a": [\n"b"\n],\n"id": 1\n}')
+  const asked = user.page.waitForEvent('dialog').then((question) => question.dismiss())
+  await user.page.evaluate(() => history.back())
+  await asked
+  await user.confirm('Save')
+  assert.match(await user.field('Last change').innerText(), /{\s+"id": 1,\s+"a": \[\s+"b"/)
 })

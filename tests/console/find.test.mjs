@@ -61,9 +61,11 @@ for (const hand of HANDS) {
     await user.looks('columns')
     await user.press('Read and sort all')
     await user.seesColumn(2, Array.from({ length: 25 }, (_, i) => 199 - i))
-    await user.press('Sort by big')
     await user.press('Search')
+    await user.sees('200 found in total')
+    for (const name of ['Sort by big', 'Sort by big', 'Search']) await user.press(name) // removes the order
     await user.sees('25 found so far')
+    for (const name of ['Sort by big', 'Sort by big']) await user.press(name)
     await user.press('Download')
     await user.looks('download')
     const lines = readFileSync(await user.download('Save file'), 'utf8').trim().split('\r\n')
@@ -105,6 +107,9 @@ test('filters find dotted names, list elements, set members and values of mixed 
   }
   await user.sees('No sampled item has this attribute.')
   await setFilter(user, 1, 'address.floor', '=', 'one')
+  assert.equal(await user.field('Type of filter 1').locator(':checked').textContent(), 'Auto: any type')
+  await user.choose('Type of filter 1', 'Number')
+  await user.press('Search')
   await user.sees('address.floor: "one" is not a number')
   await setFilter(user, 1, 'list[', '=', '1')
   await user.sees('list[ is not a valid path')
@@ -143,4 +148,20 @@ test('a filtered page is refilled after a deletion', async (t) => {
   await user.press('Delete selected')
   await user.confirm('Delete')
   await user.sees('Page 1: 5 items')
+})
+
+test('a partly sorted list has the same rows after a reload', async (t) => {
+  const user = await open(t, 'mouse', 'page=3')
+  await user.sees('75 found so far')
+  await user.press('Sort by id')
+  await user.sees('Only the 75 items')
+  const ids = await user.column(2)
+  await user.page.reload()
+  await user.seesColumn(2, ids)
+})
+
+test('a rejected search cannot be continued', async (t) => {
+  const user = await open(t, 'mouse', 'f0.path=id&f0.type=N&f0.test=BETWEEN&f0.value=2&f0.end=1')
+  await user.sees('Invalid FilterExpression')
+  assert.equal(await user.page.getByRole('button', { name: 'Continue' }).count(), 0)
 })

@@ -79,3 +79,18 @@ test('U19: a link does not run a write', async (t) => {
   await user.sees('This statement changes data.')
   assert.ok(!user.calls.includes('ExecuteStatement'))
 })
+
+test('common mistakes get a hint', async (t) => {
+  const user = await open(t, 'mouse')
+  for (const [statement, hint] of [
+    ['SELECT * FROM city-list', 'with a hyphen in double quotes'],
+    ['SELECT * FROM "city-list" LIMIT 5', 'PartiQL has no LIMIT'],
+    ['SELECT COUNT(*) FROM "city-list"', 'no aggregate functions'],
+    ['SELECT * FROM "city-list" WHERE address.city = "c1"', 'Put a string value in single quotes'],
+    ['UPDATE "city-list" SET n = 1 WHERE id = -1', 'Use INSERT to create it'],
+    ['UPDATE "city-list" SET n = 1 WHERE id = 1 AND n = 2', 'does not match the WHERE clause'],
+  ]) {
+    await run(user, statement)
+    await user.sees(hint)
+  }
+})

@@ -1,8 +1,8 @@
 // CodeMirror as a component. In a shadow root it adds no style element, which the content security policy forbids.
 import { html, useLayoutEffect, useRef } from './library.js'
 import {
-  EditorView, HighlightStyle, bracketMatching, closeBrackets, closeBracketsKeymap, defaultKeymap, highlightSpecialChars,
-  history, historyKeymap, indentOnInput, keymap, lineNumbers, setDiagnostics, syntaxHighlighting, tags,
+  EditorView, HighlightStyle, bracketMatching, defaultKeymap, highlightSpecialChars, history, historyKeymap,
+  indentOnInput, keymap, lineNumbers, setDiagnostics, syntaxHighlighting, tags,
 } from './library-editor.js'
 
 const THEME = EditorView.theme({
@@ -52,8 +52,8 @@ export function CodeEditor({ label, text, change, language, mistake }) {
       parent: host.current?.attachShadow({ mode: 'open' }),
       extensions: [
         THEME, syntaxHighlighting(COLOURS), lineNumbers(), highlightSpecialChars(), history(), indentOnInput(),
-        bracketMatching(), closeBrackets(), EditorView.lineWrapping, REPLACE_SELECTION, language,
-        keymap.of([{ key: 'Mod-Enter', run: submit }, ...closeBracketsKeymap, ...defaultKeymap, ...historyKeymap]),
+        bracketMatching(), EditorView.lineWrapping, REPLACE_SELECTION, language,
+        keymap.of([{ key: 'Mod-Enter', run: submit }, ...defaultKeymap, ...historyKeymap]),
         EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
         EditorView.updateListener.of(({ docChanged, state }) => {
           if (!docChanged) return

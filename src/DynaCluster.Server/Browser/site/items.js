@@ -54,8 +54,8 @@ export function Items({ table, reload, query }) {
 
   /** @param {Search} next */
   function run(next) {
-    const { size, columns, sort, descending } = query
-    navigate({ size, columns, sort, descending, ...queryOf(next) })
+    const { size, columns, sort, descending, all } = query
+    navigate({ size, columns, sort, descending, all, ...queryOf(next) })
     setRound(round + 1)
     setOutcome(null)
   }
@@ -75,7 +75,8 @@ export function Items({ table, reload, query }) {
     if (!isNew && draft?.row) reader.replace([draft.row], item)
     else if (search.filters.length === 0) setRound(round + 1) // repeating a filtered search can take long
     choose([])
-    setOutcome({ text: `${isNew ? 'Created' : 'Saved'} the item ${itemName(keys, item)}.`, item })
+    setOutcome({ text: `${isNew ? 'Created' : 'Saved'} the item ${itemName(keys, item)}.`,
+      item: { ...keyOf(table, item), ...item } })
     reload()
   }
   async function remove() {

@@ -1,5 +1,5 @@
 // The exports of library-editor.js, and the input of its build.
-export { autocompletion, closeBrackets, closeBracketsKeymap } from '@codemirror/autocomplete'
+export { autocompletion } from '@codemirror/autocomplete'
 export { defaultKeymap, history, historyKeymap } from '@codemirror/commands'
 export { jsonLanguage } from '@codemirror/lang-json'
 export { SQLDialect } from '@codemirror/lang-sql'

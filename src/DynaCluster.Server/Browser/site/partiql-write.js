@@ -16,9 +16,14 @@ export async function runWrite(Statement, { TableName, Key, KeyAttributes = [] }
   const isReadable = Key && !await denialOf(['dynamodb:GetItem', TableName])
   const read = async () => isReadable ? readItem(TableName, Key).then((item) => ({ item }), () => null) : null
   const before = await read()
-  const { Items, ConsumedCapacity } = await dynamo('ExecuteStatement', { Statement, ReturnConsumedCapacity: 'TOTAL' })
-  const after = await read()
   const subject = `item ${Key && itemName(KeyAttributes, Key)} in ${TableName}`
+  const { Items, ConsumedCapacity } = await dynamo('ExecuteStatement', { Statement, ReturnConsumedCapacity: 'TOTAL' })
+    .catch((error) => {
+      if (error.name !== 'ConditionalCheckFailedException' || !before) throw error
+      throw new Error(before.item ? `Nothing changed: the ${subject} does not match the WHERE clause.`
+        : `Nothing changed: there is no ${subject}. Use INSERT to create it.`)
+    })
+  const after = await read()
   const summary = !before || !after
     ? `The statement succeeded for the ${subject}. Its changes are not shown, because GetItem failed or is denied.`
     : !before.item ? (after.item ? `Inserted the ${subject}.` : `Nothing changed: there is no ${subject}.`)

@@ -4,6 +4,7 @@ import { cluster, dynamo } from './api.js'
 import { CodeEditor } from './code-editor.js'
 import { Button, Form, Submit } from './forms.js'
 import { useAnswer } from './hooks.js'
+import { errorOf, hintFor } from './partiql-errors.js'
 import { partiQlLanguage } from './partiql-language.js'
 import { runWrite } from './partiql-write.js'
 import { Command, Folded, Pending, Problem } from './parts.js'
@@ -13,20 +14,13 @@ import { Results } from './results.js'
 import { navigate } from './route.js'
 import { describeTable } from './schema.js'
 import { awsCommand } from './shell.js'
-import { countOf, describeMistake, size } from './text.js'
+import { countOf, size } from './text.js'
 import { useTtlAttribute } from './ttl.js'
 
 const HISTORY_MAX = 50
 
 /** @param {string} Statement */
 const explain = (Statement) => cluster('ExplainStatement', { Statement })
-
-/** @type {(text: string, plan: StatementPlan) => Error} */
-function errorOf(text, { Mistake = '', MistakeAt: at }) {
-  const message = Mistake.replace(/: $/, ': a quote or comment is not closed, or a character is invalid')
-    .replace(/^Requested resource not found$/, 'The table does not exist. Check its name, which is case-sensitive.')
-  return new Error(at === undefined ? message : describeMistake(text, { message, at }))
-}
 
 /** @param {{ plan: StatementPlan, query: Fields }} props */
 function Rows({ plan: { TableName, KeyAttributes }, query }) {
@@ -39,12 +33,12 @@ function Rows({ plan: { TableName, KeyAttributes }, query }) {
       content=${() => html`<${Command} text=${awsCommand('execute-statement', { Statement })} />`} />`
 }
 
-/** @param {{ name: string, accept: () => void }} props */
-function ScanWarning({ name, accept }) {
+/** @param {{ name: string, hint?: string, accept: () => void }} props */
+function ScanWarning({ name, hint, accept }) {
   const table = useAnswer(() => describeTable(name), []).value
   const facts = table ? `, which has ${countOf(table.ItemCount, 'item')} (${size(table.TableSizeBytes)})` : ''
   return html`<p class="notice warn" role="status">${`This statement is a full scan of ${name}${facts}. `}
-      To read less, compare the partition key with = or IN.</p>
+      To read less, compare the partition key with = or IN. ${hint}</p>
     <${Button} onClick=${accept}>Run the full scan<//>`
 }
 
@@ -57,7 +51,8 @@ function Select({ query }) {
     : plan.Mistake ? html`<${Problem} error=${errorOf(query.statement, plan)} />`
     : plan.Writes ? html`<p class="notice warn">This statement changes data. Check it before you press Run.</p>`
     : plan.ReadsEverything && !isAccepted
-      ? html`<${ScanWarning} name=${plan.TableName} accept=${() => setAccepted(true)} />`
+      ? html`<${ScanWarning} name=${plan.TableName} hint=${hintFor(query.statement)}
+        accept=${() => setAccepted(true)} />`
     : html`<${Rows} plan=${plan} query=${query} />`
 }
 

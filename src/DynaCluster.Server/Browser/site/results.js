@@ -95,7 +95,8 @@ export function Results({ reader, name, keys, query, ttl, editing, children }) {
   const pages = Math.max(Math.ceil(items.length / size), 1)
   const requested = Math.max(Number.parseInt(query.page, 10) || 1, 1)
   const page = isDone ? Math.min(requested, pages) : requested
-  const wanted = query.all ? Infinity : page * size
+  const among = query.sort && Number(query.among) || 0 // how many items had been found when the user sorted them
+  const wanted = query.all ? Infinity : Math.max(page * size, among)
   useLayoutEffect(() => {
     // Further items would shift the rows of a sorted list between its pages.
     if (!query.sort || page === 1 || page > pages) reader.read(Math.min(wanted, items.length + UNASKED_ITEMS_MAX))
@@ -116,13 +117,15 @@ export function Results({ reader, name, keys, query, ttl, editing, children }) {
   })
   /** @param {string} sort */
   const toggle = (sort) => navigate(sort === query.sort && query.descending
-    ? { ...query, page: '', sort: '', descending: '', all: '' }
-    : { ...query, page: '', sort, descending: sort === query.sort ? '1' : '' }, { replace: true })
+    ? { ...query, page: '', sort: '', descending: '', all: '', among: '' }
+    : { ...query, page: '', sort, descending: sort === query.sort ? '1' : '', among: `${items.length}` },
+  { replace: true })
   function readAll() {
     navigate({ ...query, page: '', all: '1' }, { replace: true })
     reader.read(Infinity)
   }
-  const isShort = !isDone && (shown.length < size || Boolean(query.all))
+  const isShort = !isDone && items.length < wanted
+  const isRejected = reader.error instanceof Error && reader.error.name === 'ValidationException'
   const state = isReading ? (reader.isThrottled ? 'Throttled, retrying…' : 'Reading…')
     : `${isShort ? 'Stopped on page' : 'Page'} ${page}: ${countOf(shown.length, 'item')}`
   return html`
@@ -137,7 +140,7 @@ export function Results({ reader, name, keys, query, ttl, editing, children }) {
         onClick=${() => navigate({ ...query, page: `${page + 1}` })}>Next<//>
     </div>
     <div class="row progress">
-      ${(isReading || isShort) && html`<${Button} onClick=${() => reader.read(isReading ? 0 : wanted)}>
+      ${(isReading || isShort) && !isRejected && html`<${Button} onClick=${() => reader.read(isReading ? 0 : wanted)}>
         ${isReading ? 'Stop' : 'Continue'}
       <//>`}
       <strong role="status">${state}</strong><span class="quiet">${progressOf(reader)}</span>

@@ -1,10 +1,18 @@
 // The page and its parameters are kept after the # of the URL, so that links, reloading and Back work.
 import { useLayoutEffect, useMemo, useState } from './library.js'
 
+/** The forms that hold unsaved input. @type {Set<unknown>} */
+export const unsaved = new Set()
+addEventListener('beforeunload', (event) => { if (unsaved.size > 0) event.preventDefault() })
+
 /** @returns {PageProps} */
 export function useRoute() {
   const [hash, setHash] = useState(location.hash)
-  useLayoutEffect(() => addEventListener('hashchange', () => setHash(location.hash)), [])
+  useLayoutEffect(() => addEventListener('hashchange', ({ oldURL }) => {
+    const stays = oldURL && unsaved.size > 0 && !confirm('Leave this page and discard your unsaved changes?')
+    if (stays) history.pushState(null, '', oldURL)
+    setHash(location.hash)
+  }), [])
   return useMemo(() => {
     const [path] = hash.split('?')
     return {

@@ -6,6 +6,7 @@ import { useAnswer } from './hooks.js'
 import { pathText } from './paths.js'
 import { indexesOf } from './schema.js'
 import { FILTER_TESTS, KEY_TESTS, operandCount, operationOf, requestOf, searchKeysOf } from './search-request.js'
+import { scalarProblem } from './validation.js'
 import { TYPES, own } from './values.js'
 
 /** @import { KnownAttributes } from './attributes.js' */
@@ -14,17 +15,23 @@ import { TYPES, own } from './values.js'
 
 const FILTERS_MAX = 20
 
+/** @type {(type: string, text: string) => boolean} */
+const couldBe = (type, text) =>
+  type === 'N' ? !scalarProblem(type, text.trim()) : type !== 'BOOL' || /^(true|false)$/.test(text.trim())
+
 /**
- * Finds a filter's attribute in the sample. The type is empty unless all its values there have the same one.
+ * Finds a filter's attribute in the sample. The type is empty unless all its values there have the same one,
+ * and the entered text fits it.
  * @type {(filter: Fields, known?: KnownAttributes) => { path: string, type: string, isKnown: boolean }}
  */
-function infer({ path: typed = '', test, value }, known) {
+function infer({ path: typed = '', test, value, end }, known) {
   const find = (/** @type {string} */ text) => known?.get(text) ?? known?.get(text.trim().replace(/\[\d+\]/g, '[0]'))
   const path = !find(typed) && find(pathText([typed])) ? pathText([typed]) : typed // a name may contain dots
   const types = [...find(path)?.types ?? []].filter((type) => type !== 'NULL' || value === 'null')
   const operands = test !== 'contains' ? types : types.flatMap((type) =>
     type === 'L' ? [...find(`${path}[0]`)?.types ?? []] : own({ SS: 'S', NS: 'N', BS: 'B' }, type) ?? type)
-  return { path, type: new Set(operands).size === 1 ? operands[0] : '', isKnown: Boolean(find(path)) }
+  const fits = new Set(operands).size === 1 && [value, end].every((text) => !text || couldBe(operands[0], text))
+  return { path, type: fits ? operands[0] : '', isKnown: Boolean(find(path)) }
 }
 
 /** @param {ConditionProps & { label: string, tests: string[] }} props */

@@ -10,7 +10,7 @@ async function listShards(StreamArn, ExclusiveStartShardId) {
   return last ? [...Shards, ...await listShards(StreamArn, last)] : Shards
 }
 
-/** Follows a stream from now on, a shard after its parent. */
+/** Follows a stream, a shard after its parent. */
 export class Tail {
   /** By shard; null: read to its end. @type {Map<string, string | null>} */
   iterators = new Map()
@@ -20,8 +20,11 @@ export class Tail {
   hasGap = false
   /** @type {Promise<Tail> | undefined} */ #reading
 
-  /** @param {string} arn */
-  constructor(arn) { this.arn = arn }
+  /** Starts now, or with the oldest record. @param {string} arn */
+  constructor(arn, includesPast = false) {
+    this.arn = arn
+    this.includesPast = includesPast
+  }
 
   /** Callers share a read that is under way, so that no record comes twice. */
   read() {
@@ -47,7 +50,7 @@ export class Tail {
   }
 
   async #openShards() {
-    const isFirst = this.iterators.size === 0
+    const isFirst = this.iterators.size === 0 && (!this.includesPast || this.hasGap)
     const iterators = new Map(this.iterators)
     for (const { ShardId, ParentShardId = '', SequenceNumberRange } of await listShards(this.arn)) {
       if (iterators.has(ShardId) || (!isFirst && iterators.get(ParentShardId))) continue

@@ -23,9 +23,9 @@ function RecordDetails({ change }) {
 
 /** @param {{ arn: string, keys: string[] } & Children} props */
 function Changes({ arn, keys, children }) {
-  const [tail] = useState(() => new Tail(arn))
+  const [tail, setTail] = useState(() => new Tail(arn))
   const [isPaused, setPaused] = useState(false)
-  const answer = useAnswer(async () => isPaused ? tail : tail.read(), [isPaused], 1000)
+  const answer = useAnswer(async () => isPaused ? tail : tail.read(), [tail, isPaused], 1000)
   const rows = tail.records.map(({ eventID, eventName, userIdentity, dynamodb: change }) => [
     clock(change.ApproximateCreationDateTime * 1000),
     eventName + (userIdentity ? ' (expired)' : ''),
@@ -35,6 +35,9 @@ function Changes({ arn, keys, children }) {
   return html`
     <div class="row">
       <${Button} onClick=${() => setPaused(!isPaused)}>${isPaused ? 'Resume' : 'Pause'}<//>
+      <${Button} disabled=${tail.includesPast} onClick=${() => { setTail(new Tail(arn, true)); setPaused(false) }}>
+        Show earlier changes
+      <//>
       ${answer.value && html`<span class="quiet">${isPaused ? 'Paused' : 'Live'}: ${countOf(tail.total, 'change')}
         ${tail.total > RECORDS_MAX && `, of which these are the last ${RECORDS_MAX}`}
         ${tail.hasGap && '; changes made during a long pause were skipped'}</span>`}
