@@ -26,10 +26,11 @@ internal static class ExpiryCheck
         HashSet<string> asked = Asked(engine, schema);
         HashSet<string> there = [.. Keys(engine, ExpiryKeys.GenerationEdge(table, 0), ExpiryKeys.End(table))
             .Select(Convert.ToHexString)];
-        using PartitionState state = new(0, engine.Copy(), TimeProvider.System);
-        if (SplitCleaner.FindPosition(state) is not null)
+        if (!there.IsSubsetOf(asked))
         {
-            there.RemoveWhere(key => !state.Meta.Owns(ExpiryKeys.ItemOf(Convert.FromHexString(key)))); // orphans
+            using PartitionState state = new(0, engine.Copy(), TimeProvider.System);
+            there.RemoveWhere(key => SplitCleaner.FindPosition(state) is not null
+                && !state.Meta.Owns(ExpiryKeys.ItemOf(Convert.FromHexString(key)))); // left over from a split
         }
 
         if (!there.IsSubsetOf(asked))

@@ -70,16 +70,23 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
     public async Task CheckAllAsync(Connection connection)
     {
         long due = Now;
-        await Task.Delay(s_settling, _world.Time);
-        CheckEntries();
+        long deadline = _world.Now + s_settling.Ticks;
         foreach (RowKey key in _models.Keys)
         {
-            Row? row = await ReadAsync(connection, key);
-            if (row is not null && row.Value <= due && row.Value > due - Limits.TtlAgeMaxSeconds + SkewSecondsMax + 60)
+            while (await ReadAsync(connection, key) is { } row
+                && row.Value <= due && row.Value > due - Limits.TtlAgeMaxSeconds + SkewSecondsMax + 60)
             {
-                report.Find($"leases: {key.Partition} expired at {row.Value} and is there after {due}");
+                if (_world.Now > deadline)
+                {
+                    report.Find($"leases: {key.Partition} expired at {row.Value} and is there after {due}");
+                    return;
+                }
+
+                await Task.Delay(s_checkPause, _world.Time);
             }
         }
+
+        CheckEntries();
     }
 
     private static Row? Deleted(Row? row) => null;
