@@ -111,6 +111,7 @@ for (const hand of HANDS) {
     for (const [tab, button, action] of [
       ['Indexes', 'Create index', 'dynamodb:UpdateTable'], ['Backups', 'Create backup', 'dynamodb:CreateBackup'],
       ['Settings', 'Delete table', 'dynamodb:DeleteTable'], ['Access', 'Create user', 'dynacluster:ChangeAccess'],
+      ['PartiQL', 'Run', 'dynamodb:PartiQLSelect'],
     ]) {
       await user.follow(tab)
       await isDenied(user, button, action)

@@ -129,7 +129,9 @@ public sealed partial class RequestAccess
         AccessDirectory directory = State.DirectoryOf(catalog);
         if (AccessResource.Find(resourceName, catalog, directory) is not { } resource)
         {
-            return IdentityMayAllow(Caller.Principal, [action]) ? null : Caller.Deny(action, "*");
+            bool tableMayAllow = catalog.Access.HasResourcePolicies
+                && action.Name.Contains("PartiQL", StringComparison.Ordinal);
+            return tableMayAllow || IdentityMayAllow(Caller.Principal, [action]) ? null : Caller.Deny(action, "*");
         }
 
         PolicyEvaluator evaluator = new(Caller.Principal, action, resource.Arn, resource.Policy);

@@ -18,6 +18,7 @@ import { countOf, size } from './text.js'
 import { useTtlAttribute } from './ttl.js'
 
 const HISTORY_MAX = 50
+const NEEDS = { any: ['Select', 'Insert', 'Update', 'Delete'].map((verb) => [`dynamodb:PartiQL${verb}`]) }
 
 /** @param {string} Statement */
 const explain = (Statement) => cluster('ExplainStatement', { Statement })
@@ -95,7 +96,9 @@ export function PartiQl({ query }) {
     <${Form} act=${run}>
       <${CodeEditor} label="Statement" ...${{ text, language }} change=${setText}
         mistake=${failed?.text === text ? failed : undefined} />
-      <div class="row"><${Submit}>Run<//><span class="quiet">Ctrl+Enter runs. Ctrl+Space completes a name.</span></div>
+      <div class="row">
+        <${Submit} needs=${NEEDS}>Run<//><span class="quiet">Ctrl+Enter runs. Ctrl+Space completes a name.</span>
+      </div>
     <//>
     ${history.length > 0 && html`<${Folded} summary="History" content=${entries} />`}
     ${query.statement ? html`<${Select} key="${round} ${query.statement}" query=${query} />` : written}`

@@ -26,6 +26,7 @@ export async function denialOf([Action, Resource]) {
 }
 
 /** @param {Needs} needs */
-export const useDenial = (needs = { all: [] }) => useAnswer(
-  async () => (await Promise.all(('all' in needs ? needs.all : [needs]).map(denialOf))).find(Boolean),
-  [JSON.stringify(needs)]).value
+export const useDenial = (needs = { all: [] }) => useAnswer(async () => {
+  const denials = await Promise.all(('all' in needs ? needs.all : 'any' in needs ? needs.any : [needs]).map(denialOf))
+  return 'any' in needs && !denials.every(Boolean) ? undefined : denials.find(Boolean)
+}, [JSON.stringify(needs)]).value
