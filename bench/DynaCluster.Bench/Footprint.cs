@@ -19,9 +19,9 @@ internal static class Footprint
         await Dataset.CallAsync(http, ours, "ListTables", "{}");
         double first = Stopwatch.GetElapsedTime(begin).TotalSeconds;
         await Task.Delay(TimeSpan.FromSeconds(seconds));
-        long resident = ProcessMeter.ResidentBytes(ours.ProcessId) / MiB;
+        long resident = ProcessMeter.ResidentBytes(ours.ProcessId) / 1_000_000;
         return Judge(first <= 0.6, $"first response after {first:F2} s (target 0.6)")
-            & Judge(resident <= 120, $"resident memory after {seconds} s idle: {resident} MiB (target 120)");
+            & Judge(resident < 120, $"resident memory after {seconds} s idle: {resident} MB (target 120)");
     }
 
     /// <summary>Puts of 1 KiB for some time: what reaches the device for each byte that the user wrote, and how much of

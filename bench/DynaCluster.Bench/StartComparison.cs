@@ -7,9 +7,11 @@ using DynaCluster.Processes;
 namespace DynaCluster.Bench;
 
 /// <summary>From the start of an empty database for tests to its first answer: ours, dynalite, and moto's server where
-/// it is installed; turn about.</summary>
+/// it is installed, in turns. Also measures a reset.</summary>
 internal static class StartComparison
 {
+    private const int Resets = 200;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(5);
 
     public static async Task<bool> RunAsync(int rounds)
@@ -35,7 +37,7 @@ internal static class StartComparison
                 times[name].Add(await MeasureAsync(start));
             }
 
-            times["DynaCluster"].Add(await MeasureOursAsync());
+            times["DynaCluster"].Add(await MeasureOursAsync(resets: null));
         }
 
         Dictionary<string, double> medians = times.ToDictionary(
@@ -44,21 +46,35 @@ internal static class StartComparison
         string all = string.Join(", ", medians.Select(static one => FormattableString.Invariant(
             $"{one.Key} {one.Value * 1000:F0} ms")));
         double ratio = medians["DynaCluster"] / others.Keys.Min(name => medians[name]);
+        List<double> resets = [];
+        await MeasureOursAsync(resets, "--seed", "samples/seed");
+        double reset = ClusterComparison.Median(resets), share = reset / medians["DynaCluster"];
         return Footprint.Judge(
-            ratio <= 2,
-            $"first response of an empty database: {all}; {ratio:F2} x the fastest other server (target 2)");
+                ratio <= 1.2,
+                $"first response of an empty database: {all}; {ratio:F2} x the fastest other server (target 1.2)")
+            & Footprint.Judge(share <= 0.2, $"reset: {reset * 1000:F1} ms; {share:F2} x a start (target 0.2)");
     }
 
-    private static async Task<double> MeasureOursAsync()
+    private static async Task<double> MeasureOursAsync(List<double>? resets, params string[] options)
     {
         long begin = Stopwatch.GetTimestamp();
-        ProcessStartInfo start = ServerBinary.Start([ServerBinary.Path, "--ephemeral"]);
+        ProcessStartInfo start = ServerBinary.Start([ServerBinary.Path, "--ephemeral", .. options]);
         start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
         using Process process = Process.Start(start)!; // or throws
         process.BeginErrorReadLine();
         string line = await process.StandardOutput.ReadLineAsync() ?? "";
-        await AnswerAsync(JsonNode.Parse(line)!["endpoint"]!.GetValue<string>());
+        string endpoint = JsonNode.Parse(line)!["endpoint"]!.GetValue<string>();
+        await AnswerAsync(endpoint);
         double seconds = Stopwatch.GetElapsedTime(begin).TotalSeconds;
+        using HttpClient http = new();
+        while (resets?.Count < Resets)
+        {
+            begin = Stopwatch.GetTimestamp();
+            using HttpResponseMessage response = await http.PostAsync(new Uri(endpoint + "/reset"), null);
+            response.EnsureSuccessStatusCode();
+            resets.Add(Stopwatch.GetElapsedTime(begin).TotalSeconds);
+        }
+
         process.StandardInput.Close();
         await process.WaitForExitAsync();
         return seconds;

@@ -6,8 +6,7 @@ namespace DynaCluster.Testing;
 /// <summary>
 /// An empty, temporary database for tests, running as a server process on its own ports. The server stops when this
 /// object is disposed or the test process ends, even by a crash. Writes are not synced to disk. Several databases can
-/// run at once. Starting one takes about 0.4 s and creating a table takes milliseconds, so share one database among the
-/// tests of a class.
+/// run at once. A reset is much faster than a start, so share one database among the tests of a class.
 /// </summary>
 public sealed class TestDatabase : IAsyncDisposable
 {
@@ -56,6 +55,18 @@ public sealed class TestDatabase : IAsyncDisposable
         {
             await database.DisposeAsync();
             throw;
+        }
+    }
+
+    /// <summary>Deletes all tables and backups, and applies the server's <c>--seed</c> again.</summary>
+    /// <exception cref="InvalidOperationException">The server refused, or could not finish.</exception>
+    public async Task ResetAsync(CancellationToken token = default)
+    {
+        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
+        using HttpResponseMessage response = await http.PostAsync(new Uri(Endpoint + "/reset"), null, token);
+        if (!response.IsSuccessStatusCode)
+        {
+            throw new InvalidOperationException(await response.Content.ReadAsStringAsync(token));
         }
     }
 

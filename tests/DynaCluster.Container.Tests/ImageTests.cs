@@ -50,6 +50,25 @@ public sealed class ImageTests
         Assert.Equal(0, await container.GetExitCodeAsync(Token));
     }
 
+    /// <summary>The settings are those of the Java recipe in docs/how-to/test-in-containers.md.</summary>
+    [Fact(Skip = Lack, SkipUnless = nameof(HasImage))]
+    public async Task An_ephemeral_container_has_its_seed_when_it_is_ready()
+    {
+        await using IContainer container = new ContainerBuilder(Image!) // the test is skipped without it
+            .WithEnvironment("DYNA_PORT", "8000").WithEnvironment("DYNA_ADMIN_PORT", "8003")
+            .WithEnvironment("DYNA_INSECURE", "true")
+            .WithCommand("--ephemeral", "--bind", "0.0.0.0", "--seed", "/seed")
+            .WithResourceMapping(
+                "Resources: {songs: {Type: 'AWS::Serverless::SimpleTable'}}"u8.ToArray(), "/seed/a.yml")
+            .WithPortBinding(Port, assignRandomHostPort: true)
+            .WithWaitStrategy(
+                Wait.ForUnixContainer().UntilHttpRequestIsSucceeded(http => http.ForPort(Port).ForPath("/readyz")))
+            .Build();
+        await container.StartAsync(Token);
+        using AmazonDynamoDBClient client = CreateClient(container);
+        Assert.Equal(["songs"], (await client.ListTablesAsync(Token)).TableNames);
+    }
+
     /// <returns>When its own health check says that it serves requests.</returns>
     private static async Task<IContainer> StartAsync(IVolume? volume)
     {

@@ -16,7 +16,10 @@ internal sealed class LabServer(string path)
 
     private bool? _supportsArchive;
 
-    /// <summary>Beside dyna, in the build of the same configuration, or on the PATH.</summary>
+    /// <summary>The portable .NET tool has no executable.</summary>
+    private string[] Command => Path.GetExtension(path) == ".dll" ? ["dotnet", path] : [path];
+
+    /// <summary>Beside dyna, in the same build, in the .NET tool of the same version, or on the PATH.</summary>
     /// <exception cref="CliException">It is not there.</exception>
     public static LabServer Find(string? asked) => new(Find(
         asked is not null
@@ -80,8 +83,8 @@ internal sealed class LabServer(string path)
             WorkingDirectory = lab.Path,
         };
         foreach (string argument in (string[])
-            ["-c", script, "dyna-lab", Path.Combine(lab.Path, node.Log), .. LabNetwork.PrefixOf(lab.State, node), path,
-                .. Options(lab, node, join)])
+            ["-c", script, "dyna-lab", Path.Combine(lab.Path, node.Log), .. LabNetwork.PrefixOf(lab.State, node),
+                .. Command, .. Options(lab, node, join)])
         {
             start.ArgumentList.Add(argument);
         }
@@ -100,7 +103,7 @@ internal sealed class LabServer(string path)
     private bool SupportsArchive()
     {
         using Process help = Launch(
-            new ProcessStartInfo("/bin/sh", ["-c", "exec \"$0\" --help 2>&1 </dev/null", path])
+            new ProcessStartInfo("/bin/sh", ["-c", "exec \"$@\" --help 2>&1 </dev/null", "dyna-lab", .. Command])
             {
                 RedirectStandardOutput = true,
             });
@@ -133,11 +136,17 @@ internal sealed class LabServer(string path)
     private static string[] PlacesOf(string name, string project)
     {
         string[] parts = AppContext.BaseDirectory.TrimEnd('/', '\\').Split('/', '\\');
+
+        // A tool's directory is named after its package, whether it is installed globally or locally.
+        string tool = AppContext.BaseDirectory.Replace(
+            "dynacluster.cli", Path.GetFileName(project).ToLowerInvariant(), StringComparison.Ordinal);
         return
         [
             Path.Combine(AppContext.BaseDirectory, name),
             Path.GetFullPath(Path.Combine(
                 AppContext.BaseDirectory, "../../../../..", project, "bin", parts[^2], parts[^1], name)),
+            Path.Combine(tool, name),
+            Path.Combine(tool, Path.ChangeExtension(name, ".dll")),
             .. (Environment.GetEnvironmentVariable("PATH") ?? "")
                 .Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries)
                 .Select(folder => Path.Combine(folder, name)),

@@ -43,6 +43,11 @@ public sealed class NodePort : IAsyncDisposable
     public static Task<NodePort> OpenAsync(
         IPEndPoint address, PeerLinks links, ILoggerFactory logging, SnapshotStore? shelf = null,
         params IReadOnlyList<NodePortService> more)
+        => OpenAsync(address, logging, ServicesOf(links, shelf, more), links.Certificates);
+
+    /// <summary>The services of Raft and of snapshots, and the given ones.</summary>
+    public static List<NodePortService> ServicesOf(
+        PeerLinks links, SnapshotStore? shelf, IReadOnlyList<NodePortService> more)
     {
         NodePortService peers = new(
             services => services.AddSingleton(links)
@@ -54,14 +59,14 @@ public sealed class NodePort : IAsyncDisposable
             services.Add(NodePortService.Of<SnapshotService>(shelf));
         }
 
-        return OpenAsync(address, logging, services, links.Certificates);
+        return services;
     }
 
     /// <inheritdoc cref="OpenAsync(IPEndPoint, PeerLinks, ILoggerFactory, SnapshotStore?,
     /// IReadOnlyList{NodePortService})" path="/exception"/>
     public static async Task<NodePort> OpenAsync(
         IPEndPoint address, ILoggerFactory logging, IReadOnlyList<NodePortService> services,
-        NodeCertificates? certificates = null)
+        NodeCertificates? certificates = null, bool mapsOnFirstCall = false)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logging).AddLogging();
@@ -87,11 +92,7 @@ public sealed class NodePort : IAsyncDisposable
         }
 
         WebApplication application = builder.Build();
-        foreach (NodePortService service in services)
-        {
-            service.Map(application);
-        }
-
+        ServiceRoutes.Map(application, mapsOnFirstCall, routes => services.ToList().ForEach(one => one.Map(routes)));
         await application.StartAsync();
         string url = application.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!
             .Addresses.First(); // Kestrel always has it

@@ -190,14 +190,16 @@ public sealed class ClusterNode : IAsyncDisposable
         await _directory.FollowAsync(_catalog.Current);
         _held ??= TakePort(_settings);
         LastPort.Save(_settings.Folder, _held.Port);
-        _port = await NodePort.OpenAsync(
-            _held, _disk.Links, _logging, _disk.Snapshots,
+        List<NodePortService> services = NodePort.ServicesOf(
+            _disk.Links, _disk.Snapshots,
             [
                 NodePortService.Of<PartitionsService>(
                     new PartitionsServiceParts(Identity.Cluster, Host.ForOtherNodes, Memory)),
                 NodePortService.Of<ClusterService>(ServiceParts()),
                 .. more,
             ]);
+        _port = await NodePort.OpenAsync(
+            _held, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall);
         _definition.NodeAddress = AddressOf(_settings, _held);
         _replicas.Start();
         _fitness.Start(); // before the first election

@@ -32,6 +32,9 @@ public sealed record DiskNodeSettings
     /// <summary>The cluster is not to do what would end the way back to an older program.</summary>
     public bool HoldsLevel { get; init; }
 
+    /// <summary>The node port prepares its services when it gets the first call, which shortens the start.</summary>
+    public bool MapsOnFirstCall { get; init; }
+
     /// <summary>Null: nodes speak clear text.</summary>
     public NodeCertificates? Certificates { get; init; }
 

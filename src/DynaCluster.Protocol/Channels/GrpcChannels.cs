@@ -79,10 +79,10 @@ public static class GrpcChannels
 
         if (settings.Tls is not null || settings.ConnectsOnce)
         {
-            bool hasConnected = false;
+            int connections = 0;
             transport.ConnectCallback = (context, token) =>
             {
-                if (settings.ConnectsOnce && Interlocked.Exchange(ref hasConnected, true))
+                if (settings.ConnectsOnce && Interlocked.Increment(ref connections) > 1)
                 {
                     throw new IOException("the server closed the connection before it responded");
                 }

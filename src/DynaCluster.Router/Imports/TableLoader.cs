@@ -25,7 +25,7 @@ public sealed class TableLoader(RouterContext context)
     /// <summary>Rows are stamped within this time before their table was made, which has room for 2 × 10^11.</summary>
     private const long StampMilliseconds = 3_600_000;
 
-    private const int WritesAtOnce = 128;
+    internal const int WritesAtOnce = 128;
 
     /// <returns>An error: not all are stored, and all may be sent again.</returns>
     public ValueTask<ApiError?> LoadAsync(LoadRequest request, LoadResponse response, CancellationToken token)
@@ -74,6 +74,17 @@ public sealed class TableLoader(RouterContext context)
         }
 
         return await StoreAsync(table.Schema, loaded, first, token);
+    }
+
+    /// <summary>Writes the rows of a seed, which consume no capacity.</summary>
+    internal async Task<ApiError?> SeedAsync(TableSchema schema, LoadRow[] rows, CancellationToken token)
+    {
+        LoadResponse response = new();
+        List<Checked> valid = Check(new LoadRequest { Rows = { rows } }, schema, response);
+        return response.Refused.Count > 0
+            ? ApiErrors.Validation(response.Refused.Values.First())
+            : (await SendAsync(schema, LastOfEachKey(valid), new WriteRequest(), token))
+                .Select(static answer => answer.Error).FirstOrDefault(static error => error is not null);
     }
 
     private async Task<ApiError?> StoreAsync(
@@ -138,7 +149,7 @@ public sealed class TableLoader(RouterContext context)
     }
 
     /// <returns>What is wrong with it; null: it stands in the writer.</returns>
-    private static string? Encode(LoadRow row, TableSchema schema, ItemWriter scratch)
+    internal static string? Encode(LoadRow row, TableSchema schema, ItemWriter scratch)
     {
         try
         {
@@ -183,19 +194,9 @@ public sealed class TableLoader(RouterContext context)
             return throttled;
         }
 
-        foreach (Checked[] some in Enumerable.Reverse(rows)
-            .DistinctBy(static row => UnsafeByteOperations.UnsafeWrap(row.Key)).Reverse().Chunk(WritesAtOnce))
+        foreach (Checked[] some in LastOfEachKey(rows).Chunk(WritesAtOnce))
         {
-            Outcome<WriteResponse>[] answers = await Task.WhenAll(some.Select(row => context.Partitions.AskAsync(
-                KeyCodec.HashOf(row.Key),
-                new WriteRequest(admitted)
-                {
-                    Target = new Target { Table = schema.Id, SchemaVersion = schema.Version },
-                    Kind = row.Deletes ? WriteKind.Delete : WriteKind.Put,
-                    Key = UnsafeByteOperations.UnsafeWrap(row.Key),
-                    Item = row.Deletes ? ByteString.Empty : row.Item,
-                },
-                token).AsTask()));
+            Outcome<WriteResponse>[] answers = await SendAsync(schema, some, admitted, token);
             foreach (Outcome<WriteResponse> answer in answers.Where(static one => one.Error is null))
             {
                 charges.Charge(WriteUnits.Of(answer.Value), isWrite: true);
@@ -209,6 +210,22 @@ public sealed class TableLoader(RouterContext context)
 
         return null;
     }
+
+    private static IEnumerable<Checked> LastOfEachKey(IEnumerable<Checked> rows)
+        => rows.Reverse().DistinctBy(static row => UnsafeByteOperations.UnsafeWrap(row.Key)).Reverse();
+
+    private Task<Outcome<WriteResponse>[]> SendAsync(
+        TableSchema schema, IEnumerable<Checked> rows, WriteRequest admitted, CancellationToken token)
+        => Task.WhenAll(rows.Select(row => context.Partitions.AskAsync(
+            KeyCodec.HashOf(row.Key),
+            new WriteRequest(admitted)
+            {
+                Target = new Target { Table = schema.Id, SchemaVersion = schema.Version },
+                Kind = row.Deletes ? WriteKind.Delete : WriteKind.Put,
+                Key = UnsafeByteOperations.UnsafeWrap(row.Key),
+                Item = row.Deletes ? ByteString.Empty : row.Item,
+            },
+            token).AsTask()));
 
     /// <param name="Place">The row's position in its request.</param>
     /// <param name="Key">The row's storage key.</param>

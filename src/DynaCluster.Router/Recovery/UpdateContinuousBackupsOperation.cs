@@ -81,7 +81,7 @@ internal sealed partial class UpdateContinuousBackupsOperation(
         return context.ChangeTableAsync(access, name, new CatalogRequest { ProtectTable = change }, token).AsTask();
     }
 
-    private static ApiError? Check(PointInTimeRecoverySpecification? wanted)
+    public static ApiError? Check(PointInTimeRecoverySpecification? wanted)
     {
         const string path = "pointInTimeRecoverySpecification";
         Constraints constraints = default;

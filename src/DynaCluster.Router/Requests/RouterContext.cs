@@ -55,6 +55,9 @@ public sealed class RouterContext
     /// <summary>This node is a storage node or has --archive.</summary>
     public bool HasArchive { get; init; } = true;
 
+    /// <summary>Null unless this is an ephemeral server that has been reset.</summary>
+    internal ResetMark? LastReset { get; set; }
+
     /// <summary>The way from a control operation to a table. It finds only what the request was authorized for.
     /// </summary>
     internal TableEntry? FindTable(RequestAccess access, string name)

@@ -67,6 +67,7 @@ internal sealed class ListStreamsOperation(RouterContext context)
         StreamDefinition[] page =
         [
             .. context.Catalog.Current.Streams
+                .Where(stream => context.LastReset is not { } reset || stream.Id > reset.LastStream)
                 .Where(stream => input.TableName is null || stream.TableName == input.TableName)
                 .Where(stream => input.AfterArn is null || IsBehind(stream, after))
                 .OrderBy(static stream => stream.TableName, StringComparer.Ordinal)

@@ -13,20 +13,29 @@ internal sealed class CreateTableOperation(RouterContext context)
 {
     private readonly TableDescriber _describer = new(context.Options, context.Catalog);
 
-    protected override IEnumerable<Demand> DemandsOf(CreateTableRequest request)
-        => Demand.ToCreate(Name, request);
-
-    protected override async ValueTask<Outcome<CreateTableOutput>> ActAsync(
-        CreateTableRequest request, RequestAccess access, CancellationToken token)
+    /// <summary>Validates the request, except for its resource policy.</summary>
+    public static Outcome<TableDefinition> DraftOf(CreateTableRequest request, RouterOptions options)
     {
-        Outcome<CreateTableWire> wire = CreateTableWire.Of(request, context.Options);
+        Outcome<CreateTableWire> wire = CreateTableWire.Of(request, options);
         if (wire.Error is not null)
         {
             return wire.Error;
         }
 
         Outcome<TableDefinition> draft = TableDraft.Create(wire.Value);
-        if ((draft.Error ?? (context.Options.IsStrict ? StrictTableRules.Check(wire.Value) : null)) is { } invalid)
+        return draft.Error is null && options.IsStrict && StrictTableRules.Check(wire.Value) is { } invalid
+            ? invalid
+            : draft;
+    }
+
+    protected override IEnumerable<Demand> DemandsOf(CreateTableRequest request)
+        => Demand.ToCreate(Name, request);
+
+    protected override async ValueTask<Outcome<CreateTableOutput>> ActAsync(
+        CreateTableRequest request, RequestAccess access, CancellationToken token)
+    {
+        Outcome<TableDefinition> draft = DraftOf(request, context.Options);
+        if (draft.Error is { } invalid)
         {
             return invalid;
         }

@@ -138,7 +138,9 @@ internal sealed class TransactWriteChecks(ItemContext context)
         return new TransactRequest
         {
             Token = input.ClientRequestToken is { } token
-                ? ByteString.CopyFrom(token.Span)
+                ? ByteString.CopyFrom(context.Router.LastReset is { } reset
+                    ? [.. token.Span, byte.MaxValue, .. BitConverter.GetBytes(reset.Number)] // no UTF-8 text has 0xFF
+                    : token.Span)
                 : _places.NewToken(),
             Digest = UnsafeByteOperations.UnsafeWrap(digest.Finish()),
             Actions = { calls.Select(static call => call.Request) },

@@ -83,7 +83,7 @@ internal sealed class JobRole : IAsyncDisposable
         new JobMetrics(_context, _jobs).Observe(_meter);
         _meter.Observe(MetricList.JournalInterval, () => options.Backups.JournalInterval.TotalSeconds);
         NodePortService grpc = NodePortService.Of<BackupsGrpc>(_jobs.Grpc);
-        GrpcService = new GrpcListenerService([Backups.Descriptor], grpc.Add, grpc.Map);
+        GrpcService = new GrpcListenerService(() => [Backups.Descriptor], grpc.Add, grpc.Map);
     }
 
     /// <summary>The service Backups, for the gRPC listener.</summary>

@@ -68,6 +68,7 @@ public static class Roles
             RequiresCredentials = options.Auth == Protocol.AuthMode.On,
             Throughput = options.Throughput ?? Protocol.ThroughputMode.Off,
             HoldsLevel = options.HoldsLevel,
+            MapsOnFirstCall = options.IsEphemeral && options.Join.Count == 0,
             Identified = identity =>
             {
                 folder.Complete(identity.DataGroups);

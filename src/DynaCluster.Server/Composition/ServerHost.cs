@@ -20,6 +20,7 @@ using DynaCluster.Router.Grpc;
 using DynaCluster.Router.Http;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Requests;
+using DynaCluster.Router.Seeding;
 using DynaCluster.Routing.Caching;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Listeners;
@@ -32,9 +33,9 @@ using DynaCluster.Telemetry.Metrics;
 namespace DynaCluster.Server.Composition;
 
 /// <summary>
-/// One running server. Start order: secrets, data directory lock, admin listener, node, capacity, jobs, keys, DynamoDB
-/// listener, gRPC listener, replicator. Stop order: the API listeners (requests in progress may finish), replicator,
-/// jobs, capacity, node, admin listener, data directory lock.
+/// One running server. Start order: secrets, data directory lock, admin listener, node, capacity, jobs, keys, seed,
+/// DynamoDB listener, gRPC listener, replicator. Stop order: the API listeners (requests in progress may finish),
+/// replicator, jobs, capacity, node, admin listener, data directory lock.
 /// </summary>
 public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : IAsyncDisposable
 {
@@ -45,6 +46,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     private readonly Meter _meter = new("DynaCluster.Server");
     private BackgroundTask[] _duties = [];
     private ServerSecrets? _secrets;
+    private Seed _seed = new();
     private DataFolder? _folder;
     private ArchiveStores? _stores;
     private KinesisClient? _kinesis;
@@ -83,6 +85,10 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         catch (OperationCanceledException) when (_starting.IsCancellationRequested)
         {
             // a signal during the start: what has begun is stopped below
+        }
+        catch (SeedException e)
+        {
+            throw StartRefusedException.CannotStart("Cannot apply the seed. " + e.Message);
         }
 
         await ProcessMemory.ReleaseStartupGarbageAsync(_stop.Task);
@@ -142,6 +148,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
     private async Task StartAsync(CancellationToken token)
     {
+        _seed = Seed.Read(options.Seeds, new(Roles.RouterOptionsOf(options), options.SeedParameters, _log.SeedWarning));
         ServerSecrets secrets = _secrets =
             new ServerSecrets(options, _log, await StartupKeys.ReadAsync(options, _log, token));
         ArchiveStores stores = _stores = new ArchiveStores(options);
@@ -168,14 +175,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         await StartKeyTasksAsync(_node, _folder, keys, secrets).WaitAsync(token);
         WriteOperatorFile(keys.State.Operator, _grpcPort.EndPoint);
         Gatekeeper gate = new(keys.State, Roles.RouterOptionsOf(options)) { Audit = _audit };
-        List<GrpcListenerService> services =
-        [
-            new([Admin.Descriptor], _node.AdminService.Add, _node.AdminService.Map),
-            new([Access.Descriptor], keys.ForOperators.Add, keys.ForOperators.Map),
-            _jobs.GrpcService,
-            GrpcListenerService.Of(capacity.Service),
-            GrpcListenerService.Of(new OperatorInterceptor(router)),
-        ];
+        List<GrpcListenerService> services = OperatorServicesOf(_node, keys, _jobs, capacity, router);
         RegionTrust trust =
             new(secrets.Node, options.TakesClearText) { AsksForCredentials = () => gate.Mode == AuthMode.On };
         _forwarder = options.RoutesByRegion ? Roles.CreateForwarder(router, gate, trust) : null;
@@ -183,17 +183,19 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         {
             _replicator = Roles.CreateReplicator(_node, trust, logging, random);
             services.Add(new(
-                [Regions.Descriptor, RegionAdmin.Descriptor], _replicator.AddServices, RegionReplicator.MapServices));
+                () => [Regions.Descriptor, RegionAdmin.Descriptor], _replicator.AddServices,
+                RegionReplicator.MapServices));
         }
 
         OperatorServices operators =
             new(_node.Admin, keys.ForConsole, _replicator?.Admin, _jobs.Service, capacity.Service);
+        await _jobs.WaitForFirstReportAsync(token);
         string? endpoint = await OpenApisAsync(operators, secrets, gate, router, services);
-        _grpc = GrpcListener.Build(_grpcPort, logging, services, secrets, new CallGate(gate, options.TakesClearText));
+        _grpc = GrpcListener.Build(
+            _grpcPort, logging, services, secrets, (new CallGate(gate, options.TakesClearText), options.IsEphemeral));
         string grpc = await HttpHost.StartAsync(_grpc, _grpcPort.EndPoint, OptionTable.GrpcPort.Name);
         _replicator?.Start();
         _node.History.Start();
-        await _jobs.WaitForFirstReportAsync(token);
         _ready = true;
         if (gate.Mode == AuthMode.On && !IPAddress.IsLoopback(options.GrpcBind)
             && secrets.Node is not { AllowsClearText: false })
@@ -210,6 +212,16 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             _startupLog.ListeningToNodes(_node.Address, admin, options.Data);
         }
     }
+
+    private static List<GrpcListenerService> OperatorServicesOf(
+        ClusterNode node, KeyEditor keys, JobRole jobs, CapacityTasks capacity, RouterContext router) =>
+    [
+        new(() => [Admin.Descriptor], node.AdminService.Add, node.AdminService.Map),
+        new(() => [Access.Descriptor], keys.ForOperators.Add, keys.ForOperators.Map),
+        jobs.GrpcService,
+        GrpcListenerService.Of(capacity.Service),
+        GrpcListenerService.Of(new OperatorInterceptor(router)),
+    ];
 
     /// <summary>The catalog has been heard by now, so no listener opens with keys that were disabled while this node
     /// was away.</summary>
@@ -265,6 +277,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         OperationTable operations =
             OperationTable.Of(router, options.HasConsole ? new OperatorBridge(router, operators) : null);
         DynamoEndpoint endpoint = new(router, operations) { Gate = gate, Forwarder = _forwarder };
+        Seeder seeder = new(router, operations, Interlocked.Exchange(ref _seed, new())); // only a reset keeps the items
+        await seeder.ApplyAsync(router.Log, _starting.Token);
         if (_replicator is not null)
         {
             // Other regions know only the replicators, so these serve forwarded requests even if they are no routers.
@@ -288,7 +302,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             _daxUrl = await _dax.StartAsync(router, operations, gate, logging, secrets.ForClients);
         }
 
-        _door = DynamoListener.Build(options, logging, secrets, endpoint, (WhyNotReady, grpc));
+        DatabaseReset? reset = options.IsEphemeral ? new(router, operations, seeder) : null;
+        _door = DynamoListener.Build(options, logging, secrets, endpoint, (WhyNotReady, grpc, reset));
         return await HttpHost.StartAsync(_door, new IPEndPoint(options.Bind, options.Port), OptionTable.Port.Name);
     }
 

@@ -75,7 +75,7 @@ public static class AdminListener
             "A valid token is required. Send the token from the --metrics-token file as Authorization: Bearer TOKEN.");
     }
 
-    private static Task WriteAsync(HttpContext context, int status, string text)
+    internal static Task WriteAsync(HttpContext context, int status, string text)
     {
         context.Response.StatusCode = status;
         context.Response.ContentType = "text/plain; charset=utf-8";

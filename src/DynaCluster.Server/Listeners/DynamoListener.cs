@@ -5,6 +5,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
 using DynaCluster.Router.Http;
 using DynaCluster.Router.Requests;
+using DynaCluster.Router.Seeding;
 using DynaCluster.Server.Browser;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
@@ -19,7 +20,7 @@ public static class DynamoListener
 {
     public static WebApplication Build(
         ServerOptions options, ILoggerFactory logging, ServerSecrets secrets, DynamoEndpoint endpoint,
-        (Func<string?> WhyNotReady, GrpcLocation Grpc) node)
+        (Func<string?> WhyNotReady, GrpcLocation Grpc, DatabaseReset? Reset) node)
     {
         IPEndPoint address = new(options.Bind, options.Port);
         WebApplication door = HttpHost.CreateBuilder(address, logging, secrets.ForClients).Build();
@@ -63,8 +64,22 @@ public static class DynamoListener
         }
 
         HttpHost.FollowTraces(door);
-        door.Run(endpoint.HandleAsync);
+        door.Run(context => DatabaseReset.IsRequested(context.Request)
+            ? ResetAsync(context, node.Reset, endpoint.Gate?.Mode)
+            : endpoint.HandleAsync(context));
         return door;
+    }
+
+    private static async Task ResetAsync(HttpContext context, DatabaseReset? reset, AuthMode? auth)
+    {
+        (int status, string text) = reset is null
+            ? (StatusCodes.Status404NotFound, "Only a server that was started with --ephemeral can be reset.")
+            : auth == AuthMode.On
+                ? (StatusCodes.Status403Forbidden, "A server that requires credentials cannot be reset. Restart it.")
+            : context.Request.Headers.Origin.Count > 0
+                ? (StatusCodes.Status403Forbidden, "A web page cannot reset the server. Do it from the test runner.")
+            : await reset.RunAsync();
+        await AdminListener.WriteAsync(context, status, text);
     }
 
     /// <summary>Each proxy appends whom it has heard: what stands before the last stranger is that one's word.

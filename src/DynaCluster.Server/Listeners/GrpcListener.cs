@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
 using DynaCluster.Server.Security;
 using Grpc.Reflection;
@@ -11,7 +12,7 @@ public static class GrpcListener
 {
     public static WebApplication Build(
         ReservedPort port, ILoggerFactory logging, IReadOnlyList<GrpcListenerService> services, ServerSecrets secrets,
-        CallGate gate)
+        (CallGate Gate, bool MapsOnFirstCall) calls)
     {
         WebApplicationBuilder builder = HttpHost.CreateBuilder(
             port.EndPoint, logging, secrets.ForRegions, HttpProtocols.Http2);
@@ -36,18 +37,21 @@ public static class GrpcListener
         }
         // Made when somebody asks: the files of all services are no small thing.
         builder.Services.AddSingleton(
-            _ => new ReflectionV1ServiceImpl([.. services.SelectMany(s => s.Descriptors)]));
-        builder.Services.AddSingleton(_ => new ReflectionServiceImpl([.. services.SelectMany(s => s.Descriptors)]));
+            _ => new ReflectionV1ServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
+        builder.Services.AddSingleton(_ => new ReflectionServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
         WebApplication door = builder.Build();
-        door.Use(gate.ServeAsync);
+        door.Use(calls.Gate.ServeAsync);
         HttpHost.FollowTraces(door);
-        foreach (GrpcListenerService service in services)
+        ServiceRoutes.Map(door, calls.MapsOnFirstCall, routes =>
         {
-            service.Map(door);
-        }
+            foreach (GrpcListenerService service in services)
+            {
+                service.Map(routes);
+            }
 
-        door.MapGrpcService<ReflectionV1ServiceImpl>();
-        door.MapGrpcService<ReflectionServiceImpl>(); // tools still ask for the version before
+            routes.MapGrpcService<ReflectionV1ServiceImpl>();
+            routes.MapGrpcService<ReflectionServiceImpl>(); // tools still ask for the version before
+        });
         return door;
     }
 }

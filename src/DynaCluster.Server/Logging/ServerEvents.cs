@@ -91,4 +91,7 @@ internal static partial class ServerEvents
     [LoggerMessage(EventName = "EncryptionWaits", Level = LogLevel.Warning,
         Message = "This node has a master key, but the cluster is not encrypted yet. {Obstacle}")]
     public static partial void EncryptionWaits(this ILogger log, string obstacle);
+
+    [LoggerMessage(EventName = "SeedWarning", Level = LogLevel.Warning, Message = "In the seed, {Warning}")]
+    public static partial void SeedWarning(this ILogger log, string warning);
 }

@@ -29,6 +29,7 @@ public static class ConfigPrinter
             writer.WriteString(OptionTable.Data.Name, options.Data);
         }
 
+        WriteSeeds(writer, options);
         writer.WriteString(OptionTable.Bind.Name, options.Bind.ToString());
         writer.WriteBoolean(OptionTable.Insecure.Name, options.Insecure);
         writer.WriteNumber(OptionTable.Port.Name, options.Port);
@@ -175,5 +176,20 @@ public static class ConfigPrinter
         }
 
         writer.WriteNumber(OptionTable.ReplaceAfter.Name, (decimal)settings.ReplaceAfter.TotalSeconds);
+    }
+
+    private static void WriteSeeds(Utf8JsonWriter writer, ServerOptions options)
+    {
+        if (options.Seeds.Count > 0)
+        {
+            writer.WriteString(OptionTable.Seed.Name, string.Join(',', options.Seeds));
+        }
+
+        if (options.SeedParameters.Count > 0)
+        {
+            writer.WriteString(
+                OptionTable.SeedParameters.Name,
+                string.Join(',', options.SeedParameters.Select(static one => $"{one.Key}={one.Value}")));
+        }
     }
 }

@@ -12,7 +12,17 @@ public static class OptionTable
     public static readonly OptionDefinition Ephemeral =
         new("ephemeral", "", "Starts a temporary database for tests. It uses a temporary data directory and free ports "
             + "(unless you set ports), and does not sync to disk. The server prints its addresses as one line of JSON. "
-            + "If its standard input is a pipe, it exits when the pipe closes.");
+            + "If its standard input is a pipe, it exits when the pipe closes. POST /reset deletes its tables and "
+            + "applies --seed again.");
+
+    public static readonly OptionDefinition Seed =
+        new("seed", "PATH,...", "Creates tables and loads items at the start. Each PATH is a file or a directory with "
+            + "CreateTable JSON, CloudFormation or SAM templates, NoSQL Workbench models, or items. Tables that "
+            + "already exist are not changed.");
+
+    public static readonly OptionDefinition SeedParameters =
+        new("seed-parameters", "NAME=VALUE,...", "Values for the parameters of the templates in --seed, including "
+            + "AWS::StackName. Default: the templates' defaults, and the stack name local.");
 
     public static readonly OptionDefinition Bind =
         new("bind", "ADDRESS", "The IP address of the HTTP, gRPC and node listeners. An address other than loopback "
@@ -279,7 +289,7 @@ public static class OptionTable
         new("Splits and repairs", [Split, SplitSize, SplitBusy, SplitAfter, ReplaceAfter]),
         new("Region and account", [Region, Account, RegionBacklog, RouteByRegion]),
         new("Time to live (TTL)", [TtlSweepInterval, TtlChangeInterval]),
-        new("Testing and compatibility", [Ephemeral, StrictValidation, ErrorStyle]),
+        new("Testing and compatibility", [Ephemeral, Seed, SeedParameters, StrictValidation, ErrorStyle]),
     ];
 
     /// <summary>In the order that they are shown.</summary>

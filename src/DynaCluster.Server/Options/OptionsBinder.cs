@@ -74,7 +74,7 @@ public sealed partial class OptionsBinder(OptionValues values)
             HoldsLevel = Flag(OptionTable.HoldLevel),
             LogLevel = Level(),
         };
-        options = WithDax(options);
+        options = WithSeeds(WithDax(options), workingFolder);
         CheckPorts(
             (OptionTable.DaxPort, options.DaxPort ?? 0),
             (OptionTable.Port, options.Port),

@@ -33,8 +33,9 @@ public sealed class ServerCommand
             + "true or false.");
         foreach (OptionDefinition definition in OptionTable.All)
         {
-            // Only the master key may be repeated.
-            Option option = definition == OptionTable.MasterKey
+            // Only these options may be repeated.
+            Option option = definition == OptionTable.MasterKey || definition == OptionTable.Seed
+                || definition == OptionTable.SeedParameters
                 ? new Option<string[]>("--" + definition.Name) { Arity = ArgumentArity.OneOrMore }
                 : new Option<string>("--" + definition.Name)
                 {

@@ -15,6 +15,11 @@ public sealed record ServerOptions
     /// <summary>The data goes with the server, and <see cref="Data"/> is made for it.</summary>
     public required bool IsEphemeral { get; init; }
 
+    /// <summary>Full paths of files and directories.</summary>
+    public IReadOnlyList<string> Seeds { get; init; } = [];
+
+    public IReadOnlyDictionary<string, string> SeedParameters { get; init; } = new Dictionary<string, string>();
+
     public required IPAddress Bind { get; init; }
 
     public required bool Insecure { get; init; }

@@ -62,6 +62,7 @@ public sealed class DependencyTests
         ["DotNext.Net.Cluster"] = ["Consensus"],
         ["RocksDB"] = ["Storage"],
         ["Cronos"] = ["Capacity"],
+        ["YamlDotNet"] = ["Router"],
         ["AWSSDK.Kinesis"] = ["Server"],
         ["AWSSDK.S3"] = ["Archive"],
         ["Google.Protobuf"] = ["Protocol"],

@@ -42,7 +42,8 @@ public sealed class FolderTests
         [
             "Metering", "Messages", "Json", "Requests", "Items", "Ranges", "Batches", "Transactions", "Codecs",
             "PartiQl", "Tags", "ResourcePolicies", "Tables", "TimeToLive", "GlobalTables", "Streams", "Imports",
-            "Recovery", "AutoScaling", "Insights", "Kinesis", "Identity", "Forwarding", "Http", "Grpc", "Dax", Root,
+            "Recovery", "AutoScaling", "Insights", "Kinesis", "Identity", "Forwarding", "Http", "Grpc", "Dax",
+            "Seeding", Root,
         ],
         ["DynaCluster.Replication"] =
             ["Telemetry", "Links", "Receiving", "Comparing", "Sync", "Shipping", "Services", Root],

@@ -145,7 +145,7 @@ public sealed class SettingsFileTests : IDisposable
               "region-backlog": "2GiB", "auth": "observe", "certs": "/c", "public-certs": "/p", "first-key": "/f",
               "keyring": "/k", "metrics-token": "/m", "clear-node-port": true, "proxies": ["10.0.0.0/8", "::1"],
               "log-level": "debug", "master-key": ["file:/a,b", "env:KEY"], "kms-keys": ["arn:aws:kms:*"],
-              "allow-plain-archive": true
+              "allow-plain-archive": true, "seed": ["a", "/b"], "seed-parameters": ["List=1,2", "Stage=a=b"]
             }
             """);
         ServerOptions again = Read(Print(options));
@@ -154,8 +154,12 @@ public sealed class SettingsFileTests : IDisposable
         Assert.Equal(options.Security.Proxies, again.Security.Proxies);
         Assert.Equal(["file:/a,b", "env:KEY"], again.Security.MasterKeys);
         Assert.Equal(["arn:aws:kms:*"], again.Security.KmsKeys);
+        Assert.Equal(["/a", "/b"], again.Seeds);
+        Assert.Equal(new Dictionary<string, string> { ["List"] = "1,2", ["Stage"] = "a=b" }, again.SeedParameters);
         again = again with
         {
+            Seeds = options.Seeds,
+            SeedParameters = options.SeedParameters,
             Security = again.Security with
             {
                 Proxies = options.Security.Proxies,

@@ -1,0 +1,98 @@
+using System.Text;
+using System.Text.Json;
+using DynaCluster.Files;
+using DynaCluster.Files.Sources;
+using DynaCluster.Model.Errors;
+using DynaCluster.Model.Items;
+using DynaCluster.Model.Tables;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using DynaCluster.Protocol.Api;
+using DynaCluster.Router.Imports;
+using DynaCluster.Router.Recovery;
+using DynaCluster.Router.Tables;
+using Google.Protobuf;
+
+namespace DynaCluster.Router.Seeding;
+
+/// <summary>A validated table of a seed, with its items.</summary>
+internal sealed class SeedTable
+{
+    private const string ItemsMember = "Items";
+    private const string TtlMember = "TimeToLiveSpecification";
+    private const string RecoveryMember = "PointInTimeRecoverySpecification";
+
+    private readonly SeedSettings _settings;
+    private readonly TableSchema _schema;
+
+    /// <param name="node">A CreateTable request, which may also have the three members above.</param>
+    public SeedTable(SeedNode node, SeedSettings settings)
+    {
+        (At, _settings) = (node.At, settings);
+        Request = SeedMessages.Read<CreateTableRequest>(
+            node.With((ItemsMember, null), (TtlMember, null), (RecoveryMember, null)));
+        Outcome<TableDefinition> draft = CreateTableOperation.DraftOf(Request, settings.Router);
+        _schema = draft.Error is { } error ? throw At.Error(error.Message) : TableSchemas.From(draft.Value);
+        if (node[TtlMember] is { } ttl && SeedMessages.Read<TimeToLiveSpecification>(ttl) is var expiry
+            && bool.Parse(ttl.Required("Enabled").AsText()))
+        {
+            Ttl = expiry.AttributeName.Length is > 0 and <= byte.MaxValue
+                ? expiry
+                : throw ttl.At.Error("The AttributeName must have 1 to 255 characters.");
+        }
+
+        if (node[RecoveryMember] is { } recovery
+            && SeedMessages.Read<PointInTimeRecoverySpecification>(recovery) is { PointInTimeRecoveryEnabled: true } on)
+        {
+            Recovery = UpdateContinuousBackupsOperation.Check(on) is { } invalid
+                ? throw recovery.At.Error(invalid.Message)
+                : on;
+        }
+
+        if (node[ItemsMember]?.AsList() is [_, ..] items)
+        {
+            byte[] lines = Encoding.UTF8.GetBytes(string.Join('\n', items.Select(static item => item.Members is null
+                ? throw item.At.Error("An item must be an object.")
+                : item.ToJson()?.ToJsonString(new JsonSerializerOptions { MaxDepth = 3 * JsonSeedParser.DepthMax }))));
+            InputFile file = new(At.File, null) { Stored = new(lines.Length, () => new MemoryStream(lines)) };
+            AddItems(file, FileFormat.Json, line => items[(int)line - 1].At.ToString());
+        }
+    }
+
+    public SeedPosition At { get; }
+
+    public string Name => _schema.Name;
+
+    public CreateTableRequest Request { get; }
+
+    public TimeToLiveSpecification? Ttl { get; }
+
+    public PointInTimeRecoverySpecification? Recovery { get; }
+
+    public List<LoadRow> Rows { get; } = [];
+
+    public void AddItems(string path) => AddItems(new InputFile(path, path), null, line => $"{path}:{line}");
+
+    private void AddItems(InputFile file, FileFormat? format, Func<long, string> positionOf)
+    {
+        using ItemWriter scratch = new();
+        using RowSource source = new([file], new ReadOptions
+        {
+            Keys = [.. Request.KeySchema.Select(static key => key.AttributeName)],
+            KeyTypes = Request.AttributeDefinitions
+                .ToDictionary(static one => one.AttributeName, static one => one.AttributeType),
+            Format = format,
+            Tell = _settings.Warn,
+        });
+        while (source.Next() is { } row)
+        {
+            scratch.Reset();
+            LoadRow item = new() { Json = UnsafeByteOperations.UnsafeWrap(row.Json), Deletes = row.Deletes };
+            _settings.ItemBytes += row.Json.Length;
+            string? error = _settings.ItemBytes > Seed.BytesMax
+                ? $"A seed can have at most {Seed.BytesMax >> 20} MiB of items. Load more with dyna import."
+                : row.Error ?? TableLoader.Encode(item, _schema, scratch);
+            Rows.Add(error is null ? item : throw new SeedException($"{positionOf(row.Line)}: {error}"));
+        }
+    }
+}

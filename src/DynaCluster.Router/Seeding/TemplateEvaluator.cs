@@ -1,0 +1,110 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace DynaCluster.Router.Seeding;
+
+/// <summary>Evaluates the intrinsic functions of a CloudFormation template that do not need a deployed stack.</summary>
+internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings settings)
+{
+    private const int DepthMax = 200;
+    private const int StepsMax = 1_000_000;
+    private const int TextLengthMax = 64 * 1024;
+
+    private int _depth;
+    private int _steps;
+
+    [GeneratedRegex(@"\$\{(!?)([^}]*)\}")]
+    private static partial Regex Variable { get; }
+
+    /// <returns>Null for AWS::NoValue.</returns>
+    public SeedNode? Evaluate(SeedNode? node)
+    {
+        if (node is null)
+        {
+            return null;
+        }
+
+        if (++_depth > DepthMax || ++_steps > StepsMax)
+        {
+            throw node.At.Error("This value depends on itself or is too complex. Simplify it.");
+        }
+
+        SeedNode? result = node switch
+        {
+            { Members.Count: 1 } when node.Members.GetAt(0) is var (name, argument)
+                && (name is "Ref" or "Condition" || name.StartsWith("Fn::", StringComparison.Ordinal))
+                => Call(name, argument),
+            { Members: { } members } => node.NewObject(members.Select(one => (one.Key, Evaluate(one.Value)))),
+            { Elements: { } elements } => node.NewList(elements.Select(Evaluate)),
+            _ => node,
+        };
+        _depth--;
+        return result?.Scalar?.Length > TextLengthMax ? throw node.At.Error("This text is too long.") : result;
+    }
+
+    public bool Holds(SeedNode condition) => IsTrue(template["Conditions"]?[condition.AsText()]
+        ?? throw condition.At.Error($"Define the condition {condition.Scalar} under Conditions."));
+
+    private SeedNode? Call(string function, SeedNode argument) => (function, argument.Elements) switch
+    {
+        ("Ref", null) => Resolve(TextOf(argument), argument),
+        ("Fn::Sub", null) => Substitute(argument, null),
+        ("Fn::Sub", [var text, var variables]) => Substitute(text, variables),
+        ("Fn::Join", [var separator, var list])
+            => argument.NewText(string.Join(TextOf(separator), ValueOf(list).AsList().Select(TextOf))),
+        ("Fn::Split", [var separator, var text])
+            => argument.NewList(TextOf(text).Split(TextOf(separator)).Select(text.NewText)),
+        ("Fn::Select", [var index, var list]) when int.TryParse(TextOf(index), CultureInfo.InvariantCulture, out int at)
+            => ValueOf(list).AsList().ElementAtOrDefault(at) ?? throw index.At.Error("The list has no such element."),
+        ("Fn::FindInMap", [var map, var key, var name, .. var rest])
+            => template["Mappings"]?[TextOf(map)]?[TextOf(key)]?[TextOf(name)] ?? (rest is [var fallback]
+                ? Evaluate(fallback.Required("DefaultValue"))
+                : throw map.At.Error($"Add {TextOf(map)}.{TextOf(key)}.{TextOf(name)} to Mappings.")),
+        ("Fn::If", [var condition, var yes, var no]) => Evaluate(Holds(condition) ? yes : no),
+        ("Condition", null) => Boolean(argument, Holds(argument)),
+        ("Fn::Equals", [var one, var other]) => Boolean(argument, TextOf(one) == TextOf(other)),
+        ("Fn::Not", [var condition]) => Boolean(argument, !IsTrue(condition)),
+        ("Fn::And", { } conditions) => Boolean(argument, conditions.TrueForAll(IsTrue)),
+        ("Fn::Or", { } conditions) => Boolean(argument, conditions.Exists(IsTrue)),
+        _ => throw argument.At.Error($"{function} has invalid arguments, or cannot be evaluated without a deployed "
+            + "stack. Use a value or a parameter instead."),
+    };
+
+    private SeedNode? Resolve(string name, SeedNode use)
+    {
+        SeedNode? parameter = template["Parameters"]?[name];
+        string type = parameter?["Type"]?.Scalar ?? "";
+        string? text = settings.Parameters.GetValueOrDefault(name) ?? name switch
+        {
+            "AWS::NoValue" => null,
+            "AWS::Region" => settings.Router.Region,
+            "AWS::AccountId" => settings.Router.Account,
+            "AWS::Partition" => "aws",
+            "AWS::StackName" => "local",
+
+            // The default of an SSM parameter is its name, not its value.
+            _ when parameter?["Default"] is { } value && !type.StartsWith("AWS::SSM", StringComparison.Ordinal)
+                => value.AsText(),
+            _ => throw use.At.Error($"{name} has no value. Pass --seed-parameters {name}=VALUE."),
+        };
+        settings.KnownParameters.Add(name);
+        return text is null ? null
+            : type is "CommaDelimitedList" or "List<Number>"
+                ? use.NewList(text.Split(',', StringSplitOptions.TrimEntries).Select(use.NewText))
+            : use.NewText(text);
+    }
+
+    private SeedNode Substitute(SeedNode text, SeedNode? variables) => text.NewText(Variable.Replace(
+        TextOf(text),
+        match => match.Groups[2].Value is var name && match.Groups[1].Length > 0
+            ? "${" + name + "}"
+            : TextOf(variables?[name] ?? Resolve(name, text) ?? text.NewText(""))));
+
+    private static SeedNode Boolean(SeedNode at, bool value) => at.NewText(value ? "true" : "false");
+
+    private bool IsTrue(SeedNode node) => TextOf(node) == "true";
+
+    private string TextOf(SeedNode node) => ValueOf(node).AsText();
+
+    private SeedNode ValueOf(SeedNode node) => Evaluate(node) ?? node.NewText("");
+}

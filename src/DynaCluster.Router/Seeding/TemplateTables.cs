@@ -1,0 +1,94 @@
+namespace DynaCluster.Router.Seeding;
+
+/// <summary>Converts the tables of a CloudFormation or SAM template to the form that <see cref="SeedTable"/> reads.
+/// </summary>
+internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
+{
+    private const string Table = "AWS::DynamoDB::Table";
+    private const string GlobalTable = "AWS::DynamoDB::GlobalTable";
+    private const string SimpleTable = "AWS::Serverless::SimpleTable";
+    private const string Indexes = "GlobalSecondaryIndexes";
+
+    /// <summary>These refer to other AWS services or regions.</summary>
+    private static readonly string[] s_skipped =
+    [
+        "SSESpecification", "KinesisStreamSpecification", "ResourcePolicy", "ImportSourceSpecification",
+        "ContributorInsightsSpecification", "Replicas", "GlobalTableWitnesses", "MultiRegionConsistency",
+        "WriteProvisionedThroughputSettings", "WriteOnDemandThroughputSettings",
+    ];
+
+    private readonly TemplateEvaluator _evaluator = new(template, settings);
+
+    public IEnumerable<SeedNode> Read()
+    {
+        settings.KnownParameters.UnionWith(template["Parameters"]?.AsObject().Keys.ToArray() ?? []);
+        settings.KnownParameters.Add("AWS::StackName");
+        foreach ((string id, SeedNode resource) in template.Required("Resources").AsObject())
+        {
+            string? type = id.StartsWith("Fn::", StringComparison.Ordinal) ? null : resource.Required("Type").AsText();
+            if (type is null or "AWS::CloudFormation::Stack" or "AWS::Serverless::Application")
+            {
+                settings.Warn($"{resource.At}: {id} is not expanded, so its tables, if any, are not created.");
+            }
+            else if (type is Table or GlobalTable or SimpleTable
+                && (resource["Condition"] is not { } condition || _evaluator.Holds(condition)))
+            {
+                SeedNode table = _evaluator.Evaluate(WithoutSkipped(resource["Properties"])) ?? resource.NewObject();
+                table = table.With(
+                    ("TableName", table["TableName"] ?? resource.NewText(id)),
+                    (Indexes, NotEmpty(table[Indexes])),
+                    ("LocalSecondaryIndexes", NotEmpty(table["LocalSecondaryIndexes"])),
+                    ("StreamSpecification",
+                        table["StreamSpecification"]?.With(("StreamEnabled", table.NewText("true")))));
+                yield return type == SimpleTable ? FromSimpleTable(table)
+                    : type == GlobalTable || table["BillingMode"]?.Scalar == "PAY_PER_REQUEST" ? OnDemand(table)
+                    : table;
+            }
+        }
+    }
+
+    private static SeedNode? NotEmpty(SeedNode? list) => list?.Elements is [] ? null : list;
+
+    /// <summary>CloudFormation accepts a throughput of zero for an on-demand table.</summary>
+    private static SeedNode OnDemand(SeedNode table)
+    {
+        static SeedNode WithoutZero(SeedNode one) => one["ProvisionedThroughput"]?["ReadCapacityUnits"]?.Scalar == "0"
+            ? one.With(("ProvisionedThroughput", null))
+            : one;
+        return WithoutZero(table).With(
+            ("BillingMode", table.NewText("PAY_PER_REQUEST")),
+            (Indexes, table[Indexes] is { } indexes ? indexes.NewList(indexes.AsList().Select(WithoutZero)) : null));
+    }
+
+    private static SeedNode FromSimpleTable(SeedNode table)
+    {
+        SeedNode name = table["PrimaryKey"]?.Required("Name") ?? table.NewText("id");
+        SeedNode type = table["PrimaryKey"]?.Required("Type") ?? table.NewText("String");
+        type = type.Scalar is "String" or "Number" or "Binary"
+            ? type.NewText(type.Scalar[..1])
+            : throw type.At.Error("The type must be String, Number or Binary.");
+        return (table["ProvisionedThroughput"] is null ? OnDemand(table) : table).With(
+            ("PrimaryKey", null),
+            ("KeySchema", name.NewList(name.NewObject(("AttributeName", name), ("KeyType", name.NewText("HASH"))))),
+            ("AttributeDefinitions", name.NewList(name.NewObject(("AttributeName", name), ("AttributeType", type)))),
+            ("Tags", table["Tags"] is not { } tags ? null : tags.NewList(tags.AsObject()
+                .Select(tag => tags.NewObject(("Key", tags.NewText(tag.Key)), ("Value", tag.Value))))));
+    }
+
+    private SeedNode? WithoutSkipped(SeedNode? node, string name = "")
+    {
+        if (node is not null && s_skipped.Contains(name))
+        {
+            settings.Warn($"{node.At}: {name} is not applied, because it depends on other AWS services or regions.");
+            return null;
+        }
+
+        return node switch
+        {
+            { Members: { } members } when name != "Tags"
+                => node.NewObject(members.Select(one => (one.Key, WithoutSkipped(one.Value, one.Key)))),
+            { Elements: { } elements } => node.NewList(elements.Select(one => WithoutSkipped(one))),
+            _ => node,
+        };
+    }
+}
