@@ -16,7 +16,7 @@ One test project; the arguments are xunit options, such as -class '*.KillTests'
 
 Source code
   format              The whitespace of the C# files. ./dev generate format corrects it.
-  lint                ShellCheck, Biome, Ruff and Cppcheck, and the TypeScript check of the console and the Orders sample.
+  lint                ShellCheck, Biome, Ruff, Cppcheck and actionlint, and the type checks of JavaScript and Python.
 
 Use from outside
   tutorials           The commands of the README and the tutorials, as written. Needs the AWS CLI and user namespaces.
@@ -136,8 +136,12 @@ suite_conformance_moving() {
 suite_format() { generate format --verify-no-changes; }
 
 suite_lint() {
-  needs shellcheck biome ruff cppcheck node npm
+  needs shellcheck biome ruff cppcheck node npm actionlint artifacts/python/bin/mypy
   scripts/lint
+  actionlint
+  sed -n '/^on: push/,/make test/p' docs/how-to/test-in-containers.md | actionlint -
+  artifacts/python/bin/mypy --strict --cache-dir artifacts/mypy deploy/python/dynacluster deploy/release/packages.py
+  (cd tests/packages && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null && node_modules/.bin/tsc)
   (cd tests/console && npm ci --no-audit --no-fund --loglevel=error >/dev/null && node_modules/.bin/tsc)
   npm ci --prefix samples/Orders --no-audit --no-fund --loglevel=error >/dev/null
   tests/console/node_modules/.bin/tsc --project samples/Orders
@@ -255,6 +259,7 @@ suite_upgrade() {
 
 suite_release() {
   local name
+  needs npm artifacts/python/bin/pytest
   name=$(version)-dev.0
   build_changed tests/DynaCluster.Conformance.Tests
   release "$name"
@@ -302,6 +307,11 @@ suite_image() {
   docker build --file deploy/Dockerfile "${context[@]}" --tag dynacluster .
   rm -rf "$stage"
   DYNACLUSTER_IMAGE=dynacluster:latest run_tests DynaCluster.Container.Tests
+  local recipe=(docker compose --file deploy/compose/compose.test.yaml) status=0
+  "${recipe[@]}" up --wait && curl --silent --show-error --fail-with-body -X POST http://127.0.0.1:8000/reset &&
+    "${recipe[@]}" exec -T dynamodb dyna export songs-dev --endpoint http://127.0.0.1:8000 | grep Sinnerman || status=$?
+  "${recipe[@]}" down --volumes
+  return "$status"
 }
 
 suite_containers() {

@@ -1,0 +1,14 @@
+name: Set up
+description: Installs the .NET SDK, Node.js and micromamba, which .ci/install expects
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-dotnet@v5
+      with:
+        global-json-file: global.json
+    - uses: actions/setup-node@v5
+      with:
+        node-version: 22
+    - uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none

@@ -1,0 +1,5 @@
+"""A temporary DynamoDB-compatible database for tests."""
+
+from ._database import ClientConfig, Database, start
+
+__all__ = ["ClientConfig", "Database", "start"]

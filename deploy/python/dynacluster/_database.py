@@ -1,0 +1,107 @@
+"""Starts, resets and stops an ephemeral server."""
+
+import json
+import os
+import signal
+import subprocess
+import sys
+from collections.abc import Iterable, Sequence
+from contextlib import closing
+from http.client import HTTPConnection
+from threading import Thread
+from typing import TypedDict
+from urllib.parse import urlsplit
+
+from ._programs import ALTERNATIVES, find_program
+
+StrPath = str | os.PathLike[str]
+
+
+class ClientConfig(TypedDict):
+    """The keyword arguments for boto3.client() and boto3.resource()."""
+
+    endpoint_url: str
+    region_name: str
+    aws_access_key_id: str
+    aws_secret_access_key: str
+
+
+class Database:
+    """A running server, as start() returns it. It stops at the latest when this process ends or is killed."""
+
+    def __init__(self, process: subprocess.Popen[str], endpoint: str, region: str) -> None:
+        self._process = process
+        self._log = Thread(target=self._forward_log, daemon=True)
+        self._log.start()
+        self.endpoint: str = endpoint
+        self.client_config: ClientConfig = ClientConfig(
+            endpoint_url=endpoint, region_name=region, aws_access_key_id="local", aws_secret_access_key="local"
+        )
+        self.env: dict[str, str] = {
+            "AWS_ENDPOINT_URL_DYNAMODB": endpoint,
+            "AWS_ENDPOINT_URL_DYNAMODB_STREAMS": endpoint,
+            "AWS_REGION": region,
+            "AWS_DEFAULT_REGION": region,
+            "AWS_ACCESS_KEY_ID": "local",
+            "AWS_SECRET_ACCESS_KEY": "local",
+        }
+
+    def reset(self) -> None:
+        """Deletes all tables and backups, and applies the seed again."""
+        with closing(HTTPConnection(urlsplit(self.endpoint).netloc)) as connection:
+            connection.request("POST", "/reset")
+            response = connection.getresponse()
+            text = response.read().decode().strip()
+        if response.status != 200:
+            raise RuntimeError(text)
+
+    def stop(self) -> None:
+        """Stops the server and deletes its data."""
+        with self._process:
+            self._process.terminate()  # closing its input is not enough if a forked process has inherited the pipe
+            self._process.wait()
+            self._log.join()
+
+    def __enter__(self) -> "Database":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.stop()
+
+    def _forward_log(self) -> None:
+        for line in self._process.stdout or ():
+            sys.stderr.write(line)
+
+
+def start(*, seed: StrPath | Iterable[StrPath] = (), region: str = "us-east-1", args: Sequence[str] = ()) -> Database:
+    """Starts a temporary database on a free port. `args` are further options of the server."""
+    seeds = [f"--seed={os.fspath(path)}" for path in ([seed] if isinstance(seed, str | os.PathLike) else seed)]
+    # The settings of other servers on this machine do not apply.
+    env = {name: value for name, value in os.environ.items() if not name.upper().startswith("DYNA_")}
+    process = subprocess.Popen(
+        [find_program("dynacluster"), "--ephemeral", "--region", region, *seeds, *args],
+        env=env | {"DYNA_CONFIG": os.devnull, "DYNA_LOG_LEVEL": "warning"},
+        stdin=subprocess.PIPE,  # the server stops when this pipe closes
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        encoding="utf-8",
+    )
+    try:
+        return Database(process, _read_endpoint(process), region)
+    except BaseException:
+        process.communicate()
+        raise
+
+
+def _read_endpoint(process: subprocess.Popen[str]) -> str:
+    output = ""
+    for line in process.stdout or ():
+        before, found, rest = line.partition('{"endpoint":')  # a long log line is written in several parts
+        output += before
+        if found:
+            sys.stderr.write(output)
+            return str(json.loads(found + rest)["endpoint"])
+    code = process.wait()
+    if code == -signal.SIGILL or "GLIBC" in output or "instruction set" in output:
+        output += ALTERNATIVES
+    raise RuntimeError(f"DynaCluster did not start (exit code {code}).\n{output}".strip())

@@ -1,0 +1,109 @@
+"""Packs the unpacked release archive PROGRAMS as npm packages and Python wheels in OUT.
+
+usage: python3 packages.py PROGRAMS OUT VERSION GLIBC PLATFORM [OTHER_PLATFORM...]
+Nothing is compiled, so the standard library is enough and a release needs neither npm nor a build backend.
+"""
+
+import base64
+import hashlib
+import io
+import json
+import re
+import stat
+import sys
+import tarfile
+import zipfile
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+MACHINES = {"linux-x64": "x86_64", "linux-arm64": "aarch64"}
+ENTRY_POINTS = b"""[console_scripts]
+dynacluster = dynacluster._programs:server
+dyna = dynacluster._programs:dyna
+
+[pytest11]
+dynacluster = dynacluster.pytest_plugin
+"""
+
+Files = dict[str, bytes]
+
+
+def read(directory: Path, *patterns: str, prefix: str = "") -> Files:
+    paths = sorted(path for pattern in patterns for path in directory.glob(pattern))
+    return {prefix + str(path.relative_to(directory)): path.read_bytes() for path in paths}
+
+
+def mode_of(content: bytes) -> int:
+    return 0o755 if content.startswith((b"\x7fELF", b"#!")) else 0o644
+
+
+def write_npm(out: Path, manifest: dict[str, object], files: Files) -> None:
+    with tarfile.open(out / f"{manifest['name']}-{manifest['version']}.tgz", "w:gz", compresslevel=6) as archive:
+        for name, content in (files | {"package.json": json.dumps(manifest, indent=2).encode()}).items():
+            entry = tarfile.TarInfo(f"package/{name}")
+            entry.size, entry.mode = len(content), mode_of(content)
+            archive.addfile(entry, io.BytesIO(content))
+
+
+def python_version(version: str) -> str:
+    """Converts a version to PEP 440: 1.2.0-rc.3 becomes 1.2.0rc3."""
+    number, _, suffix = version.partition("-")
+    if known := re.fullmatch(r"(dev|alpha|beta|rc)\.?(\d+)", suffix):
+        return number + {"dev": ".dev", "alpha": "a", "beta": "b", "rc": "rc"}[known[1]] + str(int(known[2]))
+    return f"{number}.dev0+{suffix.lower()}" if suffix else number
+
+
+def write_wheel(out: Path, version: str, platform: str, programs: Files) -> None:
+    source, info, tag = ROOT / "deploy/python", f"dynacluster-{version}.dist-info", f"py3-none-{platform}"
+    metadata = (
+        f"Metadata-Version: 2.1\nName: dynacluster\nVersion: {version}\nLicense: Apache-2.0\nRequires-Python: >=3.10\n"
+        "Summary: A DynamoDB-compatible database for tests and local development\nClassifier: Framework :: Pytest\n"
+        "Description-Content-Type: text/markdown\n\n"
+    )
+    wheel = f"Wheel-Version: 1.0\nGenerator: dynacluster\nRoot-Is-Purelib: {json.dumps(not programs)}\nTag: {tag}\n"
+    files = {
+        **read(source, "dynacluster/*.py", "dynacluster/py.typed"),
+        **programs,
+        **read(ROOT, "LICENSE", "NOTICE", prefix=f"{info}/"),
+        f"{info}/METADATA": metadata.encode() + (source / "README.md").read_bytes(),
+        f"{info}/WHEEL": wheel.encode(),
+        f"{info}/entry_points.txt": ENTRY_POINTS,
+    }
+    record = ""
+    for name, content in files.items():
+        digest = base64.urlsafe_b64encode(hashlib.sha256(content).digest()).decode().rstrip("=")
+        record += f"{name},sha256={digest},{len(content)}\n"
+    files[f"{info}/RECORD"] = f"{record}{info}/RECORD,,\n".encode()
+    with zipfile.ZipFile(out / f"dynacluster-{version}-{tag}.whl", "w") as archive:
+        for name, content in files.items():
+            entry = zipfile.ZipInfo(name)
+            entry.external_attr = (stat.S_IFREG | mode_of(content)) << 16
+            archive.writestr(entry, content, zipfile.ZIP_DEFLATED)
+
+
+def main(programs: Path, out: Path, version: str, glibc: str, platforms: list[str]) -> None:
+    source, platform = ROOT / "deploy/npm", platforms[0]
+    manifest = json.loads((source / "package.json").read_bytes())
+    manifest |= {"version": version, "optionalDependencies": {f"dynacluster-{p}": version for p in sorted(platforms)}}
+    write_npm(out, manifest, read(source, "*.js", "*.ts", "*.md", "bin/*") | read(ROOT, "LICENSE", "NOTICE"))
+    native = {
+        "name": f"dynacluster-{platform}",
+        "version": version,
+        "description": f"The {platform} programs of the package dynacluster",
+        "license": manifest["license"],
+        "os": ["linux"],
+        "cpu": [platform.removeprefix("linux-")],
+        "libc": ["glibc"],
+        "preferUnplugged": True,
+    }
+    write_npm(out, native, read(programs, "*"))
+    tag = f"manylinux_{glibc.replace('.', '_')}_{MACHINES[platform]}"
+    write_wheel(out, python_version(version), tag, read(programs, "*", prefix="dynacluster/bin/"))
+    # On other platforms, pip picks this wheel, whose error message says what to use.
+    write_wheel(out, python_version(version), "any", {})
+
+
+if __name__ == "__main__":
+    if len(sys.argv) < 6:
+        sys.exit(__doc__)
+    main(Path(sys.argv[1]), Path(sys.argv[2]), sys.argv[3], sys.argv[4], sys.argv[5:])

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict'
+import { execFileSync, spawnSync } from 'node:child_process'
+import { test } from 'node:test'
+import { start } from 'dynacluster'
+import { storeAndQuery } from './orders.cjs'
+
+test('two databases share nothing, and stop() ends one', async () => {
+  for (const db of await Promise.all([start(), start({ region: 'eu-west-1' })])) {
+    assert.equal(await storeAndQuery(db.clientConfig), '7')
+    await db.stop()
+    await db.stop()
+    await assert.rejects(db.reset(), /ECONNREFUSED/)
+  }
+})
+
+test('a failed start says why', async () => {
+  await assert.rejects(start({ seed: 'package.json' }), /package.json:1:1: The file defines no table/)
+  await assert.rejects(start({ port: 1 }), /has no option port/)
+})
+
+test('a forgotten database lets the process end', () => {
+  assert.equal(spawnSync('node', ['-e', 'require("dynacluster").start()'], { timeout: 60_000 }).status, 0)
+})
+
+test('an unsupported platform is told what to use', () => {
+  const script = 'Object.defineProperty(process, "platform", { value: "darwin" }); require("dynacluster").start()'
+  assert.match(`${spawnSync('node', ['-e', script]).stderr}`, /no native build for darwin-.*container image/)
+})
+
+test('npx runs both programs and returns their exit codes', () => {
+  assert.match(`${execFileSync('npx', ['--offline', 'dyna', '--version'])}`, /^\d+\.\d+/)
+  assert.equal(spawnSync('npx', ['--offline', 'dynacluster', '--unknown']).status, 2)
+})

@@ -1,0 +1,47 @@
+import os
+import subprocess
+
+import boto3
+import pytest
+from boto3.dynamodb.conditions import Key
+from dynacluster import start
+
+
+@pytest.mark.parametrize("attempt", [1, 2])
+def test_each_test_has_the_seed_and_creates_the_same_table(dynacluster, attempt):
+    dynamodb = boto3.resource("dynamodb", **dynacluster.client_config)
+    assert dynamodb.Table("songs-dev").scan()["Count"] == 3
+    table = dynamodb.create_table(
+        TableName="orders",
+        BillingMode="PAY_PER_REQUEST",
+        KeySchema=[{"AttributeName": "id", "KeyType": "HASH"}],
+        AttributeDefinitions=[{"AttributeName": "id", "AttributeType": "N"}],
+    )
+    table.put_item(Item={"id": attempt})
+    assert table.query(KeyConditionExpression=Key("id").eq(attempt))["Items"] == [{"id": attempt}]
+    assert table.table_arn == "arn:aws:dynamodb:eu-west-1:111111111111:table/orders"
+    assert os.environ["AWS_ENDPOINT_URL_DYNAMODB"] == dynacluster.endpoint
+
+
+def test_a_stopped_database_refuses_connections():
+    with start() as database:
+        database.reset()
+    database.stop()
+    with pytest.raises(ConnectionRefusedError):
+        database.reset()
+
+
+def test_a_failed_start_says_why():
+    with pytest.raises(RuntimeError, match="missing.yaml does not exist"):
+        start(seed="missing.yaml")
+
+
+@pytest.mark.parametrize("program", ["dynacluster", "dyna"])
+def test_the_program_is_installed(program):
+    assert subprocess.check_output([program, "--version"])[:1].isdigit()
+
+
+def test_an_unsupported_platform_is_told_what_to_use():
+    env = os.environ | {"PYTHONPATH": "macos"}  # the wheel that pip has chosen for macOS
+    result = subprocess.run(["dynacluster", "--version"], env=env, capture_output=True)
+    assert b"run the container image" in result.stderr
