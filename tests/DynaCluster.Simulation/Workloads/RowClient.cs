@@ -90,7 +90,7 @@ public sealed class RowClient(SimulatedWorld world, RowTable table, Connection c
         Row? image = RowTable.RowOf(answer.Attributes);
         if (write.Kind == WriteKind.Update)
         {
-            bool right = model.MayHold(old => condition(old) && effect(old, value) == image);
+            bool right = model.SawAny(old => condition(old) && effect(old, value) == image);
             Check(right, key, $"the update \"{text}\" made {image}", model);
             model.Wrote(image);
         }

@@ -20,31 +20,30 @@ public sealed class RowModel(bool mayReorder = false)
     public IEnumerable<Row?> Possible => _unknown.Select(unknown => unknown.Result).Prepend(_certain);
 
     /// <summary>No write of unknown outcome can still change it.</summary>
-    public bool IsCertain => _unknown.Count == 0 && _late.IsEmpty;
+    public bool IsCertain => _unknown.Count == 0 && _late.AreAllUsed;
 
     public static Row Put(Row? old, long value) => new(value, 0);
 
     public static Row Update(Row? old, long value) => new(value, (old?.Count ?? 0) + 1);
 
-    public bool MayHold(Func<Row?, bool> matches) => Possible.Concat(_late.ResultsFrom(_certain)).Any(matches);
+    /// <summary>An update showed that the row before it was one of these.</summary>
+    public bool SawAny(Func<Row?, bool> matches) => mayReorder ? _late.Saw(matches) : Possible.Any(matches);
 
     /// <summary>A read, or the old image of a write, answered this.</summary>
     /// <returns>False: it cannot be.</returns>
     public bool Saw(Row? row)
     {
         int at = _unknown.FindIndex(unknown => unknown.Result == row);
-        if (_certain != row && at < 0)
+        if (!SawAny(one => one == row))
         {
-            bool isLate = _late.ResultsFrom(_certain).Contains(row);
-            if (isLate)
-            {
-                Wrote(row);
-            }
-
-            return isLate;
+            return false;
         }
 
-        if (_certain != row)
+        if (_certain != row && at < 0)
+        {
+            Wrote(row); // by a write that was overtaken
+        }
+        else if (_certain != row)
         {
             int write = _unknown[at].Write;
             _unknown.RemoveAll(unknown => unknown.Write <= write);
@@ -58,6 +57,7 @@ public sealed class RowModel(bool mayReorder = false)
     public void Wrote(Row? row)
     {
         _unknown.Clear();
+        _late.Wrote(row);
         _certain = row;
     }
 

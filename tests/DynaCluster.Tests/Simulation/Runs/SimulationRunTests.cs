@@ -84,6 +84,7 @@ public sealed class SimulationRunTests
         Assert.False(model.Saw(new Row(1, 1))); // the acknowledged update would be lost
         Assert.False(model.Saw(new Row(1, 3))); // the unknown one would be applied twice
         Assert.Equal(mayReorder, model.Saw(new Row(1, 2)));
+        Assert.False(model.Saw(new Row(1, 3))); // it cannot take effect again
     }
 
     private static IEnumerable<string> Findings(NodeForms forms)
