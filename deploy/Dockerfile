@@ -11,9 +11,10 @@ WORKDIR /source
 COPY Directory.*.props global.json BannedSymbols.txt .editorconfig ./
 COPY proto proto
 COPY src src
+ARG RELEASE
 RUN for project in Server Cli; do \
       dotnet publish "src/DynaCluster.$project" -c Release --use-current-runtime -p:PublishAot=true \
-        -p:CppCompilerAndLinker=gcc -p:RunAnalyzers=false -o "/publish/$project" || exit 1; \
+        -p:CppCompilerAndLinker=gcc -p:RunAnalyzers=false ${RELEASE:+-p:Version=$RELEASE} -o "/publish/$project" || exit 1; \
     done \
     && mkdir -p /image/app /image/data \
     && cp /publish/Server/dynacluster /publish/Server/librocksdb.so /publish/Cli/dyna /image/app/

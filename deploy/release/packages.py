@@ -29,6 +29,8 @@ Files = dict[str, bytes]
 
 
 def read(directory: Path, *patterns: str, prefix: str = "") -> Files:
+    if missing := [pattern for pattern in patterns if not any(directory.glob(pattern))]:
+        sys.exit(f"{directory} has no {missing[0]}.")
     paths = sorted(path for pattern in patterns for path in directory.glob(pattern))
     return {prefix + str(path.relative_to(directory)): path.read_bytes() for path in paths}
 

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { HANDS, MARKUP, visit } from './visitor.mjs'
-import { Server, createKey, startLab } from './servers.mjs'
+import { Server, auditedChanges, createKey, startLab, until } from './servers.mjs'
 
 await startLab('--auth', '--zones', '1', '--port', '15430')
 const admin = await createKey('admin', 'AdministratorAccess')
@@ -133,6 +133,12 @@ for (const hand of HANDS) {
     }
   })
 }
+
+test('the audit log names the user who made those changes', async () => {
+  for (const name of ['ChangeAccess', 'CreateKey', 'DisableKey', 'EnableKey', 'DeleteKey']) {
+    await until(() => auditedChanges().some((line) => line.eventName === name && /\/admin$/.test(line.userIdentity.arn)))
+  }
+})
 
 test('without authentication the pages are read-only', async (t) => {
   const user = await visit(t, `${(await Server.start()).endpoint}/console/#/access/policies`)

@@ -1,7 +1,7 @@
 // Real servers, which end with the test file that started them.
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -70,6 +70,10 @@ export async function createKey(user, policy) {
   const [, id, secret] = file.match(/key_id = (\S+)\s+aws_secret_access_key = (\S+)/)
   return { id, secret }
 }
+
+export const auditedChanges = () => readdirSync(folder, { recursive: true })
+  .filter((file) => /audit\/changes-/.test(file))
+  .flatMap((file) => readFileSync(`${folder}/${file}`, 'utf8').split('\n').slice(0, -1).map((line) => JSON.parse(line)))
 
 export async function until(holds) {
   for (const end = Date.now() + 60_000; !await holds();) {

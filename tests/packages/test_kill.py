@@ -1,15 +1,17 @@
 """Neither package leaves a server or its data behind when the test run is killed."""
 
 import os
-import select
 import subprocess
+import time
+from pathlib import Path
 
 import pytest
 
 HOLDERS = {
-    "python": ["python3", "-uc", "import dynacluster, signal; print(dynacluster.start().endpoint); signal.pause()"],
+    "python": ["python3", "-uc", "import dynacluster; print(dynacluster.start().endpoint); input()"],
     "node": ["node", "-e", "require('dynacluster').start().then(db => console.log(db.endpoint)); process.stdin.read()"],
-    "npx": ["../node/node_modules/.bin/dynacluster", "--ephemeral"],
+    "npx": ["npx", "--offline", "dynacluster", "--ephemeral"],
+    "script": ["../node/node_modules/.bin/dynacluster", "--ephemeral"],
 }
 
 
@@ -19,7 +21,11 @@ def test_the_server_ends_with_a_killed_test_run(name, tmp_path):
     with subprocess.Popen(HOLDERS[name], cwd="../node", env=env, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as run:
         assert b"http://127.0.0.1:" in run.stdout.readline()
         [data] = tmp_path.glob("dynacluster-ephemeral-*")
-        server = os.pidfd_open(int(data.name.split("-")[2]))
+        server = Path("/proc", data.name.split("-")[2], "exe")  # this link disappears when the process exits
+        assert server.exists()
         run.kill()
-        assert select.select([server], [], [], 60)[0] == [server]
+        deadline = time.monotonic() + 60
+        while server.exists():
+            assert time.monotonic() < deadline
+            time.sleep(0.02)  # polls, because only a parent can wait for a process
     assert not data.exists()

@@ -6,6 +6,8 @@ import pytest
 from boto3.dynamodb.conditions import Key
 from dynacluster import start
 
+ENDPOINT_AT_IMPORT = os.environ.get("AWS_ENDPOINT_URL_DYNAMODB")
+
 
 @pytest.mark.parametrize("attempt", [1, 2])
 def test_each_test_has_the_seed_and_creates_the_same_table(dynacluster, attempt):
@@ -45,3 +47,7 @@ def test_an_unsupported_platform_is_told_what_to_use():
     env = os.environ | {"PYTHONPATH": "macos"}  # the wheel that pip has chosen for macOS
     result = subprocess.run(["dynacluster", "--version"], env=env, capture_output=True)
     assert b"run the container image" in result.stderr
+
+
+def test_the_early_setting_applies_to_imports(dynacluster, pytestconfig):
+    assert (ENDPOINT_AT_IMPORT == dynacluster.endpoint) == pytestconfig.getini("dynacluster_early")

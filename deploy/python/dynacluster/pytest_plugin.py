@@ -2,27 +2,40 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 import pytest
 
 from . import Database, start
+
+_DATABASE = pytest.StashKey[Database]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addini("dynacluster_seed", "Files or directories with the tables and items for each test.", type="paths")
     parser.addini("dynacluster_region", "The region of the DynaCluster server.", default="us-east-1")
     parser.addini("dynacluster_args", "Further options of the DynaCluster server.", type="args")
+    parser.addini("dynacluster_early", "Start DynaCluster before the tests are imported.", type="bool", default=False)
+
+
+def _database_of(config: pytest.Config) -> Database:
+    if _DATABASE not in config.stash:
+        seed, region, args = (config.getini(f"dynacluster_{name}") for name in ("seed", "region", "args"))
+        config.stash[_DATABASE] = start(seed=seed, region=region, args=args)
+        config.add_cleanup(config.stash[_DATABASE].stop)
+    return config.stash[_DATABASE]
+
+
+def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
+    if early_config.getini("dynacluster_early"):
+        patch = pytest.MonkeyPatch()
+        early_config.add_cleanup(patch.undo)
+        for name, value in _database_of(early_config).env.items():
+            patch.setenv(name, value)
 
 
 @pytest.fixture(scope="session")
-def dynacluster_server(pytestconfig: pytest.Config) -> Iterator[Database]:
+def dynacluster_server(pytestconfig: pytest.Config) -> Database:
     """One database for the whole session."""
-    setting = pytestconfig.getini
-    with start(
-        seed=setting("dynacluster_seed"), region=setting("dynacluster_region"), args=setting("dynacluster_args")
-    ) as database:
-        yield database
+    return _database_of(pytestconfig)
 
 
 @pytest.fixture

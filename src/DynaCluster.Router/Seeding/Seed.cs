@@ -68,7 +68,11 @@ public sealed class Seed
             }
         }
 
-        if (Tables.Count == before)
+        if (Tables.Count == before && root.Members?.ContainsKey("Resources") == true)
+        {
+            settings.Warn($"{root.At}: The template creates no table.");
+        }
+        else if (Tables.Count == before)
         {
             throw root.At.Error("The file defines no table. Use CreateTable JSON, a CloudFormation or SAM template, or "
                 + "a NoSQL Workbench model. Name a JSON file of items TABLE.items.json.");
@@ -107,8 +111,8 @@ public sealed class Seed
         bool isJson = SuffixOf(file, [".json", ".yaml", ".yml"]) is { } suffix
             ? suffix == ".json"
             : text.AsSpan().TrimStart() is ['{' or '[', ..];
-        return isJson
-            ? new JsonSeedParser(file, Encoding.UTF8.GetBytes(text)).Parse()
+        return string.IsNullOrWhiteSpace(text) ? throw new SeedPosition(file, 1, 1).Error("The file is empty.")
+            : isJson ? new JsonSeedParser(file, Encoding.UTF8.GetBytes(text)).Parse()
             : new YamlSeedParser(file, text).Parse();
     }
 

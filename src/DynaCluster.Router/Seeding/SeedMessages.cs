@@ -13,11 +13,12 @@ namespace DynaCluster.Router.Seeding;
 /// CloudFormation, it accepts numbers and Booleans as strings.</summary>
 internal static class SeedMessages
 {
-    public static T Read<T>(SeedNode node)
+    /// <param name="others">Further members, which the caller reads.</param>
+    public static T Read<T>(SeedNode node, params string[] others)
         where T : IMessage, new()
     {
         T message = new();
-        RequestBody body = new(Encoding.UTF8.GetBytes(Convert(node, message.Descriptor).ToJsonString()));
+        RequestBody body = new(Encoding.UTF8.GetBytes(Convert(node, message.Descriptor, others).ToJsonString()));
         try
         {
             return MessageJson.Read(body, message) is { } unsupported
@@ -30,12 +31,13 @@ internal static class SeedMessages
         }
     }
 
-    private static JsonObject Convert(SeedNode node, MessageDescriptor type)
+    private static JsonObject Convert(SeedNode node, MessageDescriptor type, params string[] others)
     {
         JsonObject json = [];
         MappedMember[] members = MappedMember.AllOf(type);
-        string[] names = Array.ConvertAll(members, static member => member.Name);
-        foreach ((string name, SeedNode value) in node.AsObject().Where(static one => !one.Value.IsNull))
+        string[] names = [.. members.Select(static member => member.Name), .. others];
+        foreach ((string name, SeedNode value) in node.AsObject()
+            .Where(one => !one.Value.IsNull && !others.Contains(one.Key)))
         {
             FieldDescriptor field = Array.IndexOf(names, name) is >= 0 and var at
                 ? members[at].Field

@@ -29,8 +29,7 @@ internal sealed class SeedTable
     public SeedTable(SeedNode node, SeedSettings settings)
     {
         (At, _settings) = (node.At, settings);
-        Request = SeedMessages.Read<CreateTableRequest>(
-            node.With((ItemsMember, null), (TtlMember, null), (RecoveryMember, null)));
+        Request = SeedMessages.Read<CreateTableRequest>(node, ItemsMember, TtlMember, RecoveryMember);
         Outcome<TableDefinition> draft = CreateTableOperation.DraftOf(Request, settings.Router);
         _schema = draft.Error is { } error ? throw At.Error(error.Message) : TableSchemas.From(draft.Value);
         if (node[TtlMember] is { } ttl && SeedMessages.Read<TimeToLiveSpecification>(ttl) is var expiry

@@ -24,26 +24,31 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
             return null;
         }
 
-        if (++_depth > DepthMax || ++_steps > StepsMax)
+        try
         {
-            throw node.At.Error("This value depends on itself or is too complex. Simplify it.");
+            SeedNode? result = ++_depth > DepthMax || ++_steps > StepsMax
+                ? throw node.At.Error("This value depends on itself or is too complex. Simplify it.")
+                : Expand(node);
+            return result?.Scalar?.Length > TextLengthMax ? throw node.At.Error("This text is too long.") : result;
         }
-
-        SeedNode? result = node switch
+        finally
         {
-            { Members.Count: 1 } when node.Members.GetAt(0) is var (name, argument)
-                && (name is "Ref" or "Condition" || name.StartsWith("Fn::", StringComparison.Ordinal))
-                => Call(name, argument),
-            { Members: { } members } => node.NewObject(members.Select(one => (one.Key, Evaluate(one.Value)))),
-            { Elements: { } elements } => node.NewList(elements.Select(Evaluate)),
-            _ => node,
-        };
-        _depth--;
-        return result?.Scalar?.Length > TextLengthMax ? throw node.At.Error("This text is too long.") : result;
+            _depth--;
+        }
     }
 
     public bool Holds(SeedNode condition) => IsTrue(template["Conditions"]?[condition.AsText()]
         ?? throw condition.At.Error($"Define the condition {condition.Scalar} under Conditions."));
+
+    private SeedNode? Expand(SeedNode node) => node switch
+    {
+        { Members.Count: 1 } when node.Members.GetAt(0) is var (name, argument)
+            && (name is "Ref" or "Condition" || name.StartsWith("Fn::", StringComparison.Ordinal))
+            => Call(name, argument),
+        { Members: { } members } => node.NewObject(members.Select(one => (one.Key, Evaluate(one.Value)))),
+        { Elements: { } elements } => node.NewList(elements.Select(Evaluate)),
+        _ => node,
+    };
 
     private SeedNode? Call(string function, SeedNode argument) => (function, argument.Elements) switch
     {

@@ -13,8 +13,9 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
     private static readonly string[] s_skipped =
     [
         "SSESpecification", "KinesisStreamSpecification", "ResourcePolicy", "ImportSourceSpecification",
-        "ContributorInsightsSpecification", "Replicas", "GlobalTableWitnesses", "MultiRegionConsistency",
-        "WriteProvisionedThroughputSettings", "WriteOnDemandThroughputSettings",
+        "ContributorInsightsSpecification", "ReplicaStreamSpecification", "GlobalTableWitnesses", "MultiRegionConsistency",
+        "WriteProvisionedThroughputSettings", "WriteOnDemandThroughputSettings", "ReadProvisionedThroughputSettings",
+        "ReadOnDemandThroughputSettings",
     ];
 
     private readonly TemplateEvaluator _evaluator = new(template, settings);
@@ -30,8 +31,7 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
             {
                 settings.Warn($"{resource.At}: {id} is not expanded, so its tables, if any, are not created.");
             }
-            else if (type is Table or GlobalTable or SimpleTable
-                && (resource["Condition"] is not { } condition || _evaluator.Holds(condition)))
+            else if (type is Table or GlobalTable or SimpleTable && IsActive(id, resource))
             {
                 SeedNode table = _evaluator.Evaluate(WithoutSkipped(resource["Properties"])) ?? resource.NewObject();
                 table = table.With(
@@ -41,7 +41,8 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
                     ("StreamSpecification",
                         table["StreamSpecification"]?.With(("StreamEnabled", table.NewText("true")))));
                 yield return type == SimpleTable ? FromSimpleTable(table)
-                    : type == GlobalTable || table["BillingMode"]?.Scalar == "PAY_PER_REQUEST" ? OnDemand(table)
+                    : type == GlobalTable ? OnDemand(WithReplica(table))
+                    : table["BillingMode"]?.Scalar == "PAY_PER_REQUEST" ? OnDemand(table)
                     : table;
             }
         }
@@ -75,6 +76,45 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
                 .Select(tag => tags.NewObject(("Key", tags.NewText(tag.Key)), ("Value", tag.Value))))));
     }
 
+    private bool IsActive(string id, SeedNode resource)
+    {
+        if (resource["Condition"] is not { } condition || _evaluator.Holds(condition))
+        {
+            return true;
+        }
+
+        settings.Warn($"{condition.At}: {id} is not created, because the condition {condition.Scalar} is false.");
+        return false;
+    }
+
+    /// <summary>Takes the settings of the replica in the server's region, or else of the first one.</summary>
+    private SeedNode WithReplica(SeedNode table)
+    {
+        List<SeedNode> replicas = table["Replicas"]?.AsList() ?? [];
+        SeedNode own = replicas.Find(one => one["Region"]?.Scalar == settings.Router.Region)
+            ?? replicas.FirstOrDefault(table.NewObject());
+        if (replicas.Count > 1)
+        {
+            settings.Warn($"{own.At}: Only this replica is created.");
+        }
+
+        return table.With(("Replicas", null)).With(
+            own.With(("Region", null), (Indexes, null)).AsObject().Select(one => (one.Key, (SeedNode?)one.Value)));
+    }
+
+    private SeedNode? EvaluateTag(SeedNode tag)
+    {
+        try
+        {
+            return _evaluator.Evaluate(tag);
+        }
+        catch (SeedException e)
+        {
+            settings.Warn(e.Message + " The tag is not applied.");
+            return null;
+        }
+    }
+
     private SeedNode? WithoutSkipped(SeedNode? node, string name = "")
     {
         if (node is not null && s_skipped.Contains(name))
@@ -87,6 +127,7 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
         {
             { Members: { } members } when name != "Tags"
                 => node.NewObject(members.Select(one => (one.Key, WithoutSkipped(one.Value, one.Key)))),
+            { Elements: { } tags } when name == "Tags" => node.NewList(tags.Select(EvaluateTag)),
             { Elements: { } elements } => node.NewList(elements.Select(one => WithoutSkipped(one))),
             _ => node,
         };

@@ -72,6 +72,25 @@ public sealed class SeedTests : IDisposable
     }
 
     [Fact]
+    public void A_global_table_has_the_settings_of_its_local_replica_and_the_tags_that_can_be_evaluated()
+    {
+        SeedTable table = Assert.Single(Read(("t.yaml", $$"""
+            {Resources: {Users: {Type: 'AWS::DynamoDB::GlobalTable', Properties: { {{Keys}}, Replicas: [
+              {Region: eu-west-1},
+              {Region: !Ref 'AWS::Region', Tags: [{Key: a, Value: !ImportValue x}, {Key: b, Value: 1}]}]} } } }
+            """)));
+        Assert.Equal("b", Assert.Single(table.Request.Tags).Key);
+        Assert.Matches("The tag is not applied.*Only this replica", string.Concat(_warnings));
+    }
+
+    [Fact]
+    public void A_table_whose_condition_is_false_is_named_in_a_warning()
+    {
+        Assert.Empty(Read(("t.yaml", Simple + "  Condition: A\nConditions: {A: !Equals [1, 2]}")));
+        Assert.Matches("Users is not created, because the condition A is false", _warnings[0]);
+    }
+
+    [Fact]
     public void A_Workbench_model_has_indexes_facets_and_plain_values_in_maps()
     {
         SeedTable table = Assert.Single(Read(("model.json", """
@@ -90,7 +109,7 @@ public sealed class SeedTests : IDisposable
     }
 
     [Theory]
-    [InlineData("a.json", "", "a.json:1:1: The JSON is invalid")]
+    [InlineData("a.json", "", "a.json:1:1: The file is empty")]
     [InlineData("a.json", Users + "  oops}", "a.json:3:3: The JSON is invalid")]
     [InlineData("a.json", Users + "\"Tagz\": []}", "a.json:3:9: The member `Tagz` is unknown")]
     [InlineData("a.json", Users + "\"Tags\": 1}", "a.json:3:9: A list is expected")]
