@@ -13,9 +13,9 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
     private static readonly string[] s_skipped =
     [
         "SSESpecification", "KinesisStreamSpecification", "ResourcePolicy", "ImportSourceSpecification",
-        "ContributorInsightsSpecification", "ReplicaStreamSpecification", "GlobalTableWitnesses", "MultiRegionConsistency",
-        "WriteProvisionedThroughputSettings", "WriteOnDemandThroughputSettings", "ReadProvisionedThroughputSettings",
-        "ReadOnDemandThroughputSettings",
+        "ContributorInsightsSpecification", "ReplicaStreamSpecification", "GlobalTableWitnesses",
+        "MultiRegionConsistency", "WriteProvisionedThroughputSettings", "WriteOnDemandThroughputSettings",
+        "ReadProvisionedThroughputSettings", "ReadOnDemandThroughputSettings",
     ];
 
     private readonly TemplateEvaluator _evaluator = new(template, settings);
