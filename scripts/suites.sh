@@ -141,10 +141,10 @@ suite_lint() {
   actionlint
   sed -n '/^on: push/,/make test/p' docs/how-to/test-in-containers.md | actionlint -
   artifacts/python/bin/mypy --strict --cache-dir artifacts/mypy deploy/python/dynacluster deploy/release/packages.py
-  (cd tests/packages && npm ci --ignore-scripts --no-audit --no-fund --loglevel=error >/dev/null && node_modules/.bin/tsc)
   (cd tests/console && npm ci --no-audit --no-fund --loglevel=error >/dev/null && node_modules/.bin/tsc)
   npm ci --prefix samples/Orders --no-audit --no-fund --loglevel=error >/dev/null
   tests/console/node_modules/.bin/tsc --project samples/Orders
+  tests/console/node_modules/.bin/tsc --project deploy/npm
   run_tests DynaCluster.Tests -explicit on -trait Suite=lint
 }
 
