@@ -47,7 +47,7 @@ internal static class StartComparison
             $"{one.Key} {one.Value * 1000:F0} ms")));
         double ratio = medians["DynaCluster"] / others.Keys.Min(name => medians[name]);
         List<double> resets = [];
-        await MeasureOursAsync(resets, "--seed", "samples/seed");
+        await MeasureOursAsync(resets, "--seed", Path.GetFullPath("samples/seed"));
         double reset = ClusterComparison.Median(resets), share = reset / medians["DynaCluster"];
         return Footprint.Judge(
                 ratio <= 1.2,

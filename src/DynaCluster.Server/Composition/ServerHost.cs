@@ -91,7 +91,11 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             throw StartRefusedException.CannotStart("Cannot apply the seed. " + e.Message);
         }
 
-        await ProcessMemory.ReleaseStartupGarbageAsync(_stop.Task);
+        if (!options.DefersGrpc) // otherwise there is little garbage, and compacting the heap would touch unused pages
+        {
+            await ProcessMemory.ReleaseStartupGarbageAsync(_stop.Task);
+        }
+
         string reason = await _stop.Task;
         _ready = false;
         _log.Stopping(reason);
@@ -192,7 +196,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         await _jobs.WaitForFirstReportAsync(token);
         string? endpoint = await OpenApisAsync(operators, secrets, gate, router, services);
         _grpc = GrpcListener.Build(
-            _grpcPort, logging, services, secrets, (new CallGate(gate, options.TakesClearText), options.IsEphemeral));
+            _grpcPort, logging, services, secrets, (new CallGate(gate, options.TakesClearText), options.DefersGrpc));
         string grpc = await HttpHost.StartAsync(_grpc, _grpcPort.EndPoint, OptionTable.GrpcPort.Name);
         _replicator?.Start();
         _node.History.Start();

@@ -15,6 +15,9 @@ public sealed record ServerOptions
     /// <summary>The data goes with the server, and <see cref="Data"/> is made for it.</summary>
     public required bool IsEphemeral { get; init; }
 
+    /// <summary>The gRPC API is probably unused, so preparing it at the start would waste time and memory.</summary>
+    public bool DefersGrpc => IsEphemeral || (GrpcPort is null or 0 && Join is [] && IPAddress.IsLoopback(GrpcBind));
+
     /// <summary>Full paths of files and directories.</summary>
     public IReadOnlyList<string> Seeds { get; init; } = [];
 
