@@ -24,6 +24,7 @@ public sealed class ReplicaLinks
     public ReplicaLinks(SimulatedNetwork network, int node, SimulatedProcess process, ReplicaDirectory directory)
     {
         Process = process;
+        _lastCall = (long)process.Id << 32; // as with TCP, no answer to an earlier process may reach this one
         _directory = directory;
         _random = network.Random;
         _port = network.Attach(node, process, message => Receive((RaftFrame)message));

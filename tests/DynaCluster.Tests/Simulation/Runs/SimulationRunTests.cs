@@ -87,6 +87,20 @@ public sealed class SimulationRunTests
         Assert.False(model.Saw(new Row(1, 3))); // it cannot take effect again
     }
 
+    [Fact(Explicit = true)]
+    public void A_restarted_leader_does_not_take_an_answer_to_its_earlier_process()
+    {
+        NodeForms forms = NodeForms.Three.WithBackups() with
+        {
+            Elastic = new(),
+            Expires = true,
+            Caching = new(),
+            HasKinesis = true,
+            HasLargeTransactions = true,
+        };
+        Assert.Empty(SimulationRun.Run(1872, forms, operations: 20).Findings);
+    }
+
     private static IEnumerable<string> Findings(NodeForms forms)
         => Enumerable.Range(1, SeedCount)
             .Select(seed => SimulationRun.Run(seed, forms, Operations))
