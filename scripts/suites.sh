@@ -34,6 +34,7 @@ Use from outside
                       and Chromium.
   console             The console in headless Chromium, with screenshots in artifacts/console.
   upgrade             A rolling upgrade and a rollback under load. --from COMMIT selects the earlier version.
+  packages DIRECTORY  The npm package and the wheel, with the native programs in DIRECTORY, without a whole release.
   release             Make a release with the suffix -dev.0, try each part, and run conformance against its server.
   benchmarks          The comparisons with other products for one second each, to show that they run.
 
@@ -255,6 +256,20 @@ suite_upgrade() {
   esac
   server=$(former_server "${2:-}") || return
   DYNA_FORMER_SERVER=$server cluster_tests -trait Suite=upgrade
+}
+
+suite_packages() {
+  local folder status=0 platform=linux-x64
+  [ $# -eq 1 ] || { echo "usage: ./dev test packages DIRECTORY" >&2; return 2; }
+  needs python3
+  if [ "$(uname -m)" = aarch64 ]; then platform=linux-arm64; fi
+  folder=$(mktemp -d)
+  mkdir "$folder/programs"
+  cp "$1"/{dynacluster,librocksdb.so,dyna} "$folder/programs" &&
+    python3 deploy/release/packages.py "$folder/programs" "$folder" "$(version)-dev.0" 2.35 "$platform" &&
+    tests/packages/run "$folder" || status=$?
+  rm -rf "$folder"
+  return "$status"
 }
 
 suite_release() {
