@@ -8,6 +8,7 @@ await startLab('--regions', '2', '--port', '15410')
 const nodes = [1, 2, 3].map((node) => new Server(`http://127.0.0.1:${15410 + node}`))
 const [server] = nodes
 const ask = async (method) => (await server.post(`DynaCluster.${method}`, {})).json()
+const definitions = (await ask('ClusterStatus')).nodes.map((node) => node.definition) // the nodes join in any order
 const RegionName = (await ask('RegionStatus')).regions[0].definition.name
 const TableName = 'orders'
 await server.table(TableName, { id: 'S' })
@@ -67,7 +68,7 @@ for (const hand of HANDS) {
     await user.follow('Details')
     await user.follow('Node 2')
     await user.sees('Feature level')
-    await user.sees('127.0.0.1:15412')
+    await user.sees(definitions.find((node) => node.id === '2').httpAddress)
     await memory.waitFor()
     assert.match(`${await memory.locator('.values strong').allTextContents()}`, /^━ Node 2: [\d.]+$/)
     assert.equal((await user.column(1)).length, (await ask('ClusterStatus')).groups.length)
@@ -83,7 +84,7 @@ test('nodes are killed while one looks', async (t) => {
   const silent = user.page.locator('.replica', { hasText: ': unreachable' })
   await until(async () => await silent.count() === (await ask('ClusterStatus')).groups.length)
   await user.looks('killed')
-  await user.follow('Node 3')
+  await user.follow(`Node ${definitions.find((node) => node.httpAddress.endsWith(':15413')).id}`)
   await user.sees('The node is unreachable')
   for (const page of ['Tables', 'PartiQL', 'Last hour', 'Heat map', 'Access', 'Overview']) {
     await user.follow(page)
