@@ -23,10 +23,10 @@ public static class DynamoListener
         (Func<string?> WhyNotReady, GrpcLocation Grpc, DatabaseReset? Reset) node)
     {
         IPEndPoint address = new(options.Bind, options.Port);
-        WebApplication door = HttpHost.CreateBuilder(address, logging, secrets.ForClients).Build();
+        WebApplication app = HttpHost.CreateBuilder(address, logging, secrets.ForClients).Build();
 
         // Before all guards: a probe has no key, and does not come by the proxies.
-        door.Use((context, next) =>
+        app.Use((context, next) =>
         {
             if (context.Request is not { Method: "GET" or "HEAD", Path.Value: "/readyz" })
             {
@@ -39,7 +39,7 @@ public static class DynamoListener
         IReadOnlyList<IPNetwork> proxies = options.Security.Proxies;
         if (options.HttpRequiresTls)
         {
-            door.Use((context, next)
+            app.Use((context, next)
                 => TlsListener.IsEncrypted(context) || IsProxy(proxies, context.Connection.RemoteIpAddress)
                     ? next(context)
                     : endpoint.TurnAwayAsync(context, ApiErrors.TlsRequired));
@@ -47,7 +47,7 @@ public static class DynamoListener
 
         if (proxies.Count > 0)
         {
-            door.Use((context, next) =>
+            app.Use((context, next) =>
             {
                 context.Features.Set(
                     IsProxy(proxies, context.Connection.RemoteIpAddress) ? TrustedProxy.Instance : null);
@@ -59,15 +59,15 @@ public static class DynamoListener
         if (options.HasConsole)
         {
             ConsoleFiles files = new(options.Region, () => endpoint.Gate?.Mode == AuthMode.On);
-            door.Use((context, next)
+            app.Use((context, next)
                 => ConsoleFiles.Takes(context.Request) ? files.ServeAsync(context) : next(context));
         }
 
-        HttpHost.FollowTraces(door);
-        door.Run(context => DatabaseReset.IsRequested(context.Request)
+        HttpHost.FollowTraces(app);
+        app.Run(context => DatabaseReset.IsRequested(context.Request)
             ? ResetAsync(context, node.Reset, endpoint.Gate?.Mode)
             : endpoint.HandleAsync(context));
-        return door;
+        return app;
     }
 
     private static async Task ResetAsync(HttpContext context, DatabaseReset? reset, AuthMode? auth)

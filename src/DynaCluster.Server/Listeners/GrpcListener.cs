@@ -39,10 +39,10 @@ public static class GrpcListener
         builder.Services.AddSingleton(
             _ => new ReflectionV1ServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
         builder.Services.AddSingleton(_ => new ReflectionServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
-        WebApplication door = builder.Build();
-        door.Use(calls.Gate.ServeAsync);
-        HttpHost.FollowTraces(door);
-        ServiceRoutes.Map(door, calls.MapsOnFirstCall, routes =>
+        WebApplication app = builder.Build();
+        app.Use(calls.Gate.ServeAsync);
+        HttpHost.FollowTraces(app);
+        ServiceRoutes.Map(app, calls.MapsOnFirstCall, routes =>
         {
             foreach (GrpcListenerService service in services)
             {
@@ -52,6 +52,6 @@ public static class GrpcListener
             routes.MapGrpcService<ReflectionV1ServiceImpl>();
             routes.MapGrpcService<ReflectionServiceImpl>(); // tools still ask for the version before
         });
-        return door;
+        return app;
     }
 }
