@@ -82,7 +82,7 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
                     return;
                 }
 
-                await Task.Delay(s_checkPause, _world.Time);
+                await Task.Delay(s_checkPause, _world.Time); // virtual: polls until the item has expired
             }
         }
 
