@@ -11,6 +11,10 @@ internal static class RocksTuning
     /// <summary>Parts of one compaction that run in parallel, so that it keeps up on a disk with slow reads.</summary>
     private const uint Subcompactions = 4;
 
+    /// <summary>RocksDB starts these threads for every column family, even an empty one, while a split waits for the
+    /// store to open. Its default is 16.</summary>
+    private const int FileOpeningThreads = 4;
+
     private const nuint LogFileBytesMax = 1024 * 1024;
     private const nuint ManifestBytesMax = 16 * 1024 * 1024;
     private const nuint ManifestPreallocationBytes = 64 * 1024;
@@ -68,6 +72,7 @@ internal static class RocksTuning
         // Otherwise the request that releases the last reference to an old file would delete it.
         rocksdb_options_set_avoid_unnecessary_blocking_io(options, 1);
         rocksdb_options_set_max_open_files(options, -1);
+        rocksdb_options_set_max_file_opening_threads(options, FileOpeningThreads);
         rocksdb_options_set_bytes_per_sync(options, SyncBytes);
         rocksdb_options_set_info_log_level(options, Warnings);
         rocksdb_options_set_keep_log_file_num(options, 2);
