@@ -34,7 +34,8 @@ Use from outside
                       and Chromium.
   console             The console in headless Chromium, with screenshots in artifacts/console.
   upgrade             A rolling upgrade and a rollback under load. --from COMMIT selects the earlier version.
-  packages DIRECTORY  The npm package and the wheel, with the native programs in DIRECTORY, without a whole release.
+  packages            The npm package and the wheel, without a whole release. The argument is the directory of the
+                      native programs.
   release             Make a release with the suffix -dev.0, try each part, and run conformance against its server.
   benchmarks          The comparisons with other products for one second each, to show that they run.
 
