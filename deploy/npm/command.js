@@ -14,8 +14,12 @@ function ancestry() {
   }
 }
 
-/** npx starts this script through a shell, which passes on no signal. @type {(stop: () => void) => void} */
-function watchNpx(stop) {
+/** A package script that does more than run the server may start it in the background on purpose. */
+const endsWithNpm = () => process.env.npm_lifecycle_event === 'npx'
+  || /^(\w+=\S* +)*dynacluster( [^&]*)?$/.test(process.env.npm_lifecycle_script ?? '')
+
+/** npm starts this script through a shell, which passes on no signal. @type {(stop: () => void) => void} */
+function watchNpm(stop) {
   const first = ancestry()
   const timer = setInterval(() => {
     if (ancestry() === first) return
@@ -33,8 +37,9 @@ function launch(name) {
   let isStopping = false // a second signal would cut the server's shutdown short
   const stop = () => { isStopping = child.kill('SIGTERM') }
   process.on('SIGTERM', stop)
+  process.on('SIGHUP', () => child.kill('SIGHUP'))
   process.on('SIGINT', () => { isStopping = isatty(0) || child.kill('SIGINT') }) // a terminal signals the child too
-  if (process.env.npm_lifecycle_event === 'npx') watchNpx(() => isStopping || stop())
+  if (endsWithNpm()) watchNpm(() => isStopping || stop())
   child.on('error', (error) => fail(explain(error.message)))
   child.on('exit', (code, signal) => process.exit(signal ? 128 + constants.signals[signal] : code))
 }

@@ -2,7 +2,7 @@
 
 export interface StartOptions {
   /** Files or directories with the tables and items that the database has after the start and after each reset. */
-  seed?: string | string[]
+  seed?: string | URL | (string | URL)[]
   /** The region in the ARNs of tables. Default: us-east-1. */
   region?: string
   /** Further options of the server, such as `['--strict-validation']`. */

@@ -4,6 +4,7 @@ const { request } = require('node:http')
 const { devNull } = require('node:os')
 const { createInterface } = require('node:readline')
 const { text } = require('node:stream/consumers')
+const { fileURLToPath } = require('node:url')
 const { explain, findProgram } = require('./programs.js')
 
 /** @import { ChildProcessWithoutNullStreams as Server } from 'node:child_process' */
@@ -47,10 +48,14 @@ async function reset(endpoint) {
 }
 
 /** @type {typeof import('./index.d.ts').start} */
-exports.start = async ({ seed = [], region = 'us-east-1', args = [], ...others } = {}) => {
+exports.start = async (options = {}) => {
+  if (typeof options !== 'object') throw new TypeError("start() takes an object, such as { seed: 'template.yaml' }.")
+  const { seed = [], region = 'us-east-1', args = [], ...others } = options
+  if (!Array.isArray(args)) throw new TypeError("args must be an array, such as ['--strict-validation'].")
   const [unknown] = Object.keys(others)
   if (unknown) throw new TypeError(`start() has no option ${unknown}. Use seed, region, or args for server options.`)
-  const server = launch(['--region', region, ...[seed].flat().map((path) => `--seed=${path}`), ...args])
+  const seeds = [seed].flat().map((path) => `--seed=${typeof path === 'string' ? path : fileURLToPath(path.href)}`)
+  const server = launch(['--region', region, ...seeds, ...args])
   const exited = new Promise((resolve) => server.on('exit', resolve))
   const { endpoint } = JSON.parse(await firstLineOf(server))
 

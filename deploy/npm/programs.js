@@ -19,8 +19,10 @@ function findProgram(name) {
   }
 }
 
-/** Adds the alternatives to a failure that this system's loader or processor caused. @param {string} failure */
-const explain = (failure) =>
-  /ENOENT|GLIBC|instruction set|SIGILL/.test(failure) ? `${failure}\n${ALTERNATIVES}` : failure
+/** Adds the remedy to a failure that this system's libraries or processor caused. @type {(failure: string) => string} */
+function explain(failure) {
+  if (failure.includes('libssl')) return `${failure}\nInstall OpenSSL, for example with apt-get install openssl.`
+  return /ENOENT|GLIBC|instruction set|SIGILL/.test(failure) ? `${failure}\n${ALTERNATIVES}` : failure
+}
 
 module.exports = { explain, findProgram }

@@ -9,8 +9,10 @@ import pytest
 
 HOLDERS = {
     "python": ["python3", "-uc", "import dynacluster; print(dynacluster.start().endpoint); input()"],
+    "fork": ["python3", "-uc", "import dynacluster, os; db = dynacluster.start(); os.fork(); print(db.env); input()"],
     "node": ["node", "-e", "require('dynacluster').start().then(db => console.log(db.endpoint)); process.stdin.read()"],
     "npx": ["npx", "--offline", "dynacluster", "--ephemeral"],
+    "npm run": ["npm", "run", "--silent", "database"],
     "script": ["../node/node_modules/.bin/dynacluster", "--ephemeral"],
 }
 

@@ -36,6 +36,27 @@ def test_a_stopped_database_refuses_connections():
 def test_a_failed_start_says_why():
     with pytest.raises(RuntimeError, match="missing.yaml does not exist"):
         start(seed="missing.yaml")
+    with pytest.raises(TypeError, match="must be a list"):
+        start(args="--strict-validation")
+
+
+def test_a_failed_early_start_is_a_usage_error():
+    options = ["-o", "dynacluster_early=true", "-o", "dynacluster_seed=missing.yaml", "--collect-only"]
+    result = subprocess.run(["python3", "-m", "pytest", *options], capture_output=True)
+    assert result.returncode == pytest.ExitCode.USAGE_ERROR
+    assert b"missing.yaml does not exist" in result.stderr
+
+
+def test_a_missing_openssl_is_explained(tmp_path, monkeypatch):
+    for suffix in ["", ".3", ".1.1"]:
+        (tmp_path / f"libssl.so{suffix}").touch()  # hides the system's library
+    monkeypatch.setenv("LD_LIBRARY_PATH", str(tmp_path))
+    with pytest.raises(RuntimeError, match="Install OpenSSL"):
+        start()
+
+
+def test_the_server_gets_no_signals_from_the_terminal(dynacluster):
+    assert os.getsid(dynacluster._process.pid) != os.getsid(0)
 
 
 @pytest.mark.parametrize("program", ["dynacluster", "dyna"])

@@ -9,12 +9,25 @@ from collections.abc import Iterable, Sequence
 from contextlib import closing
 from http.client import HTTPConnection
 from threading import Thread
-from typing import TypedDict
+from typing import IO, TypedDict
 from urllib.parse import urlsplit
+from weakref import WeakSet
 
 from ._programs import ALTERNATIVES, find_program
 
 StrPath = str | os.PathLike[str]
+
+_inputs: WeakSet[IO[str]] = WeakSet()
+
+
+def _close_inputs() -> None:
+    """A forked process must not keep its parent's servers running."""
+    for pipe in _inputs:
+        pipe.close()
+
+
+if sys.platform != "win32":
+    os.register_at_fork(after_in_child=_close_inputs)
 
 
 class ClientConfig(TypedDict):
@@ -58,7 +71,7 @@ class Database:
     def stop(self) -> None:
         """Stops the server and deletes its data."""
         with self._process:
-            self._process.terminate()  # closing its input is not enough if a forked process has inherited the pipe
+            self._process.terminate()
             self._process.wait()
             self._log.join()
 
@@ -75,6 +88,8 @@ class Database:
 
 def start(*, seed: StrPath | Iterable[StrPath] = (), region: str = "us-east-1", args: Sequence[str] = ()) -> Database:
     """Starts a temporary database on a free port. `args` are further options of the server."""
+    if isinstance(args, str):
+        raise TypeError('args must be a list, such as ["--strict-validation"].')
     seeds = [f"--seed={os.fspath(path)}" for path in ([seed] if isinstance(seed, str | os.PathLike) else seed)]
     # The settings of other servers on this machine do not apply.
     env = {name: value for name, value in os.environ.items() if not name.upper().startswith("DYNA_")}
@@ -85,7 +100,10 @@ def start(*, seed: StrPath | Iterable[StrPath] = (), region: str = "us-east-1", 
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         encoding="utf-8",
+        start_new_session=True,  # Ctrl+C in a debugger must not stop it
     )
+    assert process.stdin
+    _inputs.add(process.stdin)
     try:
         return Database(process, _read_endpoint(process), region)
     except BaseException:
@@ -104,4 +122,6 @@ def _read_endpoint(process: subprocess.Popen[str]) -> str:
     code = process.wait()
     if code == -signal.SIGILL or "GLIBC" in output or "instruction set" in output:
         output += ALTERNATIVES
+    elif "libssl" in output:
+        output += "Install OpenSSL, for example with apt-get install openssl."
     raise RuntimeError(f"DynaCluster did not start (exit code {code}).\n{output}".strip())

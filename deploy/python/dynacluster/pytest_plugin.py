@@ -26,9 +26,13 @@ def _database_of(config: pytest.Config) -> Database:
 
 def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
     if early_config.getini("dynacluster_early"):
+        try:
+            database = _database_of(early_config)
+        except RuntimeError as error:
+            raise pytest.UsageError(str(error)) from None
         patch = pytest.MonkeyPatch()
         early_config.add_cleanup(patch.undo)
-        for name, value in _database_of(early_config).env.items():
+        for name, value in database.env.items():
             patch.setenv(name, value)
 
 
