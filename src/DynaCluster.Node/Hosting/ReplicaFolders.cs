@@ -135,7 +135,7 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
                 Sweep(owner.Group);
                 child.Parent.Checkpoint(incoming);
                 RocksEngine.Adopt(incoming, owner);
-                child.Initialize(RocksEngine.Open(resources, incoming, owner), time);
+                child.Initialize(RocksEngine.Open(resources, incoming, owner, compacts: false), time);
             },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         await InstallAsync(child.Identity, new FetchedState(name, child.Start, Bytes: 0));
@@ -212,7 +212,8 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
 
     private LogPosition PlaceOf(string folder, GroupIdentity owner)
     {
-        using var state = new PartitionState(owner.Group, RocksEngine.Open(resources, folder, owner), time);
+        using var state = new PartitionState(
+            owner.Group, RocksEngine.Open(resources, folder, owner, compacts: false), time);
         Invariant.That(state.AppliedIndex > 0);
         return new LogPosition(state.AppliedIndex, state.AppliedTerm);
     }

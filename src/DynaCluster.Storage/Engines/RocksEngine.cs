@@ -28,11 +28,11 @@ public sealed unsafe class RocksEngine : IStorageEngine
     private int _cursors;
     private volatile bool _disposed;
 
-    private RocksEngine(string folder, GroupIdentity identity, bool create, RocksResources resources)
+    private RocksEngine(string folder, GroupIdentity identity, bool create, RocksResources resources, bool compacts)
     {
         StoreKey? key = create ? StoreKey.Create(folder, resources.Keys) : StoreKey.Open(folder, resources.Keys);
         Cipher = key is null ? null : new StoreCipher(key);
-        RocksStore store = OpenStore(resources, GroupFolder.StateFolder(folder), create, Cipher);
+        RocksStore store = OpenStore(resources, GroupFolder.StateFolder(folder), create, Cipher, compacts);
         Resources = resources;
         _folder = folder;
         _identity = identity;
@@ -63,10 +63,13 @@ public sealed unsafe class RocksEngine : IStorageEngine
     internal RocksResources Resources { get; }
 
     /// <summary>Opens a group's folder, or makes it when there is none.</summary>
+    /// <param name="compacts">False for a store that is closed again at once. Closing waits for the threads of running
+    /// compactions, which have the lowest priority.</param>
     /// <exception cref="FolderRefusedException">Newer, damaged, in use, or another's; the message says what to
     /// do.</exception>
     /// <exception cref="MasterKeyException">The store needs another master key.</exception>
-    public static RocksEngine Open(RocksResources resources, string folder, GroupIdentity identity)
+    public static RocksEngine Open(
+        RocksResources resources, string folder, GroupIdentity identity, bool compacts = true)
     {
         bool create = GroupFolder.Prepare(folder, identity);
         string state = GroupFolder.StateFolder(folder);
@@ -76,7 +79,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
             Directory.Delete(state, recursive: true);
         }
 
-        RocksEngine engine = new(folder, identity, create, resources);
+        RocksEngine engine = new(folder, identity, create, resources, compacts);
         if (create)
         {
             GroupFolder.Finish(folder, identity);
@@ -284,14 +287,15 @@ public sealed unsafe class RocksEngine : IStorageEngine
             : "It is damaged, or a newer version wrote it. " + FolderRefusedException.GroupRemedy;
     }
 
-    private static RocksStore OpenStore(RocksResources resources, string state, bool create, StoreCipher? cipher)
+    private static RocksStore OpenStore(
+        RocksResources resources, string state, bool create, StoreCipher? cipher, bool compacts)
     {
         try
         {
             return RocksStore.Open(
                 state,
                 RocksTuning.Store(resources, create),
-                [.. s_families.Select(family => (family.ToString(), RocksTuning.Family(resources, family, cipher)))]);
+                [.. s_families.Select(one => (one.ToString(), RocksTuning.Family(resources, one, cipher, compacts)))]);
         }
         catch (RocksException failure)
         {

@@ -42,6 +42,9 @@ internal static unsafe partial class RocksNative
     public static partial void rocksdb_options_set_max_file_opening_threads(nint options, int value);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_options_set_disable_auto_compactions(nint options, int value);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_options_set_bytes_per_sync(nint options, ulong value);
 
     [LibraryImport(Library)]

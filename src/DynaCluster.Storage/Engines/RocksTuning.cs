@@ -85,7 +85,7 @@ internal static class RocksTuning
     }
 
     /// <inheritdoc cref="Store"/>
-    public static nint Family(RocksResources resources, ColumnFamily family, StoreCipher? cipher)
+    public static nint Family(RocksResources resources, ColumnFamily family, StoreCipher? cipher, bool compacts)
     {
         nint options = rocksdb_options_create();
         SetTable(options, resources, family);
@@ -98,6 +98,7 @@ internal static class RocksTuning
             rocksdb_options_set_comparator(options, cipher.Comparator);
         }
 
+        rocksdb_options_set_disable_auto_compactions(options, compacts ? 0 : 1);
         rocksdb_options_set_level_compaction_dynamic_level_bytes(options, 1);
         rocksdb_options_set_level0_file_num_compaction_trigger(options, Level0FilesBeforeCompaction);
         rocksdb_options_set_level0_slowdown_writes_trigger(options, Level0FilesBeforeSlowdown);

@@ -27,6 +27,20 @@ public sealed class RocksEngineTests : StorageEngineContract
     }
 
     [Fact]
+    public void A_store_without_compactions_keeps_every_flushed_file()
+    {
+        const int flushes = 50; // with compactions, writes stop at 48 files until some are merged
+        using RocksEngine engine = RocksEngine.Open(_resources, _folder["group"], s_identity, compacts: false);
+        for (int flush = 0; flush < flushes; flush++)
+        {
+            Write(engine, "a", "1");
+            engine.Flush();
+        }
+
+        Assert.Equal(flushes, Directory.GetFiles(_folder["group"], "*.sst", SearchOption.AllDirectories).Length);
+    }
+
+    [Fact]
     public void What_is_flushed_is_there_after_reopening()
     {
         using (IStorageEngine engine = OpenAt("group"))
