@@ -9,7 +9,7 @@ public sealed class PeerLinkTests : IAsyncDisposable
 {
     private readonly PeerLinks _links;
     private readonly FakePeer _peer = new();
-    private readonly FakeTimeProvider _time = new();
+    private readonly LinkTime _time = new();
 
     public PeerLinkTests()
     {
@@ -104,6 +104,7 @@ public sealed class PeerLinkTests : IAsyncDisposable
     [Fact]
     public async Task Too_many_calls_fail_at_once()
     {
+        _time.IsStopped = true;
         Task<CallOutcome>[] waiting = [.. Enumerable.Range(0, Limits.LinkCallsMax).Select(_ => CallAsync())];
         Task<CallOutcome> call = CallAsync();
         bool atOnce = call.IsCompleted;
@@ -177,5 +178,17 @@ public sealed class PeerLinkTests : IAsyncDisposable
             LinkPair.Route, kind, new EncodedBody(new byte[bytes]), LinkPair.Timeout,
             TestContext.Current.CancellationToken).AsTask());
         return reply.Outcome;
+    }
+
+    private sealed class LinkTime : FakeTimeProvider
+    {
+        /// <summary>Gives each new timer a clock of its own, because a fake clock scans all its timers whenever one is
+        /// added.</summary>
+        public bool IsStopped { get; set; }
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+            => IsStopped
+                ? new FakeTimeProvider().CreateTimer(callback, state, dueTime, period)
+                : base.CreateTimer(callback, state, dueTime, period);
     }
 }
