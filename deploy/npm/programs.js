@@ -1,8 +1,8 @@
 // Finds the native programs, which npm installs as an optional dependency for each platform.
 
 const ALTERNATIVES = 'The package runs on Linux x64 (with AVX2) and arm64 with glibc 2.35 or later, which includes '
-  + 'WSL 2 but not Alpine. Elsewhere, run the container image, or install the .NET tool DynaCluster.Server and set '
-  + 'DYNACLUSTER_SERVER to its path.'
+  + 'WSL 2 but not Alpine. Elsewhere, run the container image. On macOS and Windows, you can instead install the '
+  + '.NET tool DynaCluster.Server and set DYNACLUSTER_SERVER to its path.'
 
 /** @type {(name: string) => string} */
 function findProgram(name) {
