@@ -76,6 +76,20 @@ for (const hand of HANDS) {
   })
 }
 
+test('the banner reports a request of the page that got no response, until its own next poll', async (t) => {
+  const user = await visit(t, `${server.endpoint}/console/#/overview`)
+  await user.sees('All 3 nodes are up')
+  let resume
+  const resumed = new Promise((resolve) => { resume = resolve })
+  await user.page.route(`${server.endpoint}/`, (route) => route.request().headers()['x-amz-target'].endsWith('.ListTables')
+    ? route.abort()
+    : resumed.then(() => route.continue()))
+  await user.follow('Tables')
+  await user.field('Cluster health').getByText('is not responding').waitFor({ timeout: 10_000 })
+  resume()
+  await user.sees('All 3 nodes are up')
+})
+
 test('nodes are killed while one looks', async (t) => {
   const user = await visit(t, `${server.endpoint}/console/#/overview`)
   await user.sees('All 3 nodes are up')

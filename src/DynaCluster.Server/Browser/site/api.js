@@ -26,6 +26,9 @@ export const isDenial = (error) => error?.name === 'AccessDeniedException'
 /** @param {number} ms */
 export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 
+/** @type {Set<(error: Error) => void>} Each is called when a request gets no response. */
+export const noResponseListeners = new Set()
+
 let serverAheadMs = 0
 
 /** The server's time, to about a second, from the Date header of its last response. The browser's may be wrong. */
@@ -46,8 +49,10 @@ async function call(service, target, request) {
     serverAheadMs = Date.parse(response.headers.get('Date') ?? '') - Date.now() || 0
     answer = JSON.parse(await response.text() || '{}')
   } catch {
-    throw new Error(`${location.host} is not responding. Check that the server is running. `
+    const error = new Error(`${location.host} is not responding. Check that the server is running. `
       + 'If you were making a change, check whether it was applied.')
+    for (const listener of noResponseListeners) listener(error)
+    throw error
   }
   if (response.ok) return answer
   const name = answer.__type?.split('#').pop() ?? `HTTP ${response.status}`

@@ -1,5 +1,6 @@
 // The banner with the cluster's health, above every page.
-import { html } from './library.js'
+import { html, useEffect } from './library.js'
+import { noResponseListeners } from './api.js'
 import { useAnswer } from './hooks.js'
 import { denialOf } from './permissions.js'
 import { nodesOf, readStatus } from './status.js'
@@ -17,7 +18,11 @@ async function readHealth() {
 }
 
 export function HealthBanner() {
-  const { value = { tone: 'quiet', text: 'Checking the cluster…' }, error } = useAnswer(readHealth, [], POLL_MS)
+  const { value = { tone: 'quiet', text: 'Checking the cluster…' }, error, fail } = useAnswer(readHealth, [], POLL_MS)
+  useEffect(() => { // the page below may notice a lost server before the next poll does
+    noResponseListeners.add(fail)
+    return () => { noResponseListeners.delete(fail) }
+  }, [])
   return html`<aside class="health ${error ? 'bad' : value.tone}" aria-label="Cluster health">
     <span aria-live="polite">${error?.message ?? value.text}</span> <a href="#/overview">Details</a>
   </aside>`

@@ -4,8 +4,8 @@ import { isDenial } from './api.js'
 
 /**
  * Calls `ask` when `inputs` change, and every `everyMs` while the page is visible. An error keeps the last value. A
- * denial ends the polling, because the audit log records each one.
- * @type {<T>(ask: () => Promise<T>, inputs: unknown[], everyMs?: number) => Answer<T>}
+ * denial ends the polling, because the audit log records each one. `fail` sets an error until the next result.
+ * @type {<T>(ask: () => Promise<T>, inputs: unknown[], everyMs?: number) => Answer<T> & { fail(error: Error): void }}
  */
 export function useAnswer(ask, inputs, everyMs = 0) {
   const [state, setState] = useState({})
@@ -22,7 +22,11 @@ export function useAnswer(ask, inputs, everyMs = 0) {
     poll()
     return () => { isWanted = false; clearTimeout(timer) }
   }, [...inputs, round, everyMs])
-  return { ...state, reload: () => setRound((before) => before + 1) }
+  return {
+    ...state,
+    reload: () => setRound((before) => before + 1),
+    fail: (error) => setState((before) => ({ ...before, error })),
+  }
 }
 
 /**
