@@ -77,17 +77,33 @@ for (const hand of HANDS) {
 }
 
 test('the banner reports a request of the page that got no response, until its own next poll', async (t) => {
-  const user = await visit(t, `${server.endpoint}/console/#/overview`)
+  const user = await visit(t, `${server.endpoint}/console/#/access`) // only the banner polls the status here
   await user.sees('All 3 nodes are up')
   let resume
   const resumed = new Promise((resolve) => { resume = resolve })
   await user.page.route(`${server.endpoint}/`, (route) => route.request().headers()['x-amz-target'].endsWith('.ListTables')
     ? route.abort()
     : resumed.then(() => route.continue()))
+  await user.page.waitForRequest((request) => request.headers()['x-amz-target']?.endsWith('.ClusterStatus'))
   await user.follow('Tables')
   await user.field('Cluster health').getByText('is not responding').waitFor({ timeout: 10_000 })
   resume()
   await user.sees('All 3 nodes are up')
+})
+
+test('the banner keeps a denial, because no later poll would clear another error', async (t) => {
+  const user = await visit(t, `${server.endpoint}/console/#/access`)
+  await user.sees('All 3 nodes are up')
+  await user.page.route(`${server.endpoint}/`, (route) => {
+    const target = route.request().headers()['x-amz-target']
+    if (target.endsWith('.ListTables')) return route.abort()
+    if (!target.endsWith('.ClusterStatus')) return route.continue()
+    return route.fulfill({ status: 400, json: { __type: 'AccessDeniedException', message: 'The policy has changed' } })
+  })
+  await user.sees('The policy has changed')
+  await user.follow('Tables')
+  await user.sees('is not responding')
+  assert.match(await user.field('Cluster health').innerText(), /The policy has changed/)
 })
 
 test('nodes are killed while one looks', async (t) => {

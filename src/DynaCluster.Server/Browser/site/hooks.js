@@ -4,7 +4,8 @@ import { isDenial } from './api.js'
 
 /**
  * Calls `ask` when `inputs` change, and every `everyMs` while the page is visible. An error keeps the last value. A
- * denial ends the polling, because the audit log records each one. `fail` sets an error until the next result.
+ * denial ends the polling, because the audit log records each one. `fail` sets an error until the next result,
+ * so it does not replace a denial.
  * @type {<T>(ask: () => Promise<T>, inputs: unknown[], everyMs?: number) => Answer<T> & { fail(error: Error): void }}
  */
 export function useAnswer(ask, inputs, everyMs = 0) {
@@ -25,7 +26,7 @@ export function useAnswer(ask, inputs, everyMs = 0) {
   return {
     ...state,
     reload: () => setRound((before) => before + 1),
-    fail: (error) => setState((before) => ({ ...before, error })),
+    fail: (error) => setState((before) => isDenial(before.error) ? before : { ...before, error }),
   }
 }
 
