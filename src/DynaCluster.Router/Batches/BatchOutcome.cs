@@ -22,7 +22,7 @@ internal static class BatchOutcome
         {
             for (int j = 0; j < i; j++)
             {
-                if (keys[i].Hash == keys[j].Hash && keys[i].StorageKey.AsSpan().SequenceEqual(keys[j].StorageKey))
+                if (keys[i].IsSameItem(keys[j]))
                 {
                     return true;
                 }

@@ -4,14 +4,14 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol.Api;
-using DynaCluster.Router.Batches;
 using DynaCluster.Router.Messages;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.PartiQl;
 
 /// <summary>
-/// BatchExecuteStatement: up to 25 single-item statements. An error in one does not affect the others.
+/// BatchExecuteStatement: up to 25 single-item statements. An error in one does not affect the others. They run
+/// concurrently, in as many rounds as it takes to keep the writes to each item in request order.
 /// </summary>
 internal sealed class BatchExecuteStatementOperation(ItemContext context)
     : MessageOperation<BatchExecuteStatementRequest, BatchExecuteStatementResponse>("BatchExecuteStatement")
@@ -62,24 +62,53 @@ internal sealed class BatchExecuteStatementOperation(ItemContext context)
             return ApiErrors.CatalogUnconfirmed;
         }
 
-        if (context.Router.Options.IsStrict
-            && BatchOutcome.HasDuplicates([.. parsed.Select(one => FindItem(runner, one.Parsed)).OfType<ItemKey>()]))
+        bool isStrict = context.Router.Options.IsStrict;
+        ILookup<int, int> rounds = PlanRounds(
+            [.. parsed.Select(one => isStrict || one.Parsed is not SelectStatement
+                ? FindItem(runner, one.Parsed)
+                : null)]);
+        if (isStrict && rounds.Count > 1)
         {
             return ApiErrors.DuplicateKeys;
         }
 
-        long revision = context.Router.Catalog.Current.Revision;
-        (BatchStatementResponse Response, ConsumedCapacity? Capacity)[] done = await Task.WhenAll(
-            request.Statements.Select((one, i) => RunAsync(runner, parsed[i], one, request, token)));
-
-        // A denied statement has done nothing, so it can run again if a newer policy has arrived.
-        if (access.WasDenied && await _refresh.RefreshAsync() && context.Router.Catalog.Current.Revision != revision)
+        var done = new (BatchStatementResponse Response, ConsumedCapacity? Capacity)[parsed.Length];
+        Task<bool>? refresh = null;
+        foreach (IGrouping<int, int> round in rounds)
         {
-            done = await Task.WhenAll(done.Select((one, i) => one.Response.Error?.Code == "AccessDenied"
-                ? RunAsync(runner, parsed[i], request.Statements[i], request, token)
-                : Task.FromResult(one)));
+            long revision = context.Router.Catalog.Current.Revision;
+            await Task.WhenAll(round.Select(RunOneAsync));
+
+            // A denied statement has done nothing, so it can run again if a newer policy has arrived.
+            int[] denied = [.. round.Where(i => done[i].Response.Error?.Code == "AccessDenied")];
+            if (denied.Length > 0 && await (refresh ??= _refresh.RefreshAsync())
+                && context.Router.Catalog.Current.Revision != revision)
+            {
+                await Task.WhenAll(denied.Select(RunOneAsync));
+            }
         }
 
+        return Combine(done);
+
+        async Task RunOneAsync(int i)
+            => done[i] = await RunAsync(runner, parsed[i], request.Statements[i], request, token);
+    }
+
+    /// <summary>Groups the positions of the statements so that round n has the nth statement for each item.</summary>
+    private static ILookup<int, int> PlanRounds(ItemKey?[] items) => Enumerable.Range(0, items.Length).ToLookup(i =>
+    {
+        int earlier = 0;
+        for (int j = 0; j < i; j++)
+        {
+            earlier += items[i] is { } item && items[j] is { } other && item.IsSameItem(other) ? 1 : 0;
+        }
+
+        return earlier;
+    });
+
+    private static BatchExecuteStatementResponse Combine(
+        (BatchStatementResponse Response, ConsumedCapacity? Capacity)[] done)
+    {
         BatchExecuteStatementResponse response = new() { Responses = { done.Select(static one => one.Response) } };
         foreach (IGrouping<string, ConsumedCapacity> table in done.Select(static one => one.Capacity)
             .OfType<ConsumedCapacity>().GroupBy(static capacity => capacity.TableName))

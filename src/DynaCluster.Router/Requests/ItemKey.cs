@@ -24,4 +24,6 @@ internal readonly record struct ItemKey(ulong Hash, byte[] StorageKey)
     /// <summary>A new target; the client of the partition groups sets the group.</summary>
     public static Target TargetOf(TableSchema schema)
         => new() { Table = schema.Id, SchemaVersion = schema.Version };
+
+    public bool IsSameItem(ItemKey other) => Hash == other.Hash && StorageKey.AsSpan().SequenceEqual(other.StorageKey);
 }

@@ -61,6 +61,9 @@ internal sealed class FakePartitions : IPartitionChannel
 
     public Func<WriteRequest, WriteResponse> OnWrite { get; set; } = _ => new WriteResponse();
 
+    /// <summary>The response to a write is held until the returned task completes.</summary>
+    public Func<Task>? HoldWrite { get; set; }
+
     public Func<GetRequest, GetResponse> OnGet { get; set; } = _ => new GetResponse();
 
     public Func<RangeRequest, RangeResponse> OnRange { get; set; } = _ => new RangeResponse();
@@ -112,7 +115,16 @@ internal sealed class FakePartitions : IPartitionChannel
         ChangeJobs(new JobRequest { Note = new JobNote { Id = job.Id, Phase = job.Phase, Next = next } });
     }
 
-    public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token) => new(request switch
+    public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
+        => request is WriteRequest && HoldWrite is { } hold ? AnswerAfterAsync(hold(), request) : new(Answer(request));
+
+    private async ValueTask<IGroupAnswer> AnswerAfterAsync(Task held, IGroupRequest request)
+    {
+        await held;
+        return Answer(request);
+    }
+
+    private IGroupAnswer Answer(IGroupRequest request) => request switch
     {
         WriteRequest write => OnWrite(write),
         TransactRequest transaction => new TransactResponse
@@ -130,7 +142,7 @@ internal sealed class FakePartitions : IPartitionChannel
         JobRequest job => OnJob(job, ChangeJobs),
         JournalRequest journal => OnJournal(journal),
         _ => throw new NotSupportedException(request.Name),
-    });
+    };
 
     private CatalogResponse ChangeCatalog(CatalogRequest request)
     {

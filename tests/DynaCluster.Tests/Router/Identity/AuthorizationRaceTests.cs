@@ -66,6 +66,19 @@ public sealed class AuthorizationRaceTests : IDisposable
     }
 
     [Fact]
+    public async Task Denied_writes_to_one_item_refresh_the_catalog_once_per_batch()
+    {
+        await CreateAsync("me");
+        AccessCredentials user = AddUser("""{"StringEqualsIfExists":{"dynamodb:LeadingKeys":"a"}}""");
+        int refreshes = 0;
+        _bed.Router.Partitions.OnRefresh = () => refreshes++;
+        DoorAnswer answer = await _bed.SendAsync(_bed.Request(user, "BatchExecuteStatement", """
+            {"Statements":[{"Statement":"DELETE FROM abc WHERE k='b'"},{"Statement":"DELETE FROM abc WHERE k='b'"}]}
+            """));
+        Assert.Equal((200, 2, 1), (answer.Status, answer.Text.AsSpan().Count("AccessDenied"), refreshes));
+    }
+
+    [Fact]
     public async Task HazardS25_A_decision_about_address_and_time_is_not_cached()
     {
         await CreateAsync("me");
