@@ -9,7 +9,7 @@ import { isDenial } from './api.js'
  * @type {<T>(ask: () => Promise<T>, inputs: unknown[], everyMs?: number) => Answer<T> & { fail(error: Error): void }}
  */
 export function useAnswer(ask, inputs, everyMs = 0) {
-  const [state, setState] = useState({})
+  const [state, setState] = useState(/** @type {{ error?: Error }} */ ({}))
   const [round, setRound] = useState(0)
   useEffect(() => {
     let isWanted = true, timer = 0
