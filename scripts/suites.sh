@@ -277,12 +277,12 @@ suite_release() {
   local name
   needs npm artifacts/python/bin/pytest
   name=$(version)-dev.0
-  build_changed tests/DynaCluster.Conformance.Tests
   release "$name"
   rm -rf artifacts/released
   mkdir artifacts/released
   tar --strip-components=1 -C artifacts/released -xzf "artifacts/release/$name"/dynacluster-*[64].tar.gz
   DYNACLUSTER_SERVER=$PWD/artifacts/released/dynacluster suite_conformance
+  ./dev dyna --version # the development build must still work after a release
 }
 
 suite_benchmarks() {
