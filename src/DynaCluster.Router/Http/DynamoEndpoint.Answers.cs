@@ -68,9 +68,13 @@ public sealed partial class DynamoEndpoint
         }
     }
 
+    /// <summary>DynamoDB's own health paths, and the usual paths of liveness probes.</summary>
+    private static bool IsHealthPath(string? path)
+        => path.AsSpan().TrimEnd('/') is "" or "/ping" or "/healthz" or "/health" or "/healthcheck" or "/livez";
+
     private Task AnswerOtherMethodAsync(HttpContext context)
         => (HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method))
-            && context.Request.Path.Value is null or "" or "/" or "/ping"
+            && IsHealthPath(context.Request.Path.Value)
             ? PlainAsync(context, StatusCodes.Status200OK, $"healthy: dynamodb.{_options.Region}.amazonaws.com ")
             : PlainAsync(context, StatusCodes.Status404NotFound, "<UnknownOperationException/>\n");
 

@@ -31,6 +31,22 @@ public sealed class RunningServerTests(SharedServer shared)
             await http.GetStringAsync(new Uri("/metrics", UriKind.Relative), Token), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("GET", "/healthz")]
+    [InlineData("HEAD", "/healthz")]
+    [InlineData("GET", "/healthz/?verbose")]
+    [InlineData("GET", "/health")]
+    [InlineData("GET", "/healthcheck")]
+    [InlineData("GET", "/livez")]
+    [InlineData("GET", "/ping")]
+    public async Task A_liveness_probe_succeeds_on_the_HTTP_port(string method, string path)
+    {
+        using HttpClient http = new();
+        using HttpRequestMessage probe = new(new HttpMethod(method), shared.Server.Endpoint + path);
+        using HttpResponseMessage response = await http.SendAsync(probe, Token);
+        Assert.Equal(200, (int)response.StatusCode);
+    }
+
     [Fact]
     public async Task The_line_to_copy_makes_a_first_table()
     {
