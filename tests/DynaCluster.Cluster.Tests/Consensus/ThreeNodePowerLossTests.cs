@@ -40,7 +40,7 @@ public sealed class ThreeNodePowerLossTests
         await Task.WhenAll(disks.Select(static disk => disk.RestoreAsync()));
         await trio.StartAsync(HostTrio.All);
         await history.CheckAllAsync();
-        Assert.NotEmpty(history.Faults);
+        Assert.Contains(history.Faults, static fault => fault.Contains(", possible ")); // a wrong value, not an error
     });
 
     private static async Task WithDisksAsync(Func<IReadOnlyList<LoopDisk>, Task> run)

@@ -1,58 +1,61 @@
 using DynaCluster.Model;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Storage.Disks;
 
 namespace DynaCluster.Simulation.Mutants;
 
-/// <summary>The kept mutants, as forms of a cluster. A simulator that does not find them proves nothing.</summary>
-public static class Mutant
+/// <summary>A deliberate bug, which shows that a checker can detect bugs of its kind.</summary>
+/// <param name="Checker">The checker that must detect it. None marks a control, which has no bug.</param>
+public sealed record Mutant(Checker Checker, Func<NodeForms, NodeForms> Apply)
 {
     /// <summary>By the name that ./dev sim --mutant takes.</summary>
-    public static IReadOnlyDictionary<string, Func<NodeForms, NodeForms>> All { get; }
-        = new SortedDictionary<string, Func<NodeForms, NodeForms>>(StringComparer.Ordinal)
+    public static IReadOnlyDictionary<string, Mutant> All { get; }
+        = new SortedDictionary<string, Mutant>(StringComparer.Ordinal)
         {
-            ["acknowledges-before-sync"] = AcknowledgesBeforeSync,
-            ["answers-before-the-end"] = AnswersBeforeTheEnd,
-            ["answers-refusals-at-once"] = AnswersRefusalsAtOnce,
-            ["cache-counts-from-arrival"] = CacheMutants.CountsFromArrival,
-            ["cache-fills-from-any-replica"] = CacheMutants.FillsFromAnyReplica,
-            ["cache-ignores-resets"] = CacheMutants.IgnoresResets,
-            ["cache-joins-earlier-fills"] = CacheMutants.JoinsEarlierFills,
-            ["cache-loses-tags"] = CacheMutants.LosesTags,
-            ["cache-lowers-own-marks"] = CacheMutants.LowersOwnMarks,
-            ["cache-omits-index-tags"] = CacheMutants.OmitsIndexTags,
-            ["cache-settles-without-keys"] = CacheMutants.SettlesWithoutKeys,
-            ["cache-skips-entries"] = CacheMutants.SkipsEntries,
-            ["cache-watches-without-barrier"] = CacheMutants.WatchesWithoutBarrier,
-            ["cancels-without-token"] = CancelsWithoutToken,
-            ["commits-at-entry-time"] = BackupMutants.CommitsAtEntryTime,
-            ["commits-in-one-entry"] = CommitsInOneEntry,
-            ["copies-from-lagging-follower"] = BackupMutants.CopiesFromLaggingFollower,
-            ["decides-too-late"] = DecidesTooLate,
-            ["evaluates-before-barrier"] = EvaluatesBeforeBarrier,
-            ["evaluates-upon-holes"] = static forms => EvaluatesUponHoles(forms),
-            ["evaluates-upon-holes-guarded"] = static forms => EvaluatesUponHoles(forms, isGuarded: true),
-            ["reads-apart"] = ReadsApart,
-            ["reads-beyond-lease"] = ReadsBeyondLease,
-            ["reads-once"] = ReadsOnce,
-            ["reads-through-locks"] = ReadsThroughLocks,
-            ["reads-without-barrier"] = ReadsWithoutBarrier,
-            ["renews-tokens"] = RenewsTokens,
-            ["resolves-from-memory"] = BackupMutants.ResolvesFromMemory,
-            ["resolves-past-transactions"] = BackupMutants.ResolvesPastTransactions,
-            ["split-asks-wrong-half"] = SplitMutants.AsksWrongHalf,
-            ["split-checks-range-first"] = SplitMutants.ChecksRangeFirst,
-            ["split-cuts-under-other-voters"] = SplitMutants.CutsUnderOtherVoters,
-            ["split-deletes-first"] = SplitMutants.DeletesFirst,
-            ["split-evaluates-after-cut"] = SplitMutants.EvaluatesAfterCut,
-            ["split-moves-parent-early"] = SplitMutants.MovesParentEarly,
-            ["split-reroutes-by-first-key"] = SplitMutants.ReroutesByFirstKey,
-            ["split-retires-unknown"] = SplitMutants.RetiresUnknown,
-            ["split-scans-with-newest-epoch"] = SplitMutants.ScansWithNewestEpoch,
-            ["split-ships-early"] = SplitMutants.ShipsEarly,
-            ["trims-what-is-needed"] = TrimsWhatIsNeeded,
-            ["votes-under-old-identity"] = VotesUnderOldIdentity,
+            ["acknowledges-before-sync"] = new(Checker.RaftLog, AcknowledgesBeforeSync),
+            ["answers-before-the-end"] = new(Checker.Appends, AnswersBeforeTheEnd),
+            ["answers-refusals-at-once"] = new(Checker.Counter, AnswersRefusalsAtOnce),
+            ["cache-counts-from-arrival"] = new(Checker.Cache, CacheMutants.CountsFromArrival),
+            ["cache-fills-from-any-replica"] = new(Checker.Cache, CacheMutants.FillsFromAnyReplica),
+            ["cache-ignores-resets"] = new(Checker.Cache, CacheMutants.IgnoresResets),
+            ["cache-joins-earlier-fills"] = new(Checker.Cache, CacheMutants.JoinsEarlierFills),
+            ["cache-loses-tags"] = new(Checker.Cache, CacheMutants.LosesTags),
+            ["cache-lowers-own-marks"] = new(Checker.Cache, CacheMutants.LowersOwnMarks),
+            ["cache-omits-index-tags"] = new(Checker.Cache, CacheMutants.OmitsIndexTags),
+            ["cache-settles-without-keys"] = new(Checker.Cache, CacheMutants.SettlesWithoutKeys),
+            ["cache-skips-entries"] = new(Checker.Cache, CacheMutants.SkipsEntries),
+            ["cache-watches-without-barrier"] = new(Checker.Cache, CacheMutants.WatchesWithoutBarrier),
+            ["cancels-without-token"] = new(Checker.Transfers, CancelsWithoutToken),
+            ["commits-at-entry-time"] = new(Checker.Restores, BackupMutants.CommitsAtEntryTime),
+            ["commits-in-one-entry"] = new(Checker.RaftLog, CommitsInOneEntry),
+            ["copies-from-lagging-follower"] = new(Checker.Restores, BackupMutants.CopiesFromLaggingFollower),
+            ["decides-too-late"] = new(Checker.Transfers, DecidesTooLate),
+            ["evaluates-before-barrier"] = new(Checker.Counter, EvaluatesBeforeBarrier),
+            ["evaluates-upon-holes"] = new(Checker.Counter, static forms => EvaluatesUponHoles(forms)),
+            ["evaluates-upon-holes-guarded"] =
+                new(Checker.None, static forms => EvaluatesUponHoles(forms, isGuarded: true)),
+            ["reads-apart"] = new(Checker.Transfers, ReadsApart),
+            ["reads-beyond-lease"] = new(Checker.Counter, ReadsBeyondLease),
+            ["reads-once"] = new(Checker.Appends, ReadsOnce),
+            ["reads-through-locks"] = new(Checker.Transfers, ReadsThroughLocks),
+            ["reads-without-barrier"] = new(Checker.Counter, ReadsWithoutBarrier),
+            ["renews-tokens"] = new(Checker.Transfers, RenewsTokens),
+            ["resolves-from-memory"] = new(Checker.Restores, BackupMutants.ResolvesFromMemory),
+            ["resolves-past-transactions"] = new(Checker.Restores, BackupMutants.ResolvesPastTransactions),
+            ["split-asks-wrong-half"] = new(Checker.Transfers, SplitMutants.AsksWrongHalf),
+            ["split-checks-range-first"] = new(Checker.Counter, SplitMutants.ChecksRangeFirst),
+            ["split-cuts-under-other-voters"] = new(Checker.Splits, SplitMutants.CutsUnderOtherVoters),
+            ["split-deletes-first"] = new(Checker.Splits, SplitMutants.DeletesFirst),
+            ["split-evaluates-after-cut"] = new(Checker.Counter, SplitMutants.EvaluatesAfterCut),
+            ["split-moves-parent-early"] = new(Checker.Splits, SplitMutants.MovesParentEarly),
+            ["split-reroutes-by-first-key"] = new(Checker.Appends, SplitMutants.ReroutesByFirstKey),
+            ["split-retires-unknown"] = new(Checker.Splits, SplitMutants.RetiresUnknown),
+            ["split-scans-with-newest-epoch"] = new(Checker.Rows, SplitMutants.ScansWithNewestEpoch),
+            ["split-ships-early"] = new(Checker.Indexes, SplitMutants.ShipsEarly),
+            ["trims-what-is-needed"] = new(Checker.Indexes, TrimsWhatIsNeeded),
+            ["votes-under-old-identity"] = new(Checker.RaftLog, VotesUnderOldIdentity),
         };
 
     private static readonly FlushLimits s_never = new()

@@ -21,7 +21,7 @@ public sealed class SimulatedCluster
     private ulong _lastReplica;
 
     /// <param name="found">Hears what the checkers and the nodes find.</param>
-    public SimulatedCluster(SimulatedWorld world, NodeForms forms, Action<string> found)
+    public SimulatedCluster(SimulatedWorld world, NodeForms forms, Action<Checker, string> found)
     {
         World = world;
         Forms = forms;
@@ -29,7 +29,7 @@ public sealed class SimulatedCluster
         Found = found;
         Network = new SimulatedNetwork(world);
         Archive = new SimulatedArchive(world);
-        Watch = new LogWatch(found)
+        Watch = new LogWatch(text => found(Checker.RaftLog, text))
         {
             Said = world.Trace.Add,
             EntryBytesMax = forms.HasLargeTransactions ? LargeTransactions.FrameBytes : Limits.LogEntryBytesMax,
@@ -38,7 +38,7 @@ public sealed class SimulatedCluster
         Pace = forms.Paces[world.Random.Next(forms.Paces.Count)];
         int spares = forms is { Elastic: not null, Nodes: > 1 } ? 1 : 0;
         Nodes = [.. Enumerable.Range(0, forms.Nodes + spares).Select(number => new SimulatedNode(this, number))];
-        Ring = new RingHistory(forms.DataGroups, found);
+        Ring = new RingHistory(forms.DataGroups, text => found(Checker.Splits, text));
         bool grows = forms.Nodes > 1 && forms.LosesDisks && !forms.KeepsIdentities
             && world.Random.Next(forms.GrowsOneOf) == 0;
         SimulatedNode[] founders = grows ? [Nodes[0]] : [.. Nodes];
@@ -71,7 +71,7 @@ public sealed class SimulatedCluster
 
     public NodeForms Forms { get; }
 
-    public Action<string> Found { get; }
+    public Action<Checker, string> Found { get; }
 
     public SimulatedNetwork Network { get; }
 

@@ -4,6 +4,7 @@ using DynaCluster.Jobs.Services;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Worlds;
 using Microsoft.Extensions.Logging;
 
@@ -112,7 +113,7 @@ public sealed partial class SimulatedNode
             cluster.World.Trace.Add($"node {node}: {formatter(state, exception)}");
             if (exception is not null)
             {
-                cluster.Found($"a job on node {node} threw {exception}");
+                cluster.Found(Checker.None, $"a job on node {node} threw {exception}");
             }
         }
     }

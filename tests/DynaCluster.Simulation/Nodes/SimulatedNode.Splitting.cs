@@ -28,7 +28,9 @@ public sealed partial class SimulatedNode
         {
             if (2 * _cluster.Nodes.Count(node => node.HasItemsOf(other)) <= _cluster.Forms.Nodes)
             {
-                _cluster.Found($"node {Number} gave up group {group}, and only a minority has the items of {other}");
+                _cluster.Found(
+                    Checker.Splits,
+                    $"node {Number} gave up group {group}, and only a minority has the items of {other}");
             }
         }
     }
@@ -44,7 +46,7 @@ public sealed partial class SimulatedNode
         if (LogOf(split.Parent)?.Log.FindMembersAt(split.Index) is { } members
             && !members.Voters.SequenceEqual(split.Founders.Select(static one => one.ParentReplica).Order()))
         {
-            _cluster.Found($"the founders of group {split.Child} are not the voters of its parent");
+            _cluster.Found(Checker.Splits, $"the founders of group {split.Child} are not the voters of its parent");
         }
 
         List<string> before = RingHistory.RecordsOf(split.Parent, engine);
@@ -53,13 +55,16 @@ public sealed partial class SimulatedNode
             if (split.Founders.Any(one => one.ParentReplica == parent.Replica)
                 && GroupLog.FindIdentity(log.Store, split.Child) is null && !GroupLog.IsRetired(log.Store, split.Child))
             {
-                _cluster.Found($"node {Number} deleted half of group {split.Parent} before the child was on its disk");
+                _cluster.Found(
+                    Checker.Splits,
+                    $"node {Number} deleted half of group {split.Parent} before the child was on its disk");
             }
 
             if (_childRecords.Remove(split.Child, out List<string>? child) && !before.Order(StringComparer.Ordinal)
                 .SequenceEqual(RingHistory.RecordsOf(split.Parent, engine).Concat(child).Order(StringComparer.Ordinal)))
             {
-                _cluster.Found($"the halves of group {split.Parent} differ from the whole at index {split.Index}");
+                _cluster.Found(
+                    Checker.Splits, $"the halves of group {split.Parent} differ from the whole at index {split.Index}");
             }
 
             _cluster.Ring.CheckOwnership(split.Parent, engine);

@@ -182,7 +182,7 @@ public sealed partial class SimulatedNode
         }
         catch (Exception fault)
         {
-            _cluster.Found($"{life.Process.Name} does not start: {fault}");
+            _cluster.Found(Checker.None, $"{life.Process.Name} does not start: {fault}");
         }
     }
 
@@ -286,7 +286,7 @@ public sealed partial class SimulatedNode
     {
         if (!Disk.SyncFails)
         {
-            _cluster.Found($"{life.Process.Name} stopped itself: {message}: {cause}");
+            _cluster.Found(Checker.None, $"{life.Process.Name} stopped itself: {message}: {cause}");
         }
 
         if (life.Process.IsAlive)

@@ -1,6 +1,7 @@
 using DynaCluster.Protocol;
 using DynaCluster.Replication;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 
 namespace DynaCluster.Simulation.Regions;
@@ -16,11 +17,26 @@ public sealed record RegionMutant
         {
             ["confirms-without-delivery"] = new()
             {
+                Checker = Checker.Regions,
                 Road = static (road, random) => new ForgetfulRoad(road, random),
             },
-            ["purges-tombstones-at-once"] = new() { Groups = static (groups, _) => new HastyPurge(groups) },
-            ["split-purges-without-child"] = WithLateChildren(areOmitted: true),
+            ["purges-tombstones-at-once"] = new()
+            {
+                Checker = Checker.Regions,
+                Groups = static (groups, _) => new HastyPurge(groups),
+            },
+            ["split-purges-without-child"] = WithLateChildren(areOmitted: true) with
+            {
+                Checker = Checker.Regions,
+                Prepare = static forms => forms with { Elastic = new() },
+            },
         };
+
+    /// <summary>The checker that must detect the mutant.</summary>
+    public Checker Checker { get; init; }
+
+    /// <summary>Turns on the features that the mutant needs.</summary>
+    internal Func<NodeForms, NodeForms> Prepare { get; init; } = static forms => forms;
 
     /// <summary>The way to another region.</summary>
     internal Func<IRegionChannel, Random, IRegionChannel> Road { get; init; } = static (road, _) => road;

@@ -1,5 +1,6 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Workloads;
 using DynaCluster.Simulation.Worlds;
@@ -101,7 +102,7 @@ public sealed class RegionalRows(SimulatedRegions regions, RunReport report)
             }
             else if (answer.Error is { } error)
             {
-                report.Find($"region {region}: a write was refused: {error.Type}: {error.Message}");
+                report.Find(Checker.None, $"region {region}: a write was refused: {error.Type}: {error.Message}");
             }
             else
             {
@@ -123,7 +124,7 @@ public sealed class RegionalRows(SimulatedRegions regions, RunReport report)
         {
             if (_world.Now - begun > s_catchUp.Ticks)
             {
-                report.Find($"regional rows: {difference}");
+                report.Find(Checker.Regions, difference);
                 return;
             }
 
@@ -132,7 +133,7 @@ public sealed class RegionalRows(SimulatedRegions regions, RunReport report)
 
         if (await state.JudgeAsync(connect, _puts) is { } finding)
         {
-            report.Find($"regional rows: {finding}");
+            report.Find(Checker.Regions, finding);
         }
     }
 

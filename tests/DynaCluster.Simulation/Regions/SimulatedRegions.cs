@@ -2,6 +2,7 @@ using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 using DynaCluster.Replication;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -15,14 +16,14 @@ public sealed class SimulatedRegions
 
     /// <param name="forms">Of each region.</param>
     /// <param name="found">Hears what checkers and nodes find.</param>
-    public SimulatedRegions(SimulatedWorld world, NodeForms forms, int count, Action<string> found)
+    public SimulatedRegions(SimulatedWorld world, NodeForms forms, int count, Action<Checker, string> found)
     {
         World = world;
         Roads = new RegionRoads(world);
         Clusters = [.. Enumerable.Range(0, count).Select(region => new SimulatedCluster(
             world,
             forms with { Region = s_names[region], DataGroups = forms.DataGroups + region },
-            finding => found($"{s_names[region]}: {finding}")))];
+            (checker, text) => found(checker, $"{s_names[region]}: {text}")))];
         for (int region = 0; region < count; region++)
         {
             int own = region;

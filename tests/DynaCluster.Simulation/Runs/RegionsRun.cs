@@ -1,4 +1,5 @@
 using DynaCluster.Node.Regions;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Regions;
 using DynaCluster.Simulation.Workloads;
@@ -29,7 +30,8 @@ public static class RegionsRun
         }
         catch (Exception fault)
         {
-            report.Find($"{fault}{Environment.NewLine}{string.Join(Environment.NewLine, regions.Clusters)}");
+            report.Find(
+                Checker.None, $"{fault}{Environment.NewLine}{string.Join(Environment.NewLine, regions.Clusters)}");
         }
 
         report.Conclude(world, regions.Clusters);

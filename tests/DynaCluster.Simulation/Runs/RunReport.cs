@@ -1,3 +1,4 @@
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
 
@@ -8,11 +9,11 @@ public sealed class RunReport
 {
     private const int FindingsMax = 20;
 
-    private readonly List<string> _findings = [];
+    private readonly List<Finding> _findings = [];
 
     public required int Seed { get; init; }
 
-    public IReadOnlyList<string> Findings => _findings;
+    public IReadOnlyList<Finding> Findings => _findings;
 
     public int OperationCount { get; set; }
 
@@ -58,15 +59,19 @@ public sealed class RunReport
     /// <summary>Completes at the first finding: what follows it means nothing.</summary>
     internal TaskCompletionSource FirstFinding { get; } = new();
 
-    public void Find(string finding)
+    public void Find(Checker checker, string text)
     {
         if (_findings.Count < FindingsMax)
         {
-            _findings.Add(finding);
+            _findings.Add(new Finding(checker, text));
         }
 
         FirstFinding.TrySetResult();
     }
+
+    /// <summary>Only the first finding counts, because later ones may be its consequences.</summary>
+    public bool IsDetectedBy(Checker checker)
+        => checker != Checker.None && _findings is [var first, ..] && first.Checker == checker;
 
     /// <summary>Takes what a run has counted, and lets its clusters be collected.</summary>
     public void Conclude(SimulatedWorld world, IReadOnlyCollection<SimulatedCluster> clusters)

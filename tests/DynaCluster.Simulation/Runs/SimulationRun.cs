@@ -1,3 +1,4 @@
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Workloads;
 using DynaCluster.Simulation.Worlds;
@@ -34,7 +35,7 @@ public static class SimulationRun
         }
         catch (Exception fault)
         {
-            report.Find($"{fault}{Environment.NewLine}{cluster}");
+            report.Find(Checker.None, $"{fault}{Environment.NewLine}{cluster}");
         }
 
         report.Conclude(world, [cluster]);
@@ -154,7 +155,9 @@ public static class SimulationRun
                 {
                     if (cluster.World.Now - begun > s_catchUp.Ticks)
                     {
-                        cluster.Found($"node {node.Number} applied group {group} up to {node.AppliedIndex(group)} "
+                        cluster.Found(
+                            Checker.Liveness,
+                            $"node {node.Number} applied group {group} up to {node.AppliedIndex(group)} "
                             + $"and not to {cluster.Watch.HighestApplied(group)}{Environment.NewLine}{cluster}");
                         return;
                     }

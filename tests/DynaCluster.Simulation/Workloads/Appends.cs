@@ -3,6 +3,7 @@ using DynaCluster.Linearizability.Transactions;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Routing.Transactions;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Worlds;
 using Google.Protobuf;
@@ -51,7 +52,7 @@ public sealed class Appends(SimulatedWorld world, RowTable table, RunReport repo
 
         foreach (string wrong in SerializabilityChecker.Check(_history))
         {
-            report.Find($"appends: {wrong}");
+            report.Find(Checker.Appends, wrong);
         }
     }
 

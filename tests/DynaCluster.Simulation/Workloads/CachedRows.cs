@@ -5,6 +5,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Caching;
 using DynaCluster.Routing.Transactions;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Worlds;
@@ -113,7 +114,7 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
         bool isCached = cache.Bypasses == bypasses;
         if (await reading is { Error: null } page && isCached && SumOf(page) < least)
         {
-            report.Find($"cache: a read of the GSI showed the sum {SumOf(page)}, not {least}");
+            report.Find(Checker.Cache, $"a read of the GSI showed the sum {SumOf(page)}, not {least}");
         }
     }
 
@@ -129,7 +130,7 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
         };
         return new(
             Forms.Below(new ReadsApart(NewChannel(), NewChannel()), World),
-            new CacheSettings(CacheBytes, World.Time, fault => report.Find($"cache: {fault}"))
+            new CacheSettings(CacheBytes, World.Time, fault => report.Find(Checker.None, $"cache: {fault}"))
             {
                 CountGroups = static () => GroupsOfMarks,
                 IsAlone = _ => cluster.Nodes.Count == 1,
@@ -246,7 +247,8 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
                 long count = rows.Where(one => one.Key == keys[at]).Sum(static one => one.Row.Count);
                 if (count < least[at])
                 {
-                    _rows.Report.Find($"cache: a read of kind {kind} showed {count} for {keys[at]}, not {least[at]}");
+                    _rows.Report.Find(
+                        Checker.Cache, $"a read of kind {kind} showed {count} for {keys[at]}, not {least[at]}");
                 }
             }
         }

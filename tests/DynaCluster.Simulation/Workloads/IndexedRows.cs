@@ -56,7 +56,7 @@ public sealed class IndexedRows(SimulatedWorld world, SimulatedCluster cluster, 
                 report.AcknowledgedCount++;
                 if (answer.Error is { } error)
                 {
-                    report.Find($"indexed rows: a write was refused: {error.Type}: {error.Message}");
+                    report.Find(Checker.None, $"indexed rows: a write was refused: {error.Type}: {error.Message}");
                 }
             }
         }
@@ -101,7 +101,7 @@ public sealed class IndexedRows(SimulatedWorld world, SimulatedCluster cluster, 
 
             if (world.Now - begun > s_catchUp.Ticks)
             {
-                report.Find($"indexed rows: {finding}");
+                report.Find(Checker.Indexes, finding);
                 return;
             }
 
@@ -111,7 +111,7 @@ public sealed class IndexedRows(SimulatedWorld world, SimulatedCluster cluster, 
         TableEntry checkedTable = (await connection.CatalogAsync(revisionMin: 0)).Find(Name)!; // it was there
         if (_checker.CompareHistory(checkedTable.Schema) is { } broken)
         {
-            report.Find($"indexed rows: {broken}");
+            report.Find(Checker.Indexes, broken);
         }
     }
 

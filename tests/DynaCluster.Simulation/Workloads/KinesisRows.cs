@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Storage.Engines;
@@ -50,7 +51,7 @@ public sealed class KinesisRows(SimulatedCluster cluster, Connection connection,
         {
             if (cluster.World.Now > end)
             {
-                report.Find("Kinesis: a feed was not removed");
+                report.Find(Checker.Kinesis, "a feed was not removed");
                 return;
             }
 
@@ -66,7 +67,8 @@ public sealed class KinesisRows(SimulatedCluster cluster, Connection connection,
             int expected = Math.Max((int)count, received[key].Count()); // a write with an unknown outcome may follow
             if (!received[key].SequenceEqual(Enumerable.Range(1, expected).Select(static one => $"{one}")))
             {
-                report.Find($"Kinesis: {key} reached {count}, but the stream has {string.Join(' ', received[key])}");
+                report.Find(
+                    Checker.Kinesis, $"{key} reached {count}, but the stream has {string.Join(' ', received[key])}");
             }
         }
     }

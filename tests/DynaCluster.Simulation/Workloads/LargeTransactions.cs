@@ -51,7 +51,7 @@ public sealed class LargeTransactions(SimulatedCluster cluster, Connection conne
 
             if (left != (isDone ? 0 : RowCount))
             {
-                report.Find($"large transactions: {left} rows are left, and the transaction is done: {isDone}");
+                report.Find(Checker.LargeTransactions, $"{left} rows are left, and the transaction is done: {isDone}");
             }
         }
     }
@@ -64,7 +64,7 @@ public sealed class LargeTransactions(SimulatedCluster cluster, Connection conne
         {
             if (cluster.World.Now - begun > s_catchUp.Ticks)
             {
-                report.Find($"large transactions: {finding}");
+                report.Find(Checker.LargeTransactions, finding);
                 return;
             }
 

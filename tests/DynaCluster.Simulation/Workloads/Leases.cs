@@ -78,7 +78,7 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
             {
                 if (_world.Now > deadline)
                 {
-                    report.Find($"leases: {key.Partition} expired at {row.Value} and is there after {due}");
+                    report.Find(Checker.Expiry, $"{key.Partition} expired at {row.Value} and is there after {due}");
                     return;
                 }
 
@@ -159,7 +159,8 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
 
                     if (error.Fate == RequestFate.Refused)
                     {
-                        report.Find($"leases: {request.Kind} was refused with {error.Type} {error.Message}");
+                        report.Find(
+                            Checker.None, $"leases: {request.Kind} was refused with {error.Type} {error.Message}");
                         return null;
                     }
                 }
@@ -226,7 +227,7 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
             {
                 if (ExpiryCheck.Find(engine, _table) is { } wrong)
                 {
-                    report.Find($"leases: node {life.Node}, group {group}: {wrong}");
+                    report.Find(Checker.Expiry, $"node {life.Node}, group {group}: {wrong}");
                 }
             }
         }
@@ -240,7 +241,9 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
         Row?[] rows = [.. possible];
         if (!rows.Contains(row))
         {
-            report.Find($"leases: {key.Partition} shows {row} at {Now}, possible: {string.Join(" or ", rows.Select(
+            report.Find(
+                Checker.Expiry,
+                $"{key.Partition} shows {row} at {Now}, possible: {string.Join(" or ", rows.Select(
                 static one => one?.ToString() ?? "nothing"))}");
         }
     }

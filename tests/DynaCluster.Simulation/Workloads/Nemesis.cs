@@ -1,3 +1,4 @@
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
 
@@ -197,7 +198,7 @@ public sealed class Nemesis
     {
         if (node.Serving is not null && !await node.StopAsync())
         {
-            _cluster.Found($"node {node.Number} did not stop in order");
+            _cluster.Found(Checker.Liveness, $"node {node.Number} did not stop in order");
         }
     }
 

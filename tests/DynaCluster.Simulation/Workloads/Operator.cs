@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
@@ -135,7 +136,7 @@ public sealed class Operator(SimulatedCluster cluster)
             await PauseAsync();
             if (_world.Now - begun > s_patience.Ticks)
             {
-                cluster.Found($"node {node.Number} lives on with a damaged log");
+                cluster.Found(Checker.Liveness, $"node {node.Number} lives on with a damaged log");
                 return;
             }
         }

@@ -3,6 +3,7 @@ using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Splitting;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Storage.Engines;
 
@@ -60,7 +61,7 @@ public sealed class Reshaper(SimulatedCluster cluster, Operator keeper, Connecti
 
         if (excess != 0)
         {
-            cluster.Found($"the totals of all groups count {excess} items too many");
+            cluster.Found(Checker.Splits, $"the totals of all groups count {excess} items too many");
         }
     }
 

@@ -81,7 +81,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
             if ((transfers.CheckSnapshot(Lookup(items)) ?? appends.CheckSnapshot(Lookup(items), Lookup(_final)))
                 is { } wrong)
             {
-                report.Find($"restores: {what}: {wrong}");
+                report.Find(Checker.Restores, $"{what}: {wrong}");
             }
         }
 
@@ -90,7 +90,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
         RecoveryWindow window = catalog.Find(_table.Id)!.Definition.RecoveryWindow; // it is never deleted
         if (window.Mismatch.Length > 0 || catalog.Recovery.ForkedAtMs != 0)
         {
-            report.Find($"restores: the window is {window}, and the archive's state is {catalog.Recovery}");
+            report.Find(Checker.Liveness, $"the window is {window}, and the archive's state is {catalog.Recovery}");
         }
 
         foreach (ulong time in ChooseTimes(catalog.Recovery.Timeline, window.Since, latest))
@@ -127,7 +127,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
             }
             else if (backup.FailureMessage != ApiErrors.ClockTooFarAhead.Message && !IsInexact(backup.FailureMessage))
             {
-                report.Find($"restores: backup {backup.Id.Name} failed: {backup.FailureMessage}");
+                report.Find(Checker.None, $"restores: backup {backup.Id.Name} failed: {backup.FailureMessage}");
             }
         }
 
@@ -190,7 +190,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
 
         if (DerivedState.Difference(expected, found) is { } difference)
         {
-            report.Find($"restores: {what} as of {time}: {difference}");
+            report.Find(Checker.Restores, $"{what} as of {time}: {difference}");
         }
     }
 

@@ -1,4 +1,5 @@
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Worlds;
 using Google.Protobuf;
@@ -81,7 +82,11 @@ public sealed class RowClient(SimulatedWorld world, RowTable table, Connection c
         if (answer.Error is { } error)
         {
             Row? refusedBy = RowTable.RowOf(error.Item);
-            Check(error.Type == "ConditionalCheckFailedException", key, $"refused: {error.Type} {error.Message}");
+            if (error.Type != "ConditionalCheckFailedException")
+            {
+                report.Find(Checker.None, $"client {id}, {key}: rejected with {error.Type} {error.Message}");
+            }
+
             Check(model.Saw(refusedBy) && !condition(refusedBy), key, $"refused \"{text}\" on {refusedBy}", model);
             return;
         }
@@ -190,7 +195,7 @@ public sealed class RowClient(SimulatedWorld world, RowTable table, Connection c
         if (!right)
         {
             string expected = model is null ? "" : $"; possible: {string.Join(" or ", model.Possible)}";
-            report.Find($"client {id}, {key.Partition}/{key.Sort}: {what}{expected}");
+            report.Find(Checker.Rows, $"client {id}, {key.Partition}/{key.Sort}: {what}{expected}");
         }
     }
 

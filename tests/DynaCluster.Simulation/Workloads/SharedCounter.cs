@@ -1,4 +1,5 @@
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Worlds;
 using Google.Protobuf;
@@ -101,7 +102,7 @@ public sealed class SharedCounter(SimulatedWorld world, RowTable table, RunRepor
     {
         if (!right)
         {
-            report.Find($"counter: {what}");
+            report.Find(Checker.Counter, what);
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Globalization;
 using DynaCluster.Linearizability.Checks;
 using DynaCluster.Linearizability.Histories;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Worlds;
 using Google.Protobuf;
@@ -92,7 +93,8 @@ public sealed class SharedRows(SimulatedWorld world, RowTable table, RunReport r
         report.JudgedCount += judged.OperationCount;
         if (judged.Verdict != Verdict.Linearizable)
         {
-            report.Find($"history: {judged}");
+            report.Find(
+                judged.Verdict == Verdict.NotLinearizable ? Checker.Linearizability : Checker.None, $"{judged}");
         }
     }
 
@@ -153,7 +155,9 @@ public sealed class SharedRows(SimulatedWorld world, RowTable table, RunReport r
         {
             if (error.Type != "ConditionalCheckFailedException")
             {
-                report.Find($"history: {write.Kind} of {asked.Key} was refused with {error.Type} {error.Message}");
+                report.Find(
+                    Checker.None,
+                    $"history: {write.Kind} of {asked.Key} was refused with {error.Type} {error.Message}");
             }
 
             open.Refused(See(asked.Key, RowTable.RowOf(error.Item)));

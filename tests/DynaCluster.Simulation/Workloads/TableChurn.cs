@@ -1,5 +1,6 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Worlds;
 
@@ -114,7 +115,7 @@ public sealed class TableChurn(SimulatedWorld world, Connection connection, RunR
     {
         if (!right)
         {
-            report.Find($"tables: {what}");
+            report.Find(Checker.Tables, what);
         }
     }
 }

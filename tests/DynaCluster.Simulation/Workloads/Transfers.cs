@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Routing.Transactions;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Worlds;
@@ -83,7 +84,7 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
                 request, [s_hashes[from], s_hashes[to]], CancellationToken.None);
             if (outcome.Error is { Status: < 500 } error && error != ApiErrors.TransactionInProgress)
             {
-                report.Find($"transfers: one was refused: {error.Type} {error.Message}");
+                report.Find(Checker.None, $"transfers: one was refused: {error.Type} {error.Message}");
                 return;
             }
 
@@ -157,7 +158,7 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
     {
         if (!isRight)
         {
-            report.Find($"transfers: {what}");
+            report.Find(Checker.Transfers, what);
         }
     }
 }

@@ -160,7 +160,8 @@ public sealed class CatalogLifeTests
         List<string> findings = [];
         world.Run(async () =>
         {
-            var bed = new CatalogBed(world, new SimulatedCluster(world, NodeForms.Real, findings.Add).Nodes[0]);
+            SimulatedCluster cluster = new(world, NodeForms.Real, (_, text) => findings.Add(text));
+            var bed = new CatalogBed(world, cluster.Nodes[0]);
             bed.Node.Start();
             await bed.WaitAsync(catalog => catalog.Map is not null);
             await scenario(bed);

@@ -1,6 +1,7 @@
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Regions;
 using DynaCluster.Simulation.Runs;
+using DynaCluster.Tests.Simulation.Mutants;
 using Xunit;
 
 namespace DynaCluster.Tests.Simulation.Runs;
@@ -11,7 +12,6 @@ public sealed class RegionsRunTests
 {
     private const int SeedCount = 5;
     private const int FewSeedCount = 2;
-    private const int MutantSeedsMax = 50;
     private const int Operations = 30;
 
     [Fact(Explicit = true)]
@@ -38,9 +38,9 @@ public sealed class RegionsRunTests
     public void A_mutant_of_what_brings_regions_together_is_found(string mutant)
     {
         RegionForms forms = new(2, NodeForms.Real) { Mutant = RegionMutant.All[mutant] };
-        Assert.Contains(
-            Enumerable.Range(1, MutantSeedsMax),
-            seed => RegionsRun.Run(seed, forms, Operations).Findings.Count > 0);
+        int found = MutantTests.FindDetectingSeed(
+            forms.Mutant.Checker, seed => RegionsRun.Run(seed, forms, Operations));
+        Assert.Empty(RegionsRun.Run(found, forms with { Mutant = RegionMutant.None }, Operations).Findings);
     }
 
     [Fact(Explicit = true)]
@@ -48,11 +48,10 @@ public sealed class RegionsRunTests
     public void HazardE19_mutant_whose_purge_horizon_omits_a_child_is_found()
     {
         RegionForms forms = new(2, NodeForms.Real with { Elastic = new() });
-        RunReport Run(int seed, bool isFaulty)
-            => RegionsRun.Run(seed, forms with { Mutant = RegionMutant.WithLateChildren(isFaulty) }, Operations);
-        int found = Enumerable.Range(1, MutantSeedsMax).FirstOrDefault(seed => Run(seed, true).Findings.Count > 0);
-        Assert.InRange(found, 1, MutantSeedsMax);
-        Assert.Empty(Run(found, isFaulty: false).Findings);
+        RunReport Run(int seed, RegionMutant used) => RegionsRun.Run(seed, forms with { Mutant = used }, Operations);
+        RegionMutant mutant = RegionMutant.All["split-purges-without-child"];
+        int found = MutantTests.FindDetectingSeed(mutant.Checker, seed => Run(seed, mutant));
+        Assert.Empty(Run(found, RegionMutant.WithLateChildren(areOmitted: false)).Findings);
     }
 
     private static IEnumerable<string> Findings(RegionForms forms, int seedCount)

@@ -1,0 +1,27 @@
+using DynaCluster.Simulation.Nodes;
+
+namespace DynaCluster.Simulation.Runs;
+
+/// <summary>An optional part of a run, with the command-line option that turns it on.</summary>
+public sealed record Feature(string Option, string Description, Func<NodeForms, NodeForms> AddTo)
+{
+    public static IReadOnlyList<Feature> All { get; } =
+    [
+        new("--slow-writers", "Let writers pause longer between operations.",
+            static forms => forms with { Paces = NodeForms.ThreeWithSlowWriters.Paces }) { WorksWithRegions = true },
+        new("--expires", "Add a table whose items expire (TTL).", static forms => forms with { Expires = true }),
+        new("--large-transactions", "Add a table with large transactions.",
+            static forms => forms with { HasLargeTransactions = true }),
+        new("--backups", "Add backups and point-in-time recovery, and check restores.",
+            static forms => forms.WithBackups()),
+        new("--slow-reads", "Let some reads miss the cache and wait for the disk.",
+            static forms => forms with { HasSlowReads = true }) { WorksWithRegions = true },
+        new("--cache", "Add routers that read through caches.", static forms => forms with { Caching = new() }),
+        new("--kinesis", "Add a table with a Kinesis destination.", static forms => forms with { HasKinesis = true }),
+        new("--elastic", "Split groups, move replicas and drain nodes. A cluster gets one spare node.",
+            static forms => forms with { Elastic = new() }) { WorksWithRegions = true },
+    ];
+
+    /// <summary>False if <see cref="RegionsRun"/> has no workload for the feature.</summary>
+    public bool WorksWithRegions { get; init; }
+}

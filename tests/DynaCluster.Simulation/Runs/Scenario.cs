@@ -1,0 +1,69 @@
+using System.IO.Hashing;
+using DynaCluster.Simulation.Checkers;
+using DynaCluster.Simulation.Mutants;
+using DynaCluster.Simulation.Nodes;
+using DynaCluster.Simulation.Regions;
+
+namespace DynaCluster.Simulation.Runs;
+
+/// <summary>Everything that determines one run. <see cref="ToString"/> returns the arguments that replay it.</summary>
+public sealed record Scenario(int Seed)
+{
+    public int Nodes { get; init; } = 3;
+
+    public int Regions { get; init; } = 1;
+
+    /// <summary>The number of operations per client.</summary>
+    public int Operations { get; init; } = SimulationRun.OperationsDefault;
+
+    public IReadOnlyList<Feature> Features { get; init; } = [];
+
+    /// <summary>A key of <see cref="Mutant.All"/> or <see cref="RegionMutant.All"/>, or empty.</summary>
+    public string MutantName { get; init; } = "";
+
+    /// <summary>The checker that must detect the mutant.</summary>
+    public Checker ExpectedChecker => Mutant.All.GetValueOrDefault(MutantName)?.Checker ?? RegionMutant.Checker;
+
+    public NodeForms Forms
+    {
+        get
+        {
+            NodeForms forms = Features.Aggregate(NodeForms.Of(Nodes), static (sum, feature) => feature.AddTo(sum));
+            return Mutant.All.GetValueOrDefault(MutantName)?.Apply(forms) ?? RegionMutant.Prepare(forms);
+        }
+    }
+
+    private RegionMutant RegionMutant => RegionMutant.All.GetValueOrDefault(MutantName) ?? RegionMutant.None;
+
+    /// <summary>Chooses the nodes, regions and features from the seed.</summary>
+    public static Scenario Explore(int seed)
+    {
+        // Random's first values are almost linear in its seed, so consecutive seeds need a hash.
+        Random random = new(unchecked((int)XxHash3.HashToUInt64([], seed)));
+        (int regions, int nodes) = random.Next(10) switch
+        {
+            0 => (3, 1),
+            1 => (2, 3),
+            2 => (1, 1),
+            3 => (1, 5),
+            _ => (1, 3),
+        };
+        return new Scenario(seed)
+        {
+            Nodes = nodes,
+            Regions = regions,
+            Features = [.. Feature.All.Where(one => (regions == 1 || one.WorksWithRegions) && random.Next(5) < 2)],
+        };
+    }
+
+    /// <param name="trace">Receives every event of the run.</param>
+    public RunReport Run(Action<string>? trace = null) => Regions > 1
+        ? RegionsRun.Run(Seed, new RegionForms(Regions, Forms) { Mutant = RegionMutant }, Operations, trace)
+        : SimulationRun.Run(Seed, Forms, Operations, trace);
+
+    public override string ToString()
+        => $"--seed {Seed} --nodes {Nodes} --operations {Operations}"
+            + (Regions > 1 ? $" --regions {Regions}" : "")
+            + string.Concat(Features.Select(static feature => $" {feature.Option}"))
+            + (MutantName.Length > 0 ? $" --mutant {MutantName}" : "");
+}

@@ -1,0 +1,154 @@
+using System.CommandLine;
+using System.Security.Cryptography;
+using DynaCluster.Simulation.Mutants;
+using DynaCluster.Simulation.Regions;
+
+namespace DynaCluster.Simulation.Runs;
+
+/// <summary>The command line of ./dev sim, which is also the format of failed-seeds.txt.</summary>
+public sealed class SimulationCommand
+{
+    private const int SeedsDefault = 100;
+    private const int SeedsMax = 1_000_000;
+    private const int UsageError = 2;
+
+    private readonly Option<int?> _seed = new("--seed") { Description = "Run one seed and print its trace." };
+    private readonly Option<bool> _quiet = new("--quiet") { Description = "With --seed, do not print the trace." };
+    private readonly Option<int?> _seeds =
+        new("--seeds") { Description = $"Number of consecutive seeds to run. Default: {SeedsDefault}." };
+    private readonly Option<int?> _from =
+        new("--from") { Description = "First seed to run. Default: 1, or a random seed with --explore." };
+    private readonly Option<bool> _explore =
+        new("--explore") { Description = "Let each seed choose its nodes, regions and features." };
+    private readonly Option<bool> _failed =
+        new("--failed") { Description = "Run the command lines in failed-seeds.txt." };
+    private readonly Option<int?> _jobs =
+        new("--jobs") { Description = "Number of seeds that run at the same time. Default: one per core." };
+    private readonly Option<int?> _nodes = new("--nodes") { Description = "Number of nodes in a cluster. Default: 3." };
+    private readonly Option<int?> _regions = new("--regions") { Description = "Number of regions. Default: 1." };
+    private readonly Option<int?> _operations = new("--operations")
+    {
+        Description = $"Number of operations per client. Default: {SimulationRun.OperationsDefault}.",
+    };
+    private readonly Option<string> _mutant = new("--mutant")
+    {
+        Description = $"Introduce a bug that a checker must detect: {string.Join(", ", MutantNames)}.",
+        HelpName = "name",
+    };
+    private readonly Dictionary<Feature, Option<bool>> _features = Feature.All.ToDictionary(
+        static feature => feature,
+        static feature => new Option<bool>(feature.Option)
+        {
+            Description = feature.Description + (feature.WorksWithRegions ? "" : " One region only."),
+        });
+    private readonly RootCommand _root = new(
+        "Runs simulated clusters with injected faults and checks the results. "
+        + "The same seed and options give the same run.");
+
+    public SimulationCommand()
+    {
+        _nodes.AcceptOnlyFromAmong("1", "3", "5");
+        _regions.AcceptOnlyFromAmong("1", "2", "3");
+        _mutant.AcceptOnlyFromAmong(MutantNames);
+        Option[] options = [_seed, _quiet, _seeds, _from, _explore, _failed, _jobs, _operations, .. Shape, _mutant];
+        Array.ForEach(options, _root.Add);
+    }
+
+    private static string[] MutantNames => [.. Mutant.All.Keys, .. RegionMutant.All.Keys];
+
+    /// <summary>The options that --explore and --failed set for each seed.</summary>
+    private Option[] Shape => [_nodes, _regions, .. _features.Values];
+
+    /// <returns>The exit code: 1 if a run had a finding, and 2 if the arguments are invalid.</returns>
+    public int Run(string[] arguments, TextWriter output, TextWriter errors)
+    {
+        _root.SetAction(parsed => Run(parsed, output));
+        try
+        {
+            return Validate(_root.Parse(arguments))
+                .Invoke(new InvocationConfiguration { Output = output, EnableDefaultExceptionHandler = false });
+        }
+        catch (FormatException invalid)
+        {
+            errors.WriteLine($"{invalid.Message}{Environment.NewLine}./dev sim --help lists the options.");
+            return UsageError;
+        }
+    }
+
+    /// <exception cref="FormatException">The arguments are invalid.</exception>
+    public IReadOnlyList<Scenario> Parse(string arguments) => Select(Validate(_root.Parse(arguments)));
+
+    private int Run(ParseResult parsed, TextWriter output)
+    {
+        Scenario[] scenarios = Select(parsed);
+        int jobs = Number(parsed, _jobs, 1, 512) ?? Environment.ProcessorCount;
+        if (parsed.GetValue(_explore))
+        {
+            output.WriteLine($"The first seed is {scenarios[0].Seed}. To repeat this run: ./dev sim --explore "
+                + $"--from {scenarios[0].Seed} --seeds {scenarios.Length} --operations {scenarios[0].Operations}");
+        }
+
+        bool traces = IsGiven(parsed, _seed) && !parsed.GetValue(_quiet);
+        return new ScenarioRunner(scenarios, output).Run(jobs, traces) ? 0 : 1;
+    }
+
+    private Scenario[] Select(ParseResult parsed)
+    {
+        Exclude(parsed, _failed, [_seed, _seeds, _from, _explore, .. Shape]);
+        Exclude(parsed, _explore, [_mutant, .. Shape]);
+        Exclude(parsed, _seed, [_from]);
+        bool explores = parsed.GetValue(_explore);
+        int count = Number(parsed, _seeds, 1, SeedsMax) ?? (IsGiven(parsed, _seed) ? 1 : SeedsDefault);
+        int first = Number(parsed, IsGiven(parsed, _seed) ? _seed : _from, int.MinValue, int.MaxValue - count + 1)
+            ?? (explores ? RandomNumberGenerator.GetInt32(1, int.MaxValue - count) : 1);
+        int? operations = Number(parsed, _operations, 0, int.MaxValue);
+        string mutant = parsed.GetValue(_mutant) ?? "";
+        Scenario given = new(first)
+        {
+            Nodes = parsed.GetValue(_nodes) ?? 3,
+            Regions = parsed.GetValue(_regions) ?? 1,
+            Features = [.. Feature.All.Where(feature => parsed.GetValue(_features[feature]))],
+        };
+        IEnumerable<Scenario> scenarios = parsed.GetValue(_failed)
+            ? FailedSeed.ReadAll().Select(static failed => failed.Scenario)
+            : Enumerable.Range(first, count)
+                .Select(seed => explores ? Scenario.Explore(seed) : given with { Seed = seed });
+        return [.. scenarios.Select(scenario => Validate(scenario with
+        {
+            Operations = operations ?? scenario.Operations,
+            Regions = Math.Max(scenario.Regions, RegionMutant.All.ContainsKey(mutant) ? 2 : 1),
+            MutantName = mutant,
+        }))];
+    }
+
+    private static ParseResult Validate(ParseResult parsed)
+        => parsed.Errors is [var error, ..] ? throw new FormatException(error.Message) : parsed;
+
+    private static Scenario Validate(Scenario scenario)
+    {
+        string? option = Mutant.All.ContainsKey(scenario.MutantName)
+            ? $"--mutant {scenario.MutantName}"
+            : scenario.Features.FirstOrDefault(static feature => !feature.WorksWithRegions)?.Option;
+        return scenario.Regions > 1 && option is not null
+            ? throw new FormatException($"{option} works only with one region.")
+            : scenario;
+    }
+
+    private static void Exclude(ParseResult parsed, Option option, Option[] others)
+    {
+        if (IsGiven(parsed, option) && Array.Find(others, one => IsGiven(parsed, one)) is { } other)
+        {
+            throw new FormatException($"{option.Name} cannot be combined with {other.Name}.");
+        }
+    }
+
+    private static int? Number(ParseResult parsed, Option<int?> option, int lowest, int highest)
+    {
+        int? value = parsed.GetValue(option);
+        return value < lowest || value > highest
+            ? throw new FormatException($"{option.Name} must be between {lowest} and {highest}.")
+            : value;
+    }
+
+    private static bool IsGiven(ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
+}

@@ -1,0 +1,67 @@
+using System.Text.RegularExpressions;
+using DynaCluster.Simulation.Runs;
+using Xunit;
+
+namespace DynaCluster.Tests.Simulation.Runs;
+
+public sealed class SimulationCommandTests
+{
+    [Fact]
+    public void Parallel_seeds_are_printed_in_order_and_equal_their_replays()
+    {
+        (int exitCode, string output) = Run("--seeds 3 --jobs 3 --nodes 1 --operations 4 --slow-reads");
+        Assert.Equal(0, exitCode);
+        MatchCollection runs = Regex.Matches(output, @"seed (\d+): .* hash (\w+)\s+replay: ./dev sim (.*)");
+        Assert.Equal(["1", "2", "3"], runs.Select(static run => run.Groups[1].Value));
+        Assert.All(runs, static run => Assert.Equal(run.Groups[2].Value, Parse(run.Groups[3].Value)[0].Run().Hash));
+    }
+
+    [Fact]
+    public void Exploring_starts_at_a_new_seed_each_time()
+        => Assert.NotEqual(Parse("--explore")[0].Seed, Parse("--explore")[0].Seed);
+
+    [Fact]
+    public void An_explored_seed_always_chooses_the_same_valid_options()
+        => Assert.All(Parse("--explore --from 1 --seeds 50"), static scenario =>
+        {
+            Assert.Equal($"{scenario}", $"{Parse($"--explore --seed {scenario.Seed}")[0]}");
+            Assert.Equal($"{scenario}", $"{Parse($"{scenario}")[0]}");
+        });
+
+    [Fact]
+    public void Exploring_combines_every_pair_of_features_and_every_size()
+    {
+        IReadOnlyList<Scenario> scenarios = Parse("--explore --from 1 --seeds 100");
+        Assert.Equal([1, 3, 5], scenarios.Select(static one => one.Nodes).Distinct().Order());
+        Assert.Equal([1, 2, 3], scenarios.Select(static one => one.Regions).Distinct().Order());
+        Assert.Equal(
+            Feature.All.Count * Feature.All.Count,
+            (from one in scenarios from a in one.Features from b in one.Features select (a, b)).Distinct().Count());
+    }
+
+    [Theory]
+    [InlineData("--seeds", "--seeds")]
+    [InlineData("--seeds 0", "--seeds must be between")]
+    [InlineData("--jobs 0", "--jobs must be between")]
+    [InlineData("--from 2147483647", "--from must be between")]
+    [InlineData("--nodes 2", "'2'")]
+    [InlineData("--mutant none", "reads-once")]
+    [InlineData("--failed --cache", "--failed cannot be combined with --cache")]
+    [InlineData("--explore --nodes 1", "--explore cannot be combined with --nodes")]
+    [InlineData("--regions 2 --backups", "--backups works only with one region")]
+    [InlineData("--regions 2 --mutant reads-once", "reads-once works only with one region")]
+    public void Invalid_arguments_are_rejected(string arguments, string message)
+    {
+        (int exitCode, string output) = Run(arguments);
+        Assert.Equal(2, exitCode);
+        Assert.Contains(message, output);
+    }
+
+    private static IReadOnlyList<Scenario> Parse(string arguments) => new SimulationCommand().Parse(arguments);
+
+    private static (int ExitCode, string Output) Run(string arguments)
+    {
+        using StringWriter output = new();
+        return (new SimulationCommand().Run(arguments.Split(' '), output, output), output.ToString());
+    }
+}
