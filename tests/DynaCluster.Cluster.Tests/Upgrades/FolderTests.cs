@@ -22,7 +22,7 @@ public sealed class FolderTests
         string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-1.zip");
         using TemporaryFolder folder = new();
         await ZipFile.ExtractToDirectoryAsync(archive, folder.Path, Token);
-        await OpenAsync(folder.Path);
+        await OpenAsync(folder.Path, Protocol.FeatureLevels.Lowest);
     }
 
     [Fact]
@@ -125,11 +125,11 @@ public sealed class FolderTests
         File.Delete(archive);
         await ZipFile.CreateFromDirectoryAsync(
             folder.Path, archive, CompressionLevel.SmallestSize, includeBaseDirectory: false, Token);
-        await OpenAsync(folder.Path);
+        await OpenAsync(folder.Path, await FormerBuild.FindLevelAsync());
     }
 
     /// <summary>Twice: what this build writes on stands in the log behind what the other one has written.</summary>
-    private static async Task OpenAsync(string folder)
+    private static async Task OpenAsync(string folder, uint formerLevel)
     {
         for (int start = 0; start < 2; start++)
         {
@@ -142,7 +142,9 @@ public sealed class FolderTests
             FolderContents contents = new(client);
             await contents.CheckAsync(streams, Token);
             await contents.WriteOnAsync();
-            Assert.Equal(!holdsLevel, await JointWrites.TryAsync(client));
+            Assert.Equal(
+                !holdsLevel || formerLevel >= Protocol.NodeDefinition.TransactionsLevel,
+                await JointWrites.TryAsync(client));
             server.Kill();
             await server.WaitForExitAsync(TimeSpan.FromSeconds(30));
         }

@@ -1,8 +1,10 @@
 using System.Globalization;
 using Amazon.DynamoDBv2;
 using DynaCluster.Chaos.Runs;
+using DynaCluster.Cluster.Tests.Cli.Lab;
 using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Processes;
+using DynaCluster.Protocol;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
 
@@ -19,11 +21,30 @@ public sealed class RollingUpgradeTests
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    /// <summary>The procedures of docs/how-to/upgrade.md, one after the other.</summary>
+    [Fact(Explicit = true)]
+    public async Task An_upgrade_with_hold_level_is_rolled_back_repeated_and_finished_without_a_failed_request()
+    {
+        await using ServerTrio trio = await ServerTrio.StartAsync(Token, FormerBuild.Server);
+        uint former = await ReadLevelAsync(trio);
+        await CheckUnderLoadAsync(trio, former, async () =>
+        {
+            await UpgradeAsync(trio, former, "--hold-level");
+            await ExpectLevelAsync(trio, former);
+            await RestartAllAsync(trio, FormerBuild.Server);
+            await UpgradeAsync(trio, former, "--hold-level");
+            await ExpectLevelAsync(trio, former);
+            await RestartAllAsync(trio, ServerBinary.Path);
+            await ExpectLevelAsync(trio, FeatureLevels.Supported);
+        });
+    }
+
     [Fact(Explicit = true)]
     public async Task An_upgrade_fails_no_request_of_the_SDK_and_answers_nothing_that_did_not_happen()
     {
         await using ServerTrio trio = await ServerTrio.StartAsync(Token, FormerBuild.Server);
-        await ReplaceUnderLoadAsync(trio, ServerBinary.Path, GiveCatalogAwayAsync);
+        uint former = await ReadLevelAsync(trio);
+        await CheckUnderLoadAsync(trio, former, () => UpgradeAsync(trio, former));
     }
 
     /// <summary>On folders that this build has served from.</summary>
@@ -32,6 +53,7 @@ public sealed class RollingUpgradeTests
     {
         string former = FormerBuild.Server;
         await using ServerTrio trio = await ServerTrio.StartAsync(Token, former);
+        uint level = await ReadLevelAsync(trio);
         await Task.WhenAll(Enumerable.Range(0, ServerTrio.Count).Select(trio.Nodes.TerminateAsync));
         foreach (int node in Enumerable.Range(0, ServerTrio.Count))
         {
@@ -39,13 +61,16 @@ public sealed class RollingUpgradeTests
         }
 
         await trio.WaitUntilWholeAsync(Token);
-        await ReplaceUnderLoadAsync(trio, former, static (_, _) => Task.CompletedTask);
+        await CheckUnderLoadAsync(trio, level, () => RestartAllAsync(trio, former));
     }
 
     /// <summary>The way back ends there: it would write over what transactions hold.</summary>
     [Fact(Explicit = true)]
     public async Task An_older_program_stops_in_front_of_a_transaction_over_several_groups()
     {
+        Assert.SkipWhen(
+            await FormerBuild.FindLevelAsync() >= NodeDefinition.TransactionsLevel,
+            "the former version supports such transactions");
         string former = FormerBuild.Server;
         await using ServerTrio trio = await ServerTrio.StartAsync(Token);
         using AmazonDynamoDBClient any = trio.CreateClient();
@@ -71,16 +96,66 @@ public sealed class RollingUpgradeTests
         }
     }
 
-    /// <param name="prepare">Before a node is stopped.</param>
-    private static async Task ReplaceUnderLoadAsync(
-        ServerTrio trio, string server, Func<ServerTrio, int, Task> prepare)
+    private static Task<uint> ReadLevelAsync(ServerTrio trio)
+        => FormerBuild.ReadLevelAsync(trio.Nodes.Places[0].GrpcAddress);
+
+    /// <summary>Also tries a feature that would prevent a rollback to the lowest level.</summary>
+    private static async Task ExpectLevelAsync(ServerTrio trio, uint level)
+    {
+        await Eventually.IsSoAsync($"the cluster has level {level}", async () => await ReadLevelAsync(trio) == level);
+        using AmazonDynamoDBClient first = trio.CreateClient(preferred: 0);
+        Assert.Equal(level >= NodeDefinition.TransactionsLevel, await JointWrites.TryAsync(first));
+    }
+
+    private static async Task UpgradeAsync(ServerTrio trio, uint formerLevel, params string[] options)
+    {
+        foreach (int node in Enumerable.Range(0, ServerTrio.Count))
+        {
+            await WaitForStatusCheckAsync(trio, node);
+            if (formerLevel == FeatureLevels.Lowest)
+            {
+                await GiveCatalogAwayAsync(trio, node);
+            }
+
+            await RestartAsync(trio, node, ServerBinary.Path, options);
+        }
+    }
+
+    private static async Task RestartAllAsync(ServerTrio trio, string server)
+    {
+        foreach (int node in Enumerable.Range(0, ServerTrio.Count))
+        {
+            await WaitForStatusCheckAsync(trio, node);
+            await RestartAsync(trio, node, server);
+        }
+    }
+
+    private static Task WaitForStatusCheckAsync(ServerTrio trio, int node)
+        => Eventually.IsSoAsync("dyna status --check exits with 0", async () =>
+        {
+            (int exitCode, string output) = await LabCli.RunInAsync(
+                Path.GetTempPath(), "status", "--check", "--endpoint", trio.Nodes.Places[node].GrpcAddress);
+            return exitCode == 0 ? null : output;
+        });
+
+    private static async Task RestartAsync(ServerTrio trio, int node, string server, params string[] options)
+    {
+        Assert.True(await trio.Nodes.TerminateAsync(node), $"node {node + 1} did not stop by itself");
+        trio.Nodes.Start(node, server, options);
+        await trio.WaitUntilWholeAsync(Token);
+    }
+
+    private static async Task CheckUnderLoadAsync(ServerTrio trio, uint formerLevel, Func<Task> procedure)
     {
         using AmazonDynamoDBClient any = trio.CreateClient();
         AmazonDynamoDBClient[] makers = [.. Enumerable.Range(0, ServerTrio.Count).Select(n => trio.CreateClient(n))];
         MixedLoad load = new(any, "mixed", Callers);
         await load.CreateTableAsync();
         await Clients.WaitForActiveAsync(trio.Nodes, "mixed"); // an earlier build may deny it before
-        TableChurn[] tables = [.. makers.Select((maker, node) => new TableChurn(maker, any, $"n{node + 1}"))];
+        TableChurn[] tables = [.. makers.Select((maker, node) => new TableChurn(maker, any, $"n{node + 1}")
+        {
+            MayMissNewTables = formerLevel == FeatureLevels.Lowest,
+        })];
         using CancellationTokenSource stop = new();
         Task running = Task.WhenAll([load.RunAsync(stop.Token), .. tables.Select(churn => churn.RunAsync(stop.Token))]);
         while (tables.Any(static churn => churn.Made <= TablesBefore))
@@ -88,15 +163,15 @@ public sealed class RollingUpgradeTests
             await Task.Delay(s_pause, TimeProvider.System, Token); // until making one takes as long as it usually does
         }
 
-        foreach (int node in Enumerable.Range(0, ServerTrio.Count))
+        try
         {
-            await prepare(trio, node);
-            Assert.True(await trio.Nodes.TerminateAsync(node), $"node {node + 1} did not stop by itself");
-            trio.Nodes.Start(node, server);
-            await trio.WaitUntilWholeAsync(Token);
+            await procedure();
+        }
+        finally
+        {
+            await stop.CancelAsync();
         }
 
-        await stop.CancelAsync();
         await running;
         await load.CheckAsync();
         foreach (TableChurn churn in tables)

@@ -20,6 +20,9 @@ internal sealed class TableChurn(AmazonDynamoDBClient maker, AmazonDynamoDBClien
 
     public ConcurrentQueue<string> Failures { get; } = new();
 
+    /// <summary>Set if the cluster has nodes of the oldest version, which may not find a new table at once.</summary>
+    public bool MayMissNewTables { get; init; }
+
     public int Made { get; private set; }
 
     public async Task RunAsync(CancellationToken token)
@@ -107,7 +110,7 @@ internal sealed class TableChurn(AmazonDynamoDBClient maker, AmazonDynamoDBClien
 
     /// <summary>A node of an earlier build may deny a new table while the catalog's leader changes (hazard 26). That
     /// this build does not is shown by <see cref="CatalogElectionTests"/>.</summary>
-    private static async Task<T> OfNewTableAsync<T>(Func<Task<T>> request)
+    private async Task<T> OfNewTableAsync<T>(Func<Task<T>> request)
     {
         long begun = TimeProvider.System.GetTimestamp();
         while (true)
@@ -116,7 +119,8 @@ internal sealed class TableChurn(AmazonDynamoDBClient maker, AmazonDynamoDBClien
             {
                 return await request();
             }
-            catch (ResourceNotFoundException) when (TimeProvider.System.GetElapsedTime(begun) < s_denialMax)
+            catch (ResourceNotFoundException)
+                when (MayMissNewTables && TimeProvider.System.GetElapsedTime(begun) < s_denialMax)
             {
                 await Task.Delay(s_pause, TimeProvider.System); // until that node has heard of the table
             }
