@@ -26,6 +26,14 @@ sources() {
     \( -name bin -o -name obj \) -prune -o -type f "${@:2}" -print | sort
 }
 
+# Runs a build command of dotnet, one at a time, because two steps of the CI driver may need the same project.
+# Directory.Build.props explains the variable.
+compile() {
+  set -- env DOTNET_TieredPGO=0 dotnet "$@"
+  mkdir -p artifacts
+  if command -v flock >/dev/null; then flock -o artifacts/build.lock "$@"; else "$@"; fi
+}
+
 # Builds each project in which a source file was added, removed or changed since this function last built it. It prints
 # only errors, so that the output of the program that is started next stays readable.
 build_changed() {
@@ -37,7 +45,7 @@ build_changed() {
     echo "building ${project##*/}: $reason" >&2
     rm -f "$built"  # a failed build must not count as current
     begin=$(mktemp) # a file that is edited during the build is newer than this one
-    dotnet msbuild "$project" -restore -p:Configuration=Release -v:q -nologo >&2 || { rm "$begin"; return 1; }
+    compile msbuild "$project" -restore -p:Configuration=Release -v:q -nologo >&2 || { rm "$begin"; return 1; }
     mark_built "$project" "$built" "$begin"
     rm "$begin"
   done
@@ -56,7 +64,7 @@ is_current() { [ -f "$2" ] && sources "$1" | cmp -s - "$2" && [ -z "$(sources "$
 build_solution() {
   local begin project status=0
   begin=$(mktemp)
-  dotnet build DynaCluster.sln -p:RunAnalyzers=true "$@" || status=$?
+  compile build DynaCluster.sln -p:RunAnalyzers=true "$@" || status=$?
   if [ "$status" -eq 0 ] && [ $# -eq 0 ]; then
     while read -r project; do
       mark_built "$project" "$project/bin/Release/sources" "$begin"
@@ -72,10 +80,10 @@ start() {
   exec "$1/bin/Release/net10.0/$2" "${@:3}"
 }
 
-# Compiles the server, dyna or both to native code in artifacts/native, with the settings of a release. The version is
-# that of the normal build, so the libraries are not compiled again.
+# Compiles the server, dyna or both to native code in artifacts/native, with the code generation of a release. To save
+# time, it takes the libraries of the normal build, and keeps function names but no other debug information.
 build_native() {
-  local program project built linker=gcc
+  local program project built linker=gcc runtime
   if command -v clang >/dev/null; then linker=clang; fi
   command -v "$linker" >/dev/null || { echo "Native code needs clang or gcc: apt-get install gcc zlib1g-dev" >&2; return 1; }
   mkdir -p artifacts/native
@@ -91,11 +99,35 @@ build_native() {
     echo "compiling ${project##*/} to native code in artifacts/native" >&2
     rm -f "$built"
     touch "$built.begin"
-    dotnet publish "$project" -v q -clp:ErrorsOnly --nologo --use-current-runtime -p:PublishAot=true \
+    build_changed "$project"
+    runtime=$(dotnet msbuild "$project" -getProperty:NETCoreSdkPortableRuntimeIdentifier)
+    compile publish "$project" -v q -clp:ErrorsOnly --nologo -r "$runtime" -p:PublishAot=true \
+      -p:BuildProjectReferences=false -p:NativeDebugSymbols=false -p:StripSymbols=false \
       "-p:CppCompilerAndLinker=$linker" -o artifacts/native >&2
     mark_built "$project" "$built" "$built.begin"
     rm "$built.begin"
   done
+}
+
+# Makes the release VERSION-dev.0 unless it is current, and puts its programs in artifacts/native for the tests.
+build_release() {
+  local name content record=artifacts/release-build/content begin=artifacts/release-build/begin
+  name=$(version)-dev.0
+  build_changed src/DynaCluster.Server src/DynaCluster.Cli # mark_built needs their lists of projects
+  mkdir -p artifacts/{native,release-build}
+  touch "$begin"
+  content=$(git ls-files -z --cached --others --exclude-standard src proto deploy/{release,npm,python} '*.props' \
+    global.json LICENSE NOTICE | sort -zu | { xargs -0 sha256sum -- 2>/dev/null || true; } | sha256sum)
+  if [ ! -f "artifacts/release/$name/SHA256SUMS" ] || [ "artifacts/release/$name/SHA256SUMS" -nt "$record" ] ||
+    [ "$(cat "$record")" != "$content" ]; then
+    deploy/release/make "$name"
+    echo "$content" >"$record"
+  fi
+  rm -f artifacts/native/*
+  tar --strip-components=1 -C artifacts/native -xzf "artifacts/release/$name"/dynacluster-*[64].tar.gz
+  mark_built src/DynaCluster.Server artifacts/native/server.sources "$begin"
+  mark_built src/DynaCluster.Cli artifacts/native/dyna.sources "$begin"
+  echo "artifacts/native has the programs of artifacts/release/$name"
 }
 
 # Prints the path of an earlier commit's server, which is built once and kept.
@@ -111,7 +143,7 @@ former_server() {
     mkdir -p artifacts/builds
     source=$(mktemp -d artifacts/builds/source-XXXXXX)
     git archive "$commit" | tar -x -C "$source" &&
-      dotnet build -c Release -v q -clp:ErrorsOnly --nologo -p:RunAnalyzers=false "$source/src/DynaCluster.Server" >&2 &&
+      compile build -c Release -v q -clp:ErrorsOnly --nologo -p:RunAnalyzers=false "$source/src/DynaCluster.Server" >&2 &&
       mv "$source/src/DynaCluster.Server/bin/Release/net10.0" "$folder" || status=1
     rm -rf "$source"
     [ "$status" -eq 0 ] || return "$status"
