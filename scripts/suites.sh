@@ -8,11 +8,14 @@ usage: ./dev test [options of dotnet test]
 
 One test project; the arguments are xunit options, such as -class '*.KillTests'
   unit                Unit, property and architecture tests. ./dev test unit '*Name*' selects classes.
-  unit-slow           The simulations and mutants of DynaCluster.Tests, which dotnet test leaves out.
+  unit-slow           The simulations, mutants and long fuzz tests, which dotnet test leaves out.
+  properties          The property tests and other computations that are too slow for dotnet test.
   conformance         Black-box tests through the AWS SDK. DYNACLUSTER_ENDPOINT=URL selects another target.
   conformance-auth    The same with access keys, against one process and against three nodes with TLS.
   conformance-moving  The same against three nodes whose leaders move all the time.
   cluster             Tests with real processes, also the slow ones, except those of the suites below.
+  cluster-fast        The part of cluster that dotnet test runs.
+  cluster-slow        The rest of cluster.
 
 Source code
   format              The whitespace of the C# files. ./dev generate format corrects it.
@@ -33,7 +36,8 @@ Use from outside
   clients             The AWS CLI, SDKs and object mappers of other languages. Needs node, boto3, the AWS CLI
                       and Chromium.
   console             The console in headless Chromium, with screenshots in artifacts/console.
-  upgrade             A rolling upgrade and a rollback under load. --from COMMIT selects the earlier version.
+  upgrade             Rolling upgrades with and without --hold-level, and rollbacks, under load. --from COMMIT selects
+                      the earlier version (a4ba5ae).
   packages            The npm package and the wheel, without a whole release. The argument is the directory of the
                       native programs.
   release             Make a release with the suffix -dev.0, try each part, and run conformance against its server.
@@ -56,6 +60,9 @@ Faults under load; the optional argument is the number of rounds
   leader-kills        kill -9 of leaders, with a linearizability check (about 30).
   histories           Leaders that are killed, stopped and changed, with a linearizability check (25).
   capacity            The rate that three nodes admit for a throttled table, also after kill -9 of its coordinator.
+  chaos-mutants       Chaos runs must detect a server without syncs, and one without the read barrier. Needs root.
+
+With --processes, the suites backups, cache and elasticity leave out their simulations.
 END
 }
 
@@ -84,6 +91,15 @@ run_tests() {
 # need the whole machine.
 cluster_tests() { run_tests DynaCluster.Cluster.Tests -explicit on -parallelMode none -showLiveOutput "$@"; }
 
+# Runs the simulations of the suite $1, unless --processes follows: .ci/steps runs them in another lane.
+simulated_tests() {
+  case ${*:2} in
+    "") run_tests DynaCluster.Tests -explicit on -trait "Suite=$1" ;;
+    --processes) ;;
+    *) reject "The only option of the suite $1 is --processes." test_usage ;;
+  esac
+}
+
 dyna_program=src/DynaCluster.Cli/bin/Release/net10.0/dyna
 
 suite_unit() {
@@ -93,8 +109,14 @@ suite_unit() {
 
 suite_unit_slow() { run_tests DynaCluster.Tests -explicit only -trait- 'Suite=*' "$@"; }
 
+suite_properties() { run_tests DynaCluster.Tests -explicit on -trait Suite=properties "$@"; }
+
 # Most of these tests wait for timeouts of the servers, so more of them run in parallel than there are cores.
 suite_cluster() { run_tests DynaCluster.Cluster.Tests -explicit on -trait- 'Suite=*' -maxThreads 1.5x "$@"; }
+
+suite_cluster_fast() { run_tests DynaCluster.Cluster.Tests "$@"; }
+
+suite_cluster_slow() { run_tests DynaCluster.Cluster.Tests -explicit only -trait- 'Suite=*' -maxThreads 1.5x "$@"; }
 
 suite_conformance() { run_tests DynaCluster.Conformance.Tests "$@"; }
 
@@ -169,7 +191,7 @@ suite_triggers() {
 
 suite_backups() {
   local seaweed=$PWD/artifacts/seaweedfs
-  run_tests DynaCluster.Tests -explicit on -trait Suite=backups
+  simulated_tests backups "$@"
   if ! command -v weed >/dev/null && [ ! -x "$seaweed/bin/weed" ]; then
     command -v micromamba >/dev/null || { echo "needs weed (SeaweedFS), or micromamba to install it" >&2; return 75; }
     timeout 300 micromamba create --yes --quiet --prefix "$seaweed" --channel conda-forge seaweedfs=4.18 </dev/null ||
@@ -201,7 +223,7 @@ suite_kinesis() {
 }
 
 suite_cache() {
-  run_tests DynaCluster.Tests -explicit on -trait Suite=cache
+  simulated_tests cache "$@"
   DYNACLUSTER_CACHE=64MiB suite_conformance
   chaos --cache --minutes 0.5 --seed 1
 }
@@ -209,9 +231,9 @@ suite_cache() {
 # The cluster that grows is created by a version that could not split.
 suite_elasticity() {
   local server
+  simulated_tests elasticity "$@"
   server=$(former_server e994aff) || return
   DYNA_FORMER_SERVER=$server cluster_tests -trait Suite=elasticity
-  run_tests DynaCluster.Tests -explicit on -trait Suite=elasticity
 }
 
 suite_samples() {
@@ -274,14 +296,10 @@ suite_packages() {
 }
 
 suite_release() {
-  local name
   needs npm artifacts/python/bin/pytest
-  name=$(version)-dev.0
-  release "$name"
-  rm -rf artifacts/released
-  mkdir artifacts/released
-  tar --strip-components=1 -C artifacts/released -xzf "artifacts/release/$name"/dynacluster-*[64].tar.gz
-  DYNACLUSTER_SERVER=$PWD/artifacts/released/dynacluster suite_conformance
+  build_release
+  deploy/release/try "$(version)-dev.0"
+  DYNACLUSTER_SERVER=$PWD/artifacts/native/dynacluster suite_conformance
   ./dev dyna --version # the development build must still work after a release
 }
 
@@ -351,9 +369,30 @@ suite_pods() {
 }
 
 suite_failpoints() {
-  dotnet build -v q -clp:ErrorsOnly --nologo -p:Mutations=true tests/DynaCluster.CrashHost
+  compile build -v q -clp:ErrorsOnly --nologo -p:Mutations=true tests/DynaCluster.CrashHost
   DYNA_CRASH_HOST=$PWD/artifacts/mutations/bin/DynaCluster.CrashHost/Release/net10.0/crash-host \
     run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=failpoints
+}
+
+# Succeeds only if a chaos run with the options after $1 reports a violation that matches the pattern $1.
+expect_violation() {
+  local output status=0
+  say "./dev chaos ${*:2}"
+  output=$(./dev chaos "${@:2}" 2>&1) || status=$?
+  echo "$output"
+  if [ "$status" -eq 1 ] && grep -q "^VIOLATION: $1" <<<"$output"; then
+    echo "The mutant $2 was detected, as it must be."
+  elif [ "$status" -eq 0 ] && grep '^skipped: ' <<<"$output"; then
+    return 75
+  else
+    echo "The mutant $2 was not detected: the run exited with $status, and no violation matches '$1'." >&2
+    return 1
+  fi
+}
+
+suite_chaos_mutants() {
+  expect_violation '.* acknowledged elements are missing' --without-sync --nemeses power-2,power-all --minutes 1
+  expect_violation '.*: not linearizable' --without-read-barrier --nemeses pause,partition-isolate --minutes 1
 }
 
 suite_kill_loop() { DYNA_KILL_ROUNDS=${1:-100} cluster_tests -class '*.KillTests'; }

@@ -6,20 +6,46 @@ on:
 permissions:
   contents: read
 jobs:
-  nightly:
-    # The release step rejects binaries that need a newer glibc than this system has.
+  build:
+    # A release rejects binaries that need a newer glibc than this system has.
     runs-on: ubuntu-22.04
-    timeout-minutes: 330
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0 # the upgrade tests build earlier commits
           persist-credentials: false
       - uses: ./.github/actions/setup
+      - run: sudo env "PATH=$PATH" ./dev nightly --part build
+      # The archive includes the sources and packages, because a build is current only if they keep their file times.
+      - run: >-
+          sudo tar --format=posix --zstd -cPf "$RUNNER_TEMP/build.tar.zst" --exclude='release-build/bin'
+          --exclude='release-build/obj' "$GITHUB_WORKSPACE" /root/.nuget/packages
+      - uses: actions/upload-artifact@v4
+        with:
+          name: build
+          path: ${{ runner.temp }}/build.tar.zst
+          compression-level: 0
+          retention-days: 1
+  part:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3]
+    runs-on: ubuntu-22.04
+    timeout-minutes: 180
+    steps:
+      - uses: actions/download-artifact@v5
+        with:
+          name: build
+          path: ${{ runner.temp }}
+      - run: sudo tar -xPf "$RUNNER_TEMP/build.tar.zst"
+      - uses: ./.github/actions/setup
       - run: sudo env "PATH=$PATH" .ci/install all
-      - run: sudo env "PATH=$PATH" ./dev nightly
+      - run: sudo env "PATH=$PATH" ./dev nightly --part ${{ matrix.part }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: nightly-logs
+          name: nightly-logs-${{ matrix.part }}
           path: artifacts/ci

@@ -41,6 +41,7 @@ public sealed class Target : IAsyncLifetime
         }
         else
         {
+            ChildRuntime.OptimizeOnlyHotCode();
             _folder = new TemporaryFolder();
             string[] auth = s_keyFile is null ? [] : ["--auth", "on", "--first-key", s_keyFile];
             string[] cache = CacheSize is { } size ? ["--cache", size] : [];

@@ -30,7 +30,7 @@ public sealed class ThreeNodeCapacityTests(SharedTrio shared) : IAsyncLifetime
         return ValueTask.CompletedTask;
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Usage_equals_the_reported_ConsumedCapacity()
     {
         RequestMix mix = new();
@@ -77,7 +77,7 @@ public sealed class ThreeNodeCapacityTests(SharedTrio shared) : IAsyncLifetime
         }
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task HazardK15_A_throttled_retry_at_another_node_succeeds()
     {
         TransactWriteItemsRequest request = new()

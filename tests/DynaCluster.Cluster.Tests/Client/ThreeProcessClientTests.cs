@@ -19,7 +19,7 @@ public sealed class ThreeProcessClientTests(SharedTrio shared)
 
     private static string Table => TestContext.Current.TestMethod!.MethodName; // a test runs
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Writes_and_reads_go_on_when_a_node_is_killed()
     {
         ServerTrio trio = await shared.WholeAsync();
@@ -34,7 +34,7 @@ public sealed class ThreeProcessClientTests(SharedTrio shared)
         Assert.All(await GetAllAsync(client), value => Assert.Equal("after", value));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task One_address_is_enough_when_the_others_cannot_be_reached()
     {
         ServerTrio trio = await shared.WholeAsync();

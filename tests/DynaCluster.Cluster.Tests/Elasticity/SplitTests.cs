@@ -13,7 +13,7 @@ public sealed class SplitTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task HazardE38_E22_A_split_directory_needs_reader_5_and_is_exact_after_kill_9()
     {
         await using ElasticCluster cluster = await ElasticCluster.StartAsync(1);

@@ -94,7 +94,7 @@ public sealed class PlaintextTests : IDisposable
         Assert.Equal((2, false, false), (code, output.Contains(key), Directory.Exists(_site.Data)));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_temporary_database_is_plain_until_a_table_asks_and_then_converts_without_an_error()
     {
         await using ServerProcess server = ServerProcess.Launch(

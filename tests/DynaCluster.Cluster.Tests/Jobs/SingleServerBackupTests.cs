@@ -6,7 +6,7 @@ public sealed class SingleServerBackupTests
 {
     private static readonly string[] s_options = ["--groups", "2", "--disk-reserve", "0"];
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_backup_needs_no_option_and_is_restored_after_kill_9()
     {
         using TemporaryFolder folder = new();

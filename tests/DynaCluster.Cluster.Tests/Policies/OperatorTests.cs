@@ -13,7 +13,7 @@ public sealed class OperatorTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task HazardS26_S31_Commands_are_audited_and_survive_a_kill_and_a_new_keyring_ends_only_sessions()
     {
         await using PolicyServer server = new() { Options = ["--auth", "on", "--audit", "all"] };

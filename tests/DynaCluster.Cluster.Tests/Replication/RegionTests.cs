@@ -54,7 +54,7 @@ public sealed class RegionTests(RegionPair pair) : IClassFixture<RegionPair>
         }
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_region_that_was_killed_catches_up_and_then_nothing_differs()
     {
         const int items = 50;
@@ -70,7 +70,7 @@ public sealed class RegionTests(RegionPair pair) : IClassFixture<RegionPair>
         Assert.Equal((0UL, true), (compared.Differing, compared.Items >= items - 1));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task An_application_that_loses_its_region_goes_on_in_the_other_one_and_finds_what_had_been_sent()
     {
         ConcurrentDictionary<string, bool> acknowledged = new();

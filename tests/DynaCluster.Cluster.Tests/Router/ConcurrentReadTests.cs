@@ -27,7 +27,7 @@ public sealed class ConcurrentReadTests : IAsyncLifetime
         _folder.Dispose();
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_global_index_shows_every_acknowledged_write()
     {
         await _client.CreateTableAsync(

@@ -16,7 +16,7 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
     public void Dispose() => _folder.Dispose();
 
     /// <summary>The server itself ends with another code when a stop takes longer than it may.</summary>
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task SIGTERM_ends_it_cleanly_and_in_time_under_load()
     {
         await using ServerProcess server = await StartAsync();
@@ -31,7 +31,7 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
         Assert.Contains("Stopped", server.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_request_that_has_begun_is_answered_although_the_stop_takes_longer_than_2_seconds()
     {
         await using ServerProcess server = await StartAsync();
@@ -43,7 +43,7 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
         Assert.Equal(0, server.ExitCode);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_request_that_does_not_end_holds_up_no_stop()
     {
         await using ServerProcess server = await StartAsync();
@@ -54,7 +54,7 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
         Assert.Contains("Stopped", server.Output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_second_signal_ends_it_at_once()
     {
         await using ServerProcess server = await StartAsync();
@@ -229,7 +229,7 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
         Assert.Contains("Unknown key \"prot\"", output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_second_process_can_ask_whether_it_is_ready()
     {
         string port;

@@ -52,7 +52,7 @@ public sealed class PowerLossTests
         Assert.Empty(await history.CheckAsync(reader));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Hazard23_A_failing_fdatasync_stops_the_node_and_loses_nothing_silently()
     {
         Assert.SkipUnless(Shell.Has("strace") && Environment.IsPrivilegedProcess, "needs strace and root");

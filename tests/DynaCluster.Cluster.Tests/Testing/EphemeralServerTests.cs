@@ -21,7 +21,7 @@ public sealed class EphemeralServerTests : IDisposable
 
     public void Dispose() => _temporary.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Two_databases_side_by_side_share_nothing_and_leave_nothing()
     {
         string[] folders;
@@ -64,7 +64,7 @@ public sealed class EphemeralServerTests : IDisposable
         Assert.Equal(0, server.ExitCode);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Without_an_input_it_runs_until_a_signal_and_the_next_one_removes_what_a_killed_one_left()
     {
         const string script = "exec \"$0\" --ephemeral </dev/null";

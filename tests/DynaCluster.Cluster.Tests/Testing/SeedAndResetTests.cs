@@ -37,7 +37,7 @@ public sealed class SeedAndResetTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task After_a_reset_the_same_test_gives_the_same_results()
     {
         await using TestDatabase database = await TestDatabase.StartAsync(["--seed", Seed], Token);

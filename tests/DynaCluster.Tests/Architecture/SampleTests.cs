@@ -21,7 +21,8 @@ public sealed partial class SampleTests
     [GeneratedRegex("^```csharp\n(.*?)^```", RegexOptions.Singleline | RegexOptions.Multiline)]
     private static partial Regex Sample { get; }
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void The_sample_of_our_client_compiles_as_it_stands()
     {
         string page = File.ReadAllText(Path.Combine(Repository.Instance.Root, "docs/reference/clients.md"));

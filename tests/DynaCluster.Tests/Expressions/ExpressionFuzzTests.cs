@@ -45,10 +45,12 @@ public sealed class ExpressionFuzzTests
         {"pk":"k","sk":1,"a":{"b":[1,{"c":2}]},"b":"abc","d":[{"e":1},2],"h":{"$SS":["a"]},"name":1,"g":[1,2]}
         """);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Bytes_of_any_kind_have_an_outcome() => FuzzInputs.Run(Gen.Byte.Array[0, 60], HasOutcome);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Tokens_in_any_order_have_an_outcome()
         => FuzzInputs.Run(
             s_token.Array[0, 25],

@@ -17,7 +17,8 @@ public sealed class PolicyEvaluatorTests
         [PolicyScenario.Session + "2"] = "app's id",
     };
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void The_evaluator_agrees_with_the_model() => CompareWithModel(FuzzInputs.Count / 5);
 
     [Theory]

@@ -67,7 +67,8 @@ public sealed class PolicyFuzzTests
     [Fact]
     public void A_random_or_changed_session_token_is_rejected() => FuzzTokens(FuzzInputs.Count / 5);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Random_documents_and_tokens_get_client_errors_from_the_http_api()
         => FuzzRequests(FuzzInputs.Count / 20);
 

@@ -5,7 +5,9 @@ namespace DynaCluster.Tests.Tooling;
 /// <summary>.ci/driver, run with steps that each test defines.</summary>
 public sealed class DriverTests : IDisposable
 {
-    private readonly ScratchRepository _repository = new(".ci/driver", ".ci/summary.sh");
+    internal static readonly string[] Scripts = [".ci/driver", ".ci/lanes.sh", ".ci/durations.sh", ".ci/summary.sh"];
+
+    private readonly ScratchRepository _repository = new(Scripts);
 
     public void Dispose() => _repository.Dispose();
 
@@ -88,6 +90,8 @@ public sealed class DriverTests : IDisposable
     [InlineData("nightly", "fast committed renamed untracked untouched long")]
     [InlineData("nightly --from untouched", "untouched long")]
     [InlineData("nightly --only long,fast", "fast long")]
+    [InlineData("nightly --part build", "fast")]
+    [InlineData("nightly --part 2", "fast renamed long")]
     public async Task The_tier_and_the_changed_paths_select_the_steps(string arguments, string steps)
     {
         _repository.Write("old/file", "text");
@@ -98,6 +102,9 @@ public sealed class DriverTests : IDisposable
             step check untracked 1 true '*.proto'
             step check untouched 1 true 'deploy/*'
             step nightly long 1 true
+            part build fast
+            part 1 committed
+            part 2 long renamed
             """);
         _repository.Write("src/deep/file", "");
         await _repository.CommitAsync();
@@ -111,12 +118,94 @@ public sealed class DriverTests : IDisposable
     [InlineData("nightly --from no-such-step")]
     [InlineData("nightly --only")]
     [InlineData("ci HEAD")]
+    [InlineData("ci --part 1")]
+    [InlineData("nightly --part 4")]
+    [InlineData("nightly --part 1 --only fast")]
     public async Task Wrong_arguments_run_nothing(string arguments)
     {
         await DefineAsync("step ci fast 1 true");
         (int exitCode, string output) = await _repository.RunAsync($".ci/driver {arguments}");
         Assert.Equal(2, exitCode);
         Assert.DoesNotContain("==== fast", output);
+    }
+
+    [Fact]
+    public async Task A_changed_command_or_suite_selects_only_its_step()
+    {
+        const string Steps = """
+            step check a 1 ': ./dev test a' 'src/*'
+            step check b 1 ': ./dev test b-b' 'src/*'
+            step check c 1 ': ./dev test c' 'src/*'
+            step check d 1 ': old' 'src/*'
+            """;
+        const string Suites = "suite_a() { same; }\nsuite_b_b() {\n  old\n}\nsuite_c() {\n  same\n}\n# old\n";
+        _repository.Write("scripts/suites.sh", Suites);
+        await DefineAsync(Steps);
+        _repository.Write("scripts/suites.sh", Suites.Replace("old", "new"));
+        _repository.Write(".ci/steps", Steps.Replace("old", "new"));
+        Assert.Equal(["b", "d"], await StartedAsync("check HEAD"));
+    }
+
+    [Fact]
+    public async Task The_lanes_run_at_the_same_time_and_a_step_that_runs_alone_waits_for_both()
+    {
+        await DefineAsync("""
+            step ci before 1 'mkfifo artifacts/pipe'
+            lane background
+            step ci sender 1 'echo hello >artifacts/pipe'
+            step ci broken 1 'sleep 0.5; false'
+            lane foreground
+            step ci receiver 1 'cat artifacts/pipe'
+            lane alone
+            step ci after 1 'cat artifacts/ci/{broken,receiver}/result'
+            """);
+        (int exitCode, string output) = await _repository.RunAsync(".ci/driver ci");
+        Assert.Contains("receiver| hello\n", output);
+        Assert.Equal((1, "4 passed, 1 failed"), (exitCode, output.Split('\n')[^1]));
+    }
+
+    [Fact]
+    public async Task An_interruption_stops_both_lanes()
+    {
+        await DefineAsync("""
+            lane background
+            step ci first 1 'echo $$ >artifacts/a; exec sleep 50'
+            lane foreground
+            step ci second 1 'echo $$ >artifacts/b; exec sleep 50'
+            step ci third 1 true
+            """);
+        (_, string output) = await _repository.RunAsync("""
+            mkdir artifacts; mkfifo artifacts/a artifacts/b
+            .ci/driver ci &
+            steps=$(timeout 60 cat artifacts/a artifacts/b)
+            kill $!; wait $!; echo "exit code $?"
+            for step in $steps; do
+              timeout 20 sh -c "while grep -qs . /proc/$step/cmdline; do sleep 0.1; done" || echo still running
+            done
+            """);
+        Assert.EndsWith("To continue: ./dev ci --resume\nexit code 130", output);
+        Assert.DoesNotContain("third", output);
+    }
+
+    [Fact]
+    public async Task The_estimate_takes_the_longer_lane_and_only_passed_steps_are_recorded()
+    {
+        _repository.Write(".ci/durations", "a 600\nb 1200\nc 1500\nd 2400\n");
+        await DefineAsync("""
+            lane background
+            step ci a 1 true
+            step ci b 1 false
+            lane foreground
+            step ci c 1 true
+            lane alone
+            step ci d 1 true
+            step ci e 1 true
+            """);
+        Assert.EndsWith(
+            "70 minutes to the build. Not recorded: e", (await _repository.RunAsync(".ci/driver ci --list")).Output);
+        await _repository.RunAsync(".ci/driver ci --record --only a,b,e");
+        Assert.Matches(
+            @"\na \d\d?\nb 1200\nc 1500\nd 2400\ne \d\d?$", (await _repository.RunAsync("cat .ci/durations")).Output);
     }
 
     private Task DefineAsync(string steps)

@@ -18,14 +18,14 @@ public sealed class TierTests
     [Fact]
     public void Every_suite_is_in_a_tier()
         => Repository.AssertNone(
-            Suites.Keys.Except(["unit"]) // which is a part of dotnet test
+            Suites.Keys.Except(["cluster"]) // which consists of cluster-fast and cluster-slow
                 .Where(static suite => !Calls(Commands, $"test {suite}")),
             "Suites that no step of .ci/steps runs");
 
     [Fact]
     public void Ci_calls_the_test_command_of_the_readme_which_runs_every_test_project()
     {
-        Assert.Matches(@"(?m)^step ci \S+ \d+ 'dotnet test[ ']", Commands);
+        Assert.Matches(@"(?m)^step ci \S+ \d+ '\.ci/native dotnet test[ ']", Commands);
         Repository.AssertNone(
             Repository.Instance.Projects("tests").Select(Path.GetFileName).OfType<string>()
                 .Where(static project => !Read("DynaCluster.sln").Contains($"\\{project}\"", StringComparison.Ordinal)),
@@ -70,8 +70,8 @@ public sealed class TierTests
             from file in Repository.Instance.Files
             from Match match in Regex.Matches(file.Tree.ToString(), @"Trait\(""Suite"", ""([^""]*)""\)")
             let project = file.Path.Split('/')[1]
-            let runner = project == "DynaCluster.Cluster.Tests" ? "|cluster_tests" : ""
-            where !Regex.IsMatch(Commands, $@"(?m)({project} -explicit on{runner}) -trait Suite={match.Groups[1]}$")
+            let runner = project == "DynaCluster.Cluster.Tests" ? "cluster_tests" : "test unit -explicit on"
+            where !Regex.IsMatch(Commands, $@"({project} -explicit on|{runner}) -trait Suite={match.Groups[1]}['\s]")
             select $"{file.Path}: {match.Groups[1]}",
             "Suite traits that no suite selects");
 
@@ -118,12 +118,31 @@ public sealed class TierTests
             cd '{{Repository.Instance.Root}}' && bash -ec '
               step() {
                 [ "$1" != check ] || [ $# -gt 4 ] || echo "$2 has no paths"
-                for path in "${@:5}"; do [ -n "$(git ls-files -co --exclude-standard -- "$path")" ] || echo "$2: $path"
-                done
+                git ls-files -co --exclude-standard --error-unmatch -- dev "${@:5}" 2>&1 >/dev/null || echo "in $2"
               }
+              lane() { :; }
+              part() { :; }
               source .ci/steps'
             """);
         Assert.Equal("", unmatched);
+    }
+
+    [Fact]
+    public async Task The_tier_ci_and_the_parts_of_nightly_share_the_build_and_run_every_other_step_once()
+    {
+        ScratchRepository.RequireScripts();
+        static async Task<string[]> ListAsync(string arguments)
+            => (await Shell.MustAsync($"'{Repository.Instance.Root}/dev' {arguments} --list 2>/dev/null")).Split('\n');
+        string[] build = await ListAsync("nightly --part build");
+        List<string> steps = [.. build.Union(await ListAsync("ci"))];
+        foreach (int part in Enumerable.Range(1, 3))
+        {
+            string[] listed = await ListAsync($"nightly --part {part}");
+            Assert.Equal(build, listed[..build.Length]);
+            steps.AddRange(listed[build.Length..]);
+        }
+
+        Assert.Equal((await ListAsync("nightly")).Order(), steps.Order());
     }
 
     private static string FindCommands()

@@ -7,7 +7,7 @@ namespace DynaCluster.Cluster.Tests.Cli.Moving;
 /// <summary>How dyna finds its server, dyna table, and the warnings of dyna import.</summary>
 public sealed class CommandLineTests(MovingServer server) : IClassFixture<MovingServer>
 {
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Tables_are_managed_through_the_http_address()
     {
         string variable = "AWS_ENDPOINT_URL_DYNAMODB=" + server.Endpoint;

@@ -6,7 +6,7 @@ namespace DynaCluster.Cluster.Tests.Cli.Moving;
 /// <summary>dyna copy --follow against a mock of DynamoDB Streams.</summary>
 public sealed class CopyStreamTests(MovingServer target) : IClassFixture<MovingServer>
 {
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task The_copy_is_caught_up_only_after_closed_shards_and_empty_pages()
     {
         using MockTable source = new("empty-pages");

@@ -8,7 +8,7 @@ namespace DynaCluster.Cluster.Tests.Node.Cluster;
 [Collection<ExclusiveCollection>]
 public sealed class JoinTests
 {
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Nodes_that_join_at_once_become_voters_and_find_each_other_when_all_start_anew()
     {
         using TemporaryFolder folder = new();

@@ -47,7 +47,7 @@ public sealed class ServerTrioTests(SharedTrio shared)
         Assert.Empty(load.Failures);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task After_a_kill_of_all_three_two_have_everything_that_was_acknowledged()
     {
         ServerTrio trio = await BeginAsync();

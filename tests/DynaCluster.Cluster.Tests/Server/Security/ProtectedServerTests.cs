@@ -21,7 +21,7 @@ public sealed class ProtectedServerTests : IDisposable
 
     public void Dispose() => _site.Dispose();
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task HazardS12_Without_its_keyring_a_server_stays_locked_and_its_operator_makes_new_keys()
     {
         await (await _site.StartAsync()).DisposeAsync();
@@ -47,7 +47,7 @@ public sealed class ProtectedServerTests : IDisposable
         Assert.DoesNotContain(_site.Key.Secret, server.Output);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Clients_see_the_public_certificate_and_only_proxies_come_in_clear_text()
     {
         using SecureSite publicly = new();
@@ -57,6 +57,7 @@ public sealed class ProtectedServerTests : IDisposable
         Uri clear = new(server.Endpoint.Replace("https", "http"));
         using HttpClient client = new(new SocketsHttpHandler { SslOptions = publicly.Ssl });
         Assert.StartsWith("healthy", await client.GetStringAsync(server.Endpoint, Token));
+        Assert.StartsWith("healthy", await client.GetStringAsync(server.Endpoint + "/healthz", Token));
         Assert.Contains("Connect with TLS", await ListAsync(client, clear));
         using AdminClient unencrypted = new(new Uri(server.Grpc).Authority, new() { Credentials = _site.Key });
         await Assert.ThrowsAsync<AdminException>(() => unencrypted.StatusAsync(Token));

@@ -196,7 +196,8 @@ public sealed class AutoScalerTests
         Assert.Equal(10, first.Catalog.Table.WriteCapacityUnits);
     });
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void A_day_of_traffic_is_followed_within_the_bounds()
         => CapacityCluster.Run(1, ThroughputMode.On, async cluster =>
     {

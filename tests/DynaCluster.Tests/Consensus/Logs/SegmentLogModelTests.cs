@@ -18,11 +18,13 @@ public sealed class SegmentLogModelTests
     private const int HeadBytes = 40;
     private const int HeadLengthOffset = 12;
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Hazard11_the_log_is_what_was_committed_after_any_power_losses()
         => Gen.Int.Sample(seed => Run(new Random(seed), rotates: false), iter: 20, threads: 1);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void HazardR21_so_it_is_while_encryption_begins_and_its_keys_rotate()
         => Gen.Int.Sample(seed => Run(new Random(seed), rotates: true), iter: 20, threads: 1);
 

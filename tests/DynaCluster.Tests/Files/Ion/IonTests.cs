@@ -121,7 +121,8 @@ public sealed class IonTests
         Assert.EndsWith("(lines 1 to 8 were skipped)", rows[0]);
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
+    [Trait("Suite", "properties")]
     [InlineData("[", 100_000, "nested")]
     [InlineData("a::", 100_000, "nested")]
     [InlineData("[],", 500_000, "more values")]

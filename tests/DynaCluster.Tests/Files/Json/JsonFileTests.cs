@@ -40,7 +40,8 @@ public sealed class JsonFileTests : IDisposable
         ["{'", "2:", "{'", "4:", "5:", "{'", "7:"],
         _bed.Read($"{Item}\n{Item[..^1]}\n{Item}\nnonsense\n7\n{Item}\n{Item[..6]}").Select(static row => row[..2]));
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void The_output_of_a_scan_may_be_larger_than_a_row_but_not_cut_off()
     {
         string scan = "{'Items':[\n" + string.Join(",\n", Enumerable.Repeat(Item, 400_000)) + "]}";
@@ -76,7 +77,8 @@ public sealed class JsonFileTests : IDisposable
         Assert.Contains("does not continue where", Assert.Throws<InputException>(Read).Message);
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
+    [Trait("Suite", "properties")]
     [InlineData("{'Items':[@,{'id':1,'s':{'$SS':['a']}}],'Count':2}\n{'Item':@}\n[@]")]
     [InlineData("id,v\n1,'[''a'']'\n2,{}\n")]
     public void A_damaged_file_has_rows_or_is_refused(string seed)

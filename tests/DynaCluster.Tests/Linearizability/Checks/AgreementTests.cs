@@ -7,20 +7,24 @@ namespace DynaCluster.Tests.Linearizability.Checks;
 /// <summary>The checker against every order of short histories, told by an atomic item or altered.</summary>
 public sealed class AgreementTests
 {
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void The_checker_agrees_with_trying_every_order() => Run(alterations: 1, hasUniqueTexts: false);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void The_checker_agrees_with_trying_every_order_where_texts_name_their_writes()
         => Run(alterations: 1, hasUniqueTexts: true);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void The_checker_agrees_with_trying_every_order_of_histories_without_much_sense()
         => Run(alterations: 4, hasUniqueTexts: false);
 
     /// <summary>The named answers stay; other writes may be left out or come at any time, other reads are
     /// gone.</summary>
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void What_an_explanation_names_has_no_order_by_itself() => FuzzInputs.Run(Gen.UInt, seed =>
     {
         IReadOnlyList<Operation> history = Make(seed, alterations: 2, hasUniqueTexts: false);
@@ -28,7 +32,8 @@ public sealed class AgreementTests
             finding => finding.Explanation is { } explanation && !IsPossible(explanation, history));
     });
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Without_a_whole_search_nothing_is_called_contradictory_that_has_an_order()
         => FuzzInputs.Run(Gen.UInt, seed =>
         {

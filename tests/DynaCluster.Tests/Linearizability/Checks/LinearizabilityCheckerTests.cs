@@ -23,7 +23,8 @@ public sealed class LinearizabilityCheckerTests
         .Where(write => write.Effect.Kind == EffectKind.Put && !write.IsRefused && write.Called > history[at].Returned)
         .Select(write => (Image?)write.Effect.Written).FirstOrDefault());
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void An_answer_that_was_overwritten_before_is_found() => SampleAltered((history, at) => history
         .Where(write => write.Effect.Kind == EffectKind.Put && !write.IsRefused)
         .Where(write => history.Any(later => later.Effect.IsBlind && !later.IsRefused

@@ -20,11 +20,13 @@ public sealed class RegionConvergenceTests
     /// <summary>Deliveries do not live as long as tombstones are held beyond their need.</summary>
     private static readonly TimeSpan s_deliveryLife = SequencerBed.TombstoneHold / 2;
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Hazard10_Two_regions_end_equal_with_the_latest_versions()
         => Gen.Int[0, 1_000_000].Sample(seed => Run(seed, joins: false), iter: 100);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Hazard10_Three_regions_end_equal_though_one_joins_while_the_others_write()
         => Gen.Int[0, 1_000_000].Sample(seed => Run(seed, joins: true), iter: 100);
 

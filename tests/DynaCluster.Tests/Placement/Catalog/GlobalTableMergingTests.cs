@@ -14,7 +14,8 @@ public sealed class GlobalTableMergingTests
     private static readonly Gen<(int Region, int Act, int Choice)[]> s_steps =
         Gen.Select(Gen.Int[0, 2], Gen.Int[0, 11], Gen.Int[0, 1000]).Array[1, 60];
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void All_regions_end_with_the_same() => s_steps.Sample(
         steps =>
         {
@@ -25,7 +26,8 @@ public sealed class GlobalTableMergingTests
         },
         iter: 300);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void A_region_has_the_table_if_the_others_say_so() => s_steps.Sample(
         steps =>
         {
@@ -39,7 +41,8 @@ public sealed class GlobalTableMergingTests
         },
         iter: 300);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void What_is_known_changes_nothing() => s_steps.Sample(
         steps =>
         {

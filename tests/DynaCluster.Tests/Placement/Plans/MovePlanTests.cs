@@ -11,7 +11,8 @@ public sealed class MovePlanTests(ITestOutputHelper output)
 {
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(15);
 
-    [Theory]
+    [Theory(Explicit = true)]
+    [Trait("Suite", "properties")]
     [InlineData(3)]
     [InlineData(30)]
     [InlineData(57)]

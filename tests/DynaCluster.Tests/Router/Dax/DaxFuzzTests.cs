@@ -6,7 +6,8 @@ namespace DynaCluster.Tests.Router.Dax;
 /// <summary>Valid requests with random changes, inside their embedded values too.</summary>
 public sealed class DaxFuzzTests
 {
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public Task Random_inputs_get_a_result_or_a_client_error() => FuzzAsync(20_000);
 
     [Fact(Explicit = true)]

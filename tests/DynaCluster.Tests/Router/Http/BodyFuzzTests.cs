@@ -103,7 +103,8 @@ public sealed class BodyFuzzTests
     private static readonly Gen<(int, int, string)[]> s_changes =
         Gen.Select(Gen.Int[0, Table.Length], Gen.Int[0, 12], Gen.OneOf(s_pieces)).Array[0, 4];
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void No_body_is_answered_with_a_server_error()
     {
         RouterHost host = HostWithTable();

@@ -180,7 +180,8 @@ public sealed class SignatureTests : IDisposable
         Assert.Contains("<Arn>arn:aws:iam::000000000000:root</Arn>", (await bed.SendAsync(request)).Text);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public async Task No_broken_header_gets_in_or_a_server_error_or_unbounded_room_in_the_report()
     {
         Random random = new(1);

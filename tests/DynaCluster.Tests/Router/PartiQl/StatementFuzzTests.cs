@@ -37,17 +37,20 @@ public sealed class StatementFuzzTests
 
     public StatementFuzzTests() => Assert.True(IsAnswered("CreateTable", Table));
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Words_in_any_order_are_answered()
         => FuzzInputs.Run(s_word.Array[0, 25], words => IsAnswered(string.Join(' ', words)));
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Statements_with_a_few_changes_are_answered()
         => FuzzInputs.Run(
             Gen.Select(Gen.OneOf(s_seeds), Gen.Select(Gen.Int[0, 99], Gen.Int[0, 2], s_word).Array[1, 4]),
             input => IsAnswered(Change(input.Item1, input.Item2)));
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Texts_of_any_kind_are_answered() => FuzzInputs.Run(Gen.String[0, 60], IsAnswered);
 
     /// <summary>Each change removes some words and puts one in their place.</summary>

@@ -16,7 +16,8 @@ public sealed class SimulationRunTests
     public void No_run_of_one_node_finds_a_lost_write_an_untrue_refusal_or_a_wrong_image()
         => Assert.Empty(Findings(NodeForms.Real));
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void No_run_of_three_nodes_finds_a_lost_write_an_untrue_refusal_a_wrong_image_or_unequal_states()
         => Assert.Empty(Findings(NodeForms.Three));
 

@@ -157,7 +157,8 @@ public abstract class StorageEngineContract : IDisposable
     }
 
     /// <summary>Flushes also give back the room of deleted ranges: what lies beside one has to stay.</summary>
-    [Theory]
+    [Theory(Explicit = true)]
+    [Trait("Suite", "properties")]
     [InlineData(1)]
     [InlineData(2)]
     [InlineData(3)]
