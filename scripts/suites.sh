@@ -9,7 +9,7 @@ usage: ./dev test [options of dotnet test]
 One test project; the arguments are xunit options, such as -class '*.KillTests'
   unit                Unit, property and architecture tests. ./dev test unit '*Name*' selects classes.
   unit-slow           The simulations, mutants and long fuzz tests, which dotnet test leaves out.
-  properties          The property tests and other computations that are too slow for dotnet test.
+  properties          The part of unit that is too slow for dotnet test, mostly property and fuzz tests.
   conformance         Black-box tests through the AWS SDK. DYNACLUSTER_ENDPOINT=URL selects another target.
   conformance-auth    The same with access keys, against one process and against three nodes with TLS.
   conformance-moving  The same against three nodes whose leaders move all the time.
@@ -105,6 +105,7 @@ dyna_program=src/DynaCluster.Cli/bin/Release/net10.0/dyna
 suite_unit() {
   if [ $# -gt 0 ] && [[ $1 != -* ]]; then set -- -explicit on -class "$@"; fi
   run_tests DynaCluster.Tests "$@"
+  [ $# -gt 0 ] || suite_properties
 }
 
 suite_unit_slow() { run_tests DynaCluster.Tests -explicit only -trait- 'Suite=*' "$@"; }

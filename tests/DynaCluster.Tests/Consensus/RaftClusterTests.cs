@@ -185,8 +185,7 @@ public sealed class RaftClusterTests
         Assert.Equal(9UL, (await bed.LeaderAsync()).Replica);
     }
 
-    [Fact(Explicit = true)]
-    [Trait("Suite", "properties")]
+    [Fact]
     public async Task In_turmoil_nothing_acknowledged_is_lost_and_all_states_are_equal()
     {
         await using RaftClusterBed bed = await RaftClusterBed.RunAsync(3);
