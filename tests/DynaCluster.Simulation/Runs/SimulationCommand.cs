@@ -12,21 +12,21 @@ public sealed class SimulationCommand
     private const int SeedsMax = 1_000_000;
     private const int UsageError = 2;
 
-    private readonly Option<int?> _seed = new("--seed") { Description = "Run one seed and print its trace." };
+    private readonly Option<int> _seed = new("--seed") { Description = "Run one seed and print its trace." };
     private readonly Option<bool> _quiet = new("--quiet") { Description = "With --seed, do not print the trace." };
-    private readonly Option<int?> _seeds =
+    private readonly Option<int> _seeds =
         new("--seeds") { Description = $"Number of consecutive seeds to run. Default: {SeedsDefault}." };
-    private readonly Option<int?> _from =
+    private readonly Option<int> _from =
         new("--from") { Description = "First seed to run. Default: 1, or a random seed with --explore." };
     private readonly Option<bool> _explore =
         new("--explore") { Description = "Let each seed choose its nodes, regions and features." };
     private readonly Option<bool> _failed =
         new("--failed") { Description = "Run the command lines in failed-seeds.txt." };
-    private readonly Option<int?> _jobs =
+    private readonly Option<int> _jobs =
         new("--jobs") { Description = "Number of seeds that run at the same time. Default: one per core." };
-    private readonly Option<int?> _nodes = new("--nodes") { Description = "Number of nodes in a cluster. Default: 3." };
-    private readonly Option<int?> _regions = new("--regions") { Description = "Number of regions. Default: 1." };
-    private readonly Option<int?> _operations = new("--operations")
+    private readonly Option<int> _nodes = new("--nodes") { Description = "Number of nodes in a cluster. Default: 3." };
+    private readonly Option<int> _regions = new("--regions") { Description = "Number of regions. Default: 1." };
+    private readonly Option<int> _operations = new("--operations")
     {
         Description = $"Number of operations per client. Default: {SimulationRun.OperationsDefault}.",
     };
@@ -105,8 +105,8 @@ public sealed class SimulationCommand
         string mutant = parsed.GetValue(_mutant) ?? "";
         Scenario given = new(first)
         {
-            Nodes = parsed.GetValue(_nodes) ?? 3,
-            Regions = parsed.GetValue(_regions) ?? 1,
+            Nodes = Find(parsed, _nodes) ?? 3,
+            Regions = Find(parsed, _regions) ?? 1,
             Features = [.. Feature.All.Where(feature => parsed.GetValue(_features[feature]))],
         };
         IEnumerable<Scenario> scenarios = parsed.GetValue(_failed)
@@ -142,13 +142,16 @@ public sealed class SimulationCommand
         }
     }
 
-    private static int? Number(ParseResult parsed, Option<int?> option, int lowest, int highest)
+    private static int? Number(ParseResult parsed, Option<int> option, int lowest, int highest)
     {
-        int? value = parsed.GetValue(option);
+        int? value = Find(parsed, option);
         return value < lowest || value > highest
             ? throw new FormatException($"{option.Name} must be between {lowest} and {highest}.")
             : value;
     }
+
+    private static int? Find(ParseResult parsed, Option<int> option)
+        => IsGiven(parsed, option) ? parsed.GetValue(option) : null;
 
     private static bool IsGiven(ParseResult parsed, Option option) => parsed.GetResult(option) is { Implicit: false };
 }

@@ -64,6 +64,12 @@ public sealed class SharedCounter(SimulatedWorld world, RowTable table, RunRepor
             return;
         }
 
+        if (answer.Error is { } error)
+        {
+            report.Find(Checker.None, $"counter: an increment was rejected with {error.Type} {error.Message}");
+            return;
+        }
+
         report.AcknowledgedCount++;
         long count = RowTable.RowOf(answer.Attributes)?.Count ?? 0;
         Check(_counts.Add(count), $"two increments answered {count}");
@@ -76,7 +82,11 @@ public sealed class SharedCounter(SimulatedWorld world, RowTable table, RunRepor
         WriteRequest impossible = table.Update(s_key, ++_values);
         impossible.Condition = table.Condition("n < :x", 0);
         WriteResponse? answer = await connection.WriteAsync(impossible);
-        if (answer is not null)
+        if (answer?.Error is { Type: not "ConditionalCheckFailedException" } error)
+        {
+            report.Find(Checker.None, $"counter: a conditional write was rejected with {error.Type} {error.Message}");
+        }
+        else if (answer is not null)
         {
             Check(answer.Error is not null, "an impossible condition held");
             Row? image = RowTable.RowOf(answer.Error?.Item ?? ByteString.Empty);

@@ -87,7 +87,11 @@ public sealed class TableChurn(SimulatedWorld world, Connection connection, RunR
             }
 
             report.AcknowledgedCount++;
-            Check(answer.Error is null, $"a write to a new table was refused: {answer.Error?.Message}");
+            if (answer.Error is not null)
+            {
+                report.Find(Checker.None, $"a write to a new table was rejected: {answer.Error.Message}");
+            }
+
             GetResponse read = await connection.GetAsync(table.Get(key));
             Row? row = RowTable.RowOf(read.Item);
             Check(row?.Value == value, $"read {row} where {value} was written");
