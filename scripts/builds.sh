@@ -117,7 +117,8 @@ build_release() {
   mkdir -p artifacts/{native,release-build}
   touch "$begin"
   content=$(git ls-files -z --cached --others --exclude-standard src proto deploy/{release,npm,python} '*.props' \
-    global.json LICENSE NOTICE | sort -zu | { xargs -0 sha256sum -- 2>/dev/null || true; } | sha256sum)
+    global.json LICENSE NOTICE CHANGELOG.md deploy/Dockerfile .dockerignore | sort -zu |
+    { xargs -0 sha256sum -- 2>/dev/null || true; } | sha256sum)
   if [ ! -f "artifacts/release/$name/SHA256SUMS" ] || [ "artifacts/release/$name/SHA256SUMS" -nt "$record" ] ||
     [ "$(cat "$record")" != "$content" ]; then
     deploy/release/make "$name"

@@ -392,8 +392,11 @@ expect_violation() {
 }
 
 suite_chaos_mutants() {
-  expect_violation '.* acknowledged elements are missing' --without-sync --nemeses power-2,power-all --minutes 1
-  expect_violation '.*: not linearizable' --without-read-barrier --nemeses pause,partition-isolate --minutes 1
+  local status=0
+  expect_violation '.* acknowledged elements are missing' --without-sync --nemeses power-2,power-all --minutes 1 || status=$?
+  expect_violation '.*: not linearizable' --without-read-barrier --nemeses pause,partition-isolate --minutes 1 ||
+    status=$((status == 1 ? 1 : $?))
+  return "$status"
 }
 
 suite_kill_loop() { DYNA_KILL_ROUNDS=${1:-100} cluster_tests -class '*.KillTests'; }

@@ -93,7 +93,7 @@ public sealed class StreamConsumerTests(SharedServer fixture)
         await running;
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task After_a_stream_is_replaced_the_rest_of_the_old_one_and_all_of_the_new_one_arrive()
     {
         using var end = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);

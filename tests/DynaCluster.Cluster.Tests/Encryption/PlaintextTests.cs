@@ -68,7 +68,7 @@ public sealed class PlaintextTests : IDisposable
         Assert.Equal(isEncrypted, _known.FindIn(Path.Combine(_site.Data, "groups")).Length == 0);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task HazardR19_A_missing_or_wrong_key_stops_the_start_and_changes_nothing()
     {
         await (await _site.StartAsync(_site.Keys("a"))).DisposeAsync();

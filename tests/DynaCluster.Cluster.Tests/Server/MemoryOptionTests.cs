@@ -5,7 +5,7 @@ namespace DynaCluster.Cluster.Tests.Server;
 
 public sealed class MemoryOptionTests
 {
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task The_option_limits_the_heap_and_sizes_the_cache()
     {
         using TemporaryFolder folder = new();

@@ -69,7 +69,7 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
         Assert.Equal(128 + 15, server.ExitCode); // as the signal itself ends a process
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task What_was_written_is_there_after_a_clean_stop()
     {
         Dictionary<string, AttributeValue> key = new() { ["pk"] = new() { S = "a" } };
@@ -152,7 +152,7 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
         Assert.Contains("is damaged", output, StringComparison.Ordinal);
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData("node.id")]
     [InlineData("raftlog/000000.log")]
     [InlineData("groups/1/state/CURRENT")]

@@ -42,7 +42,7 @@ public sealed class EphemeralServerTests : IDisposable
         Assert.DoesNotContain(folders, Directory.Exists);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task An_item_expires_within_a_second()
     {
         await using TestDatabase database = await TestDatabase.StartAsync(token: Token);

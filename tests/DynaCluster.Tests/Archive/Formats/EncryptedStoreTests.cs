@@ -15,7 +15,8 @@ public sealed class EncryptedStoreTests : IDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    [Theory]
+    [Theory(Explicit = true)]
+    [Trait("Suite", "properties")]
     [InlineData(0)]
     [InlineData(1)]
     [InlineData(65_536)]

@@ -41,7 +41,8 @@ public sealed class HotKeyTests
                 }
             });
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void The_ten_hottest_keys_of_a_zipf_load_are_found()
     {
         const int keys = 100_000, scale = 200_000;

@@ -11,7 +11,8 @@ public sealed class EvaluatorPropertyTests
 {
     private static readonly ExpressionCompiler s_compiler = new();
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void A_condition_decides_as_its_object_model_does()
         => Run(seed =>
         {
@@ -32,7 +33,8 @@ public sealed class EvaluatorPropertyTests
                 && substitutions.CheckAllUsed() is null;
         });
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void An_update_changes_what_its_object_model_changes()
         => Run(seed =>
         {
@@ -60,7 +62,8 @@ public sealed class EvaluatorPropertyTests
             return expected == (error?.Message ?? Decoded(writer.Written));
         });
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void A_projection_of_whole_attributes_keeps_exactly_them()
         => Run(seed =>
         {

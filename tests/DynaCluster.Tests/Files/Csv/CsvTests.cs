@@ -71,7 +71,8 @@ public sealed class CsvTests : IDisposable
     public void A_number_is_read_only_as_it_is_said(string number, char? mark, string row) => Assert.StartsWith(
         row, _bed.Read($"id;v\n{number};", FileBed.ById with { Decimal = mark, Types = One("id", "N") })[0]);
 
-    [Theory]
+    [Theory(Explicit = true)]
+    [Trait("Suite", "properties")]
     [InlineData(1)]
     [InlineData(300_000)]
     public void Reading_goes_on_behind_the_line_of_a_quote_that_never_ends(int rows)
@@ -82,7 +83,8 @@ public sealed class CsvTests : IDisposable
         Assert.StartsWith($"{rows + 3}: the row has 1 cells, but the header has 2", read[^1]);
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
+    [Trait("Suite", "properties")]
     [InlineData("id\n", "\nb")]
     [InlineData("{'id':'", "'}\n{'id':'b'}")]
     public void HazardR24_A_row_of_half_a_gigabyte_takes_no_more_memory_than_a_row_may(string before, string after)

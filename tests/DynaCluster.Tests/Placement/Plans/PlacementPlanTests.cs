@@ -68,7 +68,8 @@ public sealed class PlacementPlanTests
         Assert.InRange(Loads(Rest(_bed))[4], 2, 3);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Any_history_of_nodes_comes_to_rest_with_every_group_in_as_many_zones_as_it_has_replicas()
         => Gen.Int[0, 5].Array[1, 12].Sample(
             static moves =>
@@ -143,7 +144,8 @@ public sealed class PlacementPlanTests
         Assert.NotNull(_bed.Register(CatalogBed.Node(3, "c")).Error);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Any_history_of_nodes_in_which_groups_settle_late_comes_to_rest()
         => Gen.Int[0, 7].Array[1, 16].Sample(
             static moves =>

@@ -25,7 +25,8 @@ public sealed class HeaderFuzzTests
         Gen.OneOf(s_values), Gen.Select(Gen.OneOf(s_values), Gen.OneOf(s_values), string.Concat),
         Gen.String[Gen.Char[' ', 'ÿ'], 0, 40]);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void No_headers_are_answered_with_a_server_error()
     {
         RouterHost host = new();

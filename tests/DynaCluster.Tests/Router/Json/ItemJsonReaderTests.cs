@@ -186,7 +186,8 @@ public sealed class ItemJsonReaderTests
                 .SequenceEqual(ItemJson.Item(ItemJson.Text(ItemJson.Item(item.Json(shuffled: false))))),
             iter: 3000);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Fuzzed_json_is_refused_or_encoded()
         => FuzzInputs.Run(
             Gen.Select(ItemModel.Items, Gen.Select(Gen.Int[0, 10_000], Gen.Byte).List[0, 4]),

@@ -6,7 +6,8 @@ namespace DynaCluster.Tests.Simulation.Runs;
 
 public sealed class SimulationCommandTests
 {
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void Parallel_seeds_are_printed_in_order_and_equal_their_replays()
     {
         (int exitCode, string output) = Run("--seeds 3 --jobs 3 --nodes 1 --operations 4 --slow-reads");
