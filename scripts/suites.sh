@@ -105,7 +105,7 @@ dyna_program=src/DynaCluster.Cli/bin/Release/net10.0/dyna
 suite_unit() {
   if [ $# -gt 0 ] && [[ $1 != -* ]]; then set -- -explicit on -class "$@"; fi
   run_tests DynaCluster.Tests "$@"
-  [ $# -gt 0 ] || suite_properties
+  [ $# -gt 0 ] || suite_properties "$@"
 }
 
 suite_unit_slow() { run_tests DynaCluster.Tests -explicit only -trait- 'Suite=*' "$@"; }
