@@ -20,7 +20,8 @@ jobs:
       # The archive includes the sources and packages, because a build is current only if they keep their file times.
       - run: >-
           sudo tar --format=posix --zstd -cPf "$RUNNER_TEMP/build.tar.zst" --exclude='release-build/bin'
-          --exclude='release-build/obj' "$GITHUB_WORKSPACE" /root/.nuget/packages
+          --exclude='release-build/obj' "$GITHUB_WORKSPACE"
+          "$(sudo env "PATH=$PATH" dotnet nuget locals global-packages --list | sed -n 's/^global-packages: //p')"
       - uses: actions/upload-artifact@v4
         with:
           name: build
