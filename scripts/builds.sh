@@ -26,6 +26,12 @@ sources() {
     \( -name bin -o -name obj \) -prune -o -type f "${@:2}" -print | sort
 }
 
+# Identifies the content of the files that match these pathspecs and that git does not ignore.
+fingerprint() {
+  git ls-files -z --cached --others --exclude-standard -- "$@" | sort -zu |
+    { xargs -0 sha256sum -- 2>/dev/null || true; } | sha256sum | cut -d ' ' -f 1
+}
+
 # Runs a build command of dotnet, one at a time, because two steps of the CI driver may need the same project.
 # Directory.Build.props explains the variable.
 compile() {
@@ -116,9 +122,8 @@ build_release() {
   build_changed src/DynaCluster.Server src/DynaCluster.Cli # mark_built needs their lists of projects
   mkdir -p artifacts/{native,release-build}
   touch "$begin"
-  content=$(git ls-files -z --cached --others --exclude-standard src proto deploy/{release,npm,python} '*.props' \
-    global.json LICENSE NOTICE CHANGELOG.md deploy/Dockerfile .dockerignore | sort -zu |
-    { xargs -0 sha256sum -- 2>/dev/null || true; } | sha256sum)
+  content=$(fingerprint src proto deploy/{release,npm,python,Dockerfile} '*.props' global.json LICENSE NOTICE \
+    CHANGELOG.md .dockerignore)
   if [ ! -f "artifacts/release/$name/SHA256SUMS" ] || [ "artifacts/release/$name/SHA256SUMS" -nt "$record" ] ||
     [ "$(cat "$record")" != "$content" ]; then
     deploy/release/make "$name"

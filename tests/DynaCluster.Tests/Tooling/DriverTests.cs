@@ -5,9 +5,8 @@ namespace DynaCluster.Tests.Tooling;
 /// <summary>.ci/driver, run with steps that each test defines.</summary>
 public sealed class DriverTests : IDisposable
 {
-    internal static readonly string[] Scripts = [".ci/driver", ".ci/lanes.sh", ".ci/durations.sh", ".ci/summary.sh"];
-
-    private readonly ScratchRepository _repository = new(Scripts);
+    private readonly ScratchRepository _repository =
+        new(".ci/driver", ".ci/lanes.sh", ".ci/durations.sh", ".ci/summary.sh", "scripts/builds.sh");
 
     public void Dispose() => _repository.Dispose();
 
