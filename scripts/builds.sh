@@ -118,6 +118,7 @@ build_native() {
 # Makes the release VERSION-dev.0 unless it is current, and puts its programs in artifacts/native for the tests.
 build_release() {
   local name content record=artifacts/release-build/content begin=artifacts/release-build/begin
+  [ $# -eq 0 ] || { echo "usage: ./dev build release. To choose the version, use ./dev release VERSION." >&2; return 2; }
   name=$(version)-dev.0
   build_changed src/DynaCluster.Server src/DynaCluster.Cli # mark_built needs their lists of projects
   mkdir -p artifacts/{native,release-build}
@@ -129,7 +130,7 @@ build_release() {
     deploy/release/make "$name"
     echo "$content" >"$record"
   fi
-  rm -f artifacts/native/*
+  rm -f artifacts/native/{server,dyna}.sources # a partly extracted program must not count as current
   tar --strip-components=1 -C artifacts/native -xzf "artifacts/release/$name"/dynacluster-*[64].tar.gz
   mark_built src/DynaCluster.Server artifacts/native/server.sources "$begin"
   mark_built src/DynaCluster.Cli artifacts/native/dyna.sources "$begin"

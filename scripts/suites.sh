@@ -298,7 +298,7 @@ suite_packages() {
 
 suite_release() {
   needs npm artifacts/python/bin/pytest
-  build_release
+  ./dev build release
   deploy/release/try "$(version)-dev.0"
   DYNACLUSTER_SERVER=$PWD/artifacts/native/dynacluster suite_conformance
   ./dev dyna --version # the development build must still work after a release
