@@ -39,5 +39,6 @@ print_estimate() {
     [ -n "${recorded[$name]:-}" ] || unknown+=" $name"
   done
   for_each_batch add_batch "${counted[@]}"
-  echo "By .ci/durations, these steps add $(((total + 59) / 60)) minutes to $before.${unknown:+ Not recorded:$unknown}"
+  echo "By .ci/durations, these steps add ${unknown:+at least }$(((total + 59) / 60)) minutes" \
+    "to $before.${unknown:+ Not recorded:$unknown}"
 }

@@ -103,7 +103,9 @@ simulated_tests() {
 dyna_program=src/DynaCluster.Cli/bin/Release/net10.0/dyna
 
 suite_unit() {
-  if [ $# -gt 0 ] && [[ $1 != -* ]]; then set -- -explicit on -class "$@"; fi
+  if [ $# -gt 0 ] && [[ $1 != -* ]]; then set -- -class "$@"; fi
+  # A selection by name includes the slow tests. Otherwise it could succeed without running any test.
+  if [[ " $* " =~ \ -(class|method|namespace)\  && " $* " != *" -explicit "* ]]; then set -- -explicit on "$@"; fi
   run_tests DynaCluster.Tests "$@"
   [ $# -gt 0 ] || suite_properties "$@"
 }

@@ -201,7 +201,8 @@ public sealed class DriverTests : IDisposable
             step ci e 1 true
             """);
         Assert.EndsWith(
-            "70 minutes to the build. Not recorded: e", (await _repository.RunAsync(".ci/driver ci --list")).Output);
+            "at least 70 minutes to the build. Not recorded: e",
+            (await _repository.RunAsync(".ci/driver ci --list")).Output);
         await _repository.RunAsync(".ci/driver ci --record --only a,b,e");
         Assert.Matches(
             @"\na \d\d?\nb 1200\nc 1500\nd 2400\ne \d\d?$", (await _repository.RunAsync("cat .ci/durations")).Output);
