@@ -152,7 +152,7 @@ public sealed class DriverTests : IDisposable
             step ci before 1 'mkfifo artifacts/pipe'
             lane background
             step ci sender 1 'echo hello >artifacts/pipe'
-            step ci broken 1 'sleep 0.5; false'
+            step ci broken 1 'sleep 0.5; false' # outlasts the other lane, so that the last step has to wait
             lane foreground
             step ci receiver 1 'cat artifacts/pipe'
             lane alone
@@ -168,9 +168,9 @@ public sealed class DriverTests : IDisposable
     {
         await DefineAsync("""
             lane background
-            step ci first 1 'echo $$ >artifacts/a; exec sleep 50'
+            step ci first 1 'echo $$ >artifacts/a; exec sleep 50' # runs until it is interrupted
             lane foreground
-            step ci second 1 'echo $$ >artifacts/b; exec sleep 50'
+            step ci second 1 'echo $$ >artifacts/b; exec sleep 50' # runs until it is interrupted
             step ci third 1 true
             """);
         (_, string output) = await _repository.RunAsync("""
@@ -179,10 +179,11 @@ public sealed class DriverTests : IDisposable
             steps=$(timeout 60 cat artifacts/a artifacts/b)
             kill $!; wait $!; echo "exit code $?"
             for step in $steps; do
-              timeout 20 sh -c "while grep -qs . /proc/$step/cmdline; do sleep 0.1; done" || echo still running
+              timeout 20 sh -c "while grep -qs . /proc/$step/cmdline; do sleep 0.1; done" || echo alive # polls
             done
             """);
         Assert.EndsWith("To continue: ./dev ci --resume\nexit code 130", output);
+        Assert.DoesNotContain("passed after", output); // no step ran to its end
         Assert.DoesNotContain("third", output);
     }
 

@@ -21,6 +21,14 @@ public sealed class SimulationCommandTests
     public void Exploring_starts_at_a_new_seed_each_time()
         => Assert.NotEqual(Parse("--explore")[0].Seed, Parse("--explore")[0].Seed);
 
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
+    public void Exploring_prints_its_first_seed_and_the_command_that_repeats_the_run()
+    {
+        const string Arguments = "--explore --from 7 --seeds 1 --operations 4";
+        Assert.StartsWith($"The first seed is 7. To repeat this run: ./dev sim {Arguments}", Run(Arguments).Output);
+    }
+
     [Fact]
     public void An_explored_seed_always_chooses_the_same_valid_options()
         => Assert.All(Parse("--explore --from 1 --seeds 50"), static scenario =>
