@@ -75,7 +75,7 @@ public static class SimulationRun
         Task churning = indexed.ChurnAsync(Connect(), () => isOver);
         Task backingUp = restores?.RunAsync(shared, () => isOver) ?? Task.CompletedTask;
         Leases? leases = cluster.Forms.Expires ? new Leases(cluster, report) : null;
-        LargeTransactions? large = cluster.Forms.HasLargeTransactions ? NewLarge(cluster, Connect(), report) : null;
+        LargeTransactions? large = cluster.Forms.HasLargeTransactions ? new(cluster, Connect(), report) : null;
         KinesisRows? streamed = cluster.Forms.HasKinesis ? new(cluster, Connect(), report) : null;
         await Task.WhenAll(
             [leases?.RunAsync(Connect(), operations) ?? Task.CompletedTask, large?.RunAsync() ?? Task.CompletedTask,
@@ -111,10 +111,6 @@ public static class SimulationRun
         keeper.End();
         await keeping;
     }
-
-    /// <summary>With slow reads, a client that gives up early would never see a large transaction finish.</summary>
-    private static LargeTransactions NewLarge(SimulatedCluster cluster, Connection usual, RunReport report) => new(
-        cluster, cluster.Forms.HasSlowReads ? new(cluster.World, cluster, 0) { Patience = s_catchUp } : usual, report);
 
     /// <summary>Runs readers beside each node.</summary>
     private static Task WatchAsync(
