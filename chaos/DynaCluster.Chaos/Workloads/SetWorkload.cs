@@ -4,18 +4,21 @@ using DynaCluster.Chaos.Clients;
 
 namespace DynaCluster.Chaos.Workloads;
 
-/// <summary>One item for each element, added once; a scan at the end must show every acknowledged one, none twice and
-/// none that was never added. Its one client does not wait for answers, and asks groups and nodes in turn: however many
-/// requests hang, the next shows whether a group takes writes.</summary>
+/// <summary>
+/// Adds each element once, as an item, and then reads it through another node. A scan at the end must show every
+/// acknowledged element, none twice and none that was never added. The one client does not wait for responses, and uses
+/// the groups and nodes in turn. It therefore keeps reaching both an old and a new leader while other clients hang.
+/// </summary>
 internal sealed class SetWorkload(ClientField field) : IWorkload
 {
     private const int Slots = 8;
     private const int ShownMax = 10;
-    private const int OpenMax = 400; // all that hang for their whole patience at two of three nodes
+    private const int OpenMax = 850; // enough for every write and its read to take the whole timeout
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, bool> _elements = []; // true: acknowledged; false: it may be there
     private readonly List<Task> _open = []; // of the one client
+    private readonly List<string> _staleReads = [];
     private int _next;
 
     public string Name => "set";
@@ -58,8 +61,7 @@ internal sealed class SetWorkload(ClientField field) : IWorkload
         }
 
         Answer answer = await field.CallAsync(node, "PutItem", partition,
-            $$$"""{"TableName":"{{{ClientField.SetTable}}}","Item":{"pk":{"S":"{{{partition}}}"},"""
-            + "\"sk\":{\"S\":" + ItemAccess.Quote(element) + "}}}", token);
+            $$"""{"TableName":"{{ClientField.SetTable}}","Item":{{KeyJson(partition, element)}} }""", token);
         lock (_lock)
         {
             if (answer.Fate == Fate.Done)
@@ -71,7 +73,30 @@ internal sealed class SetWorkload(ClientField field) : IWorkload
                 _elements.Remove(element);
             }
         }
+
+        if (answer.Fate == Fate.Done)
+        {
+            int other = (node + 1 + (number / Slots % 2)) % field.NodeCount;
+            await ReadBackAsync(other, partition, element, token);
+        }
     }
+
+    private async Task ReadBackAsync(int node, string partition, string element, CancellationToken token)
+    {
+        Answer answer = await field.CallAsync(node, "GetItem", partition, $$"""
+            {"TableName":"{{ClientField.SetTable}}","ConsistentRead":true,"Key":{{KeyJson(partition, element)}} }
+            """, token);
+        if (answer.Fate == Fate.Done && answer.Member("Item") is null)
+        {
+            lock (_lock)
+            {
+                _staleReads.Add(element);
+            }
+        }
+    }
+
+    private static string KeyJson(string partition, string element)
+        => $$"""{"pk":{"S":"{{partition}}"},"sk":{"S":"{{element}}"} }""";
 
     public async Task<IReadOnlyList<string>> FinishAsync(CancellationToken token)
     {
@@ -96,7 +121,9 @@ internal sealed class SetWorkload(ClientField field) : IWorkload
             start = page.Member("LastEvaluatedKey") is { } last ? $",\"ExclusiveStartKey\":{last.GetRawText()}" : "";
         }
         while (start.Length > 0);
-        return Compare(_elements, found);
+        List<string> wrong = [.. Compare(_elements, found)];
+        Tell(wrong, [.. _staleReads], "strongly consistent reads missed an acknowledged element");
+        return wrong;
     }
 
     /// <param name="known">True: acknowledged.</param>
