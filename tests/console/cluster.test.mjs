@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { HANDS, visit } from './visitor.mjs'
-import { Server, dyna, startLab, until } from './servers.mjs'
+import { Server, dyna, program, startLab, until } from './servers.mjs'
 
 await startLab('--regions', '2', '--port', '15410')
 const nodes = [1, 2, 3].map((node) => new Server(`http://127.0.0.1:${15410 + node}`))
@@ -120,7 +120,7 @@ test('nodes are killed while one looks', async (t) => {
     await user.follow(page)
     assert.match(await user.field('Cluster health').innerText(), /1 of 3 nodes unreachable/)
   }
-  await dyna('lab', 'start', '3', '--region', 'us-east-1')
+  await dyna('lab', 'start', '3', '--region', 'us-east-1', '--server', program)
   await user.sees('All 3 nodes are up')
   await dyna('lab', 'kill', '1', '--region', 'us-east-1')
   await user.sees('127.0.0.1:15411 is not responding')

@@ -9,7 +9,7 @@ import { after } from 'node:test'
 import { promisify } from 'node:util'
 
 const built = (project, name) => resolve(`../../src/DynaCluster.${project}/bin/Release/net10.0/${name}`)
-const program = process.env.DYNACLUSTER_SERVER ?? built('Server', 'dynacluster')
+export const program = process.env.DYNACLUSTER_SERVER ?? built('Server', 'dynacluster')
 
 export const folder = mkdtempSync(`${tmpdir()}/console-`)
 process.on('exit', () => rmSync(folder, { recursive: true }))

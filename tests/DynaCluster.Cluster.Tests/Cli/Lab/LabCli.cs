@@ -30,7 +30,10 @@ internal sealed class LabCli(int shift = 0) : IAsyncDisposable
     }
 
     public Task<(int ExitCode, string Output)> RunAsync(params string[] command)
-        => RunInAsync(_folder.Path, [.. command, "--dir", Folder]);
+    {
+        string[] server = command is ["lab", ..] ? ["--server", ServerBinary.Path] : [];
+        return RunInAsync(_folder.Path, [.. command, .. server, "--dir", Folder]);
+    }
 
     /// <summary>dyna without a lab.</summary>
     public static async Task<(int ExitCode, string Output)> RunInAsync(string folder, params string[] command)
