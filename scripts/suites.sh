@@ -13,6 +13,7 @@ One test project; the arguments are xunit options, such as -class '*.KillTests'
   conformance         Black-box tests through the AWS SDK. DYNACLUSTER_ENDPOINT=URL selects another target.
   conformance-auth    The same with access keys, against one process and against three nodes with TLS.
   conformance-moving  The same against three nodes whose leaders move all the time.
+  conformance-slow    The part of conformance that is too slow for dotnet test: comparisons of random requests.
   cluster             Tests with real processes, also the slow ones, except those of the suites below.
   cluster-fast        The part of cluster that dotnet test runs.
   cluster-slow        The rest of cluster.
@@ -101,6 +102,7 @@ simulated_tests() {
 }
 
 dyna_program=src/DynaCluster.Cli/bin/Release/net10.0/dyna
+server_program=${DYNACLUSTER_SERVER:-$PWD/src/DynaCluster.Server/bin/Release/net10.0/dynacluster}
 
 suite_unit() {
   if [ $# -gt 0 ] && [[ $1 != -* ]]; then set -- -class "$@"; fi
@@ -121,14 +123,16 @@ suite_cluster_fast() { run_tests DynaCluster.Cluster.Tests "$@"; }
 
 suite_cluster_slow() { run_tests DynaCluster.Cluster.Tests -explicit only -trait- 'Suite=*' -maxThreads 1.5x "$@"; }
 
-suite_conformance() { run_tests DynaCluster.Conformance.Tests "$@"; }
+suite_conformance() { run_tests DynaCluster.Conformance.Tests -explicit on "$@"; }
+
+suite_conformance_slow() { run_tests DynaCluster.Conformance.Tests -explicit only -trait- 'Suite=*' "$@"; }
 
 suite_conformance_auth() {
   local folder status=0
   folder=$(mktemp -d)
   build_changed src/DynaCluster.Server src/DynaCluster.Cli
   export DYNACLUSTER_CREDENTIALS=$folder/key
-  "$dyna_program" lab up --auth --dir "$folder/lab" --port 15300 >/dev/null &&
+  "$dyna_program" lab up --server "$server_program" --auth --dir "$folder/lab" --port 15300 >/dev/null &&
     "$dyna_program" keys create --user tests --out "$folder/key" --dir "$folder/lab" &&
     echo '{"Statement": {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam::000000000000:user/tests"},
       "Action": "sts:AssumeRole"}}' |
@@ -146,7 +150,7 @@ suite_conformance_moving() {
   local folder transfers status=0
   folder=$(mktemp -d)
   build_changed src/DynaCluster.Server src/DynaCluster.Cli tests/DynaCluster.Conformance.Tests
-  "$dyna_program" lab up --zones 3 --dir "$folder/lab" --port 15300
+  "$dyna_program" lab up --server "$server_program" --zones 3 --dir "$folder/lab" --port 15300
   for _ in $(seq 10000); do
     "$dyna_program" transfer $((RANDOM % 5)) $((1 + RANDOM % 3)) --dir "$folder/lab" || true
   done >"$folder/moves" 2>&1 &
@@ -243,8 +247,8 @@ suite_samples() {
   local folder server endpoint="" grpc status=0
   build_changed src/DynaCluster.Server samples/PackageIndex samples/Shop
   folder=$(mktemp -d)
-  "${DYNACLUSTER_SERVER:-src/DynaCluster.Server/bin/Release/net10.0/dynacluster}" --data "$folder/data" --port 0 \
-    --grpc-port 0 --node-port 0 --admin-port 0 --groups 2 --disk-reserve 0 >"$folder/log" 2>&1 </dev/null &
+  "$server_program" --data "$folder/data" --port 0 --grpc-port 0 --node-port 0 --admin-port 0 \
+    --groups 2 --disk-reserve 0 >"$folder/log" 2>&1 </dev/null &
   server=$!
   for _ in $(seq 300); do
     endpoint=$(sed -n 's/.*DynamoDB API on \(http:[^,"]*\),.*/\1/p' "$folder/log" | head -n 1)
@@ -396,8 +400,8 @@ expect_violation() {
 suite_chaos_mutants() {
   local status=0
   expect_violation '.* acknowledged elements are missing' --without-sync --nemeses power-2,power-all --minutes 1 || status=$?
-  expect_violation '.*: not linearizable' --without-read-barrier --nemeses pause,partition-isolate --minutes 1 ||
-    status=$((status == 1 ? 1 : $?))
+  expect_violation 'set: .* strongly consistent reads missed' --without-read-barrier --nemeses pause,partition-isolate \
+    --minutes 1 || status=$((status == 1 ? 1 : $?))
   return "$status"
 }
 

@@ -12,7 +12,7 @@ public sealed class DifferentialTests(Target target) : ConformanceTest(target)
 {
     private const int Tables = 8; // at once, each with requests one after another
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Answers_are_those_of_the_plain_model()
     {
         int requests = Setting("DYNA_DIFFERENTIAL", 16_000);

@@ -8,7 +8,7 @@ public sealed class RandomStatementTests(Target target) : ConformanceTest(target
 {
     private const int Conditions = 1500;
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_statement_finds_what_an_expression_finds()
     {
         string table = await CreateTableAsync(sortType: "N");
