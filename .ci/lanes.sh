@@ -61,7 +61,7 @@ kill_step() {
 ci_seconds_max=$((80 * 60)) # a build machine needs the summary before its own time limit
 run_step() {
   local folder=$results/$1 limit=$((${minutes[$1]} * 60)) begin=$SECONDS status=0 outcome=passed empty_reports
-  local process niceness=0
+  local process niceness=0 tested=$sources
   if [ "${lanes[$1]}" = background ]; then niceness=10; fi
   if [ "$tier" = ci ] && [ $((SECONDS + limit)) -gt "$ci_seconds_max" ]; then
     limit=$((ci_seconds_max > SECONDS ? ci_seconds_max - SECONDS : 1))
@@ -92,6 +92,7 @@ run_step() {
   if [ "$outcome" = FAILED ] && [ $((SECONDS - begin)) -ge "$limit" ]; then
     echo "The step was stopped after its time limit of $limit s." | tee -a "$folder/output"
   fi
-  echo "$outcome $((SECONDS - begin)) $sources" >"$folder/result"
+  [ "$(current_sources)" = "$sources" ] || tested=changed # --resume must not trust this result
+  echo "$outcome $((SECONDS - begin)) $tested" >"$folder/result"
   echo "$1: $outcome after $((SECONDS - begin)) s"
 }

@@ -12,7 +12,8 @@ public sealed class SimulationCommand
     private const int SeedsMax = 1_000_000;
     private const int UsageError = 2;
 
-    private readonly Option<int> _seed = new("--seed") { Description = "Run one seed and print its trace." };
+    private readonly Option<int> _seed =
+        new("--seed") { Description = "Run this seed and print its trace. With --seeds, the first seed." };
     private readonly Option<bool> _quiet = new("--quiet") { Description = "With --seed, do not print the trace." };
     private readonly Option<int> _seeds =
         new("--seeds") { Description = $"Number of consecutive seeds to run. Default: {SeedsDefault}." };

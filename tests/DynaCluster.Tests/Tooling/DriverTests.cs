@@ -116,6 +116,8 @@ public sealed class DriverTests : IDisposable
     [InlineData("check no-such-commit")]
     [InlineData("nightly --from no-such-step")]
     [InlineData("nightly --only")]
+    [InlineData("nightly --only ,")]
+    [InlineData("nightly --only fast --only fast")]
     [InlineData("ci HEAD")]
     [InlineData("ci --part 1")]
     [InlineData("nightly --part 4")]
@@ -207,6 +209,16 @@ public sealed class DriverTests : IDisposable
         await _repository.RunAsync(".ci/driver ci --record --only a,b,e");
         Assert.Matches(
             @"\na \d\d?\nb 1200\nc 1500\nd 2400\ne \d\d?$", (await _repository.RunAsync("cat .ci/durations")).Output);
+    }
+
+    [Fact]
+    public async Task Resume_repeats_a_step_during_which_the_sources_changed()
+    {
+        await DefineAsync("step ci first 1 'rm -f edit'");
+        _repository.Write("edit", "");
+        await StartedAsync("ci");
+        _repository.Write("edit", "");
+        Assert.Equal(["first"], await StartedAsync("ci --resume"));
     }
 
     private Task DefineAsync(string steps)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Runs;
 using Xunit;
@@ -7,8 +8,11 @@ namespace DynaCluster.Tests.Simulation.Runs;
 public sealed class FailedSeedTests
 {
     [Fact(Explicit = true)]
+    [Trait("Suite", "failed-seeds")]
     public void Seeds_that_failed_once_find_nothing_any_more()
-        => Assert.All(FailedSeed.ReadAll(), static failed => Assert.Empty(failed.Scenario.Run().Findings));
+        => Assert.Empty(Partitioner.Create(FailedSeed.ReadAll(), EnumerablePartitionerOptions.NoBuffering).AsParallel()
+            .Select(static failed => failed.Scenario.Run()).Where(static report => report.Findings.Count > 0)
+            .Select(static report => report.ToString()).ToArray());
 
     [Fact]
     public void A_line_names_the_seed_the_options_the_commit_and_what_was_found()
