@@ -188,7 +188,9 @@ Option<double> restoredSize = new("--gigabytes")
     DefaultValueFactory = _ => 10,
 };
 Option<string[]> backupParts = Several(
-    "--parts", "Parts to run: latency (writes during a backup), recording (the cost of PITR), restore.",
+    "--parts",
+    "Parts to run: latency (writes during a backup), recording (the cost of PITR), restore, journal (a restore from a "
+    + "slow S3 store, with 1,000 journal files for each of --gigabytes).",
     BackupComparison.Parts);
 Command backups = new("backups", "Measure the cost of backups and point-in-time recovery, and the speed of a restore.")
 {

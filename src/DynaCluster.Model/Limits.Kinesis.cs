@@ -9,8 +9,9 @@ public static partial class Limits
     /// <summary>The default limit of the undelivered changes of one table in one group.</summary>
     public const long KinesisBacklogBytesMax = 1024L * 1024 * 1024;
 
-    /// <summary>Kinesis's limit for the data and the partition key of one record.</summary>
-    public const int KinesisRecordBytesMax = 1024 * 1024;
+    /// <summary>Every stream accepts a record whose data and partition key have this size. A stream can be configured
+    /// for larger ones.</summary>
+    public const int KinesisRecordBytesDefault = 1024 * 1024;
 
     /// <summary>Kinesis's limit for the records of one PutRecords request.</summary>
     public const int KinesisBatchRecordsMax = 500;

@@ -5,7 +5,7 @@ internal sealed class BackupComparison(int pairs, int seconds, double gigabytes)
 {
     private const int LatencyItemsMax = 1_000_000;
 
-    public static string[] Parts => ["latency", "recording", "restore"];
+    public static string[] Parts => ["latency", "recording", "restore", "journal"];
 
     public async Task<bool> RunAsync(string[] parts)
     {
@@ -27,6 +27,7 @@ internal sealed class BackupComparison(int pairs, int seconds, double gigabytes)
             {
                 "latency" => new BackupLatency(pairs, seconds, Math.Min(items / 2, LatencyItemsMax)).RunAsync(),
                 "recording" => new RecordingCost(pairs, seconds).RunAsync(),
+                "journal" => JournalRestore.RunAsync(Math.Max(100, (int)(gigabytes * 1000))),
                 _ => RestoreSpeed.RunAsync(items),
             });
         }

@@ -64,6 +64,11 @@ internal sealed class BackupRequests(HttpClient http, Target target)
     public async Task RestoreAsync(string arn)
     {
         await SendAsync("RestoreTableFromBackup", $$"""{"TargetTableName":"{{Table}}","BackupArn":"{{arn}}"}""");
+        await WaitForRestoreAsync();
+    }
+
+    public async Task WaitForRestoreAsync()
+    {
         await WaitUntilAsync("the restored table is active", async () =>
         {
             JsonElement response = await SendAsync("DescribeTable", $$"""{"TableName":"{{Table}}"}""");

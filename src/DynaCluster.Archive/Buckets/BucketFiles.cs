@@ -1,3 +1,5 @@
+using System.IO.Hashing;
+using System.Text;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Files;
 using DynaCluster.Files.Sources;
@@ -13,9 +15,13 @@ internal sealed class BucketFiles(
     /// <summary>A listing also contains empty objects, which do not count as files.</summary>
     private const int ListedMax = 2 * Limits.ImportFilesMax;
 
-    private readonly IObjectStore _store = buckets.Open(bucket);
-    private readonly Dictionary<string, long> _lengths = [];
+    private const int PreviewRangeBytes = 256 * 1024;
+    private const int PreviewReadsMax = 8;
+
+    private readonly IBucketReader _reader = buckets.OpenReader(bucket);
+    private readonly Dictionary<string, BucketObject> _objects = [];
     private readonly HashSet<string> _listedDirectories = [];
+    private int? _previewReadsLeft;
 
     /// <summary>Called with the key of each file before it is looked up or read. It may throw.</summary>
     public Action<string>? Check { get; init; }
@@ -24,7 +30,7 @@ internal sealed class BucketFiles(
     /// selects the data files that the manifests list instead.</summary>
     public IReadOnlyList<InputFile> Below(string prefix)
     {
-        IReadOnlyList<(string Key, long Length)> listed = List(prefix, ListedMax);
+        IReadOnlyList<BucketObject> listed = List(prefix, ListedMax);
         string[] keys = [.. listed.Where(static one => one.Length > 0).Select(static one => one.Key)];
         string[] exports = [.. keys
             .Where(static key => key[DirectoryOf(key).Length..]
@@ -36,6 +42,21 @@ internal sealed class BucketFiles(
             : keys.Length == 0 ? throw new InputException($"There are no files at {place}.")
             : exports.Length > 0 ? ExportFiles.Of(exports.Select(LocationOf))
             : [.. keys.Select(Find)];
+    }
+
+    /// <summary>A digest of the files' versions. It is empty for a directory, whose times differ between nodes.
+    /// </summary>
+    public string VersionsOf(IEnumerable<InputFile> files) => buckets.IsLocal ? "" : Convert.ToHexStringLower(
+        XxHash128.Hash(Encoding.UTF8.GetBytes(string.Join('\n', files.Select(file => _objects[file.Name].Version)))));
+
+    /// <summary>From now on, only a few small ranges are downloaded, and then reads throw
+    /// <see cref="PreviewEndedException"/>.</summary>
+    /// <returns>The files, without the checksums that would take more than that to verify.</returns>
+    public InputFile[] LimitToPreview(IEnumerable<InputFile> files)
+    {
+        _previewReadsLeft = buckets.IsLocal ? null : PreviewReadsMax;
+        int bytesMax = buckets.IsLocal ? ObjectDownload.RangeBytes : PreviewRangeBytes;
+        return [.. files.Select(file => file.Length > bytesMax ? file with { Md5 = null } : file)];
     }
 
     /// <returns>The start of the key up to and including its last slash.</returns>
@@ -53,42 +74,46 @@ internal sealed class BucketFiles(
     private InputFile Find(string key)
     {
         Check?.Invoke(key);
-        if (!_lengths.ContainsKey(key) && DirectoryOf(key).EndsWith("data/", StringComparison.Ordinal)
+        if (!_objects.ContainsKey(key) && DirectoryOf(key).EndsWith("data/", StringComparison.Ordinal)
             && _listedDirectories.Add(DirectoryOf(key)))
         {
             List(DirectoryOf(key), ListedMax);
         }
 
-        if (!_lengths.ContainsKey(key))
+        if (!_objects.ContainsKey(key))
         {
             List(key, 1);
         }
 
-        return _lengths.TryGetValue(key, out long length)
-            ? new InputFile(key, null)
-            {
-                Stored = new StoredObject(length, () => new RangeStream(length, (at, count) => Read(key, at, count))),
-            }
+        return _objects.TryGetValue(key, out BucketObject? found)
+            ? new InputFile(key, null) { Stored = new StoredObject(found.Length, () => Open(found)) }
             : throw ExportFiles.Missing(key);
     }
 
-    private IReadOnlyList<(string Key, long Length)> List(string prefix, int countMax)
+    private IReadOnlyList<BucketObject> List(string prefix, int countMax)
     {
-        IReadOnlyList<(string Key, long Length)> listed
-            = Call(() => buckets.ListAsync(bucket, prefix, countMax, token));
-        foreach ((string key, long length) in listed)
+        IReadOnlyList<BucketObject> listed = Call(() => _reader.ListAsync(prefix, countMax, token));
+        foreach (BucketObject found in listed)
         {
-            _lengths[key] = length;
+            _objects.TryAdd(found.Key, found);
         }
 
         return listed;
     }
 
-    private byte[] Read(string key, long offset, int count)
-        => Call(() => _store.GetAsync(key, offset, count, token)) is { } bytes && bytes.Length == count
-            ? bytes
-            : throw new BucketException(
-                "S3InternalError", $"{key} was deleted or changed during the import. Start the import again");
+    private RangeStream Open(BucketObject listed)
+    {
+        ObjectDownload download = new(_reader, listed);
+        return new RangeStream(listed.Length, Read, download);
+
+        byte[] Read(long offset)
+        {
+            int bytes = _previewReadsLeft is null ? ObjectDownload.RangeBytes
+                : _previewReadsLeft-- > 0 ? PreviewRangeBytes
+                : throw new PreviewEndedException();
+            return Call(() => download.ReadAsync(offset, (int)Math.Min(bytes, listed.Length - offset), token));
+        }
+    }
 
     private T Call<T>(Func<Task<T>> call)
     {
@@ -106,3 +131,6 @@ internal sealed class BucketFiles(
         }
     }
 }
+
+/// <summary>Leaves the parser when a preview has downloaded as much as it may.</summary>
+public sealed class PreviewEndedException : Exception;

@@ -21,23 +21,46 @@ public static class BucketImports
         TableDefinition table,
         Action<Exception>? beforeRetry = null,
         CancellationToken token = default)
-        => Open(new BucketFiles(buckets, BucketOf(import), beforeRetry, token), import, table, token);
+    {
+        BucketFiles bucket = new(buckets, BucketOf(import), beforeRetry, token);
+        IReadOnlyList<InputFile> files = bucket.Below(import.Prefix);
+        return import.Versions.Length == 0 || import.Versions == bucket.VersionsOf(files)
+            ? Open(files, import, table, token)
+            : throw ObjectDownload.Modified("An object");
+    }
 
+    /// <summary>Reads the first rows, to find a wrong format before the table is created. The time that this takes
+    /// does not depend on the size of the files.</summary>
     /// <param name="check">Called with the key of each file before it is read, including manifests. It may throw.
     /// </param>
-    public static RowSource OpenChecked(
+    /// <returns>What identifies the files, and their versions.</returns>
+    public static (string Source, string Versions) Preview(
         IBuckets buckets, BucketImport import, TableDefinition table, Action<string> check, CancellationToken token)
-        => Open(new BucketFiles(buckets, BucketOf(import), null, token) { Check = check }, import, table, token);
+    {
+        BucketFiles bucket = new(buckets, BucketOf(import), null, token) { Check = check };
+        InputFile[] files = bucket.LimitToPreview(bucket.Below(import.Prefix));
+        using RowSource rows = Open(files, import, table, token);
+        try
+        {
+            rows.Preview();
+        }
+        catch (PreviewEndedException)
+        {
+            // The job finds any later error.
+        }
+
+        return (rows.Identity, bucket.VersionsOf(files));
+    }
 
     private static BucketAccess BucketOf(BucketImport import)
         => new(import.Bucket) { Owner = import.HasOwner ? import.Owner : null };
 
     private static RowSource Open(
-        BucketFiles files, BucketImport import, TableDefinition table, CancellationToken token)
+        IReadOnlyList<InputFile> files, BucketImport import, TableDefinition table, CancellationToken token)
     {
         KeyAttribute[] keys = table.SortKey is null ? [table.PartitionKey] : [table.PartitionKey, table.SortKey];
         return new RowSource(
-            files.Below(import.Prefix),
+            files,
             new ReadOptions
             {
                 IsOfService = true,

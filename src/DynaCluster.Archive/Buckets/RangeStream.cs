@@ -2,11 +2,10 @@ namespace DynaCluster.Archive.Buckets;
 
 /// <summary>Reads an object in ranges. It keeps the last range, so a small object is fetched only once although it is
 /// read twice, for its checksum and for its rows.</summary>
-/// <param name="fetch">Returns exactly the given number of bytes from an offset.</param>
-internal sealed class RangeStream(long length, Func<long, int, byte[]> fetch) : Stream
+/// <param name="fetch">Returns at least one byte from an offset.</param>
+/// <param name="source">Is disposed of with the stream.</param>
+internal sealed class RangeStream(long length, Func<long, byte[]> fetch, IDisposable source) : Stream
 {
-    internal const int RangeBytes = 8 * 1024 * 1024;
-
     private byte[] _range = [];
     private long _rangeStart;
 
@@ -29,7 +28,7 @@ internal sealed class RangeStream(long length, Func<long, int, byte[]> fetch) : 
 
         if (Position < _rangeStart || Position >= _rangeStart + _range.Length)
         {
-            (_range, _rangeStart) = (fetch(Position, (int)Math.Min(RangeBytes, length - Position)), Position);
+            (_range, _rangeStart) = (fetch(Position), Position);
         }
 
         ReadOnlySpan<byte> rest = _range.AsSpan((int)(Position - _rangeStart));
@@ -51,4 +50,10 @@ internal sealed class RangeStream(long length, Func<long, int, byte[]> fetch) : 
     public override void SetLength(long value) => throw new NotSupportedException();
 
     public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+
+    protected override void Dispose(bool disposing)
+    {
+        source.Dispose();
+        base.Dispose(disposing);
+    }
 }

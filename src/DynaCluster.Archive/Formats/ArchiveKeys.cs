@@ -8,29 +8,30 @@ namespace DynaCluster.Archive.Formats;
 /// <summary>
 /// The data keys of an archive. Each is stored as <c>CLUSTER/keys/GENERATION-KEYID-MASTERKEYID</c>, once for each
 /// master key that has wrapped it. Nodes that create a key at the same time create several, which does no harm.
-/// Thread-safe.
+/// Generation 0 marks a key that was taken from the header of a copied file. Thread-safe.
 /// </summary>
 public sealed class ArchiveKeys(IObjectStore store, MasterKeys master)
 {
-    private const string DirectoryName = "keys";
+    internal const string DirectoryName = "keys";
 
     private readonly ConcurrentDictionary<ulong, byte[]> _unwrapped = [];
+    private readonly CopiedFiles _copied = new(store);
     private volatile Writing? _writing;
 
     /// <summary>Whether a path is that of a wrapped key, which is no encrypted file and no plain one.</summary>
     public static bool IsKeyFile(string path) => path.Split('/') is [_, DirectoryName, _];
 
-    /// <summary>Stores a copy of each key of a cluster under the first master key.</summary>
+    /// <summary>Stores a copy of each key of a cluster under the first master key, which from then on decrypts that
+    /// cluster's files.</summary>
     /// <returns>The master keys that some of those keys need, and this process lacks.</returns>
     public async Task<ulong[]> RewrapAsync(string cluster, CancellationToken token)
     {
         List<ulong> missing = [];
-        foreach (IGrouping<ulong, KeyName> copies in (await ListAsync(cluster, token)).GroupBy(static name => name.Key)
-            .Where(copies => copies.All(name => name.Master != master.Primary)))
+        foreach ((KeyName[] copies, byte[]? key) in await FindDependentAsync(cluster, token))
         {
-            if (await ReadAnyAsync(cluster, copies, token) is { } key)
+            if (key is not null)
             {
-                KeyName name = copies.First() with { Master = master.Primary };
+                KeyName name = copies[0] with { Master = master.Primary };
                 await store.PutAsync(name.PathIn(cluster), master.Wrap(key), token);
             }
             else
@@ -39,8 +40,16 @@ public sealed class ArchiveKeys(IObjectStore store, MasterKeys master)
             }
         }
 
-        return [.. missing.Distinct()];
+        return [.. missing.Except([master.Primary])];
     }
+
+    /// <summary>The master keys other than the first one without which some files of a cluster are unreadable. This
+    /// changes nothing.</summary>
+    public async Task<ulong[]> FindNeededAsync(string cluster, CancellationToken token) =>
+    [
+        .. (await FindDependentAsync(cluster, token)).SelectMany(static one => one.Copies)
+            .Select(static name => name.Master).Except([master.Primary]),
+    ];
 
     /// <summary>The key for a new file. It is in the archive before any file that uses it.</summary>
     internal async Task<ArchiveKey> ForWritingAsync(string path, uint generation, CancellationToken token)
@@ -77,6 +86,34 @@ public sealed class ArchiveKeys(IObjectStore store, MasterKeys master)
             ?? throw (wrapper == 0 || master.Ids.Contains(wrapper)
                 ? ArchiveDamagedException.Damaged(path)
                 : new ArchiveDamagedException(master.Missing(wrapper, $"The archive file {path}")));
+    }
+
+    /// <summary>The data keys that the first master key does not unwrap, each with its value if another one does.
+    /// </summary>
+    private async Task<List<(KeyName[] Copies, byte[]? Key)>> FindDependentAsync(
+        string cluster, CancellationToken token)
+    {
+        KeyName[] stored = await ListAsync(cluster, token);
+        List<(KeyName[], byte[]?)> dependent = [];
+        foreach (IGrouping<ulong, KeyName> copies in stored.GroupBy(static name => name.Key))
+        {
+            if (await ReadAnyAsync(cluster, copies.Where(name => name.Master == master.Primary), token) is null)
+            {
+                dependent.Add(([.. copies], await ReadAnyAsync(cluster, copies, token)));
+            }
+        }
+
+        HashSet<ulong> original = [.. stored.Where(static one => one.Generation > 0).Select(static one => one.Key)];
+        foreach (EncryptedFile file in await _copied.FindAsync(cluster, original, token))
+        {
+            KeyName name = new(Generation: 0, file.KeyId, MasterKeys.WrapperOf(file.WrappedKey.Span));
+            if (name.Master != 0 && name.Master != master.Primary && stored.All(one => one.Key != file.KeyId))
+            {
+                dependent.Add(([name], Unwrap(file.WrappedKey.Span, file.KeyId)));
+            }
+        }
+
+        return dependent;
     }
 
     private async Task<KeyName[]> ListAsync(string cluster, CancellationToken token) =>

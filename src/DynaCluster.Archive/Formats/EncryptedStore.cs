@@ -84,5 +84,8 @@ public sealed class EncryptedStore(IObjectStore inner, NodeKeys node) : IObjectS
     public Task<IReadOnlyList<string>> ListAsync(string directory, CancellationToken token)
         => inner.ListAsync(directory, token);
 
+    public Task<IReadOnlyList<string>> ListAfterAsync(string directory, string after, CancellationToken token)
+        => inner.ListAfterAsync(directory, after, token);
+
     public Task DeleteAsync(string key, CancellationToken token) => inner.DeleteAsync(key, token);
 }

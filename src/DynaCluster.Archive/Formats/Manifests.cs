@@ -13,6 +13,9 @@ public static class Manifests
     public const string Backup = "backup.json";
     public const string Copy = "copy.json";
 
+    /// <summary>The file that marks its directory as deleted, in a store that rejects deletes.</summary>
+    public const string Deleted = "deleted";
+
     private static readonly JsonParser s_parser = new(JsonParser.Settings.Default.WithIgnoreUnknownFields(true));
 
     private static ReadOnlySpan<byte> Suffix => "}\n"u8;
@@ -24,11 +27,12 @@ public static class Manifests
         return store.PutAsync(file, (byte[])[.. PrefixOf(json), .. json, .. Suffix], token);
     }
 
-    /// <returns>Null if the file does not exist.</returns>
+    /// <returns>Null if the file does not exist, or is marked as deleted.</returns>
     /// <exception cref="ArchiveDamagedException">The file cannot be understood.</exception>
     public static async Task<ArchiveManifest?> FindAsync(IObjectStore store, string file, CancellationToken token)
     {
-        if (await store.GetAsync(file, token) is not { } bytes)
+        if (await store.GetAsync(file, token) is not { } bytes
+            || await store.GetAsync(file[..(file.LastIndexOf('/') + 1)] + Deleted, token) is not null)
         {
             return null;
         }

@@ -27,32 +27,27 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
         JournalName[] all = await JournalName.ListAsync(store, directory, token);
         long end = long.MaxValue;
         IEnumerable<JournalSplit> splits = [];
-        foreach (JournalName name in JournalChain.Find(all, directory, range, time)
-            .Where(name => name.To.Time >= skipsBefore))
+        async IAsyncEnumerable<Section> FindSectionsAsync()
         {
-            byte[] start = await LoadStartAsync(store, name, token);
-            int headerBytes = Blocks.LengthOf(start, name.Key);
-            JournalHeader header = JournalHeader.Parser.ParseFrom(Blocks.Decode(start, name.Key));
-            end = Math.Min(end, Check(header, name, time));
-            splits = header.Splits;
-            foreach (JournalSection section in header.Sections.Where(section => section.Table == table.Id))
+            await foreach ((JournalName name, byte[] start) in JournalChain.Find(all, directory, range, time)
+                .Where(name => name.To.Time >= skipsBefore).ToAsyncEnumerable()
+                .LoadAheadAsync(async name => (name, await LoadStartAsync(store, name, token))))
             {
-                string key = name.KeyOf(section.Part);
-                int offset = section.Offset + (section.Part == 0 ? headerBytes : 0);
-                ReadOnlyMemory<byte> blocks = section.Part == 0 && offset + section.Length <= start.Length
-                    ? start.AsMemory(offset, section.Length)
-                    : await store.GetAsync(key, offset, section.Length, token)
-                        ?? throw ArchiveDamagedException.Missing(key);
-                foreach (ArchiveRecord change in blocks.Length == section.Length
-                    ? Blocks.Records(blocks, key)
-                    : throw ArchiveDamagedException.Damaged(key))
+                JournalHeader header = JournalHeader.Parser.ParseFrom(Blocks.Decode(start, name.Key));
+                (end, splits) = (Math.Min(end, Check(header, name, time)), header.Splits);
+                foreach (JournalSection place in header.Sections.Where(section => section.Table == table.Id))
                 {
-                    // Changes outside these bounds may belong to another generation, with a gap in between.
-                    if (change.Index >= range.StartIndex && change.Index < end)
-                    {
-                        yield return change;
-                    }
+                    yield return new Section(name.KeyOf(place.Part), place, start, end);
                 }
+            }
+        }
+
+        await foreach (IEnumerable<ArchiveRecord> changes in FindSectionsAsync()
+            .LoadAheadAsync(section => LoadAsync(section, token), static section => section.Place.Length))
+        {
+            foreach (ArchiveRecord change in changes)
+            {
+                yield return change;
             }
         }
 
@@ -108,4 +103,22 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
                 + $"{ApiErrors.TimeText(HybridTime.Milliseconds(ended.EndTime))}. Choose an earlier time.")
             : ended?.EndIndex ?? long.MaxValue;
     }
+
+    private async Task<IEnumerable<ArchiveRecord>> LoadAsync(Section section, CancellationToken token)
+    {
+        (string key, JournalSection place, byte[] start, long end) = section;
+        int offset = place.Offset + (place.Part == 0 ? Blocks.LengthOf(start, key) : 0);
+        ReadOnlyMemory<byte> blocks = place.Part == 0 && offset + place.Length <= start.Length
+            ? start.AsMemory(offset, place.Length)
+            : await store.GetAsync(key, offset, place.Length, token) ?? throw ArchiveDamagedException.Missing(key);
+
+        // Changes outside these bounds may belong to another generation, with a gap in between.
+        return blocks.Length == place.Length
+            ? Blocks.Records(blocks, key).Where(change => change.Index >= range.StartIndex && change.Index < end)
+            : throw ArchiveDamagedException.Damaged(key);
+    }
+
+    /// <param name="Start">The first bytes of the file that has the header.</param>
+    /// <param name="End">The log index at which the table's recording ends.</param>
+    private sealed record Section(string Key, JournalSection Place, byte[] Start, long End);
 }

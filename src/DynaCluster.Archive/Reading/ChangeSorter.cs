@@ -14,6 +14,8 @@ internal sealed class ChangeSorter(SortSpace space, Func<ArchiveRecord, ArchiveR
     /// <summary>What a record takes in memory in addition to its bytes.</summary>
     private const int RecordOverheadBytes = 160;
 
+    private const int ParkedBytesMax = 32 * 1024;
+
     private const string ScratchName = "(temporary sort file)";
 
     private static readonly Comparer<ReadOnlyMemory<byte>> s_keys
@@ -38,6 +40,17 @@ internal sealed class ChangeSorter(SortSpace space, Func<ArchiveRecord, ArchiveR
         {
             Spill();
         }
+    }
+
+    /// <summary>Frees the memory of a sorter that is read much later.</summary>
+    public void Park()
+    {
+        if (_bytes > ParkedBytesMax)
+        {
+            Spill();
+        }
+
+        _run.TrimExcess();
     }
 
     /// <summary>Returns one record for each key, in key order.</summary>

@@ -23,6 +23,23 @@ public sealed class HashRangeAsOf(IReadOnlyList<TableAsOf> parts, ulong low, ulo
         }
     }
 
+    /// <inheritdoc cref="TableAsOf.KeepJournalAsync"/>
+    public async Task KeepJournalAsync(CancellationToken token)
+    {
+        foreach (TableAsOf part in parts)
+        {
+            await part.KeepJournalAsync(token);
+        }
+    }
+
+    public void Release()
+    {
+        foreach (TableAsOf part in parts)
+        {
+            part.Release();
+        }
+    }
+
     /// <inheritdoc cref="TableAsOf.ReadAsync"/>
     public IAsyncEnumerable<ArchiveRecord> ReadAsync(ReadOnlyMemory<byte> afterKey, CancellationToken token)
         => ReadAsync(afterKey, (part, after) => part.ReadAsync(after, token));

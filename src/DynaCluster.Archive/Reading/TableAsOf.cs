@@ -17,6 +17,8 @@ namespace DynaCluster.Archive.Reading;
 /// <param name="directory">The backup or base copy that has the range's files.</param>
 public sealed class TableAsOf(IObjectStore store, SortSpace space, string directory, ArchiveRange range)
 {
+    private ChangeSorter? _sorted;
+
     /// <summary>Null for a backup, whose corrections were computed when it was made.</summary>
     public PointInTime? Point { get; init; }
 
@@ -27,7 +29,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
     /// <exception cref="ArchiveDamagedException">A file is missing or damaged.</exception>
     public async Task CheckAsync(CancellationToken token)
     {
-        if (Point is not null)
+        if (Point is not null && _sorted is null)
         {
             await Journal(Point).ReadAsync(Point.Time, 0, token).LongCountAsync(token);
         }
@@ -36,6 +38,21 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
         {
             await DataFiles.LoadAsync(store, directory, file, token);
         }
+    }
+
+    /// <summary>Reads and sorts the journal, and keeps the result for later calls until <see cref="Release"/>.
+    /// </summary>
+    /// <inheritdoc cref="CheckAsync" path="/exception"/>
+    public async Task KeepJournalAsync(CancellationToken token)
+    {
+        _sorted ??= Point is null ? null : await SortAsync(default, token);
+        _sorted?.Park();
+    }
+
+    public void Release()
+    {
+        _sorted?.Dispose();
+        _sorted = null;
     }
 
     /// <summary>Reads the items whose keys are above a key, in key order.</summary>
@@ -71,15 +88,9 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
     public async IAsyncEnumerable<ArchiveRecord> ReadCorrectionsAsync(
         ReadOnlyMemory<byte> afterKey, [EnumeratorCancellation] CancellationToken token)
     {
-        PointInTime point = Point ?? throw new InvalidOperationException("A backup has no journal.");
-        using ChangeSorter sorter = new(space, (earlier, later) => later.Time < point.Time ? later : earlier);
-        await foreach (ArchiveRecord change in ReadKeyedAsync(point, 0, afterKey, token))
-        {
-            ReadOnlyMemory<byte> image = change.Time < point.Time ? change.New : change.Old;
-            sorter.Add(new ArchiveRecord(change.Key, image.ToArray()) { Time = change.Time });
-        }
-
-        foreach (ArchiveRecord correction in sorter.Read())
+        using ChangeSorter? own = _sorted is null ? await SortAsync(afterKey, token) : null;
+        foreach (ArchiveRecord correction in (own ?? _sorted!).Read() // one of them is set
+            .SkipWhile(record => record.Key.Span.SequenceCompareTo(afterKey.Span) <= 0))
         {
             yield return correction;
         }
@@ -114,6 +125,27 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
         item.TryGet(partitionName, out AttributeView partition);
         _ = sortName is not null && item.TryGet(sortName, out sort);
         return KeyCodec.BaseKey(0, partition, sort).AsMemory(sizeof(uint));
+    }
+
+    private async Task<ChangeSorter> SortAsync(ReadOnlyMemory<byte> afterKey, CancellationToken token)
+    {
+        PointInTime point = Point ?? throw new InvalidOperationException("A backup has no journal.");
+        ChangeSorter sorter = new(space, (earlier, later) => later.Time < point.Time ? later : earlier);
+        try
+        {
+            await foreach (ArchiveRecord change in ReadKeyedAsync(point, 0, afterKey, token))
+            {
+                ReadOnlyMemory<byte> image = change.Time < point.Time ? change.New : change.Old;
+                sorter.Add(new ArchiveRecord(change.Key, image.ToArray()) { Time = change.Time });
+            }
+
+            return sorter;
+        }
+        catch
+        {
+            sorter.Dispose();
+            throw;
+        }
     }
 
     private async IAsyncEnumerable<ArchiveRecord> ReadKeyedAsync(

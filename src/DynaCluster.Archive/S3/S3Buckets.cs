@@ -13,19 +13,10 @@ internal sealed class S3Buckets(S3Connection connection, S3Location? archive) : 
 
     public IObjectStore Open(BucketAccess bucket) => new GuardedStore(connection, bucket, archive);
 
-    public async Task<IReadOnlyList<(string Key, long Length)>> ListAsync(
-        BucketAccess bucket, string prefix, int countMax, CancellationToken token)
-    {
-        // The last part of the prefix may be the start of any name.
-        S3Store store = await new GuardedStore(connection, bucket, archive)
-            .CheckAsync(prefix[..(prefix.LastIndexOf('/') + 1)], token);
-        List<(string Key, long Length)> objects = await store.ListAsync(prefix, null, token)
-            .Where(one => !one.Key.EndsWith('/') && archive?.Contains(bucket.Name, one.Key) != true)
-            .Take(countMax).ToListAsync(token);
-        return [.. objects.OrderBy(static one => one.Key, StringComparer.Ordinal)];
-    }
+    public IBucketReader OpenReader(BucketAccess bucket) => new GuardedStore(connection, bucket, archive);
 
-    private sealed class GuardedStore(S3Connection connection, BucketAccess bucket, S3Location? archive) : IObjectStore
+    private sealed class GuardedStore(S3Connection connection, BucketAccess bucket, S3Location? archive)
+        : IObjectStore, IBucketReader
     {
         private readonly S3Store _store = new(connection, bucket, "");
 
@@ -46,10 +37,26 @@ internal sealed class S3Buckets(S3Connection connection, S3Location? archive) : 
         public async Task DeleteAsync(string key, CancellationToken token)
             => await (await CheckAsync(key, token)).DeleteAsync(key, token);
 
+        public async Task<IReadOnlyList<BucketObject>> ListAsync(string prefix, int countMax, CancellationToken token)
+        {
+            // The last part of the prefix may be the start of any name.
+            S3Store store = await CheckAsync(prefix[..(prefix.LastIndexOf('/') + 1)], token);
+            List<BucketObject> objects = await store.ListAsync(prefix, delimiter: null, after: "", token)
+                .Where(one => !one.Key.EndsWith('/') && archive?.Contains(bucket.Name, one.Key) != true)
+                .Take(countMax).ToListAsync(token);
+            return [.. objects.OrderBy(static one => one.Key, StringComparer.Ordinal)];
+        }
+
+        public async Task<ObjectRange?> ReadAsync(string key, long offset, int length, CancellationToken token)
+            => await (await CheckAsync(key, token)).Downloads.ReadAsync(key, offset, length, token);
+
+        public async Task<ObjectChecksum?> FindChecksumAsync(string key, CancellationToken token)
+            => await (await CheckAsync(key, token)).Downloads.FindChecksumAsync(key, token);
+
         /// <summary>Also recognizes an archive by its identity file, because a router may not have --archive, a bucket
         /// may have several names, and other clusters may share the store.</summary>
         /// <exception cref="BucketException">The key must not be used.</exception>
-        public async Task<S3Store> CheckAsync(string key, CancellationToken token)
+        private async Task<S3Store> CheckAsync(string key, CancellationToken token)
         {
             if (!S3Location.IsBucketName(bucket.Name))
             {
@@ -75,7 +82,7 @@ internal sealed class S3Buckets(S3Connection connection, S3Location? archive) : 
         }
 
         private BucketException Denied(string key, string reason)
-            => new(S3Connection.AccessDenied, $"{Location}/{key} {reason}. Use another bucket or prefix.");
+            => new(BucketException.AccessDenied, $"{Location}/{key} {reason}. Use another bucket or prefix.");
 
         private async Task<bool> IsArchiveAsync(string directory, CancellationToken token)
         {
@@ -87,7 +94,7 @@ internal sealed class S3Buckets(S3Connection connection, S3Location? archive) : 
                     return true;
                 }
             }
-            catch (BucketException denied) when (denied.Code == S3Connection.AccessDenied)
+            catch (BucketException denied) when (denied.Code == BucketException.AccessDenied)
             {
                 // The credentials may be limited to a longer prefix, or to writing.
             }

@@ -11,7 +11,8 @@ namespace DynaCluster.Archive.S3;
 public sealed class S3Connection : IDisposable
 {
     internal const string NoSuchBucket = "S3NoSuchBucket";
-    internal const string AccessDenied = "S3AccessDenied";
+
+    private const string OtherRegion = "S3PermanentRedirect";
 
     /// <summary>A slower transfer counts as stalled.</summary>
     private const double BytesPerSecondMin = 128 * 1024;
@@ -35,7 +36,7 @@ public sealed class S3Connection : IDisposable
         config.ForcePathStyle = true;
         config.RequestChecksumCalculation = RequestChecksumCalculation.WHEN_REQUIRED;
         config.ResponseChecksumValidation = ResponseChecksumValidation.WHEN_REQUIRED;
-        Client = new AmazonS3Client(credentials, config);
+        Client = new PathStyleS3Client(credentials, config);
     }
 
     internal AmazonS3Client Client { get; }
@@ -66,13 +67,13 @@ public sealed class S3Connection : IDisposable
         catch (Exception failure) when (failure is not OutOfMemoryException)
         {
             token.ThrowIfCancellationRequested();
+            string? code = failure is AmazonS3Exception rejected ? CodeOf(rejected) : null;
             string reason = late.IsCancellationRequested ? "The store did not respond in time."
                 : failure is ProcessAWSCredentialException ? "The profile's credential_process failed."
+                : code == OtherRegion ? "The bucket is in another region. Start the nodes with its --s3-region."
                 : failure.Message;
             string message = $"Cannot {action} at {_settings.Endpoint ?? $"Amazon S3 in {_settings.Region}"}: {reason}";
-            throw failure is AmazonS3Exception rejected && CodeOf(rejected) is { } code
-                ? new BucketException(code, message)
-                : new IOException(message, failure);
+            throw code is null ? new IOException(message, failure) : new BucketException(code, message);
         }
     }
 
@@ -82,11 +83,16 @@ public sealed class S3Connection : IDisposable
         { ErrorCode: "NoSuchBucket" or "InvalidBucketName" } => NoSuchBucket,
         { ErrorCode: "RequestTimeout" or "RequestTimeTooSkewed" or "ExpiredToken" or "IncompleteBody" } => null,
         { ErrorCode: "BadDigest" or "XAmzContentSHA256Mismatch" or "KMS.ThrottlingException" } => null,
+        { StatusCode: HttpStatusCode.MovedPermanently } or { ErrorCode: "IllegalLocationConstraintException" }
+            => OtherRegion,
+        { ErrorCode: "AuthorizationHeaderMalformed" } when rejected.Message.Contains("region", StringComparison.Ordinal)
+            => OtherRegion,
         { StatusCode: HttpStatusCode.BadRequest or HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden }
-            => AccessDenied,
+            => BucketException.AccessDenied,
 
-        // The bucket is in another region, or the store lacks the requested encryption.
-        { StatusCode: HttpStatusCode.MovedPermanently or HttpStatusCode.NotImplemented } => AccessDenied,
+        // The store lacks the operation or the requested encryption.
+        { StatusCode: HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented }
+            => BucketException.AccessDenied,
         _ => null,
     };
 }

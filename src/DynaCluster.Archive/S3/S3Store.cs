@@ -1,6 +1,7 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using Amazon.S3;
 using Amazon.S3.Model;
 using DynaCluster.Archive.Stores;
@@ -11,11 +12,114 @@ namespace DynaCluster.Archive.S3;
 /// <param name="prefix">Empty, or ends with a slash.</param>
 internal sealed class S3Store(S3Connection connection, BucketAccess bucket, string prefix) : IObjectStore
 {
-    private const int ReadBytes = 64 * 1024;
-
     public string Location { get; } = new S3Location(bucket.Name, prefix).ToString();
 
-    public Task PutAsync(string key, ReadOnlyMemory<byte> content, CancellationToken token) => connection.CallAsync(
+    public S3Downloads Downloads { get; } = new(connection, bucket, prefix);
+
+    /// <summary>A success status alone does not count, because a proxy or a wrong endpoint may send one too.</summary>
+    public async Task PutAsync(string key, ReadOnlyMemory<byte> content, CancellationToken token)
+    {
+#pragma warning disable CA5351 // S3's checksum against accidents, which buckets with Object Lock require
+        string md5 = Convert.ToBase64String(MD5.HashData(content.Span));
+#pragma warning restore CA5351
+        PutObjectResponse response = await UploadAsync(key, content, md5, token);
+        bool hasTag = !string.IsNullOrEmpty(response.ETag);
+        if (hasTag && (S3Downloads.Md5Of(response.ETag, response.ServerSideEncryptionMethod) ?? md5) == md5)
+        {
+            return;
+        }
+
+        try
+        {
+            // Some stores send no ETag, or one that only looks like an MD5 digest.
+            if (await GetAsync(key, 0, content.Length + 1, token) is not { } stored
+                || !content.Span.SequenceEqual(stored))
+            {
+                throw new IOException($"The store accepted {Location}/{key}, but does not have it as it was sent. "
+                    + "Check --s3-endpoint, and any proxy in front of the store.");
+            }
+        }
+        catch (BucketException denied) when (hasTag && denied.Code == BucketException.AccessDenied)
+        {
+            // Exports need no permission to read. The store has received Content-MD5 and has issued an ETag.
+        }
+    }
+
+    public async Task<byte[]?> GetAsync(string key, long offset, int length, CancellationToken token)
+        => (await Downloads.ReadAsync(key, offset, length, token))?.Bytes;
+
+    public Task<IReadOnlyList<string>> ListAsync(string directory, CancellationToken token)
+        => ListAfterAsync(directory, "", token);
+
+    public async Task<IReadOnlyList<string>> ListAfterAsync(string directory, string after, CancellationToken token)
+    {
+        string start = directory.Length == 0 ? "" : directory + "/";
+        SortedSet<string> names = new(StringComparer.Ordinal);
+        await foreach (BucketObject found in ListAsync(start, "/", after, token))
+        {
+            names.Add(found.Key[start.Length..]);
+        }
+
+        // This also drops the empty name: some tools create an object for each directory.
+        return [.. names.Where(name => string.CompareOrdinal(name, after) > 0)];
+    }
+
+    public Task DeleteAsync(string key, CancellationToken token) => connection.CallAsync(
+        $"delete {Location}/{key}",
+        async (_, deadline) =>
+        {
+            try
+            {
+                return await connection.Client.DeleteObjectAsync(
+                    new() { BucketName = bucket.Name, Key = prefix + key, ExpectedBucketOwner = bucket.Owner },
+                    deadline);
+            }
+            catch (AmazonS3Exception missing)
+                when (missing is { StatusCode: HttpStatusCode.NotFound, ErrorCode: not "NoSuchBucket" })
+            {
+                return null; // Google Cloud Storage reports a missing key
+            }
+        },
+        token);
+
+    /// <summary>Lists the keys that start with a text, page by page.</summary>
+    /// <param name="delimiter">If set, keys are cut off after the next delimiter, and then have the length 0.</param>
+    /// <param name="after">The store may skip the keys up to the start followed by this text.</param>
+    public async IAsyncEnumerable<BucketObject> ListAsync(
+        string start, string? delimiter, string after, [EnumeratorCancellation] CancellationToken token)
+    {
+        string? next = null;
+        do
+        {
+            ListObjectsV2Request request = new()
+            {
+                BucketName = bucket.Name,
+                Prefix = prefix + start,
+                Delimiter = delimiter,
+                ContinuationToken = next,
+                StartAfter = next is null && after.Length > 0 ? prefix + start + after : null,
+                ExpectedBucketOwner = bucket.Owner,
+            };
+            ListObjectsV2Response page = await connection.CallAsync(
+                $"list {Location}/{start}",
+                (_, deadline) => connection.Client.ListObjectsV2Async(request, deadline),
+                token);
+            foreach (S3Object one in (page.S3Objects ?? [])
+                .Concat((page.CommonPrefixes ?? []).Select(static common => new S3Object { Key = common })))
+            {
+                yield return new BucketObject(
+                    one.Key[prefix.Length..], one.Size ?? 0, S3Downloads.VersionOf(one.ETag, one.LastModified));
+            }
+
+            next = page.IsTruncated != true ? null
+                : page.NextContinuationToken is { Length: > 0 } following && following != next ? following
+                : throw new IOException($"The listing of {Location}/{start} is incomplete and cannot be continued.");
+        }
+        while (next is not null);
+    }
+
+    private Task<PutObjectResponse> UploadAsync(
+        string key, ReadOnlyMemory<byte> content, string md5, CancellationToken token) => connection.CallAsync(
         $"write {Location}/{key}",
         async (allow, deadline) =>
         {
@@ -28,6 +132,7 @@ internal sealed class S3Store(S3Connection connection, BucketAccess bucket, stri
                 BucketName = bucket.Name,
                 Key = prefix + key,
                 InputStream = body,
+                MD5Digest = md5,
                 ContentType = "application/octet-stream",
                 UseChunkEncoding = false, // the signature then covers the SHA-256 of the whole content
                 ExpectedBucketOwner = bucket.Owner,
@@ -39,101 +144,4 @@ internal sealed class S3Store(S3Connection connection, BucketAccess bucket, stri
             return await connection.Client.PutObjectAsync(request, deadline);
         },
         token);
-
-    public Task<byte[]?> GetAsync(string key, long offset, int length, CancellationToken token)
-        => connection.CallAsync<byte[]?>(
-            $"read {Location}/{key}",
-            async (allow, deadline) =>
-            {
-                GetObjectRequest request = new()
-                {
-                    BucketName = bucket.Name,
-                    Key = prefix + key,
-                    ByteRange = new ByteRange(offset, offset + Math.Max(1, length) - 1),
-                    ExpectedBucketOwner = bucket.Owner,
-                };
-                try
-                {
-                    using GetObjectResponse response = await connection.Client.GetObjectAsync(request, deadline);
-                    allow(response.ContentLength > 0 ? response.ContentLength : length);
-                    return offset == 0 || response.HttpStatusCode == HttpStatusCode.PartialContent
-                        ? await ReadAsync(response, length, deadline)
-                        : throw new IOException("The store ignored the requested byte range.");
-                }
-                catch (AmazonS3Exception missing) when (missing.ErrorCode == "NoSuchKey")
-                {
-                    return null;
-                }
-                catch (AmazonS3Exception past) when (past.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable)
-                {
-                    return [];
-                }
-            },
-            token);
-
-    public async Task<IReadOnlyList<string>> ListAsync(string directory, CancellationToken token)
-    {
-        string start = directory.Length == 0 ? "" : directory + "/";
-        SortedSet<string> names = new(StringComparer.Ordinal);
-        await foreach ((string key, _) in ListAsync(start, "/", token))
-        {
-            names.Add(key[start.Length..]);
-        }
-
-        names.Remove(""); // some tools create an empty object for each directory
-        return [.. names];
-    }
-
-    public Task DeleteAsync(string key, CancellationToken token) => connection.CallAsync(
-        $"delete {Location}/{key}",
-        (_, deadline) => connection.Client.DeleteObjectAsync(
-            new() { BucketName = bucket.Name, Key = prefix + key, ExpectedBucketOwner = bucket.Owner }, deadline),
-        token);
-
-    /// <summary>Lists the keys that start with a text, page by page.</summary>
-    /// <param name="delimiter">If set, keys are cut off after the next delimiter, and then have the length 0.</param>
-    public async IAsyncEnumerable<(string Key, long Length)> ListAsync(
-        string start, string? delimiter, [EnumeratorCancellation] CancellationToken token)
-    {
-        string? next = null;
-        do
-        {
-            ListObjectsV2Request request = new()
-            {
-                BucketName = bucket.Name,
-                Prefix = prefix + start,
-                Delimiter = delimiter,
-                ContinuationToken = next,
-                ExpectedBucketOwner = bucket.Owner,
-            };
-            ListObjectsV2Response page = await connection.CallAsync(
-                $"list {Location}/{start}",
-                (_, deadline) => connection.Client.ListObjectsV2Async(request, deadline),
-                token);
-            foreach ((string key, long length) in (page.S3Objects ?? []).Select(static one => (one.Key, one.Size ?? 0))
-                .Concat((page.CommonPrefixes ?? []).Select(static common => (common, 0L))))
-            {
-                yield return (key[prefix.Length..], length);
-            }
-
-            next = page.IsTruncated != true ? null
-                : page.NextContinuationToken is { Length: > 0 } following && following != next ? following
-                : throw new IOException($"The listing of {Location}/{start} is incomplete and cannot be continued.");
-        }
-        while (next is not null);
-    }
-
-    /// <summary>The response may not state its length. The HTTP client detects a body that ends early.</summary>
-    private static async Task<byte[]> ReadAsync(GetObjectResponse response, int length, CancellationToken token)
-    {
-        using MemoryStream content = new((int)Math.Clamp(response.ContentLength, 0, length));
-        Memory<byte> buffer = new byte[Math.Min(ReadBytes, length)];
-        while (content.Length < length && await response.ResponseStream.ReadAsync(
-            buffer[..(int)Math.Min(buffer.Length, length - content.Length)], token) is > 0 and int read)
-        {
-            content.Write(buffer.Span[..read]);
-        }
-
-        return content.Length == content.Capacity ? content.GetBuffer() : content.ToArray();
-    }
 }

@@ -32,12 +32,10 @@ public sealed class FolderBuckets(string root, IReadOnlyList<string> privatePath
 
     public IObjectStore Open(BucketAccess bucket) => new Bucket(this, bucket.Name);
 
-    /// <summary>Hidden files and the contents of linked directories are not listed.</summary>
-    public Task<IReadOnlyList<(string Key, long Length)>> ListAsync(
-        BucketAccess bucket, string prefix, int countMax, CancellationToken token)
-        => RunAsync(() => List(DirectoryOf(bucket.Name), prefix, countMax, token), token);
+    public IBucketReader OpenReader(BucketAccess bucket) => new Bucket(this, bucket.Name);
 
-    private static BucketException Denied(string reason) => new("S3AccessDenied", $"Access Denied: {reason}");
+    private static BucketException Denied(string reason)
+        => new(BucketException.AccessDenied, $"Access Denied: {reason}");
 
     private static BucketException Inaccessible() => Denied(
         "a file is a symbolic link, is not accessible to the server, or is one of the server's private files");
@@ -123,15 +121,16 @@ public sealed class FolderBuckets(string root, IReadOnlyList<string> privatePath
         _private.Value,
         own => WithSeparator(path).StartsWith(WithSeparator(own), StringComparison.OrdinalIgnoreCase));
 
-    private IReadOnlyList<(string Key, long Length)> List(
-        string directory, string prefix, int countMax, CancellationToken token)
+    /// <summary>Hidden files and the contents of linked directories are not listed.</summary>
+    private IReadOnlyList<BucketObject> List(string directory, string prefix, int countMax, CancellationToken token)
     {
         string start = WithSeparator(directory) + prefix.Replace('/', Path.DirectorySeparatorChar);
-        FileSystemEnumerable<(string Key, long Length)> walk = new(
+        FileSystemEnumerable<BucketObject> walk = new(
             directory,
-            (ref entry) => (
+            (ref entry) => new BucketObject(
                 Path.GetRelativePath(directory, entry.ToFullPath()).Replace(Path.DirectorySeparatorChar, '/'),
-                entry.Length),
+                entry.Length,
+                $"{entry.LastWriteTimeUtc.UtcTicks}"),
             new EnumerationOptions { RecurseSubdirectories = true, IgnoreInaccessible = false })
         {
             ShouldIncludePredicate = (ref entry) => !entry.IsDirectory
@@ -140,14 +139,14 @@ public sealed class FolderBuckets(string root, IReadOnlyList<string> privatePath
                 && entry.ToFullPath() is var path
                 && path.AsSpan().CommonPrefixLength(start) == Math.Min(path.Length, start.Length),
         };
-        SortedSet<(string Key, long Length)> first = new(
-            Comparer<(string Key, long Length)>.Create(static (x, y) => string.CompareOrdinal(x.Key, y.Key)));
-        foreach ((string Key, long Length) file in walk)
+        SortedSet<BucketObject> first = new(
+            Comparer<BucketObject>.Create(static (x, y) => string.CompareOrdinal(x.Key, y.Key)));
+        foreach (BucketObject file in walk)
         {
             token.ThrowIfCancellationRequested();
             PathOf(directory, file.Key);
             first.Add(file);
-            _ = first.Count > countMax && first.Remove(first.Max);
+            _ = first.Count > countMax && first.Remove(first.Max!); // the set is not empty
         }
 
         // An empty result must not reveal which private files exist.
@@ -186,7 +185,7 @@ public sealed class FolderBuckets(string root, IReadOnlyList<string> privatePath
     }
 
     /// <summary>Checks every key, and leaves all but writing to a <see cref="FolderStore"/>.</summary>
-    private sealed class Bucket(FolderBuckets owner, string name) : IObjectStore
+    private sealed class Bucket(FolderBuckets owner, string name) : IObjectStore, IBucketReader
     {
         public string Location => Path.Join(owner._root, name);
 
@@ -201,6 +200,20 @@ public sealed class FolderBuckets(string root, IReadOnlyList<string> privatePath
 
         public async Task DeleteAsync(string key, CancellationToken token)
             => await (await CheckAsync(key, token)).DeleteAsync(key, token);
+
+        public Task<IReadOnlyList<BucketObject>> ListAsync(string prefix, int countMax, CancellationToken token)
+            => RunAsync(() => owner.List(owner.DirectoryOf(name), prefix, countMax, token), token);
+
+        /// <summary>The version is taken after the read, so it also shows a change during the read.</summary>
+        public async Task<ObjectRange?> ReadAsync(string key, long offset, int length, CancellationToken token)
+            => await GetAsync(key, offset, length, token) is not { } bytes ? null : await RunAsync(
+                () => new FileInfo(owner.PathOf(owner.DirectoryOf(name), key)) is { Exists: true } file
+                    ? new ObjectRange(bytes, file.Length, $"{file.LastWriteTimeUtc.Ticks}")
+                    : null,
+                token);
+
+        public Task<ObjectChecksum?> FindChecksumAsync(string key, CancellationToken token)
+            => Task.FromResult<ObjectChecksum?>(null);
 
         private Task<FolderStore> CheckAsync(string key, CancellationToken token) => RunAsync(
             () =>

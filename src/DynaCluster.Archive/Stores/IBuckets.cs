@@ -12,10 +12,8 @@ public interface IBuckets
     /// leads into the archive or the node's own files.</summary>
     IObjectStore Open(BucketAccess bucket);
 
-    /// <summary>Lists the objects whose keys start with a prefix, in ordinal order, up to a number.</summary>
-    /// <exception cref="IOException">The listing failed; see <see cref="BucketException"/>.</exception>
-    Task<IReadOnlyList<(string Key, long Length)>> ListAsync(
-        BucketAccess bucket, string prefix, int countMax, CancellationToken token);
+    /// <summary>Opens a bucket for an import, with the same restrictions.</summary>
+    IBucketReader OpenReader(BucketAccess bucket);
 }
 
 /// <summary>A bucket, with the settings of a request that apply to S3 only.</summary>
@@ -31,8 +29,10 @@ public sealed record BucketAccess(string Name)
 }
 
 /// <summary>A failure of a bucket that a retry will not help with.</summary>
-/// <param name="code">DynamoDB's FailureCode: S3NoSuchBucket or S3AccessDenied.</param>
+/// <param name="code">DynamoDB's FailureCode, such as S3NoSuchBucket.</param>
 public sealed class BucketException(string code, string message) : IOException(message)
 {
+    public const string AccessDenied = "S3AccessDenied";
+
     public string Code => code;
 }

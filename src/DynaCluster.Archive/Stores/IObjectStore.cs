@@ -22,6 +22,10 @@ public interface IObjectStore
     /// <param name="directory">Without a trailing slash; empty for the root.</param>
     Task<IReadOnlyList<string>> ListAsync(string directory, CancellationToken token);
 
+    /// <summary>Lists the children whose names are above a name. S3 does not transfer the others.</summary>
+    async Task<IReadOnlyList<string>> ListAfterAsync(string directory, string after, CancellationToken token)
+        => [.. (await ListAsync(directory, token)).Where(name => string.CompareOrdinal(name, after) > 0)];
+
     /// <summary>Does nothing if the file does not exist.</summary>
     Task DeleteAsync(string key, CancellationToken token);
 }
@@ -56,16 +60,6 @@ public static class ObjectStores
         }
 
         return files;
-    }
-
-    /// <summary>Deletes the files in a directory. Manifests go first, so that no incomplete backup is listed.</summary>
-    public static async Task DeleteFilesAsync(this IObjectStore store, string directory, CancellationToken token)
-    {
-        foreach (string name in (await store.ListAsync(directory, token)).Where(static name => !IsDirectory(name))
-            .OrderBy(static name => !name.EndsWith(".json", StringComparison.Ordinal)))
-        {
-            await store.DeleteAsync($"{directory}/{name}", token);
-        }
     }
 
     private static bool IsDirectory(string name) => name.EndsWith('/');

@@ -19,7 +19,7 @@ internal sealed class BackupCommands(CliContext context)
     public Command Create() => new("backup", "Back up and restore tables, and manage point-in-time recovery.")
     {
         CreateBackup(), List(), Show(), Delete(), new RestoreCommand(context).Create(), Protect(), Schedule(), Status(),
-        new VerifyBackupCommand(context).Create(), Cancel(), ReplaceArchive(),
+        new VerifyBackupCommand(context).Create(), Cancel(), ReplaceArchive(), TakeOver(),
     };
 
     private static async Task<int> CancelAsync(
@@ -87,7 +87,8 @@ internal sealed class BackupCommands(CliContext context)
                     .Where(static job => job.IsActive || job.Phase == JobPhase.Completed)];
                 if (backups.Length == 0)
                 {
-                    context.Errors.WriteLine("There are no backups. Create one with `dyna backup create TABLE`.");
+                    context.Errors.WriteLine("There are no backups. Create one with `dyna backup create TABLE`, or "
+                        + "add --lost for those of other clusters.");
                 }
 
                 return action.Print(
@@ -244,10 +245,14 @@ internal sealed class BackupCommands(CliContext context)
     private Command Status()
     {
         BackupAction action = new(context);
+        Option<bool> check = Arguments.Flag(
+            "--check",
+            $"Exit with {BackupHealth.Unhealthy} if a node cannot use the archive, a job is delayed, or a table is not "
+            + "protected as it is configured.");
         return action.Bind(
             new("status", "Show the archive, the protected tables, the running jobs and the jobs that failed.")
             {
-                action.Json,
+                action.Json, check,
             },
             async (parsed, session, token) =>
             {
@@ -257,8 +262,12 @@ internal sealed class BackupCommands(CliContext context)
                         .Select(kind => session.Admin.ListJobsAsync(kind, null, token)));
                 Job[] failed = [.. jobs.SelectMany(static kind => kind)
                     .Where(static job => job.FailureMessage.Length > 0).OrderBy(static job => job.Id.CreatedAtMs)];
-                return action.Print(
+                action.Print(
                     parsed, BackupView.StatusJson(status, failed), BackupView.Status(status, failed, context.Time));
+                List<string> problems =
+                    parsed.GetValue(check) ? BackupHealth.Problems(status, jobs.SelectMany(static kind => kind)) : [];
+                problems.ForEach(problem => context.Errors.WriteLine(Terminal.Plain($"dyna: {problem}")));
+                return problems.Count == 0 ? CliExitCodes.Done : BackupHealth.Unhealthy;
             });
     }
 
@@ -283,6 +292,34 @@ internal sealed class BackupCommands(CliContext context)
                 await session.Admin.ReplaceArchiveAsync(token);
                 return action.Print("Created an empty archive, and point-in-time recovery restarts. The backups that "
                     + "`dyna backup list` shows have no files any more. Delete them.");
+            });
+    }
+
+    private Command TakeOver()
+    {
+        BackupAction action = new(context, isDestructive: true);
+        Argument<string> id = new("CLUSTER") { Description = "The cluster's id, from `dyna backup list --lost`." };
+        return action.Bind(
+            new(
+                "take-over",
+                "Make a lost cluster's encrypted archive files readable with this cluster's master key, so that their "
+                + "own key can be retired. A restore does not need this.")
+            {
+                id, action.Yes,
+            },
+            async (parsed, session, token) =>
+            {
+                string cluster = parsed.GetRequiredValue(id).Split('/')[0];
+                string consequence = $"This cluster's master key will decrypt the archive files of {cluster}, "
+                    + "including those that it writes later. Do not do this in a restore drill.";
+                if (await action.ConfirmAsync(parsed, Terminal.Plain(consequence), token) is { } declined)
+                {
+                    return declined;
+                }
+
+                action.Connector.AnnounceWrites();
+                await session.Admin.TakeOverArchiveAsync(cluster, token);
+                return action.Print($"This cluster's first master key now decrypts the archive files of {cluster}.");
             });
     }
 

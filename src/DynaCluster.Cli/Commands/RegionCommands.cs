@@ -71,8 +71,7 @@ internal static class RegionCommands
             context.WriteLine(
                 $"This region is now connected to {response.Region.Name}. Use UpdateTable to add a replica of a table "
                 + "there.");
-            Tell(context, response.Notes);
-            return CliExitCodes.Done;
+            return ListRemaining(context, response.Notes);
         });
         return command;
     }
@@ -108,20 +107,41 @@ internal static class RegionCommands
         Option<bool> lost = new("--lost")
         {
             Description = "Declare the region's data permanently lost, and also remove its replicas from all tables. "
-                + "The command is rejected while that region is reachable.",
+                + "The command is rejected while any region can reach it. If it returns, it keeps its replicas as "
+                + "independent tables.",
+        };
+        Option<bool> incomplete = new("--accept-incomplete")
+        {
+            Description = "With --lost: if this region's replica of a table was still being copied from the lost "
+                + "region, make it usable with the items that have arrived.",
         };
         ClusterConnector connector = new(context);
-        Command command = new("remove", "Disconnect this region and another region from each other.") { name, lost };
+        Command command = new("remove", "Disconnect this region and another region from each other.")
+        {
+            name, lost, incomplete,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(incomplete) && !result.GetValue(lost))
+            {
+                result.AddError("--accept-incomplete requires --lost.");
+            }
+        });
         connector.AddTo(command, hasRegion: false);
         command.SetAction(async (parsed, token) =>
         {
             using AdminClient client = await connector.OpenReplicatorAsync(parsed, token);
             string region = parsed.GetRequiredValue(name);
-            RemoveRegionResponse response = await client.RemoveRegionAsync(
-                region, parsed.GetValue(lost), token);
+            RemoveRegionRequest request =
+                new() { Name = region, Lost = parsed.GetValue(lost), AcceptsIncomplete = parsed.GetValue(incomplete) };
+            RemoveRegionResponse response = await client.RemoveRegionAsync(request, token);
             context.WriteLine($"Removed the region {region}.");
-            Tell(context, response.Notes);
-            return CliExitCodes.Done;
+            foreach (string warning in response.Warnings)
+            {
+                context.Errors.WriteLine(warning);
+            }
+
+            return ListRemaining(context, response.Notes);
         });
         return command;
     }
@@ -239,11 +259,13 @@ internal static class RegionCommands
             }
         });
 
-    private static void Tell(CliContext context, IEnumerable<string> notes)
+    private static int ListRemaining(CliContext context, IReadOnlyCollection<string> notes)
     {
         foreach (string note in notes)
         {
             context.WriteLine(note);
         }
+
+        return notes.Count == 0 ? CliExitCodes.Done : CliExitCodes.Failed;
     }
 }

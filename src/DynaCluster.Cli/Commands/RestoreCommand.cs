@@ -34,7 +34,11 @@ internal sealed class RestoreCommand(CliContext context)
         "Restore all tables of --cluster with all their settings, including TTL. Tables with point-in-time recovery "
         + "are restored as of one common time, and the others from their newest backups that are not later than --at. "
         + "From an encrypted archive, the users, access keys, groups, roles, policies and networks are restored too. "
-        + "To resume after an interruption, run the same command again.");
+        + "Regions, replicas and Kinesis destinations are only listed. If anything else is left out, the exit code is "
+        + "1. To resume after an interruption, run the same command again.");
+
+    private readonly Option<bool> _allowMissing = Arguments.Flag(
+        "--allow-missing", "With --all: exit with 0 although some tables have no backup, or only an older one.");
 
     public Command Create()
     {
@@ -43,7 +47,7 @@ internal sealed class RestoreCommand(CliContext context)
             "Restore a backup, or a table as of a point in time, into a new table, and wait until that is ACTIVE. The "
             + "new table gets the items, indexes and capacity settings; only --all restores the other settings.")
         {
-            _source, _target, _at, _inexact, _cluster, _all, _action.NoWait, _action.Json,
+            _source, _target, _at, _inexact, _cluster, _all, _allowMissing, _action.NoWait, _action.Json,
         };
         Arguments.Require(
             command, has => has(_source) != has(_all),
@@ -52,8 +56,9 @@ internal sealed class RestoreCommand(CliContext context)
             command, has => !has(_all) || has(_cluster),
             "--all requires --cluster ID. `dyna backup list --lost` shows the clusters.");
         Arguments.Require(
-            command, has => !has(_all) || !(has(_target) || has(_action.NoWait) || has(_action.Json)),
-            "--all cannot be combined with --to, --no-wait or --json.");
+            command, has => !has(_all) || !(has(_target) || has(_action.NoWait)),
+            "--all cannot be combined with --to or --no-wait.");
+        Arguments.Require(command, has => !has(_allowMissing) || has(_all), "--allow-missing requires --all.");
         Arguments.Require(command, has => !has(_inexact) || has(_at) || has(_all), "--inexact requires --at or --all.");
         return _action.Bind(command, RunAsync);
     }
@@ -66,9 +71,7 @@ internal sealed class RestoreCommand(CliContext context)
         _action.Connector.AnnounceWrites();
         if (parsed.GetValue(_source) is not { } text)
         {
-            await new ClusterRestore(session, lost!, context.Output) // --all requires --cluster
-                .RunAsync(parsed.GetValue(_at) ?? 0, parsed.GetValue(_inexact), token);
-            return CliExitCodes.Done;
+            return await RestoreAllAsync(parsed, session, lost!, token); // --all requires --cluster
         }
 
         ArchiveSelection source = new() { Timeline = lost?.Timeline ?? "", AllowsInexact = parsed.GetValue(_inexact) };
@@ -106,6 +109,20 @@ internal sealed class RestoreCommand(CliContext context)
             $"Restored {job.Items:N0} items of {table} as of {JobView.Time(JobView.TimeMs(job))} into {target.Name}.");
     }
 
+    private async Task<int> RestoreAllAsync(
+        ParseResult parsed, BackupSession session, LostCluster lost, CancellationToken token)
+    {
+        RestoreReport report = new(parsed.GetValue(_allowMissing), line =>
+        {
+            session.Progress.Dispose();
+            _action.Print(parsed.GetValue(_action.Json) ? [] : [line]);
+        });
+        await new ClusterRestore(session, lost, report)
+            .RunAsync(parsed.GetValue(_at) ?? 0, parsed.GetValue(_inexact), token);
+        _action.Print(parsed, report.ToJson(lost.Timeline), []);
+        return report.Succeeded ? CliExitCodes.Done : throw new CliException(report.Failure());
+    }
+
     private static async Task<Job> FindAsync(
         BackupSession session, LostCluster? lost, string text, CancellationToken token)
     {
@@ -114,6 +131,10 @@ internal sealed class RestoreCommand(CliContext context)
             return lost is null
                 ? await session.FindAvailableAsync(text, null, token)
                 : BackupNames.Find(lost.Backups, text, "dyna backup list --lost");
+        }
+        catch (CliException e) when (lost?.Problems is [.., var problem])
+        {
+            throw new CliException($"{e.Message} The list may be incomplete: {Terminal.Plain(problem)}", e);
         }
         catch (CliException e) when (BackupNames.IdOf(text) is null)
         {

@@ -17,6 +17,13 @@ internal static class ArchiveKeyCheck
     public static async Task<string> RunAsync(
         string directory, MasterKeys master, ProgressLine progress, CancellationToken token)
     {
+        if (!Directory.Exists(directory))
+        {
+            throw new CliException(directory.StartsWith("s3://", StringComparison.OrdinalIgnoreCase)
+                ? "--archive must be a directory. Download the archive from S3 first, for example with `aws s3 sync`."
+                : $"There is no directory {directory}. Specify the directory of an archive.");
+        }
+
         EncryptedStore store = new(new FolderStore(Path.GetFullPath(directory)), new NodeKeys("", master));
         string[] files = [.. (await store.ListAllAsync("", token)).Where(static path
             => path != ObjectStores.IdentityFile && !ArchiveKeys.IsKeyFile(path)

@@ -11,19 +11,18 @@ namespace DynaCluster.Cli.Moving;
 /// Restores all tables of a lost cluster with their settings. It keeps no state of its own: after an interruption, the
 /// cluster's restore jobs show which tables it created, and as of which time.
 /// </summary>
-internal sealed class ClusterRestore(BackupSession session, LostCluster cluster, TextWriter output)
+internal sealed class ClusterRestore(BackupSession session, LostCluster cluster, RestoreReport report)
 {
-    private readonly List<string> _failures = [];
+    private readonly OmittedSettings _omitted = new(session.Cluster);
 
     /// <param name="requestedMs">0 for the latest time.</param>
-    /// <exception cref="CliException">Some tables could not be restored; the others have been.</exception>
+    /// <exception cref="CliException">The time cannot be restored, or the cluster does not respond.</exception>
     public async Task RunAsync(long requestedMs, bool allowsInexact, CancellationToken token)
     {
-        bool hasIdentities = cluster.HasIdentities && await RestoreIdentitiesAsync(token);
         Dictionary<string, Job?> existing = await FindExistingAsync(token);
         RestorePlan plan = new(cluster, requestedMs, existing.Values.OfType<Job>());
+        bool hasIdentities = cluster.HasIdentities && await RestoreIdentitiesAsync(token);
         cluster.Problems.ToList().ForEach(problem => session.Progress.Say($"Warning: {problem}"));
-        _failures.AddRange(plan.Damaged);
         Dictionary<RestoreStep, Job> jobs = [];
         Queue<RestoreStep> waiting = new();
         foreach (RestoreStep step in plan.Steps)
@@ -39,8 +38,8 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
             }
             else
             {
-                _failures.Add($"{step.Table.Name} was not restored, because another table has that name. That table "
-                    + "was not changed. Delete it, or restore this one separately with --to.");
+                Fail(step.Table.Name, $"{step.Table.Name} was not restored, because another table has that name. That "
+                    + "table was not changed. Delete it, or restore this one separately with --to.");
             }
         }
 
@@ -51,18 +50,46 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
             restored += await FinishAsync(step, job, token) ? 1 : 0;
         }
 
-        plan.Omitted.ForEach(Print);
-        Print($"{restored} of {plan.Steps.Count + plan.Omitted.Count + plan.Damaged.Count} tables are restored.");
-        if (_failures.Count > 0)
+        if (plan.Steps.Count + plan.Damaged.Count == 0 && (!hasIdentities || cluster.Tables.Count > 0))
         {
-            throw new CliException(string.Join(
-                Environment.NewLine, [.. _failures, "To retry these tables, run the same command again."]));
+            Fail(null, "The archive has no table of this cluster to restore for that time. "
+                + "`dyna backup list --lost` shows the restorable times and the backups.");
+        }
+        else
+        {
+            await FinishClusterAsync(token);
         }
 
-        if (restored == 0 && (!hasIdentities || cluster.Tables.Count > 0))
+        report.Add([.. plan.Omitted, .. plan.Damaged, .. plan.Outdated]);
+        report.Note($"{restored} of {plan.Steps.Count + plan.Omitted.Count + plan.Damaged.Count} tables are restored.");
+    }
+
+    private async Task FinishClusterAsync(CancellationToken token)
+    {
+        try
         {
-            throw new CliException("The archive has no table of this cluster to restore for that time. "
-                + "`dyna backup list --lost` shows the restorable times and the backups.");
+            if (cluster.Settings?.Throughput is { } mode and not ThroughputMode.Off)
+            {
+                await session.Admin.SetThroughputModeAsync(mode, token);
+                report.Note($"The throughput mode is {$"{mode}".ToLowerInvariant()}.");
+            }
+        }
+        catch (AdminException e)
+        {
+            Fail(null, $"The throughput mode was not restored: {e.Message}");
+        }
+
+        report.Add(_omitted.Of(cluster.Settings));
+        if (cluster.Settings is { HasInventory: false })
+        {
+            report.Note("An earlier version wrote this archive, which does not record the regions, the tags of "
+                + "streams, whether credentials were required, or the names of identities. Check these yourself.");
+        }
+
+        report.Note("History is not restored: stream records, usage, scaling activities, imports and exports.");
+        if (cluster.Backups.Count > 0)
+        {
+            report.Note("The lost cluster's backups stay in the archive. `dyna backup list --lost` shows them.");
         }
     }
 
@@ -72,9 +99,14 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
         try
         {
             RestoreIdentitiesResponse done = await session.Admin.RestoreIdentitiesAsync(cluster.Timeline, token);
-            Print($"Restored the identities: {done.Users} users with {done.Keys} access keys.");
-            done.SkippedUsers.ToList().ForEach(
-                name => Print($"The user {name} was not restored, because this cluster has another one of that name."));
+            report.Note($"Restored the identities: {done.Users} users with {done.Keys} access keys.");
+            done.SkippedUsers.Except(done.DifferingUsers).ToList().ForEach(name => report.Note(
+                $"The user {name} was not restored, because this cluster has another one of that name."));
+            report.Add(done.DifferingUsers.Select(static name => new LeftOut(
+                LeftOutKind.Setting, null, $"The user {name} was not restored, because this cluster has another one of "
+                + "that name, with other keys or settings. To replace it, delete it with --data DIR on a node.")));
+            report.Add(done.LostKeys.Select(static id => new LeftOut(
+                LeftOutKind.Missing, null, $"The access key {id} was not restored, because its secret was lost.")));
 
             // Fewer principals of the resource policies are missing now.
             cluster = BackupNames.FindCluster(await session.Admin.ListLostClustersAsync(token), cluster.Timeline);
@@ -82,7 +114,7 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
         }
         catch (AdminException e)
         {
-            _failures.Add($"The identities were not restored: {e.Message}");
+            Fail(null, $"The identities were not restored: {e.Message}");
             return false;
         }
     }
@@ -135,11 +167,12 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
                 RestoreStep step = waiting.Dequeue();
                 try
                 {
-                    jobs[step] = await session.Admin.BeginRestoreAsync(step.Source, step.Table.Name, token);
+                    jobs[step] = await session.Admin.BeginRestoreAsync(
+                        new() { Source = step.Source, TargetName = step.Table.Name, WithSettings = true }, token);
                 }
                 catch (AdminException e)
                 {
-                    _failures.Add($"{step.Table.Name}: {e.Message}");
+                    Fail(step.Table.Name, $"{step.Table.Name}: {e.Message}");
                 }
             }
 
@@ -158,54 +191,34 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
     {
         if (job.Phase != JobPhase.Completed)
         {
-            _failures.Add(BackupSession.FailureOf(job));
+            Fail(step.Table.Name, BackupSession.FailureOf(job));
             return false;
         }
 
         TableDefinition table = step.Table;
-        Print($"{table.Name}: {job.Items:N0} items {step.Origin}.");
+        report.AddTable(table.Name, job.Items, step.Origin);
         if (RestoredSettings.TtlAttributeOf(table) is { } attribute)
         {
-            Print($"{table.Name}: TTL uses the attribute {attribute}; "
+            report.Note($"{table.Name}: TTL uses the attribute {attribute}; "
                 + (RestoredSettings.TtlAttributeOf(job.Table) == attribute
                     ? $"{job.ExpiredItems:N0} items have expired and will be deleted."
                     : "expired items will be deleted. They are not counted, because the backup is older."));
         }
 
-        if (table.Global is not null)
-        {
-            Print($"{table.Name}: replicas in other regions are not restored.");
-        }
-
-        LostTable lost = cluster.Tables.First(one => one.Table.Id == table.Id);
-        if (lost.MissingPrincipals.Count > 0)
-        {
-            Print($"{table.Name}: its resource policy names {string.Join(", ", lost.MissingPrincipals)}, which this "
-                + "cluster does not have. Run `dyna users import`, or store the policy again after creating them.");
-        }
-
-        if (lost.HasStreamPolicy)
-        {
-            table = new TableDefinition(table) { Stream = null };
-            Print($"{table.Name}: its stream is off, because it had a resource policy, which is not restored. Enable "
-                + "the stream and store the policy again.");
-        }
-
+        LostTable lost = cluster.Tables.FirstOrDefault(one => one.Table.Id == table.Id) ?? new() { Table = table };
+        report.Add(_omitted.Of(lost));
+        table = lost.HasStreamPolicy ? new TableDefinition(table) { Stream = null } : table;
         try
         {
-            await new RestoredSettings(session, table).ApplyAsync(token);
+            await new RestoredSettings(session, table).ApplyAsync(lost.StreamTags, token);
             return true;
         }
         catch (Exception e) when (e is DynaException or AdminException)
         {
-            _failures.Add($"{table.Name} has its items, but not all of its settings: {e.Message}");
+            Fail(table.Name, $"{table.Name} has its items, but not all of its settings: {e.Message}");
             return false;
         }
     }
 
-    private void Print(string line)
-    {
-        session.Progress.Dispose();
-        output.WriteLine(Terminal.Plain(line));
-    }
+    private void Fail(string? table, string reason) => report.Add(new LeftOut(LeftOutKind.Failed, table, reason));
 }

@@ -40,8 +40,13 @@ internal sealed class RestorePlan
         Omitted.AddRange(cluster.Backups
             .Where(job => job.Backup.IsSystem && time != 0 && job.Table.CreatedAtMs <= time
                 && time < JobView.TimeMs(job))
-            .Select(static job => $"{job.Table.Name} was not restored: it existed at that time, but was deleted at "
-                + $"{JobView.Time(JobView.TimeMs(job))}. Its system backup {job.Id.Name} has its last items."));
+            .Select(static job => Missing(job.Table, "was not restored: it existed at that time, but was deleted at "
+                + $"{JobView.Time(JobView.TimeMs(job))}. Its system backup {job.Id.Name} has its last items.")));
+        if (cluster.HasNewerCatalog)
+        {
+            Outdated.Add(new(LeftOutKind.Missing, null, "The newest table definitions cannot be read, so tables and "
+                + $"settings from after {JobView.Time(cluster.WrittenAtMs)} may be missing."));
+        }
     }
 
     /// <summary>The time of all tables that are restored to a point in time; 0 if there are none.</summary>
@@ -49,11 +54,17 @@ internal sealed class RestorePlan
 
     public List<RestoreStep> Steps { get; } = [];
 
-    /// <summary>A sentence for each table that is left out although it may be expected.</summary>
-    public List<string> Omitted { get; } = [];
+    /// <summary>The tables that are left out although they may be expected.</summary>
+    public List<LeftOut> Omitted { get; } = [];
 
-    /// <summary>A sentence for each table whose files for point-in-time recovery cannot be read.</summary>
-    public List<string> Damaged { get; } = [];
+    /// <summary>The tables whose files for point-in-time recovery cannot be read.</summary>
+    public List<LeftOut> Damaged { get; } = [];
+
+    /// <summary>Where an older file takes the place of one that cannot be read.</summary>
+    public List<LeftOut> Outdated { get; } = [];
+
+    private static LeftOut Missing(TableDefinition table, string predicate)
+        => new(LeftOutKind.Missing, table.Name, $"{table.Name} {predicate}");
 
     private static long ChooseTime(LostTable[] recorded, long requestedMs, long[] usedMs)
     {
@@ -104,12 +115,18 @@ internal sealed class RestorePlan
         }
         else if (lost.EarliestMs == 0 && table.RecoveryWindow?.CopiedAtMs > 0)
         {
-            Damaged.Add($"{table.Name} was not restored, because its files for point-in-time recovery cannot be read."
-                + (backup is null ? "" : $" Its newest backup is {backup.Id.Name}."));
+            Damaged.Add(new(LeftOutKind.Failed, table.Name, $"{table.Name} was not restored, because its files for "
+                + "point-in-time recovery cannot be read."
+                + (backup is null ? "" : $" Its newest backup is {backup.Id.Name}.")));
         }
         else if (backup is not null)
         {
             source.Backup = backup.Id;
+            Outdated.AddRange(cluster.UnreadableBackups
+                .Where(one => (one.Table == 0 || one.Table == table.Id) && one.Id.CreatedAtMs > backup.Id.CreatedAtMs
+                    && (requestedMs == 0 || one.Id.CreatedAtMs <= requestedMs))
+                .TakeLast(1)
+                .Select(one => Missing(table, $"may be outdated: the later backup {one.Id.Name} cannot be read.")));
             Steps.Add(new RestoreStep(
                 table,
                 source,
@@ -121,8 +138,8 @@ internal sealed class RestorePlan
             string reason = late ?? (table.RecoveryPeriodDays > 0
                 ? "the first copy for its point-in-time recovery was unfinished"
                 : "it had no point-in-time recovery");
-            Omitted.Add($"{table.Name} was not restored: {reason}"
-                + $", and it has no backup{(requestedMs == 0 ? "" : " up to that time")}.");
+            Omitted.Add(Missing(table, $"was not restored: {reason}"
+                + $", and it has no backup{(requestedMs == 0 ? "" : " up to that time")}."));
         }
     }
 }
@@ -134,6 +151,6 @@ internal sealed record RestoreStep(TableDefinition Table, ArchiveSelection Sourc
 {
     public bool IsDoneBy(Job job) => job.Table.Id == Table.Id && job.Restore.TargetName == Table.Name
         && (Source.Backup is { } backup
-            ? job.Source.Directory == $"{Source.Timeline}/backups/{backup.Name}"
+            ? job.Table.TableUuid == Table.TableUuid && job.Source.Directory.Split('/')[^1] == backup.Name
             : job.Source.Timeline == Source.Timeline && job.Time == HybridTime.Of(Source.TimeMs));
 }

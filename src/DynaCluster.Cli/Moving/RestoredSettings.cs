@@ -12,8 +12,16 @@ internal sealed class RestoredSettings(BackupSession session, TableDefinition lo
     public static string? TtlAttributeOf(TableDefinition table)
         => table.Ttl is { Status: TtlStatus.Enabled or TtlStatus.Enabling } ttl ? ttl.Attribute : null;
 
+    public static string WordOf(StreamView view) => view switch
+    {
+        StreamView.KeysOnly => "KEYS_ONLY",
+        StreamView.NewImage => "NEW_IMAGE",
+        StreamView.OldImage => "OLD_IMAGE",
+        _ => "NEW_AND_OLD_IMAGES",
+    };
+
     /// <summary>TTL comes last, so that the stream reports the items that it deletes.</summary>
-    public async Task ApplyAsync(CancellationToken token)
+    public async Task ApplyAsync(IReadOnlyList<TableTag> streamTags, CancellationToken token)
     {
         await _target.WaitAsync(token);
         TableDescription table = await session.Client.DescribeTableAsync(lost.Name, token);
@@ -28,6 +36,13 @@ internal sealed class RestoredSettings(BackupSession session, TableDefinition lo
         {
             await session.Client.TagAsync(
                 table.TableArn, lost.Tags.Select(static tag => KeyValuePair.Create(tag.Key, tag.Value)), token);
+        }
+
+        if (lost.Stream is not null && streamTags.Count > 0)
+        {
+            await session.Client.TagAsync(
+                (await session.Client.DescribeTableAsync(lost.Name, token)).LatestStreamArn,
+                streamTags.Select(static tag => KeyValuePair.Create(tag.Key, tag.Value)), token);
         }
 
         if (lost.RecoveryPeriodDays > 0)
@@ -64,13 +79,7 @@ internal sealed class RestoredSettings(BackupSession session, TableDefinition lo
 
         if (lost.Stream is { } stream && table.StreamSpecification is not { StreamEnabled: true })
         {
-            string view = stream.View switch
-            {
-                StreamView.KeysOnly => "KEYS_ONLY",
-                StreamView.NewImage => "NEW_IMAGE",
-                StreamView.OldImage => "OLD_IMAGE",
-                _ => "NEW_AND_OLD_IMAGES",
-            };
+            string view = WordOf(stream.View);
             yield return new UpdateTableRequest
             {
                 StreamSpecification = new StreamSpecification { StreamEnabled = true, StreamViewType = view },

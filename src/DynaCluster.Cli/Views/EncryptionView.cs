@@ -43,6 +43,8 @@ internal static class EncryptionView
             ["plainFiles"] = archive.PlainFiles,
             ["plainDirectories"] = new JsonArray([.. archive.PlainDirectories.Select(static one => (JsonNode)one)]),
             ["needsRewrap"] = status.ArchiveNeedsRewrap,
+            ["neededByClusters"] = new JsonArray([.. NeededByClusters(status).Select(static one
+                => new JsonObject { ["cluster"] = one.Cluster, ["masterKey"] = MasterKeys.Format(one.MasterKey) })]),
             ["missingMasterKeys"] = IdsOf(archive.MissingMasterKeys),
         },
     };
@@ -98,6 +100,18 @@ internal static class EncryptionView
     {
         ulong[] unused = [.. status.Nodes.SelectMany(static node => node.MasterKeys).Except(status.NeededMasterKeys)];
         yield return $"Master keys in use: {Join(status.NeededMasterKeys)}.";
+        if (status.ArchiveKeyUse is { Problem: { Length: > 0 } problem })
+        {
+            yield return $"Keep all master keys, because the archive could not be checked: {problem}";
+        }
+
+        foreach (NeededMasterKey needed in NeededByClusters(status))
+        {
+            yield return $"The archive files of cluster {needed.Cluster} need the master key "
+                + $"{MasterKeys.Format(needed.MasterKey)}. Keep that key. If the files should belong to this cluster, "
+                + $"run `dyna backup take-over {needed.Cluster}`.";
+        }
+
         if (status.Archive is { MissingMasterKeys.Count: > 0 } archive)
         {
             yield return $"Some archive files need the master key {Join(archive.MissingMasterKeys)}. Add it to the "
@@ -110,4 +124,9 @@ internal static class EncryptionView
                 : $"Nothing needs the master key {Join(unused)}, except backups that were copied out of the archive.";
         }
     }
+
+    /// <summary>During a rotation, this would also name the cluster itself, which needs no command.</summary>
+    private static IEnumerable<NeededMasterKey> NeededByClusters(EncryptionStatusResponse status)
+        => status.ArchiveKeyUse?.Needed
+            .Where(one => !status.ArchiveNeedsRewrap && status.NeededMasterKeys.Contains(one.MasterKey)) ?? [];
 }

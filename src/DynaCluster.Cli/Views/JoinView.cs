@@ -60,7 +60,7 @@ internal sealed class JoinView
         return lines.Select(Terminal.Plain);
     }
 
-    private static string Quote(string word) => word.All(static c => char.IsAsciiLetterOrDigit(c)
+    public static string Quote(string word) => word.All(static c => char.IsAsciiLetterOrDigit(c)
         || c is '-' or '_' or '.' or ',' or ':' or '/')
             ? word
             : $"'{word.Replace("'", @"'\''", StringComparison.Ordinal)}'";
@@ -109,7 +109,8 @@ internal sealed class JoinView
         yield return archive switch
         {
             { Location: var bucket } when bucket.StartsWith("s3://", StringComparison.Ordinal) => (
-                $"--archive {Quote(bucket)}", "The archive needs the other nodes' --s3-* options and credentials."),
+                string.Join(' ', archive.S3Options.Prepend(bucket).Prepend("--archive").Select(Quote)),
+                "The archive needs the same --s3-* options and credentials as on the other nodes."),
             { Timeline.Length: > 0 } => (
                 $"--archive {Quote(archive.Location)}",
                 "All storage nodes must share the archive. If it is on one node's disk, move it first."),

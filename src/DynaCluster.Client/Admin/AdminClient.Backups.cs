@@ -59,15 +59,22 @@ public sealed partial class AdminClient
         => (await ChangeJobAsync(Archive.BeginVerifyAsync, request, s_jobDuration, token))!; // or it is rejected
 
     /// <summary>Starts a job that restores a backup, or a table at a point in time, into a new table.</summary>
-    public async Task<Job> BeginRestoreAsync(ArchiveSelection source, string target, CancellationToken token)
-        => (await ChangeJobAsync(
-            Archive.BeginRestoreAsync, new BeginRestoreRequest { Source = source, TargetName = target },
-            s_archiveDuration, token))!; // or it is rejected
+    public Task<Job> BeginRestoreAsync(ArchiveSelection source, string target, CancellationToken token)
+        => BeginRestoreAsync(new BeginRestoreRequest { Source = source, TargetName = target }, token);
+
+    /// <summary>Starts a restore, with all options of the request.</summary>
+    public async Task<Job> BeginRestoreAsync(BeginRestoreRequest request, CancellationToken token)
+        => (await ChangeJobAsync(Archive.BeginRestoreAsync, request, s_archiveDuration, token))!; // or it is rejected
 
     /// <summary>Creates an empty archive in place of one that is permanently lost. Point-in-time recovery restarts.
     /// </summary>
     public Task ReplaceArchiveAsync(CancellationToken token)
         => ChangeJobAsync(Archive.ReplaceArchiveAsync, new ReplaceArchiveRequest(), s_jobDuration, token);
+
+    /// <summary>Makes the archive files of another cluster readable with this cluster's master key, for good.</summary>
+    /// <param name="cluster">The other cluster's id.</param>
+    public Task TakeOverArchiveAsync(string cluster, CancellationToken token) => ChangeJobAsync(
+        Archive.TakeOverArchiveAsync, new TakeOverArchiveRequest { Cluster = cluster }, s_archiveDuration, token);
 
     /// <summary>Lists the other clusters and timelines in the archive, with their tables and backups.</summary>
     public async Task<IReadOnlyList<LostCluster>> ListLostClustersAsync(CancellationToken token)

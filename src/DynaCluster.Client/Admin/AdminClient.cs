@@ -133,11 +133,14 @@ public sealed partial class AdminClient : IDisposable
     /// it, even protected ones.</param>
     /// <exception cref="AdminException">The node did not respond, the region is still in use, or it was declared lost
     /// but is not.</exception>
-    public async Task<RemoveRegionResponse> RemoveRegionAsync(string name, bool isLost, CancellationToken token)
+    public Task<RemoveRegionResponse> RemoveRegionAsync(string name, bool isLost, CancellationToken token)
+        => RemoveRegionAsync(new RemoveRegionRequest { Name = name, Lost = isLost }, token);
+
+    /// <summary>Disconnects this cluster's region from another region, with all options of the request.</summary>
+    /// <exception cref="AdminException">The node did not respond or rejected the request.</exception>
+    public async Task<RemoveRegionResponse> RemoveRegionAsync(RemoveRegionRequest request, CancellationToken token)
     {
-        RemoveRegionResponse response = await AskAsync(
-            _regions.RemoveRegionAsync, new RemoveRegionRequest { Name = name, Lost = isLost }, s_regionsDuration,
-            token);
+        RemoveRegionResponse response = await AskAsync(_regions.RemoveRegionAsync, request, s_regionsDuration, token);
         return response.Refusal.Length == 0 ? response : throw new AdminException(response.Refusal);
     }
 

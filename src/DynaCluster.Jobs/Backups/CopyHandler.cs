@@ -87,13 +87,10 @@ internal sealed class CopyHandler(
 
         // What the manifest does not list are checkpoints, and the files of interrupted attempts.
         await guard.ConfirmAsync(token);
-        foreach (string unused in (await archive.ListAsync(job.Directory, token)).Except(
+        IEnumerable<string> unused = (await archive.ListAsync(job.Directory, token)).Except(
             manifest.Ranges.SelectMany(static range => range.Files.Concat(range.Corrections))
-                .Select(static file => file.Name).Append(name)))
-        {
-            await archive.DeleteAsync($"{job.Directory}/{unused}", token);
-        }
-
+                .Select(static file => file.Name).Append(name));
+        await archive.TryDeleteAsync(job.Directory, unused, token);
         return job.BaseCopy is { Compares: true } ? JobPhase.Comparing : JobPhase.Completed;
     }
 

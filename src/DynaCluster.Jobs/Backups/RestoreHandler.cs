@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text;
 using DynaCluster.Archive.Formats;
@@ -10,6 +11,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Numbers;
 using DynaCluster.Model.Time;
 using DynaCluster.Model.Topology;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using Google.Protobuf;
 
@@ -27,17 +29,44 @@ internal sealed class RestoreHandler(JobContext context, ArchiveSources sources)
     /// <summary>The items are stamped this long before the table's creation, so that any later write wins.</summary>
     private const long StampAgeMs = 3_600_000;
 
+    /// <summary>The sources that no task is using, with their sorted journals, by job and group. A part therefore
+    /// downloads its journal once, unless it moves to another node or the disk runs low.</summary>
+    private readonly ConcurrentDictionary<(JobId Job, uint Group), HashRangeAsOf> _kept = new();
+
     public override JobPhase FirstPhase => JobPhase.Checking;
 
     public override async Task RunPartAsync(PartRun run, CancellationToken token)
     {
-        HashRangeAsOf source = await sources.OpenAsync(run.Job, run.Part.LowHash, run.Part.HighHash, token);
-        if (run.Job.Phase == JobPhase.Checking)
+        (JobId, uint) key = (run.Job.Id, run.Part.Group);
+        HashRangeAsOf source = _kept.TryRemove(key, out HashRangeAsOf? kept)
+            ? kept
+            : await sources.OpenAsync(run.Job, run.Part.LowHash, run.Part.HighHash, token);
+        try
         {
-            await source.CheckAsync(token);
-            return;
+            await (context.SortSpace.IsDiskLow() ? Task.CompletedTask : source.KeepJournalAsync(token));
+            await (run.Job.Phase == JobPhase.Checking ? source.CheckAsync(token) : RestoreAsync(run, source, token));
         }
+        finally
+        {
+            _kept[key] = source;
+        }
+    }
 
+    public override void ReleaseUnused(CatalogSnapshot catalog)
+    {
+        foreach ((JobId id, uint group) in _kept.Keys)
+        {
+            bool isNeeded = catalog.Jobs.Any(job => job.Id.Equals(id) && job.IsActive
+                && (job.Phase == JobPhase.Checking || job.Parts.Any(part => part.Group == group && !part.IsDone)));
+            if ((!isNeeded || context.SortSpace.IsDiskLow()) && _kept.TryRemove((id, group), out HashRangeAsOf? source))
+            {
+                source.Release();
+            }
+        }
+    }
+
+    private async Task RestoreAsync(PartRun run, HashRangeAsOf source, CancellationToken token)
+    {
         Queue<Task> sent = new();
         try
         {

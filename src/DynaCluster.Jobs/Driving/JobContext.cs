@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Reading;
+using DynaCluster.Archive.S3;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
@@ -42,6 +43,9 @@ public sealed record JobContext
     /// <summary>The operator named the archive, so other nodes may share it. Otherwise it is in the data directory.
     /// </summary>
     public required bool IsArchiveNamed { get; init; }
+
+    /// <summary>Null unless the node uses S3.</summary>
+    public S3Settings? S3 { get; init; }
 
     public required SortSpace SortSpace { get; init; }
 

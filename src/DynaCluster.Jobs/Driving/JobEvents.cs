@@ -26,4 +26,14 @@ internal static partial class JobEvents
             + "directory is an older copy, or it was cloned. This cluster starts a new timeline, and point-in-time "
             + "recovery restarts. `dyna backup list --lost` shows the old timeline")]
     public static partial void TimelineForked(this ILogger log, string timeline);
+
+    [LoggerMessage(EventName = "ArchiveKeepsFiles", Level = LogLevel.Warning,
+        Message = "The archive's bucket rejects deletes, so expired files and deleted backups keep their space. If "
+            + "that is not intended, allow s3:DeleteObject. {Reason}")]
+    public static partial void ArchiveKeepsFiles(this ILogger log, string reason);
+
+    [LoggerMessage(EventName = "DeletedTableCopied", Level = LogLevel.Warning,
+        Message = "Table {Table} is copied again before it is deleted, because the archive cannot give its system "
+            + "backup: {Reason}")]
+    public static partial void DeletedTableCopied(this ILogger log, string table, string reason);
 }

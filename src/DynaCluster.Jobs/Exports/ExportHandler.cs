@@ -42,7 +42,7 @@ internal sealed class ExportHandler(
         // Files in an earlier timeline are left alone, because another cluster may own them.
         if (job.Directory.StartsWith(await guard.ConfirmAsync(token) + "/", StringComparison.Ordinal))
         {
-            await archive.DeleteFilesAsync(job.Directory, token);
+            await archive.DiscardAsync(job.Directory, token);
         }
 
         return JobPhase.Completed;

@@ -1,5 +1,4 @@
 using DynaCluster.Archive.Formats;
-using DynaCluster.Archive.Stores;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Timelines;
 using DynaCluster.Placement.Catalog;
@@ -8,9 +7,9 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Jobs.Maintenance;
 
 /// <summary>
-/// On the catalog's leader, wraps the archive's keys with a new master key, and counts the cluster's plain files until
-/// the last one has expired or was deleted. Files are not encrypted in place, because that would race with the jobs
-/// that read, replace and delete them.
+/// On the catalog's leader, wraps the cluster's own archive keys with a new master key, and counts its plain files
+/// until the last one has expired or was deleted. Files are not encrypted in place, because that would race with the
+/// jobs that read, replace and delete them.
 /// </summary>
 internal sealed class ArchiveEncryptor(JobContext context, ClusterArchive archive)
 {
@@ -27,27 +26,26 @@ internal sealed class ArchiveEncryptor(JobContext context, ClusterArchive archiv
     /// <param name="masterKey">Every node wraps with it, so no key under another one can appear any more.</param>
     private async Task RunAsync(EncryptedStore store, ulong masterKey, CancellationToken token)
     {
-        HashSet<string>? plain = null;
-        while (true)
+        string own = context.Catalog.Current.Cluster.ClusterId;
+        using PlainFiles plain = new(archive, store, own);
+        ulong[] missing = [];
+        for (long? rewrappedAt = null; ;)
         {
-            CatalogSnapshot catalog = context.Catalog.Current;
-            (string own, ArchiveEncryption before) =
-                (catalog.Recovery.Timeline.Split('/')[0], catalog.Cluster.Encryption.Archive);
-            ArchiveEncryption found = new();
-
-            // Lost clusters have nobody else to rewrap their keys.
-            foreach (string cluster in await archive.ListDirectoriesAsync("", token))
+            ArchiveEncryption before = context.Catalog.Current.Cluster.Encryption.Archive;
+            if (rewrappedAt is not { } at
+                || (missing.Length > 0 && context.Time.GetElapsedTime(at) >= context.Settings.SweepInterval))
             {
-                ulong[] missing = await store.Keys.RewrapAsync(cluster, token);
-                found.MissingMasterKeys.Add(cluster == own ? missing : []);
+                await archive.CheckAsync(token);
+                (missing, rewrappedAt) = (await store.Keys.RewrapAsync(own, token), context.Time.GetTimestamp());
             }
 
-            found.MasterKey = found.MissingMasterKeys.Count == 0 ? masterKey : before.MasterKey;
+            ArchiveEncryption found = new() { MissingMasterKeys = { missing } };
+            found.MasterKey = missing.Length == 0 ? masterKey : before.MasterKey;
             if (before.HasPlainFiles)
             {
-                plain = await FindPlainAsync(store, own, plain, token);
-                (found.HasPlainFiles, found.PlainFiles) = (plain.Count > 0, plain.Count);
-                found.PlainDirectories.Add(plain.Select(static path => path[..path.LastIndexOf('/')]).Distinct()
+                string[] files = await plain.UpdateAsync(token);
+                (found.HasPlainFiles, found.PlainFiles) = (files.Length > 0, files.Length);
+                found.PlainDirectories.Add(files.Select(static path => path[..path.LastIndexOf('/')]).Distinct()
                     .Order(StringComparer.Ordinal).Take(DirectoriesMax));
             }
 
@@ -60,21 +58,5 @@ internal sealed class ArchiveEncryptor(JobContext context, ClusterArchive archiv
 
             await context.DelayAsync(context.Settings.Period, token);
         }
-    }
-
-    /// <param name="known">The plain files of the last round, to which none can have been added; null at first.</param>
-    private async Task<HashSet<string>> FindPlainAsync(
-        EncryptedStore store, string cluster, HashSet<string>? known, CancellationToken token)
-    {
-        HashSet<string> plain = [];
-        foreach (string path in await archive.ListAllAsync(cluster, token))
-        {
-            if (known?.Contains(path) ?? await store.IsPlainAsync(path, token))
-            {
-                plain.Add(path);
-            }
-        }
-
-        return plain;
     }
 }

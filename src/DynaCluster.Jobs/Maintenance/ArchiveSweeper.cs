@@ -62,6 +62,8 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
         }
 
         await SweepLeftoversAsync(catalog, oldMs, token);
+        string definitions = TimelineGuard.DirectoryOf(timeline);
+        await guard.DeleteOldFilesAsync(definitions, await archive.ListAsync(definitions, token), token);
     }
 
     private async Task RunAsync(CancellationToken token)
@@ -111,7 +113,7 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
                 && (manifest?.Time ?? HybridTime.Of(createdMs)) < since && !IsPinned(id)
                 && !(context.Catalog.Current.Find(id)?.Definition.RecoveryWindow?.Since <= manifest?.Time))
             {
-                await archive.DeleteFilesAsync($"{parent}/{name}", token);
+                await archive.DiscardAsync($"{parent}/{name}", token);
             }
             else if (manifest is not null)
             {
@@ -139,19 +141,15 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
 
     private async Task SweepJournalAsync(string directory, long firstIndex, ulong oldTime, CancellationToken token)
     {
-        foreach (string name in await archive.ListAsync(directory, token))
-        {
-            // The further parts of a file, and what an interrupted write left, have its name and a suffix.
-            if (JournalName.Parse(directory, name.Split('.')[0]) is { To: var end }
-                && end.Index <= firstIndex && end.Time < oldTime)
-            {
-                await archive.DeleteAsync($"{directory}/{name}", token);
-            }
-        }
+        // The further parts of a file, and what an interrupted write left, have its name and a suffix.
+        IEnumerable<string> expired = (await archive.ListAsync(directory, token)).Where(name
+            => JournalName.Parse(directory, name.Split('.')[0]) is { To: var end }
+                && end.Index <= firstIndex && end.Time < oldTime);
+        await archive.TryDeleteAsync(directory, expired, token);
     }
 
     /// <summary>A node that was paused can write files after their job was cleaned up. A directory with a manifest is
-    /// never deleted here.</summary>
+    /// deleted here only if it is marked as deleted.</summary>
     private async Task SweepLeftoversAsync(CatalogSnapshot catalog, long oldMs, CancellationToken token)
     {
         HashSet<string> known =
@@ -165,9 +163,10 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
             {
                 string directory = $"{catalog.Recovery.Timeline}/{parent}/{name}";
                 if (!known.Contains(directory) && JobId.Parse(default, name)?.CreatedAtMs < oldMs
-                    && await archive.GetAsync($"{directory}/{Manifests.Backup}", 0, 1, token) is null)
+                    && (await archive.GetAsync($"{directory}/{Manifests.Backup}", 0, 1, token) is null
+                        || await archive.GetAsync($"{directory}/{Manifests.Deleted}", token) is not null))
                 {
-                    await archive.DeleteFilesAsync(directory, token);
+                    await archive.DiscardAsync(directory, token);
                 }
             }
         }

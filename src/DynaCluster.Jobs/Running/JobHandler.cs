@@ -2,6 +2,7 @@ using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Reading;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Model.Items;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using Google.Protobuf;
 
@@ -21,6 +22,11 @@ internal abstract class JobHandler
     /// <returns>The next phase.</returns>
     public virtual Task<JobPhase> FinishPhaseAsync(Job job, CancellationToken token)
         => Task.FromResult(job.Phase == JobPhase.Checking ? JobPhase.Running : JobPhase.Completed);
+
+    /// <summary>Frees what the handler keeps for work that has ended.</summary>
+    public virtual void ReleaseUnused(CatalogSnapshot catalog)
+    {
+    }
 }
 
 /// <summary>One attempt at a part of a job.</summary>

@@ -39,7 +39,14 @@ internal sealed class JobRunner(
     };
 
     public IEnumerable<JobTask> Tasks(CatalogSnapshot catalog)
-        => catalog.Jobs.Where(job => handlers.ContainsKey(job.Id.Kind)).SelectMany(job => TasksOf(job, catalog));
+    {
+        foreach (JobHandler handler in handlers.Values)
+        {
+            handler.ReleaseUnused(catalog);
+        }
+
+        return catalog.Jobs.Where(job => handlers.ContainsKey(job.Id.Kind)).SelectMany(job => TasksOf(job, catalog));
+    }
 
     private static string NameOf(Job job) => $"{WordOf(job.Id.Kind)} {job.Id.Name}";
 
@@ -115,7 +122,7 @@ internal sealed class JobRunner(
     {
         if (job.Directory.StartsWith(await guard.ConfirmAsync(token) + "/", StringComparison.Ordinal))
         {
-            await archive.DeleteFilesAsync(job.Directory, token);
+            await archive.DiscardAsync(job.Directory, token);
         }
 
         await NoteAsync(job, new JobNote { Next = new Job { Phase = JobPhase.Failed } }, token);

@@ -1,3 +1,4 @@
+using DynaCluster.Archive.Formats;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Journals;
 using DynaCluster.Model.Errors;
@@ -9,7 +10,7 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Jobs.Running;
 
 /// <summary>The STARTING phase of a job: fixes its time and assigns its parts. Only a job that reads a backup
-/// or a lost cluster may need the archive for this, so neither CreateBackup nor DeleteTable waits for it.</summary>
+/// or a lost cluster needs the archive for this, so CreateBackup and DeleteTable work while it is down.</summary>
 internal sealed class JobStarter(JobContext context, JournalArchiver journals, ArchiveSources sources)
 {
     /// <returns>The job with its time and parts.</returns>
@@ -60,7 +61,7 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
             && context.Catalog.Current.Find(job.Table.Id)?.Definition.RecoveryWindow is { CopiedAtMs: 0 })
         {
             JobNote note = new() { Id = job.Id, Phase = job.Phase };
-            note.Delay = "The deletion waits for the table's first base copy. To delete the table without a backup, "
+            note.Delay = "The deletion waits for a base copy of the table. To delete the table without a backup, "
                 + $"run `dyna backup cancel {job.Id.Name}`.";
             await context.AskCatalogAsync(new JobRequest { Note = note }, token);
         }
@@ -72,10 +73,33 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
             // The table is dropped when this phase ends. A transaction that is settled after the drop writes nothing.
             await FixTimeAsync(job, map, token);
             await Task.WhenAll(map.Owners.Select(one => journals.ResolveAsync(one.Group, one.Epoch, job.Time, token)));
+            await CheckBeforeDropAsync(job, window, token);
         }
         else if (job.Source.IsLatest)
         {
             job.Time = Math.Max(job.Time, HybridTime.Of(HybridTime.CeilingMilliseconds(window?.Since ?? 0)));
+        }
+    }
+
+    /// <summary>Reads the files from which a system backup will be made. If one is missing or damaged, the table is
+    /// the only copy, so it stays until a new base copy is complete.</summary>
+    private async Task CheckBeforeDropAsync(Job job, RecoveryWindow? window, CancellationToken token)
+    {
+        try
+        {
+            await (await sources.OpenAsync(job, 0, ulong.MaxValue, token)).CheckAsync(token);
+        }
+        catch (IOException)
+        {
+            // Deleting a table may be the way to free disk space while the archive is down.
+        }
+        catch (ArchiveDamagedException damage) when (window?.CopiedAtMs <= job.Id.CreatedAtMs
+            || context.NowMs - window?.CopiedAtMs > context.Settings.SweepInterval.TotalMilliseconds)
+        {
+            context.Log.DeletedTableCopied(job.Table.Name, damage.Message);
+            WindowChange restart = new() { TableName = job.Table.Name, Table = job.Table.Id, GapTime = job.Time };
+            await context.AskCatalogAsync(new JobRequest { Window = restart }, token);
+            throw;
         }
     }
 

@@ -1,4 +1,5 @@
 using DynaCluster.Archive.Formats;
+using DynaCluster.Archive.S3;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Running;
 using DynaCluster.Jobs.Timelines;
@@ -15,6 +16,9 @@ namespace DynaCluster.Jobs.Services;
 internal sealed class BackupsService(JobContext context, ClusterArchive archive, ArchiveSources sources)
 {
     private LostClusters Lost => new(archive, context.Catalog.Current);
+
+    /// <summary>An idle group writes a journal file every five intervals.</summary>
+    private TimeSpan StaleAge => (6 * context.Settings.Period) + TimeSpan.FromMinutes(1);
 
     public Task<ArchiveStatusResponse> StatusAsync(CancellationToken token) => TryAsync(
         async () =>
@@ -37,6 +41,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                         .Select(table => Describe(table, journals)),
                 },
                 OpenJobs = { catalog.Jobs },
+                S3Options = { context.S3 is { } s3 ? OptionsOf(s3) : [] },
             };
         },
         static refusal => new ArchiveStatusResponse { Refusal = refusal });
@@ -72,9 +77,13 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
             job.Restore = new RestoreJob { TargetName = request.TargetName };
             job.Origin = origin;
             BeginJob begin = new() { Job = job, Target = RecoveryFacts.DraftOf(job.Table, request.TargetName) };
-            if (job.Source.IsLost && job.Table.Name == request.TargetName)
+            if (request.Source is { Timeline: { Length: > 0 } timeline })
             {
-                begin.ResourcePolicy = await Lost.RestoreProtectionAsync(request.Source!.Timeline, begin.Target, token);
+                (await Lost.ReadSettingsAsync(timeline, token))?.Complete(begin, request.WithSettings);
+            }
+            else if (request.WithSettings)
+            {
+                throw new ApiException(ApiErrors.Validation("with_settings requires the timeline of a lost cluster."));
             }
 
             // An older leader of the catalog would create the table without its policy.
@@ -117,6 +126,14 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         },
         static refusal => new JobsResponse { Refusal = refusal });
 
+    public Task<JobsResponse> TakeOverAsync(string cluster, CancellationToken token) => TryAsync(
+        async () =>
+        {
+            await new ArchiveKeyService(context, archive).TakeOverAsync(cluster, token);
+            return new JobsResponse();
+        },
+        static refusal => new JobsResponse { Refusal = refusal });
+
     public Task<ListLostClustersResponse> ListLostAsync(CancellationToken token) => TryAsync(
         async () => new ListLostClustersResponse
         {
@@ -124,8 +141,6 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         },
         static refusal => new ListLostClustersResponse { Refusal = refusal });
 
-    /// <summary>A user whose name is taken here is left out, because a new cluster usually has its first
-    /// administrator already.</summary>
     public Task<RestoreIdentitiesResponse> RestoreIdentitiesAsync(
         string timeline, RequestOrigin? origin, CancellationToken token) => TryAsync(
         async () =>
@@ -135,23 +150,9 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                 throw new ApiException(ApiErrors.OperationNotSupported("RestoreIdentities"));
             }
 
-            IdentityExport lost = await Lost.ReadIdentitiesAsync(timeline, store.WithoutPlainFiles(), token);
-            Dictionary<string, string> ids =
-                context.Catalog.Current.Identities.Users.ToDictionary(static user => user.Name, static user => user.Id);
-            AccessRecord[] users = [.. lost.Records.Where(static record => record.Kind == AccessKind.User)];
-            AccessRecord[] taken = [.. users.Where(user => ids.GetValueOrDefault(user.Name, user.Id) != user.Id)];
-            IdentityExport rest = new()
-            {
-                Format = lost.Format,
-                Records = { lost.Records.Except(taken) },
-                Keys = { lost.Keys.Where(key => taken.All(user => user.Name != key.User)) },
-            };
-            return await import(rest, origin, token) is { } error ? throw new ApiException(error) : new()
-            {
-                Users = (uint)(users.Length - taken.Length),
-                Keys = (uint)rest.Keys.Count(static key => key.Secret.Length > 0),
-                SkippedUsers = { taken.Select(static user => user.Name) },
-            };
+            (IdentityExport identities, RestoreIdentitiesResponse result) =
+                (await Lost.ReadIdentitiesAsync(timeline, store.WithoutPlainFiles(), token)).PlanIdentities();
+            return await import(identities, origin, token) is { } error ? throw new ApiException(error) : result;
         },
         static refusal => new RestoreIdentitiesResponse { Refusal = refusal });
 
@@ -204,6 +205,12 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         }
     }
 
+    private static string[] OptionsOf(S3Settings s3) =>
+    [
+        .. s3.Endpoint is { } url ? ["--s3-endpoint", url] : Array.Empty<string>(), "--s3-region", s3.Region,
+        .. s3.UsesInstanceCredentials ? ["--s3-credentials", "instance"] : Array.Empty<string>(),
+    ];
+
     private static ArchiveReport Report(RecoveryState state, ulong archiveId, ulong node) => new()
     {
         Node = node,
@@ -230,6 +237,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
             LatestMs = journals.LatestMs(earliest),
             JournalBytes = journals.BytesOf(table.Id),
             Schedule = table.BackupSchedule,
+            IsStale = earliest != 0 && context.NowMs - journals.LatestMs(earliest) > StaleAge.TotalMilliseconds,
         };
     }
 
@@ -264,7 +272,10 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         }
 
         CatalogSnapshot catalog = context.Catalog.Current;
-        TableDefinition table = catalog.Find(selection.TableName)?.Definition
+        TableDefinition? live = catalog.Find(selection.TableName)?.Definition;
+        TableDefinition? deleted = catalog.AwaitingSystemBackup().LastOrDefault(one => one.Name == selection.TableName
+            && selection.TimeMs >= one.CreatedAtMs && (live is null || selection.TimeMs < live.CreatedAtMs));
+        TableDefinition table = deleted ?? live
             ?? throw new ApiException(ApiErrors.BackupTableNotFound(selection.TableName));
         Outcome<long> time = RecoveryFacts.CheckTime(table, selection.TimeMs, context.Time.GetUtcNow(), false);
         return time.Error is { } error ? throw new ApiException(error) : new Job
@@ -275,6 +286,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
             {
                 Timeline = catalog.Recovery.Timeline,
                 IsLatest = selection.TimeMs == 0,
+                IsLost = deleted is not null, // the catalog no longer has the table
                 AllowsInexact = selection.AllowsInexact,
             },
         };

@@ -35,6 +35,7 @@ public sealed class JobService
                 [JobKind.Verify] = new VerifyHandler(context, Sources),
             });
         Service = new BackupsService(context, Archive, Sources);
+        Keys = new ArchiveKeyService(context, Archive);
         Grpc = new BackupsGrpc(Service);
         Driver = new JobDriver(
             context,
@@ -52,6 +53,8 @@ public sealed class JobService
     }
 
     public JobDriver Driver { get; }
+
+    public ArchiveKeyService Keys { get; }
 
     public BackupsGrpc Grpc { get; }
 

@@ -20,20 +20,21 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
     [GeneratedRegex(@"\A[0-9a-zA-Z-]{1,64}/\d{14}-[0-9a-f]{8}\z")]
     private static partial Regex TimelineName { get; }
 
-    [GeneratedRegex(":dynamodb:([^:\"]*):([^:\"]*):")]
-    private static partial Regex RegionAndAccount { get; }
+    public static bool IsClusterId(string name)
+        => name.Length is > 0 and <= 64 && name.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-');
 
     public async Task<List<LostCluster>> ListAsync(CancellationToken token)
     {
         List<LostCluster> clusters = [];
-        foreach (string cluster in await archive.ListDirectoriesAsync("", token))
+        foreach (string cluster in (await archive.ListDirectoriesAsync("", token)).Where(IsClusterId))
         {
-            foreach (string timeline in (await archive.ListDirectoriesAsync(cluster, token))
-                .Select(name => $"{cluster}/{name}")
-                .Where(name => name != own.Recovery.Timeline && TimelineName.IsMatch(name)))
+            List<LostCluster> timelines = [];
+            foreach (string timeline in await ListTimelinesAsync(cluster, token))
             {
-                clusters.Add(await DescribeAsync(timeline, token));
+                timelines.Add(await DescribeAsync(timeline, timelines, token));
             }
+
+            clusters.AddRange(timelines);
         }
 
         return clusters;
@@ -48,10 +49,7 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
             : throw new ArchiveDamagedException("There is no such timeline. `dyna backup list --lost` shows them.");
         if (selection.Backup is { } backup)
         {
-            string directory = $"{timeline}/backups/{backup.Name}";
-            ArchiveManifest manifest = await Manifests.ReadAsync(archive, $"{directory}/{Manifests.Backup}", token);
-            JobSource source = new() { Directory = directory, IsLost = true };
-            return new Job { Table = manifest.Table, Time = manifest.Time, Source = source };
+            return await SelectBackupAsync(timeline, backup, token);
         }
 
         ArchivedCatalog? catalog = await ReadCatalogAsync(timeline, [], token);
@@ -71,110 +69,80 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
             };
     }
 
-    /// <summary>Gives the draft of a restored table the tags of the lost table with its name.</summary>
-    /// <returns>That table's resource policy, with its ARNs moved to this region and account; null if it had none.
-    /// </returns>
-    public async Task<AccessRecord?> RestoreProtectionAsync(
-        string timeline, TableDefinition draft, CancellationToken token)
-    {
-        ArchivedCatalog? catalog = await ReadCatalogAsync(timeline, [], token);
-        if (catalog?.Tables.FirstOrDefault(table => table.Name == draft.Name) is not { } lost)
-        {
-            return null;
-        }
-
-        draft.Tags.Add(lost.Tags);
-        AccessRecord? policy = FindPolicy(catalog, AccessKind.TablePolicy, lost.Id);
-        static string Move(string field, string from, string to) => field == from ? to : field;
-        policy?.Document = RegionAndAccount.Replace(policy.Document, found
-            => $":dynamodb:{Move(found.Groups[1].Value, catalog.Cluster.Region, own.Cluster.Region)}:"
-                + $"{Move(found.Groups[2].Value, catalog.Cluster.Account, own.Cluster.Account)}:");
-        return policy;
-    }
+    /// <returns>Null if the timeline has no catalog file that can be read.</returns>
+    public async Task<LostSettings?> ReadSettingsAsync(string timeline, CancellationToken token)
+        => await ReadCatalogAsync(timeline, [], token) is { } catalog ? new LostSettings(catalog, own) : null;
 
     /// <param name="encrypted">The archive without its plain files, so that nobody can plant a user.</param>
     /// <exception cref="ArchiveDamagedException">The archive does not have them.</exception>
-    public async Task<IdentityExport> ReadIdentitiesAsync(
+    public async Task<LostSettings> ReadIdentitiesAsync(
         string timeline, IObjectStore encrypted, CancellationToken token)
-        => (TimelineName.IsMatch(timeline) ? await ReadCatalogAsync(timeline, [], token, encrypted) : null)?.Identities
-            ?? throw new ArchiveDamagedException(
+        => TimelineName.IsMatch(timeline)
+            && await ReadCatalogAsync(timeline, [], token, encrypted) is { Identities: not null } catalog
+            ? new LostSettings(catalog, own)
+            : throw new ArchiveDamagedException(
                 "The archive has no identities of that cluster that this master key can decrypt. Use `dyna users "
                 + "import`, or create the users again.");
 
-    private static AccessRecord? FindPolicy(ArchivedCatalog catalog, AccessKind kind, uint id)
-        => catalog.ResourcePolicies.FirstOrDefault(one => one.Kind == kind && one.Name == AccessRecords.NameOf(id));
+    /// <returns>Oldest first, without the one that this cluster writes to.</returns>
+    private async Task<IEnumerable<string>> ListTimelinesAsync(string cluster, CancellationToken token)
+        => (await archive.ListDirectoriesAsync(cluster, token)).Select(name => $"{cluster}/{name}")
+            .Where(name => name != own.Recovery.Timeline && TimelineName.IsMatch(name));
 
-    private void DescribePolicies(ArchivedCatalog catalog, IEnumerable<LostTable> tables)
+    private async Task<Job> SelectBackupAsync(string timeline, JobId backup, CancellationToken token)
     {
-        HashSet<string> ids =
-        [
-            .. own.Identities.Users.Select(static user => user.Id),
-            .. own.Access.Of(AccessKind.Role).Select(static role => role.Id),
-        ];
-        foreach (LostTable lost in tables)
+        foreach (string directory in (await ListTimelinesAsync(timeline.Split('/')[0], token)).Prepend(timeline)
+            .Distinct().Select(home => $"{home}/backups/{backup.Name}"))
         {
-            lost.MissingPrincipals.Add(FindPolicy(catalog, AccessKind.TablePolicy, lost.Table.Id)?.PrincipalIds
-                .Where(principal => !ids.Contains(principal.Value)).Select(static principal => principal.Key) ?? []);
-            lost.HasStreamPolicy =
-                lost.Table.Stream is { } stream && FindPolicy(catalog, AccessKind.StreamPolicy, stream.Id) is not null;
+            if (await Manifests.FindAsync(archive, $"{directory}/{Manifests.Backup}", token) is { } manifest)
+            {
+                JobSource source = new() { Directory = directory, IsLost = true };
+                return new Job { Table = manifest.Table, Time = manifest.Time, Source = source };
+            }
         }
+
+        throw ArchiveDamagedException.Missing($"{timeline}/backups/{backup.Name}/{Manifests.Backup}");
     }
 
-    private async Task<LostCluster> DescribeAsync(string timeline, CancellationToken token)
+    private async Task<LostCluster> DescribeAsync(string timeline, List<LostCluster> earlier, CancellationToken token)
     {
         LostCluster cluster = new() { Timeline = timeline };
         ArchivedCatalog? catalog = await ReadCatalogAsync(timeline, cluster.Problems, token);
-        if (catalog is not null)
+        cluster.HasNewerCatalog = cluster.Problems.Count > 0;
+        await LostBackups.DescribeAsync(archive, cluster, catalog, earlier, token);
+        if (catalog is null)
         {
-            (cluster.Region, cluster.WrittenAtMs) = (catalog.Cluster.Region, catalog.WrittenAtMs);
-            cluster.HasIdentities = catalog.Identities is { Records.Count: > 0 };
-            foreach (TableDefinition table in catalog.Tables.Where(static one => one.Status != TableStatus.Deleting))
-            {
-                try
-                {
-                    cluster.Tables.Add(await DescribeAsync(timeline, table, token));
-                }
-                catch (ArchiveDamagedException damage)
-                {
-                    cluster.Tables.Add(new LostTable { Table = table });
-                    cluster.Problems.Add(damage.Message);
-                }
-            }
-
-            DescribePolicies(catalog, cluster.Tables);
+            return cluster;
         }
 
-        foreach (string name in await archive.ListDirectoriesAsync($"{timeline}/backups", token))
+        (cluster.Region, cluster.WrittenAtMs) = (catalog.Cluster.Region, catalog.WrittenAtMs);
+        cluster.HasIdentities = catalog.Identities is { Records.Count: > 0 };
+
+        // A table that was created after the last catalog file is known only from its backups.
+        foreach (TableDefinition table in cluster.Backups.Reverse().Select(static job => job.Table)
+            .Where(table => table.CreatedAtMs >= catalog.WrittenAtMs && catalog.Tables.All(one => one.Id != table.Id))
+            .UnionBy(catalog.Tables, static table => table.Name)
+            .Where(static table => table.Status != TableStatus.Deleting))
         {
             try
             {
-                string file = $"{timeline}/backups/{name}/{Manifests.Backup}";
-                cluster.Backups.Add(await Manifests.FindAsync(archive, file, token) is { } found ? [JobOf(found)] : []);
+                cluster.Tables.Add(await DescribeAsync(timeline, table, token));
             }
             catch (ArchiveDamagedException damage)
             {
+                cluster.Tables.Add(new LostTable { Table = table });
                 cluster.Problems.Add(damage.Message);
             }
         }
 
-        cluster.Problems.Add((catalog?.Tables ?? [])
+        new LostSettings(catalog, own).Describe(cluster);
+        cluster.Problems.Add(catalog.Tables
             .Where(table => table is { Status: TableStatus.Deleting, RecoveryWindow.CopiedAtMs: > 0 }
                 && !cluster.Backups.Any(backup => backup.Backup.IsSystem && backup.Table.Id == table.Id))
             .Select(static table => $"The table {table.Name} was being deleted and has no system backup yet. It is "
-                + "not part of --all, but you can restore it by its name."));
+                + "not part of --all, but you can restore it by its name, with --at and a time before the deletion."));
         return cluster;
     }
-
-    private static Job JobOf(ArchiveManifest backup) => new()
-    {
-        Id = backup.Id,
-        Phase = JobPhase.Completed,
-        Table = backup.Table,
-        Time = backup.Time,
-        Backup = backup.Backup,
-        Items = backup.Ranges.Sum(static range => range.Items),
-        Bytes = backup.Ranges.Sum(static range => range.Bytes),
-    };
 
     /// <summary>The latest time comes from the newest journal files, not from those before the first gap. A restore
     /// then names a missing file instead of silently giving an older table.</summary>

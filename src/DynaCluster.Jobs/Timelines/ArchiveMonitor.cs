@@ -30,6 +30,7 @@ internal sealed partial class ArchiveMonitor(JobContext context, ClusterArchive 
         while (true)
         {
             ArchiveReport? before = RecoveryFacts.ReportOf(context.Catalog.Current.Recovery, context.Node);
+            string? writes = archive.WriteProblem;
             ArchiveReport report = await CheckAsync(before, token);
             if (!report.Equals(before) || !report.Equals(_sent ?? before))
             {
@@ -43,7 +44,12 @@ internal sealed partial class ArchiveMonitor(JobContext context, ClusterArchive 
                 _sent = report;
             }
 
-            await context.DelayAsync((report.ArchiveId == 0 ? 1 : HealthyPauseTicks) * context.Settings.Tick, token);
+            int ticks = report.ArchiveId == 0 ? 1 : HealthyPauseTicks;
+            do
+            {
+                await context.DelayAsync(context.Settings.Tick, token);
+            }
+            while (--ticks > 0 && archive.WriteProblem == writes);
         }
     }
 
@@ -63,9 +69,9 @@ internal sealed partial class ArchiveMonitor(JobContext context, ClusterArchive 
                 report.ArchiveId = await archive.ReadIdAsync(token);
             }
 
-            report.Problem = report.ArchiveId != 0 ? ""
+            report.Problem = report.ArchiveId != 0 ? archive.WriteProblem ?? ""
                 : context.IsArchiveNamed || isAlone ? $"it finds no {ArchiveIdentity.FileName} in {archive.Location}"
-                : "it was started without --archive";
+                : RecoveryFacts.NoArchiveOption;
         }
         catch (IOException failure)
         {

@@ -11,35 +11,25 @@ namespace DynaCluster.Jobs.Timelines;
 /// </summary>
 internal sealed class ClusterArchive(JobContext context) : IObjectStore
 {
-    private static readonly TimeSpan s_failureAgeMax = TimeSpan.FromMinutes(2);
-
+    private readonly ArchiveFailures _failures = new(context.Time);
     private long _writtenBytes;
-    private volatile WriteFailure? _failure;
+    private int _hasLoggedRejection;
+
+    /// <summary>Raised with the key of each file that this node has deleted.</summary>
+    public event Action<string>? Deleted;
 
     public string Location => context.Store.Location;
 
     /// <summary>The bytes that this node has written since it started.</summary>
     public long WrittenBytes => Interlocked.Read(ref _writtenBytes);
 
-    /// <summary>Why the last write failed; null if it succeeded. It expires, because a node that has lost its
-    /// leaderships may not write again.</summary>
-    public string? WriteProblem
-        => _failure is { } last && context.Time.GetElapsedTime(last.At) < s_failureAgeMax ? last.Message : null;
+    /// <summary>Why this node's writes fail; null if they succeed.</summary>
+    public string? WriteProblem => _failures.Oldest;
 
     public async Task PutAsync(string key, ReadOnlyMemory<byte> content, CancellationToken token)
     {
         await CheckAsync(token);
-        try
-        {
-            await context.Store.PutAsync(key, content, token);
-        }
-        catch (IOException failure)
-        {
-            _failure = new WriteFailure(failure.Message, context.Time.GetTimestamp());
-            throw;
-        }
-
-        _failure = null;
+        await _failures.WatchAsync(AreaOf(key), context.Store.PutAsync(key, content, token));
         Interlocked.Add(ref _writtenBytes, content.Length);
     }
 
@@ -54,10 +44,15 @@ internal sealed class ClusterArchive(JobContext context) : IObjectStore
         return content;
     }
 
-    public async Task<IReadOnlyList<string>> ListAsync(string directory, CancellationToken token)
+    public Task<IReadOnlyList<string>> ListAsync(string directory, CancellationToken token)
+        => ListAfterAsync(directory, "", token);
+
+    public async Task<IReadOnlyList<string>> ListAfterAsync(string directory, string after, CancellationToken token)
     {
         await CheckAsync(token);
-        IReadOnlyList<string> names = await context.Store.ListAsync(directory, token);
+        Task<IReadOnlyList<string>> listing = context.Store.ListAfterAsync(directory, after, token);
+        await _failures.WatchAsync("listings", listing); // a journal file is written only after a listing
+        IReadOnlyList<string> names = await listing;
         if (names.Count == 0)
         {
             await CheckAsync(token); // the share may have been unmounted since the first check
@@ -67,7 +62,48 @@ internal sealed class ClusterArchive(JobContext context) : IObjectStore
     }
 
     /// <summary>Only files that were just listed are deleted, so the check has been made.</summary>
-    public Task DeleteAsync(string key, CancellationToken token) => context.Store.DeleteAsync(key, token);
+    public async Task DeleteAsync(string key, CancellationToken token)
+    {
+        await context.Store.DeleteAsync(key, token);
+        Deleted?.Invoke(key);
+    }
+
+    /// <summary>Deletes files in order. A bucket may reject that, which no job must depend on.</summary>
+    /// <returns>False if the bucket rejected a delete; that file and the later ones are then left.</returns>
+    public async Task<bool> TryDeleteAsync(string directory, IEnumerable<string> names, CancellationToken token)
+    {
+        try
+        {
+            foreach (string name in names)
+            {
+                await DeleteAsync($"{directory}/{name}", token);
+            }
+
+            return true;
+        }
+        catch (BucketException rejected) when (rejected.Code == BucketException.AccessDenied)
+        {
+            if (Interlocked.Exchange(ref _hasLoggedRejection, 1) == 0)
+            {
+                context.Log.ArchiveKeepsFiles(rejected.Message);
+            }
+
+            return false;
+        }
+    }
+
+    /// <summary>Deletes the files in a directory. A manifest goes first, so that no incomplete backup is listed. If it
+    /// cannot be deleted, it is marked as deleted, and later sweeps try again.</summary>
+    public async Task DiscardAsync(string directory, CancellationToken token)
+    {
+        static bool IsManifest(string name) => name is Manifests.Backup or Manifests.Copy;
+        string[] names = [.. (await ListAsync(directory, token)).Where(static name => !name.EndsWith('/'))];
+        if (!await TryDeleteAsync(directory, names.OrderByDescending(IsManifest), token) && names.Any(IsManifest)
+            && !names.Contains(Manifests.Deleted))
+        {
+            await PutAsync($"{directory}/{Manifests.Deleted}", "deleted\n"u8.ToArray(), token);
+        }
+    }
 
     /// <returns>0 if the store has no archive.</returns>
     public async Task<ulong> ReadIdAsync(CancellationToken token)
@@ -82,7 +118,15 @@ internal sealed class ClusterArchive(JobContext context) : IObjectStore
         }
     }
 
-    private async Task CheckAsync(CancellationToken token)
+    private static string AreaOf(string key) => key.Split('/') switch
+    {
+        [_, _, "journal", var group, ..] => group,
+        [_, _, var kind, ..] => kind,
+        _ => "",
+    };
+
+    /// <exception cref="IOException">The store is not the cluster's archive.</exception>
+    public async Task CheckAsync(CancellationToken token)
     {
         CatalogSnapshot catalog = context.Catalog.Current;
         ulong id = await ReadIdAsync(token);
@@ -94,6 +138,4 @@ internal sealed class ClusterArchive(JobContext context) : IObjectStore
                 + "is mounted.");
         }
     }
-
-    private sealed record WriteFailure(string Message, long At);
 }

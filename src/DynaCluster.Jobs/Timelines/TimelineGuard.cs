@@ -18,6 +18,9 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
     /// <summary>After a table changes, the next file is written within this many ticks.</summary>
     private const int PollTicks = 5;
 
+    /// <summary>Earlier files stay too, because listings may lag and a file may be damaged.</summary>
+    private const int KeptFiles = 3;
+
     public static string DirectoryOf(string timeline) => $"{timeline}/catalog";
 
     /// <returns>Null if the name is not that of a catalog file.</returns>
@@ -42,6 +45,14 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
             : throw new IOException($"Another cluster with the same identity uses {state.Timeline} in the archive.");
     }
 
+    /// <summary>What an interrupted write has left does not count as one of the files that are kept.</summary>
+    /// <param name="files">In ascending order.</param>
+    public Task DeleteOldFilesAsync(string directory, IReadOnlyList<string> files, CancellationToken token)
+    {
+        string? first = files.Where(static name => Parse(name) is not null).TakeLast(KeptFiles).FirstOrDefault();
+        return archive.TryDeleteAsync(directory, files.Where(name => string.CompareOrdinal(name, first) < 0), token);
+    }
+
     private static bool IsForeign(string name, RecoveryState state) => Parse(name) is var (sequence, id)
         && state.Sequence - sequence is var age && age < state.RecentIds.Count
         && (age < 0 || state.RecentIds[^((int)age + 1)] != id);
@@ -50,7 +61,10 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
         CancellationToken token)
     {
         RecoveryState state = context.Catalog.Current.Recovery;
-        IReadOnlyList<string> files = await archive.ListAsync(DirectoryOf(state.Timeline), token);
+
+        // Older files prove nothing, and a bucket that rejects deletes has any number of them.
+        IReadOnlyList<string> files = await archive.ListAfterAsync(
+            DirectoryOf(state.Timeline), $"{state.Sequence - state.RecentIds.Count:D12}", token);
         if (!files.Any(name => IsForeign(name, state)))
         {
             return (state, true, files);
@@ -71,9 +85,7 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
         {
             CatalogSnapshot catalog = context.Catalog.Current;
             if (written is null || context.Time.GetElapsedTime(writtenAt) >= context.Settings.Period
-                || !catalog.Tables.SequenceEqual(written.Tables) || catalog.Access != written.Access
-                || catalog.Identities.Revision != written.Identities.Revision
-                || catalog.Cluster.Encryption?.Generation != written.Cluster.Encryption?.Generation)
+                || ArchivedCatalogs.Differ(catalog, written))
             {
                 (written, writtenAt) = (await WriteAsync(token) ? catalog : null, context.Time.GetTimestamp());
             }
@@ -98,27 +110,11 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
             return false;
         }
 
-        ArchivedCatalog content = new()
-        {
-            Format = ArchiveIdentity.Format,
-            MinimumReader = ArchiveIdentity.Format,
-            Cluster = catalog.Cluster,
-            WrittenAtMs = context.NowMs,
-            Tables = { catalog.UserTables() },
-            Identities = context.Store is EncryptedStore { Encrypts: true } ? context.ExportIdentities?.Invoke() : null,
-            ResourcePolicies =
-                { catalog.Access.Of(AccessKind.TablePolicy), catalog.Access.Of(AccessKind.StreamPolicy) },
-        };
-        string directory = DirectoryOf(state.Timeline);
-        await archive.PutAsync(
-            $"{directory}/{state.Sequence:D12}-{state.RecentIds[^1]:x16}", Blocks.Encode(content.ToByteArray()), token);
-
-        // Two earlier files stay, because listings may lag and a file may be damaged.
-        foreach (string old in files.SkipLast(2))
-        {
-            await archive.DeleteAsync($"{directory}/{old}", token);
-        }
-
+        ArchivedCatalog content = await ArchivedCatalogs.CreateAsync(context, catalog, token);
+        (string directory, string name) =
+            (DirectoryOf(state.Timeline), $"{state.Sequence:D12}-{state.RecentIds[^1]:x16}");
+        await archive.PutAsync($"{directory}/{name}", Blocks.Encode(content.ToByteArray()), token);
+        await DeleteOldFilesAsync(directory, [.. files, name], token);
         return true;
     }
 }

@@ -31,7 +31,7 @@ public enum ChangeFlags : ushort
     /// <summary>The write was accepted in another region: no region is sent it.</summary>
     Replicated = 128,
 
-    /// <summary>A put that left the item as it was: for other regions alone, where its stamp counts.</summary>
+    /// <summary>A write that left the item as it was: for other regions alone, where its stamp counts.</summary>
     Unchanged = 256,
 
     /// <summary>The record belongs to the journal: it has a commit time and both images.</summary>

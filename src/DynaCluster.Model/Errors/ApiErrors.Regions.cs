@@ -100,9 +100,19 @@ public static partial class ApiErrors
     public static ApiError RegionIsOwn(string region)
         => Validation($"{region} is the local region. Every region needs its own name and its own cluster.");
 
-    public static ApiError RegionNameTaken(string region) => Validation(
+    public static ApiError RegionNameTaken(string region, string own) => Validation(
         $"A different cluster is already registered as region {region}, and region names must be unique. If that "
-        + $"cluster was lost and recreated, remove the old one first: dyna region remove {region}");
+        + $"cluster was lost and recreated, first run `dyna region remove {region} --lost` in {own} and in every "
+        + "other remaining region.");
+
+    public static ApiError ReplicasIncomplete(string region, IEnumerable<string> tables) => ResourceInUse(
+        $"Nothing was changed, because these tables have not received all of their items, and no region but {region} "
+        + $"has them: {string.Join(", ", tables)}. If {region} can return with its disks, wait for it. Otherwise add "
+        + "--accept-incomplete, which makes the tables usable with the items that have arrived.");
+
+    public static ApiError OnlyCompleteReplica(string table, string region) => ResourceInUse(
+        $"This is the only complete replica of {table}, because the one in {region} is still being created. Wait "
+        + "until that replica is ACTIVE, or delete it first.");
 
     public static ApiError RegionKnownAs(string region, string known)
         => Validation($"The cluster of {region} is already registered as region {known}.");
@@ -117,8 +127,9 @@ public static partial class ApiErrors
             $"Region {region} uses the account {account}, but this region uses {own}. Both regions must use the same "
             + "account.");
 
-    public static ApiError RegionInUse(string region, string table)
-        => ResourceInUse($"Table {table} has a replica in {region}. Delete the replica first.");
+    public static ApiError RegionInUse(string region, string table) => ResourceInUse(
+        $"Table {table} has a replica in {region}. Delete the replica first, or add --lost if that region's data is "
+        + "permanently lost.");
 
     public static ApiError NoGlobalTable(string table) => Validation($"{table} is not a global table.");
 

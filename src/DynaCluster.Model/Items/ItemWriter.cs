@@ -218,7 +218,7 @@ public sealed partial class ItemWriter : IDisposable
         return unique || duplicatesAllowed;
     }
 
-    private void Scalar(AttributeType type, ReadOnlySpan<byte> bytes)
+    internal void Scalar(AttributeType type, ReadOnlySpan<byte> bytes)
     {
         BeginValue();
         Byte((byte)type);

@@ -21,6 +21,22 @@ public static partial class ItemExtracts
         target.EndMap();
     }
 
+    /// <summary>Writes the key attributes that a storage key encodes as one Map value.</summary>
+    public static void WriteStoredKey(TableSchema table, ReadOnlySpan<byte> storageKey, ItemWriter target)
+    {
+        (byte[] partition, byte[] sort) = KeyCodec.Read(storageKey[sizeof(uint)..]);
+        target.BeginMap();
+        target.Name(table.PartitionKey.NameUtf8.Span);
+        target.Scalar(table.PartitionKey.Type, partition);
+        if (table.SortKey is { } sortKey)
+        {
+            target.Name(sortKey.NameUtf8.Span);
+            target.Scalar(sortKey.Type, sort);
+        }
+
+        target.EndMap();
+    }
+
     /// <summary>
     /// Writes the key attributes of the table and of a local index as one Map value (LastEvaluatedKey).
     /// </summary>

@@ -169,6 +169,8 @@ internal sealed record AdminServiceParts(
     /// <summary>The node was started with authentication on.</summary>
     public bool RequiresCredentials { get; init; }
 
+    public required Func<CancellationToken, Task<ArchiveKeyUse>> SurveyArchiveKeys { get; init; }
+
     public required LastHeard Heard { get; init; }
 
     public required ILogger Events { get; init; }

@@ -130,6 +130,10 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <inheritdoc cref="DiskNode.IsLow"/>
     public bool IsDiskLow => _disk.IsLow;
 
+    /// <summary>Set by the role that has the archive.</summary>
+    public Func<CancellationToken, Task<ArchiveKeyUse>> SurveyArchiveKeys { get; set; } = static _
+        => Task.FromResult(new ArchiveKeyUse { Problem = "The node is starting. Run the command again." });
+
     /// <inheritdoc cref="DiskNode.Transfers"/>
     public TransferThrottle Transfers => _disk.Transfers;
 
@@ -151,6 +155,7 @@ public sealed class ClusterNode : IAsyncDisposable
 
     private AdminServiceParts AdminParts => new(Identity, _catalog, _clients, Partitions, _settings.Time)
     {
+        SurveyArchiveKeys = token => SurveyArchiveKeys(token),
         Heard = _heard,
         Events = _events,
         RequiresCredentials = _settings.RequiresCredentials,

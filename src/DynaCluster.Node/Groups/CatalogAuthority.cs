@@ -1,8 +1,10 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Groups;
 
@@ -24,6 +26,8 @@ internal sealed class CatalogAuthority(
 
     /// <summary>Asks all nodes of the cluster how they are; those that are silent are left out.</summary>
     public required Func<CancellationToken, Task<IReadOnlyList<NodeStatus>>> AskNodesAsync { get; init; }
+
+    public required ILogger Events { get; init; }
 
     public CatalogAudit Audit { get; } = new(view);
 
@@ -56,13 +60,14 @@ internal sealed class CatalogAuthority(
         IReadOnlyList<NodeStatus> answers = request.RemoveNode is { Force: false } ? await AskNodesAsync(token) : [];
         CatalogRule rule = RuleOf(request, answers);
         bool hasChanged = false;
+        List<CatalogNotice> notices = [];
         CatalogAnswer answer = await DecideAsync(
             (edit, now, random) =>
             {
                 edit.RequestId = request.RequestId;
                 Outcome<CatalogResponse> outcome =
                     CatalogChanges.CheckGuard(edit, request.Guard) is { } stale ? stale : rule(edit, now, random);
-                hasChanged = edit.Mutations.Count > 0;
+                (hasChanged, notices) = (edit.Mutations.Count > 0, edit.Notices);
                 return outcome;
             },
             request.CalculateSize(),
@@ -77,11 +82,24 @@ internal sealed class CatalogAuthority(
         if (hasChanged)
         {
             Audit.Note(request, response);
+            notices.ForEach(Log);
         }
 
         await WaitForEffectAsync(request, response, token);
         response.Revision = view.Current.Revision; // applied before it was answered
         return response;
+    }
+
+    private void Log(CatalogNotice notice)
+    {
+        if (notice is CatalogNotice.ReplicaKept kept)
+        {
+            Events.ReplicaKept(kept.Table, kept.Reason);
+        }
+        else if (notice is CatalogNotice.SettingDiscarded discarded)
+        {
+            Events.SettingDiscarded(discarded.Table, discarded.Setting, discarded.Reason);
+        }
     }
 
     private async Task WaitForEffectAsync(CatalogRequest request, CatalogResponse response, CancellationToken token)
@@ -95,7 +113,7 @@ internal sealed class CatalogAuthority(
                 break;
             case CatalogRequest.ChangeOneofCase.UpdateTtl:
                 await WaitAsync(
-                    snapshot => snapshot.Find(response.Table.Id)?.Definition.Ttl?.Status
+                    snapshot => snapshot.Find(response.Table.Id)?.Definition.ReportedTtlStatus()
                         is not (TtlStatus.Enabling or TtlStatus.Disabling),
                     token);
                 break;

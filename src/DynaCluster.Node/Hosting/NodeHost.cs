@@ -79,6 +79,7 @@ public sealed class NodeHost : IAsyncDisposable
             _composer.Replicas, Catalog, parts.Time, parts.Groups.Ttl.ChangeInterval, parts.Groups.SeedHold)
         {
             AskNodesAsync = parts.AskNodesAsync,
+            Events = events,
         };
         Capacity = new NodeCapacity(Catalog, parts.Time, group => _composer.Replicas.Find(group)?.Sequencer.Leadership);
         _partitions = new PartitionService(_composer.Replicas, _catalog, Catalog, parts.LacksRoom, Metrics)

@@ -4,7 +4,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Items;
 
-/// <summary>DeleteItem. Has no effect if the item does not exist.</summary>
+/// <summary>DeleteItem.</summary>
 internal sealed class DeleteItemWrite(WriteRequest request) : ItemWrite(request)
 {
     protected override ApiError? TryMakeImage(

@@ -1,5 +1,7 @@
+using DynaCluster.Model.Changes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
+using DynaCluster.Model.Tables;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
@@ -34,6 +36,25 @@ internal static class ItemEffects
         ChangeStaging.Stage(evaluation, images, stamp);
         Tombstones.Stage(evaluation, images, replaced.Stamp, stamp);
         return broken;
+    }
+
+    /// <summary>Stages the delete of an item that does not exist here. In a global table, an older write of the item
+    /// may still be on its way, so the delete leaves a tombstone and is sent to the other regions.</summary>
+    /// <returns>False if the table is not replicated, so that the delete has no effect.</returns>
+    public static bool StageAbsentDelete(Evaluation evaluation, in ItemVersion replaced, in ItemImages images)
+    {
+        if (evaluation.Schema.Replication is null)
+        {
+            return false;
+        }
+
+        VersionStamp stamp = evaluation.NextStamp(replaced.Stamp);
+        evaluation.Scratch.Reset();
+        ItemExtracts.WriteStoredKey(evaluation.Schema, images.Key, evaluation.Scratch);
+        ChangeHead head = new(ChangeFlags.Unchanged | ChangeFlags.KeysOnly, evaluation.Schema.Version, stamp);
+        evaluation.PutChange(ChangeRecord.Write(head, evaluation.Scratch.ToArray(), default));
+        Tombstones.Stage(evaluation, images, replaced.Stamp, stamp);
+        return true;
     }
 
     public static uint SizeOf(ReadOnlyMemory<byte> item)

@@ -131,15 +131,16 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         }
 
         response.SizeAfter = ItemEffects.SizeOf(after);
+        var images = new ItemImages(_key, before, after);
         if (before.IsEmpty && after.IsEmpty)
         {
-            // Nothing was there and nothing is: no effect.
+            _after = default;
+            _isChange = request.Kind == WriteKind.Delete && ItemEffects.StageAbsentDelete(evaluation, replaced, images);
             SecondaryState.Measure(evaluation, request.Item.Span, request.CollectionMetrics ? response : null);
             Decide(response);
             return;
         }
 
-        var images = new ItemImages(_key, before, after);
         if ((ItemEffects.Stage(evaluation, replaced, images, request.CollectionMetrics, response)
             ?? CheckIndexCapacity(response)) is { } broken)
         {

@@ -14,9 +14,6 @@ internal sealed record KinesisBatch(KinesisFeed Feed, KinesisCheckpoint Next)
 {
     public List<KinesisRecord> Records { get; } = [];
 
-    /// <summary>The changes that were left out because Kinesis would reject their size.</summary>
-    public int Oversized { get; private set; }
-
     /// <summary>When the first change was committed, in Unix milliseconds; 0 if there is none.</summary>
     public long OldestMs { get; private set; }
 
@@ -57,16 +54,17 @@ internal sealed record KinesisBatch(KinesisFeed Feed, KinesisCheckpoint Next)
             }
 
             ChangeRecord change = new(cursor.Value);
+            KinesisRecord? record = change.ChangesItem ? json.Write(change) : null;
+            if (record?.Bytes > Limits.KinesisRecordBytesDefault && Records.Count > 0)
+            {
+                return false; // a large record is sent alone, because it can fill a whole request
+            }
+
             (Next.Index, Next.Ordinal) = ChangeOffset.OfKey(cursor.Key).Next;
             Next.PassedBytes += ChangeRecord.BacklogBytes(cursor.Value);
             OldestMs = OldestMs == 0 ? HybridTime.Milliseconds(change.CommittedAt) : OldestMs;
-            KinesisRecord? record = change.ChangesItem ? json.Write(change) : null;
             bytes += record?.Data.Length ?? cursor.Value.Length;
-            if (record?.Data.Length + record?.PartitionKey.Length > Limits.KinesisRecordBytesMax)
-            {
-                Oversized++;
-            }
-            else if (record is not null)
+            if (record is not null)
             {
                 Records.Add(record);
             }

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.IO.Hashing;
 using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Items;
@@ -15,7 +14,7 @@ namespace DynaCluster.Node.Kinesis;
 internal sealed class KinesisJson(KinesisFeed feed, string region)
 {
     private static readonly JsonWriterOptions s_options =
-        new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, SkipValidation = true };
+        new() { Encoder = new MinimalJsonEncoder(), SkipValidation = true };
 
     private readonly ArrayBufferWriter<byte> _buffer = new();
 

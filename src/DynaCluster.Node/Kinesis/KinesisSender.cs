@@ -24,6 +24,7 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
     private readonly Dictionary<string, long> _warnedAt = [];
     private KinesisFeed _feed = feed;
     private long _deliveredAt = core.Time.GetTimestamp();
+    private int _recordBytesMax = Limits.KinesisRecordBytesDefault;
     private long _backlogBytes;
     private long _oldestMs;
 
@@ -73,13 +74,17 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
     private async Task DeliverAsync(KinesisBatch batch, KinesisCheckpoint from, CancellationToken token)
     {
         Volatile.Write(ref _oldestMs, batch.OldestMs);
-        Drop(batch.Oversized, KinesisMetrics.Oversized, "their records exceed Kinesis's limit of 1 MiB");
         while (batch.Records.Count is > 0 and int count)
         {
             if (await FindReasonToDiscardAsync(from) is { } reason)
             {
                 Drop(count, KinesisMetrics.Discarded, reason);
                 return;
+            }
+
+            if (await DropOversizedAsync(batch.Records, token))
+            {
+                continue;
             }
 
             string? problem = await parts.Settings.Endpoint.PutAsync(_feed.StreamArn, batch.Records, token);
@@ -93,6 +98,7 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
 
             if (problem is not null)
             {
+                _recordBytesMax = Limits.KinesisRecordBytesDefault; // the stream's limit may have been lowered
                 core.Metrics.Kinesis.Count(Table, KinesisMetrics.Retried, batch.Records.Count);
                 if (_outage.NoteFailure() && _outage.IsPersistent)
                 {
@@ -102,6 +108,21 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
                 await Task.Delay(_backoff.Next(), core.Time, token);
             }
         }
+    }
+
+    /// <summary>A record is dropped only if the stream has just stated a lower limit.</summary>
+    private async Task<bool> DropOversizedAsync(List<KinesisRecord> records, CancellationToken token)
+    {
+        if (!records.Exists(record => record.Bytes > _recordBytesMax)
+            || await parts.Settings.Endpoint.FindRecordLimitAsync(_feed.StreamArn, token) is not { } limit)
+        {
+            return false;
+        }
+
+        _recordBytesMax = limit;
+        int count = records.RemoveAll(record => record.Bytes > limit);
+        Drop(count, KinesisMetrics.Oversized, $"their records exceed the stream's limit of {limit / 1024} KiB");
+        return count > 0;
     }
 
     /// <summary>Also measures the backlog, and notices the end of the feed.</summary>

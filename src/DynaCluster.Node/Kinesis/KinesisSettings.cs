@@ -17,6 +17,9 @@ public sealed record KinesisSettings
         public Task<string?> CheckAsync(string streamArn, CancellationToken token)
             => Task.FromResult<string?>("The node has no Kinesis endpoint. Restart it with --kinesis-endpoint.");
 
+        public Task<int?> FindRecordLimitAsync(string streamArn, CancellationToken token)
+            => Task.FromResult<int?>(null);
+
         public Task<string?> PutAsync(string streamArn, List<KinesisRecord> records, CancellationToken token)
             => CheckAsync(streamArn, token);
     }

@@ -205,4 +205,14 @@ internal static partial class NodeEvents
         Message = "Node {Node} has been unreachable for longer than --replace-after, so other nodes take over its "
             + "replicas. Start it again, or remove it with dyna node remove")]
     public static partial void NodeAway(this ILogger logger, ulong node);
+
+    [LoggerMessage(EventName = "ReplicaKept", Level = LogLevel.Warning,
+        Message = "Table {Table} is no longer replicated, and is kept as an independent table, because {Reason}. It "
+            + "may have writes that no other region has. Copy those that you need before you delete it")]
+    public static partial void ReplicaKept(this ILogger logger, string table, string reason);
+
+    [LoggerMessage(EventName = "SettingDiscarded", Level = LogLevel.Warning,
+        Message = "A change of the setting {Setting} of the global table {Table} was discarded, because {Reason}. "
+            + "Check the table's settings, and repeat the change if you still need it")]
+    public static partial void SettingDiscarded(this ILogger logger, string table, string setting, string reason);
 }

@@ -146,7 +146,8 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
         ItemImages images = new(item.Key.ToByteArray(), replaced.Item, item.Item.Memory);
         if (images.Before.IsEmpty && images.After.IsEmpty)
         {
-            return; // another region has deleted it
+            ItemEffects.StageAbsentDelete(evaluation, replaced, images);
+            return;
         }
 
         WriteResponse sizes = new() { SizeBefore = (uint)replaced.Size, SizeAfter = ItemEffects.SizeOf(images.After) };

@@ -15,7 +15,7 @@ public static partial class CatalogChanges
 {
     /// <summary>
     /// Takes over what another region knows better of a global table. The table is made here if this region has become
-    /// a replica, and deleted if it is none any more.
+    /// a replica, and deleted if a user has deleted that replica.
     /// </summary>
     /// <returns>The table as this region has it now, or its place among the absent ones.</returns>
     public static Outcome<TableDefinition> MergeTable(
@@ -35,29 +35,37 @@ public static partial class CatalogChanges
     private static TableDefinition MergeInto(
         CatalogEdit edit, TableDefinition table, MergeTableChange change, DateTimeOffset now, Random random)
     {
-        TableDefinition before = table.Clone();
-        GlobalTables.MergeReplicas(table.Global, change.Theirs.Global);
-        foreach (CopiedReplica copied in change.Copied)
+        if (GlobalTables.IsFromFormerMember(table.Global, change.Theirs.Global))
         {
-            if (table.Global.Find(copied.Region) is { Status: TableReplicaStatus.Creating } replica
-                && replica.Version == copied.Membership)
-            {
-                replica.Status = TableReplicaStatus.Active;
-            }
+            return table;
         }
 
-        List<string> later = SharedSettings.TakeLater(table.Global, change.Theirs.Global);
-        ReplicaScaling.Merge(table.Global, change.Theirs.Global);
+        TableDefinition before = table.Clone();
+        SettingConfirmations.Confirm(table, change);
+        GlobalTables.MergeReplicas(table.Global, change.Theirs.Global);
+        if (table.Global.Replicas.SequenceEqual(before.Global.Replicas))
+        {
+            CompleteReplicas(table.Global, change.Copied); // a change of the members may need more copying
+        }
+
         if (table.Status != TableStatus.Deleting)
         {
-            TakeSettings(edit, table, change.Theirs, later, now);
-            new ScalingRules(edit, now, random).AdoptShared(table);
-            UnitChanges.KeepWarm(before, table);
-            TableReplica? own = table.Global.Own();
-            if (own is { Status: TableReplicaStatus.Deleting or TableReplicaStatus.Removed }
-                || own?.Version != before.Global.Own()?.Version)
+            if (table.Global.Own() is { Status: < TableReplicaStatus.Deleting } own
+                && own.Version == before.Global.Own()?.Version)
             {
-                Leave(edit, table, now);
+                ReplicaScaling.Merge(table.Global, change.Theirs.Global);
+                TakeSettings(edit, table, change.Theirs, now);
+                new SettingConflicts(edit, before, table).Resolve(change.Theirs);
+                new ScalingRules(edit, now, random).AdoptShared(table);
+                UnitChanges.KeepWarm(before, table);
+                if (table.IsGlobal())
+                {
+                    EnsureStream(edit, table, now);
+                }
+            }
+            else
+            {
+                Leave(edit, before, table, now); // without the others' settings: their TTL could delete items here
             }
 
             TellGroups(before, table);
@@ -71,10 +79,22 @@ public static partial class CatalogChanges
         return table;
     }
 
-    private static void TakeSettings(
-        CatalogEdit edit, TableDefinition table, TableDefinition theirs, List<string> later, DateTimeOffset now)
+    private static void CompleteReplicas(GlobalTable global, IEnumerable<CopiedReplica> completed)
     {
-        foreach (string name in later)
+        foreach (CopiedReplica copied in completed)
+        {
+            if (global.Find(copied.Region) is { Status: TableReplicaStatus.Creating } replica
+                && replica.Version == copied.Membership)
+            {
+                replica.Status = TableReplicaStatus.Active;
+            }
+        }
+    }
+
+    private static void TakeSettings(
+        CatalogEdit edit, TableDefinition table, TableDefinition theirs, DateTimeOffset now)
+    {
+        foreach (string name in SharedSettings.TakeLater(table.Global, theirs.Global))
         {
             if (name == SharedSettings.Capacity)
             {
@@ -162,6 +182,7 @@ public static partial class CatalogChanges
     /// <summary>A change that groups must know is told to them by the lifecycle.</summary>
     private static void TellGroups(TableDefinition before, TableDefinition table)
     {
+        SettingConfirmations.Follow(before, table);
         if (!TableSchemas.HaveSameReplication(before, table))
         {
             table.Version++;
@@ -174,22 +195,42 @@ public static partial class CatalogChanges
     }
 
     /// <summary>
-    /// This region is no replica any more, or is to become one again: then it begins anew, since it has missed deletes.
-    /// A table that is protected against deletion stays, as one of this region alone. So it does if regions that could
-    /// not reach each other had each other's tables deleted: else it would be gone everywhere.
+    /// This region's membership has ended. The table is deleted only if a user asked for that, or if it has never
+    /// accepted a write. Otherwise it may hold the only copy of some writes, and becomes independent.
     /// </summary>
-    private static void Leave(CatalogEdit edit, TableDefinition table, DateTimeOffset now)
+    private static void Leave(CatalogEdit edit, TableDefinition before, TableDefinition table, DateTimeOffset now)
     {
-        uint remover = table.Global.Own()?.RemovedBy ?? 0;
-        if (table.DeletionProtection || table.Global.Find(remover) is { RemovedBy: not 0 })
+        if (ReasonToKeep(before, table.Global) is not { } reason)
         {
-            NoteRemoval(edit, table);
-            table.Global = null;
+            EndStream(edit, table, now);
+            table.Status = TableStatus.Deleting;
             return;
         }
 
-        EndStream(edit, table, now);
-        table.Status = TableStatus.Deleting;
+        TableDefinition here = before.AsHere();
+        SharedSettings.CopyCapacity(here, table);
+        foreach ((GlobalIndexDefinition from, GlobalIndexDefinition to) in here.GlobalIndexes.Zip(table.GlobalIndexes))
+        {
+            SharedSettings.CopyUnits(from, to);
+        }
+
+        table.Encryption?.KmsKey = before.KmsKeyHere();
+        NoteRemoval(edit, table);
+        table.Global = null;
+        edit.Notices.Add(new CatalogNotice.ReplicaKept(table.Name, reason));
+    }
+
+    private static string? ReasonToKeep(TableDefinition before, GlobalTable merged)
+    {
+        (TableReplica held, TableReplica own) = (before.Global.Own()!, merged.Own()!); // a replica lists itself
+        bool isRequested = own.DeletedVersion == held.Version
+            || (own.Status == TableReplicaStatus.Deleting && own.Version == held.Version);
+        return held.Status == TableReplicaStatus.Creating ? null
+            : !isRequested ? "another region has removed this region as lost"
+            : before.DeletionProtection ? "it has deletion protection, although another region deleted this replica"
+            : merged.Find(own.RemovedBy) is { RemovedBy: not 0 }
+                ? "the region that deleted this replica has itself been removed from the table"
+            : null;
     }
 
     private static Outcome<TableDefinition> MergeAbsent(
@@ -246,6 +287,7 @@ public static partial class CatalogChanges
             ChangeTimeToLive(draft, attribute, enabled: true, now);
         }
 
+        SettingConfirmations.Follow(new TableDefinition(), draft);
         Outcome<TableDefinition> made = CreateTable(edit, new CreateTableChange { Draft = draft }, now, random);
         if (made.Error is { } error)
         {

@@ -63,8 +63,8 @@ public static partial class CatalogChanges
         region.Endpoints.Add(all);
     }
 
-    /// <summary>Forgets a region. Replicas that were being deleted there are taken for deleted, and those of a lost
-    /// region, too, whatever protects them.</summary>
+    /// <summary>Forgets a region. Replicas that were being deleted there count as deleted. The replicas of a lost
+    /// region leave their tables, but that region keeps them if it returns.</summary>
     /// <param name="tables">Names of all tables.</param>
     public static Outcome<RegionDefinition> RemoveRegion(
         CatalogEdit edit, RemoveRegionChange change, IEnumerable<string> tables)
@@ -76,6 +76,7 @@ public static partial class CatalogChanges
         }
 
         List<TableDefinition> left = [];
+        List<string> incomplete = [];
         foreach (string name in tables)
         {
             if (edit.FindTable(name) is not { Global: { } global } table || global.Find(region.Id) is not { } replica)
@@ -89,16 +90,29 @@ public static partial class CatalogChanges
             }
 
             TableDefinition before = table.Clone();
-            replica.RemovedBy = replica.Status < TableReplicaStatus.Deleting ? global.OwnRegion : replica.RemovedBy;
-            replica.Status = TableReplicaStatus.Removed;
-            if (global.Own() is { Status: TableReplicaStatus.Creating } own
-                && global.Others().All(static other => other.Status != TableReplicaStatus.Active))
+            if (change.Lost)
             {
-                own.Status = TableReplicaStatus.Active; // nobody is left to copy the rest from: this is what there is
+                (replica.RemovedBy, replica.DeletedVersion) = (replica.RegionId, 0);
+            }
+            else if (replica.Status == TableReplicaStatus.Deleting)
+            {
+                replica.DeletedVersion = replica.Version;
+            }
+
+            replica.Status = TableReplicaStatus.Removed;
+            if (change.Lost && global.IsStranded())
+            {
+                incomplete.Add(name);
+                global.Own()!.Status = TableReplicaStatus.Active; // a stranded replica exists
             }
 
             TellGroups(before, table);
             left.Add(table);
+        }
+
+        if (incomplete.Count > 0 && !change.AcceptsIncomplete)
+        {
+            return ApiErrors.ReplicasIncomplete(region.Name, incomplete);
         }
 
         left.ForEach(edit.Store);
@@ -112,7 +126,8 @@ public static partial class CatalogChanges
         return region.ClusterId == own.ClusterId || region.Name == own.Region ? ApiErrors.RegionIsOwn(region.Name)
             : region.Id == RegionId.Of(own.Region) ? ApiErrors.RegionOfSameId(region.Name, own.Region)
             : region.Account != own.Account ? ApiErrors.RegionOfOtherAccount(region.Name, region.Account, own.Account)
-            : regions.Find(one => one.Name == region.Name) is { } named ? ApiErrors.RegionNameTaken(named.Name)
+            : regions.Find(one => one.Name == region.Name) is { } named
+                ? ApiErrors.RegionNameTaken(named.Name, own.Region)
             : regions.Find(one => one.ClusterId == region.ClusterId) is { } same
                 ? ApiErrors.RegionKnownAs(region.Name, same.Name)
             : regions.Find(one => one.Id == region.Id) is { } alike ? ApiErrors.RegionOfSameId(region.Name, alike.Name)

@@ -109,8 +109,7 @@ public static partial class CatalogChanges
     }
 
     /// <summary>Every replica has a stream: a table without one gets it.</summary>
-    private static void CreateReplica(
-        CatalogEdit edit, TableDefinition table, TableReplica asked, DateTimeOffset now, Random random)
+    private static void EnsureStream(CatalogEdit edit, TableDefinition table, DateTimeOffset now)
     {
         if (table.Stream is null)
         {
@@ -119,7 +118,12 @@ public static partial class CatalogChanges
             edit.Store(counters);
             table.Version++;
         }
+    }
 
+    private static void CreateReplica(
+        CatalogEdit edit, TableDefinition table, TableReplica asked, DateTimeOffset now, Random random)
+    {
+        EnsureStream(edit, table, now);
         table.Global ??= new GlobalTable
         {
             Id = ByteString.CopyFrom(RandomIds.Guid(random).ToByteArray(bigEndian: true)),
@@ -147,6 +151,7 @@ public static partial class CatalogChanges
         if (global.Find(added.RegionId) is { } before)
         {
             global.Replicas.Remove(before);
+            added.DeletedVersion = before.DeletedVersion;
         }
 
         GlobalTables.Add(global, added);

@@ -31,6 +31,7 @@ public static partial class CatalogChanges
         TableDefinition before = table.Clone();
         ChangeTimeToLive(table, change.Attribute, change.Enabled, now);
         SharedSettings.Stamp(before, table, now);
+        SettingConfirmations.Follow(before, table);
         edit.Store(table);
         return table;
     }

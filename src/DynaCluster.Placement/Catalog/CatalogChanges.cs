@@ -132,6 +132,8 @@ public static partial class CatalogChanges
                 return table;
             case TableStatus.Creating when table.ImportJob != 0:
                 return CancelImport(edit, table, now);
+            case TableStatus.Creating when table.Global?.IsStranded() == true:
+                break; // it would never become ACTIVE
             case TableStatus.Creating or TableStatus.Updating:
                 return ApiErrors.TableInUse(change.Name, StatusWord(table.Status));
         }
@@ -161,6 +163,13 @@ public static partial class CatalogChanges
 
         if (table.Global?.Own() is { } own)
         {
+            if (!table.Global.Others().Any(static other => other.Status == TableReplicaStatus.Active)
+                && own.Status == TableReplicaStatus.Active
+                && table.Global.Others().FirstOrDefault(GlobalTables.IsDestination) is { } incomplete)
+            {
+                return ApiErrors.OnlyCompleteReplica(table.Name, incomplete.Region);
+            }
+
             own.Status = TableReplicaStatus.Deleting;
         }
 

@@ -23,6 +23,9 @@ public sealed class CatalogEdit(CatalogLookup lookup)
 
     public IReadOnlyList<CatalogMutation> Mutations => _mutations;
 
+    /// <summary>What the leader logs once the change is committed.</summary>
+    public List<CatalogNotice> Notices { get; } = [];
+
     /// <summary>Of the client's request that the change is made for; 0: the cluster's own change.</summary>
     public long RequestId { get; set; }
 

@@ -43,6 +43,12 @@ public static class EncryptionFacts
     public static bool HasArchive(this CatalogSnapshot catalog)
         => RecoveryFacts.ArchiveIdOf(catalog.Recovery, catalog.Nodes.Values) != 0;
 
+    /// <summary>Also true while a node has not checked its archive yet, or cannot reach it.</summary>
+    public static bool MayHaveArchive(this CatalogSnapshot catalog)
+        => RecoveryFacts.StorageNodes(catalog.Nodes.Values).Any(node
+            => RecoveryFacts.ReportOf(catalog.Recovery, node.Id)?.Problem != RecoveryFacts.NoArchiveOption)
+            || catalog.HasArchive();
+
     /// <returns>The ARN of the table's customer managed key in this region; empty if it has none.</returns>
     public static string KmsKeyHere(this TableDefinition table)
         => table.Global?.Own()?.KmsKey is { Length: > 0 } own ? own : table.Encryption?.KmsKey ?? "";

@@ -54,6 +54,21 @@ public static class GlobalTables
     public static bool IsDestination(this TableReplica replica)
         => replica.Status is TableReplicaStatus.Creating or TableReplicaStatus.Active;
 
+    /// <summary>Whether an operator removed the replica's region as permanently lost.</summary>
+    public static bool IsLost(this TableReplica replica) => replica.RemovedBy == replica.RegionId;
+
+    /// <summary>Whether this region's replica is incomplete, and no complete one is left to copy from.</summary>
+    /// <param name="without">A region to disregard.</param>
+    public static bool IsStranded(this GlobalTable global, uint without = 0)
+        => global.Own() is { Status: TableReplicaStatus.Creating }
+            && !global.Others().Any(other => other.Status == TableReplicaStatus.Active && other.RegionId != without);
+
+    /// <summary>Whether the sender of a definition was declared lost, or has an outdated membership. It must not
+    /// change the table, because its operator may consider the table to be that region's own.</summary>
+    internal static bool IsFromFormerMember(GlobalTable mine, GlobalTable theirs)
+        => theirs.Own() is { } sender && mine.Find(sender.RegionId) is { } known
+            && (sender.Version < known.Version || (sender.Version == known.Version && known.IsLost()));
+
     /// <summary>A time for a change of this region that is later than all that it knows of.</summary>
     internal static ulong NextVersion(GlobalTable global, DateTimeOffset now)
     {
@@ -100,11 +115,13 @@ public static class GlobalTables
     /// <summary>Of one membership.</summary>
     private static void Merge(TableReplica mine, TableReplica theirs)
     {
-        if ((theirs.Status, theirs.RemovedBy).CompareTo((mine.Status, mine.RemovedBy)) > 0)
+        if ((theirs.Status, theirs.IsLost(), theirs.RemovedBy, theirs.DeletedVersion)
+            .CompareTo((mine.Status, mine.IsLost(), mine.RemovedBy, mine.DeletedVersion)) > 0)
         {
             mine.Status = theirs.Status;
             mine.Problem = theirs.Problem;
             mine.RemovedBy = theirs.RemovedBy;
+            mine.DeletedVersion = theirs.DeletedVersion;
         }
     }
 }

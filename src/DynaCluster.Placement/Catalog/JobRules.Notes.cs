@@ -23,6 +23,7 @@ public sealed partial class JobRules
             if (job.IsActive && !isObsolete && (isCurrent || note.Phase == JobPhase.Unspecified))
             {
                 Fail(job, note.FailureCode, note.FailureMessage);
+                ReleaseDeletedTable(job); // only an operator, or its expiry, fails a system backup
             }
         }
         else if (isCurrent && note.Next is { } next)
@@ -64,10 +65,7 @@ public sealed partial class JobRules
                 first.Since = job.Time;
             }
 
-            if (job.Backup is { IsSystem: true } && table is not null)
-            {
-                EndWindow(table, TableDeleted);
-            }
+            ReleaseDeletedTable(job);
         }
 
         job.Delay = "";
@@ -81,6 +79,17 @@ public sealed partial class JobRules
         job.Parts.Clear();
         job.Parts.Add(next.Parts);
         edit.Store(job);
+    }
+
+    /// <summary>Lets the groups drop the table of a system backup. The job keeps the table's window, because its times
+    /// stay restorable until the backup is complete.</summary>
+    private void ReleaseDeletedTable(Job job)
+    {
+        if (job.Backup is { IsSystem: true } && FindTable(job.Table.Name, job.Table.Id) is { } table)
+        {
+            job.Table.RecoveryWindow = table.RecoveryWindow;
+            EndWindow(table, TableDeleted);
+        }
     }
 
     private void Complete(Job job, TableDefinition? table, string mismatch)
@@ -138,11 +147,7 @@ public sealed partial class JobRules
         }
 
         TableDefinition? table = FindTable(job.Table.Name, job.Table.Id); // also makes Save end its recording
-        if (job.Backup is { IsSystem: true } && table is not null)
-        {
-            EndWindow(table, TableDeleted);
-        }
-        else if (job.BaseCopy is not null && table?.RecoveryWindow is { } window)
+        if (job.BaseCopy is not null && table?.RecoveryWindow is { } window)
         {
             window.FailedAtMs = _nowMs;
             window.Since = window.CopiedAtMs == 0 ? 0 : window.Since;

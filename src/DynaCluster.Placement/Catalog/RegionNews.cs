@@ -13,12 +13,17 @@ public static class RegionNews
     /// catalog.</summary>
     public static bool IsNews(CatalogSnapshot catalog, TableDefinition theirs)
     {
-        if (catalog.GlobalTables.GetValueOrDefault(theirs.Global.Id) is { Definition.Global: { } own })
+        if (catalog.GlobalTables.GetValueOrDefault(theirs.Global.Id) is { Definition.Global: { } own } table)
         {
             GlobalTable merged = own.Clone();
             GlobalTables.MergeReplicas(merged, theirs.Global);
-            ReplicaScaling.Merge(merged, theirs.Global);
-            return SharedSettings.TakeLater(merged, theirs.Global).Count > 0 || !merged.Equals(own);
+            if (table.Definition.Status != TableStatus.Deleting)
+            {
+                ReplicaScaling.Merge(merged, theirs.Global);
+                SharedSettings.TakeLater(merged, theirs.Global);
+            }
+
+            return !merged.Equals(own) && !GlobalTables.IsFromFormerMember(own, theirs.Global);
         }
 
         GlobalTable known = theirs.Global.Clone();

@@ -146,6 +146,9 @@ public static class ReplicaScaling
 
     private static void Write(GlobalTable global, SharedScaling entry, DateTimeOffset now)
     {
+        SharedScaling previous = Find(global, entry) ?? new SharedScaling();
+        entry.Seen.MergeFrom(previous.Seen);
+        entry.Seen[previous.Writer] = previous.Time;
         (entry.Time, entry.Writer) = (GlobalTables.NextVersion(global, now), global.OwnRegion);
         Put(global, entry);
     }
@@ -160,7 +163,7 @@ public static class ReplicaScaling
         global.Scaling.Insert(global.Scaling.Count(other => Compare(other, entry) < 0), entry);
     }
 
-    private static SharedScaling? Find(GlobalTable global, SharedScaling key)
+    internal static SharedScaling? Find(GlobalTable global, SharedScaling key)
         => global.Scaling.FirstOrDefault(entry => Compare(entry, key) == 0);
 
     private static int Compare(SharedScaling x, SharedScaling y)

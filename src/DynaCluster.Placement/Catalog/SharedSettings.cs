@@ -26,14 +26,15 @@ public static class SharedSettings
         }
 
         ulong time = GlobalTables.NextVersion(global, now);
-        Dictionary<string, IMessage> was = ValuesOf(before);
-        Dictionary<string, IMessage> become = ValuesOf(table);
-        foreach (string name in was.Keys.Union(become.Keys)
-            .Where(name => !Equals(was.GetValueOrDefault(name), become.GetValueOrDefault(name))))
+        foreach (string name in Differences(before, table))
         {
-            Note(global, new SettingVersion { Name = name, Time = time, Region = global.OwnRegion });
+            Stamp(global, name, time);
         }
     }
+
+    /// <summary>The version of a setting. Its time is 0 if it is unchanged since the first replica.</summary>
+    public static SettingVersion VersionOf(GlobalTable? global, string name)
+        => global?.Settings.FirstOrDefault(setting => setting.Name == name) ?? new SettingVersion { Name = name };
 
     /// <summary>A copy without the settings and jobs that belong to one region. Only such a copy is sent to another
     /// region or becomes a replica there.</summary>
@@ -42,6 +43,7 @@ public static class SharedSettings
         TableDefinition shared = table.Clone();
         shared.Tags.Clear();
         shared.Kinesis.Clear();
+        shared.UnconfirmedSettings.Clear();
         shared.RecoveryPeriodDays = 0;
         (shared.Recording, shared.RecoveryWindow, shared.BackupSchedule, shared.Restore) = (null, null, null, null);
         shared.Capacity = null;
@@ -124,6 +126,21 @@ public static class SharedSettings
     /// <summary>The index of a name that is not being deleted, or null.</summary>
     public static GlobalIndexDefinition? FindLive(TableDefinition table, string index) => table.GlobalIndexes
         .FirstOrDefault(one => one.Name == index && one.Status != IndexStatus.Deleting);
+
+    /// <summary>The names of the settings that differ.</summary>
+    public static IEnumerable<string> Differences(TableDefinition one, TableDefinition other)
+    {
+        (Dictionary<string, IMessage> x, Dictionary<string, IMessage> y) = (ValuesOf(one), ValuesOf(other));
+        return x.Keys.Union(y.Keys).Where(name => !Equals(x.GetValueOrDefault(name), y.GetValueOrDefault(name)));
+    }
+
+    internal static void Stamp(GlobalTable global, string name, ulong time, string correction = "")
+    {
+        SettingVersion version = VersionOf(global, name).Clone();
+        version.Seen[version.Region] = version.Time;
+        (version.Time, version.Region, version.Correction) = (time, global.OwnRegion, correction);
+        Note(global, version);
+    }
 
     private static Dictionary<string, IMessage> ValuesOf(TableDefinition table)
     {

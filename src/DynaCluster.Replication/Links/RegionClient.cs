@@ -36,7 +36,8 @@ public sealed class RegionClient : IRegionChannel, IDisposable
     /// <exception cref="RegionUnreachableException">Nobody answered in time.</exception>
     public ValueTask<RegionHelloResponse> HelloAsync(RegionHello request, CancellationToken token)
         => AskAsync(
-            static (region, asked, options) => region.HelloAsync(asked, options), request, Limits.RegionAnswerDuration,
+            static (region, asked, options) => region.HelloAsync(asked, options), request,
+            Limits.RegionAnswerDuration * (request.ProbedCluster.Length > 0 ? 2 : 1), // a probe makes a second call
             token);
 
     public ValueTask<DeliveryResponse> DeliverAsync(DeliveryRequest request, CancellationToken token)

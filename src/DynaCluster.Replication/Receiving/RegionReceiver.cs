@@ -82,9 +82,9 @@ internal sealed class RegionReceiver(ReplicatorParts parts)
             .Select(group => BatchOf(table, map, group))];
         ReplicationResponse[] answers = await Task.WhenAll(
             batches.Select(batch => parts.Partitions.AskAsync(batch, token).AsTask()));
-        if (parts.Meters?.Of(table.Schema) is { } meter)
+        if (table.Definition.Status != TableStatus.Creating && parts.Meters?.Of(table.Schema) is { } meter)
         {
-            // They are charged but never throttled: the other region has already accepted them.
+            // The first copy is free. Later changes are charged but not throttled: their region has accepted them.
             foreach ((uint index, long units) in answers.SelectMany(static one => one.Batch?.WriteUnits ?? []))
             {
                 meter.Charge(MeteredOperation.Replication, index, isWrite: true, units);

@@ -12,7 +12,7 @@ namespace DynaCluster.Replication.Services;
 /// <summary>The admin service for managing regions, available on every replicator.</summary>
 internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.RegionAdminBase
 {
-    private readonly RegionIntroduction _introduction = new(parts.Role, parts.Links, parts.Trust);
+    private readonly RegionIntroduction _introduction = new(parts.Role, parts.Trust);
 
     public override Task<InviteRegionResponse> InviteRegion(InviteRegionRequest request, ServerCallContext context)
         => _introduction.InviteAsync(context.CancellationToken);
@@ -24,7 +24,7 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
         => _introduction.AcceptAsync(request, context.CancellationToken);
 
     public override Task<RemoveRegionResponse> RemoveRegion(RemoveRegionRequest request, ServerCallContext context)
-        => _introduction.RemoveAsync(request, context.CancellationToken);
+        => new RegionRemoval(parts.Role, parts.Trust).RemoveAsync(request, context.CancellationToken);
 
     public override Task<RegionStatusResponse> RegionStatus(RegionStatusRequest request, ServerCallContext context)
         => Task.FromResult(Status());

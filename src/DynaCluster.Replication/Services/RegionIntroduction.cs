@@ -8,10 +8,9 @@ using Google.Protobuf;
 namespace DynaCluster.Replication.Services;
 
 /// <summary>
-/// Registers regions with each other and removes those registrations. Repeating either operation is safe and completes
-/// any unfinished work.
+/// Registers regions with each other. Repeating the operation is safe and completes any unfinished work.
 /// </summary>
-internal sealed class RegionIntroduction(ReplicatorParts parts, RegionLinks links, RegionTrust trust)
+internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trust)
 {
     private const string NeedsCertificates = "Invitations require that the nodes of both regions run with --certs. "
         + "Without certificates, use `dyna region add NAME --endpoints HOST:GRPCPORT`.";
@@ -97,37 +96,6 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionLinks link
         }
     }
 
-    public async Task<RemoveRegionResponse> RemoveAsync(RemoveRegionRequest request, CancellationToken token)
-    {
-        string name = request.Name;
-        RegionLink? link = links.All.FirstOrDefault(one => one.Definition.Name == name);
-        if (request.Lost && link is not null && await AnswersAsync(link.Definition, token))
-        {
-            return new RemoveRegionResponse
-            {
-                Refusal = $"{name} is not lost: it is still reachable. Delete its table "
-                    + "replicas, then remove it without --lost.",
-            };
-        }
-
-        RegionDefinition own = OwnRegion.Of(parts.Catalog.Current);
-        RemoveRegionChange change = new() { Name = name, Lost = request.Lost };
-        if (await ChangeAsync(new CatalogRequest { RemoveRegion = change }, token) is { } refusal)
-        {
-            return new RemoveRegionResponse { Refusal = refusal };
-        }
-
-        RemoveRegionResponse response = new();
-        if (!request.Lost && link is not null
-            && await TellAsync(link.Definition, new RegionHello { Region = own, Leaves = true }, token) is { } reason)
-        {
-            response.Notes.Add(
-                $"{name} still lists this region ({reason}). Run `dyna region remove {own.Name}` there too.");
-        }
-
-        return response;
-    }
-
     private static AddRegionResponse Refuse(string reason) => new() { Refusal = reason };
 
     /// <summary>Only an invitation makes this region believe in another authority.</summary>
@@ -162,20 +130,6 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionLinks link
         }
 
         return notes;
-    }
-
-    /// <summary>A new cluster may answer at the endpoints of a lost one.</summary>
-    private async Task<bool> AnswersAsync(RegionDefinition region, CancellationToken token)
-    {
-        using RegionClient client = new(region.Endpoints, parts.Time, trust.TlsTo(region));
-        try
-        {
-            return (await client.HelloAsync(new RegionHello(), token)).Region?.ClusterId == region.ClusterId;
-        }
-        catch (RegionUnreachableException)
-        {
-            return false;
-        }
     }
 
     /// <returns>Why it did not take it; null: it did.</returns>

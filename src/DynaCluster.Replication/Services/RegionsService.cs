@@ -40,7 +40,14 @@ internal sealed class RegionsService(RegionsServiceParts parts)
             }
         }
 
-        return new RegionHelloResponse { Region = OwnRegion.Of(parts.Role.Catalog.Current) };
+        RegionHelloResponse response = new() { Region = OwnRegion.Of(parts.Role.Catalog.Current) };
+        if (hello.ProbedCluster.Length > 0)
+        {
+            response.ReachesProbed =
+                await new RegionRemoval(parts.Role, parts.Gossip.Trust).ReachesAsync(hello.ProbedCluster, token);
+        }
+
+        return response;
     }
 
     public Task<DeliveryResponse> DeliverAsync(DeliveryRequest delivery, CancellationToken token)

@@ -18,11 +18,15 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     private volatile ImmutableDictionary<uint, ILookup<uint, ShippingState>> _groups =
         ImmutableDictionary<uint, ILookup<uint, ShippingState>>.Empty;
 
+    /// <summary>By table. The dictionary is replaced, never changed.</summary>
+    private volatile Dictionary<uint, ExpiryDrain> _drains = [];
+
     /// <summary>Asks every group. What one that does not answer said before stays: it can only have become more.
     /// </summary>
     public async Task LookAsync(CancellationToken token)
     {
-        (uint Group, ulong Epoch)[] groups = [.. parts.Catalog.Current.Map?.Owners ?? []];
+        CatalogSnapshot catalog = parts.Catalog.Current;
+        (uint Group, ulong Epoch)[] groups = [.. catalog.Map?.Owners ?? []];
         ShippingStatusResponse?[] answers =
             await Task.WhenAll(groups.Select(one => AskAsync(one.Group, one.Epoch, token)));
         ImmutableDictionary<uint, ILookup<uint, ShippingState>> before = _groups;
@@ -32,7 +36,14 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
                 static one => one.First,
                 one => one.Second?.States.ToLookup(static state => state.Table) ?? before[one.First]);
         NoteLags();
+        if (answers.All(static answer => answer is not null))
+        {
+            NoteDrains(catalog);
+        }
     }
+
+    /// <summary>Whether deletes under an earlier TTL setting may still be on their way to other regions.</summary>
+    public bool MaySendExpiries(TableDefinition table) => table.Ttl is not null && DrainOf(table)?.IsDone != true;
 
     /// <summary>What this region ships of a table, to tell the others. A destination is among it as soon as every group
     /// knows of its present membership.</summary>
@@ -58,7 +69,7 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
                {
                    Region = destination.Region,
                    Membership = destination.Membership,
-                   Copied = shipped.All(static state => state!.Place.Copied), // none is null
+                   Copied = !isBehind && shipped.All(static state => state!.Place.Copied), // none is null
                    Floor = isBehind ? 0 : shipped.Min(static state => state!.Floor),
                };
     }
@@ -81,6 +92,20 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     public long LagOf(ShippingState state) => state.OldestAtMs == 0
         ? 0
         : Math.Max(0, parts.Time.GetUtcNow().ToUnixTimeMilliseconds() - state.OldestAtMs);
+
+    private ExpiryDrain? DrainOf(TableDefinition table)
+        => _drains.GetValueOrDefault(table.Id) is { } drain && drain.Ttl.Equals(table.Ttl) ? drain : null;
+
+    private void NoteDrains(CatalogSnapshot catalog)
+    {
+        _drains = catalog.GlobalTables.Values.Select(static table => table.Definition)
+            .Where(static table => table.Ttl is not null && ExpiryDrain.IsApplied(table))
+            .ToDictionary(static table => table.Id, table => DrainOf(table) ?? new ExpiryDrain(table.Ttl));
+        foreach ((uint table, ExpiryDrain drain) in _drains)
+        {
+            drain.Note(_groups.SelectMany(group => group.Value[table].Select(state => (group.Key, state))));
+        }
+    }
 
     private void NoteLags()
     {

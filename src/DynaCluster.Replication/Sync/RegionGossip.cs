@@ -68,10 +68,13 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
             MergeTableChange change = new() { Theirs = news.Definition };
             if (catalog.GlobalTables.TryGetValue(news.Definition.Global.Id, out TableEntry? own))
             {
-                change.Copied.Add(AccordOf(own).Copied());
+                TableMerge reports = AccordOf(own);
+                change.Copied.Add(reports.Copied());
+                change.Confirmed.Add(reports.Confirmed(own.Definition.UnconfirmedSettings));
+                change.ConfirmedFor = own.Definition.Version;
             }
 
-            if (change.Copied.Count > 0 || RegionNews.IsNews(catalog, news.Definition))
+            if (change.Copied.Count + change.Confirmed.Count > 0 || RegionNews.IsNews(catalog, news.Definition))
             {
                 Outcome<TableDefinition> outcome = await parts.Client.ChangeCatalogAsync(
                     new CatalogRequest { MergeTable = change }, token);
@@ -109,7 +112,12 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
 
     private GlobalTableNews Compose(TableEntry table)
     {
-        GlobalTableNews news = new() { Definition = SharedSettings.WithoutLocalFields(table.Definition) };
+        GlobalTableNews news = new()
+        {
+            Definition = SharedSettings.WithoutLocalFields(table.Definition),
+            MaySendExpiries = survey.MaySendExpiries(table.Definition),
+            HasPlaintext = table.Definition.Encryption is not null && !parts.Catalog.Current.IsEncrypted(),
+        };
         news.Destinations.Add(survey.DestinationsOf(table));
         return news;
     }

@@ -36,12 +36,31 @@ internal sealed class TableMerge(GlobalTable own, IReadOnlyDictionary<uint, Glob
             && Pairs().Where(pair => pair.Destination == destination)
                 .All(pair => Find(pair.Source, destination) is not null);
 
-    /// <summary>Replicas that are being made and to which everybody has copied what was there.</summary>
+    /// <summary>The new replicas that have received everything. That takes a complete source. When a region leaves,
+    /// the others copy again, so a report from before its source knew of that does not count.</summary>
     public IEnumerable<CopiedReplica> Copied()
         => _members.Where(member => member.Status == TableReplicaStatus.Creating
+                && _members.Any(static source => source.Status == TableReplicaStatus.Active)
                 && Pairs().Where(pair => pair.Destination == member)
-                    .All(pair => Find(pair.Source, member) is { Copied: true }))
+                    .All(pair => Find(pair.Source, member) is { Copied: true } && KnowsSameMembers(pair.Source)))
             .Select(static member => new CopiedReplica { Region = member.RegionId, Membership = member.Version });
+
+    /// <summary>Those of the settings that hold in every replica; see <see cref="SettingConfirmations"/>.</summary>
+    public IEnumerable<SettingVersion> Confirmed(IEnumerable<string> settings)
+        => settings.Select(name => SharedSettings.VersionOf(own, name)).Where(version
+            => _members.All(member => KnowsSameMembers(member) && Holds(version, said[member.RegionId])));
+
+    private static bool Holds(SettingVersion version, GlobalTableNews news)
+        => version.Equals(SharedSettings.VersionOf(news.Definition.Global, version.Name))
+            && (version.Name == SharedSettings.Encryption
+                ? !news.HasPlaintext
+                : !news.MaySendExpiries && ExpiryDrain.IsApplied(news.Definition));
+
+    private bool KnowsSameMembers(TableReplica member)
+        => said.TryGetValue(member.RegionId, out GlobalTableNews? news)
+            && news.Definition.Global.Replicas.Where(GlobalTables.IsDestination)
+                .Select(static one => (one.RegionId, one.Version))
+                .SequenceEqual(_members.Select(static one => (one.RegionId, one.Version)));
 
     private static (uint Region, ulong Version, TableReplicaStatus Status) IdentityOf(TableReplica replica)
         => (replica.RegionId, replica.Version, replica.Status);

@@ -23,7 +23,7 @@ internal sealed class OperatorAuthorizer(RouterContext context)
         AccessChange { Keys.Count: 0 } or KeyRequest or RemoveNodeRequest or TransferLeadershipRequest
             or AddRegionRequest or RemoveRegionRequest or ScheduleChange or JobId or BeginRestoreRequest
             or ArchiveSelection or SetThroughputModeRequest or HotKeysRequest or Protocol.Shapes.CheckPermissionInput
-            => JsonFormatter.Default.Format(request),
+            or TakeOverArchiveRequest => JsonFormatter.Default.Format(request),
         _ => null,
     };
 

@@ -124,6 +124,7 @@ public static class Rights
             .. BothApis("Backups", read, "ArchiveStatus ListJobs"),
             .. Grpc("Backups", read, "ListLostClusters"),
             .. Grpc("Backups", change, "CancelJob SetSchedule BeginVerify ReplaceArchive"),
+            .. Grpc("Backups", change with { Actions = Actions("dynacluster:RotateDataKeys") }, "TakeOverArchive"),
             .. Grpc("Backups", OnTable(change), "BeginRestore"),
             .. Grpc("Backups", OnTable(export), "ReadArchive"),
             .. Grpc(

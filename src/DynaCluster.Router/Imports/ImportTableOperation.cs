@@ -1,6 +1,5 @@
 using DynaCluster.Archive.Buckets;
 using DynaCluster.Archive.Stores;
-using DynaCluster.Files.Sources;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Shapes;
@@ -27,7 +26,8 @@ internal sealed class ImportTableOperation(RouterContext context)
     protected override async ValueTask<Outcome<ImportTableOutput>> ActAsync(
         ImportTableInput request, RequestAccess access, CancellationToken token)
     {
-        Outcome<TableDefinition> draft = ImportTableWire.Check(request, context.Options);
+        Outcome<TableDefinition> draft =
+            ImportTableWire.Check(request, context.Options, isS3: context.Buckets is { IsLocal: false });
         if (draft.Error is not null || context.Buckets is not { } buckets)
         {
             return draft.Error ?? ApiErrors.NoBuckets;
@@ -42,7 +42,7 @@ internal sealed class ImportTableOperation(RouterContext context)
         long oldest = (context.Time.GetUtcNow() - s_tokenAge).ToUnixTimeMilliseconds();
         ImportJob? before = context.Catalog.Current.Imports.LastOrDefault(job => asked.ClientToken.Length > 0
             && job.Bucket?.ClientToken == asked.ClientToken && (job.EndedAtMs == 0 || job.EndedAtMs > oldest));
-        asked.Node = before?.Bucket.Node ?? context.Node;
+        (asked.Node, asked.Versions) = (before?.Bucket.Node ?? context.Node, before?.Bucket.Versions ?? "");
         Outcome<ImportJob> begun = before is null ? await BeginAsync(buckets, asked, draft.Value, access, token)
             : access.Authorize([new Demand(Name, before.TableName)]) is { } denial ? denial
             : before.Bucket.Equals(asked) ? before
@@ -70,12 +70,8 @@ internal sealed class ImportTableOperation(RouterContext context)
         ImportJob job = new() { Bucket = asked };
         try
         {
-            job.Source = await BucketImports.OnOwnThreadAsync(() =>
-            {
-                using RowSource rows = BucketImports.OpenChecked(buckets, asked, table, Authorize, token);
-                rows.Preview();
-                return rows.Identity;
-            });
+            (job.Source, asked.Versions) = await BucketImports.OnOwnThreadAsync(
+                () => BucketImports.Preview(buckets, asked, table, Authorize, token));
         }
         catch (ApiException denied) when (denied.Error.Type == ApiErrors.AccessDeniedType)
         {

@@ -39,13 +39,14 @@ internal static class ImportTableWire
     }
 
     /// <returns>The draft of the requested table.</returns>
-    public static Outcome<TableDefinition> Check(ImportTableInput request, RouterOptions options)
+    public static Outcome<TableDefinition> Check(ImportTableInput request, RouterOptions options, bool isS3)
     {
         Outcome<CreateTableWire> table = CheckMembers(request, options);
+        string prefix = request.S3BucketSource?.S3KeyPrefix ?? "";
         bool hasCsvOptions = request.InputFormatOptions?.Csv is { HasDelimiter: true } or { HeaderList.Count: > 0 };
         return table.Error is { } error ? error
             : request.InputFormat != "CSV" && hasCsvOptions ? ApiErrors.ImportOptionsUnfit(request.InputFormat)
-            : BucketConstraints.LeavesBucket(request.S3BucketSource.S3KeyPrefix) ? ApiErrors.PrefixLeavesBucket
+            : BucketConstraints.LeavesBucket(isS3 ? prefix.TrimStart('/') : prefix) ? ApiErrors.PrefixLeavesBucket
             : TableDraft.Create(table.Value);
     }
 

@@ -21,12 +21,17 @@ internal static class UnsupportedMembers
             case "GlobalTableSettingsReplicationMode" when isTable:
                 first ??= json.ReadString() == "DISABLED" ? null : name;
                 break;
+            case "DisassociationProtectionEnabled" when isTable:
+                first ??= json.ReadBoolean() ? null : name;
+                break;
             case "GlobalTableSourceArn" when isTable:
+            case "Disassociate" when owner is ReplicationGroupUpdate:
                 first ??= name; // not even an empty one means the default
                 break;
             case "ResourcePolicy" or "VectorIndexes" or "VectorIndexUpdates" or "GlobalTableWitnessUpdates"
                 when isTable:
             case "VectorIndexOverride" when isRestore:
+            case "FilterSpecification" when owner is ExportTableToPointInTimeRequest:
                 json.RefuseUnlessEmpty(ref first);
                 break;
         }

@@ -22,6 +22,7 @@ internal sealed record GetShardIteratorWire
     {
         GetShardIteratorWire wire = new();
         var json = new RequestJson(body);
+        bool hasTimestamp = false;
         json.BeginObject();
         while (json.NextMember())
         {
@@ -43,16 +44,23 @@ internal sealed record GetShardIteratorWire
             }
             else
             {
+                hasTimestamp |= json.Is("Timestamp"u8);
                 json.Skip();
             }
         }
 
         json.End();
-        return wire.Check();
+        Outcome<GetShardIteratorWire> valid = wire.Check();
+        return valid.Error is null && hasTimestamp ? ApiErrors.MemberNotSupported("Timestamp") : valid;
     }
 
     public Outcome<GetShardIteratorWire> Check()
     {
+        if (Type == "AT_TIMESTAMP")
+        {
+            return ApiErrors.MemberNotSupported("ShardIteratorType AT_TIMESTAMP");
+        }
+
         Constraints constraints = new() { HidesValues = true };
         StreamConstraints.CheckArn(StreamArn, ref constraints);
         constraints.Required(ShardId is not null, "shardId");

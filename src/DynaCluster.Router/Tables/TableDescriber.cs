@@ -62,7 +62,7 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
             LatestStreamLabel = table.LastStreamLabel, // it stays when the stream is disabled
             LatestStreamArn = table.LastStreamLabel is "" ? "" : options.StreamArn(table.Name, table.LastStreamLabel),
             TableClassSummary = ClassOf(table.TableClass),
-            SseDescription = DescribeKey(table),
+            SseDescription = DescribeKey(table, table.IsUnconfirmed(SharedSettings.Encryption)),
             DeletionProtectionEnabled = table.DeletionProtection,
             WarmThroughput = Describe(
                 WarmUnits.Of(table), table is { Status: TableStatus.Creating, WarmReadUnits: 0, WarmWriteUnits: 0 }),
@@ -74,14 +74,15 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
     }
 
     /// <returns>Null if the table has not chosen a key, as with the AWS owned key.</returns>
-    public SSEDescription? DescribeKey(TableDefinition table) => table.Encryption is null ? null : new()
-    {
-        Status = catalog.Current.IsEncrypted() ? "ENABLED" : "UPDATING",
-        SseType = "KMS",
-        KmsMasterKeyArn = table.KmsKeyHere() is { Length: > 0 } own
-            ? own
-            : KmsKeys.ManagedArn(options.Region, options.Account),
-    };
+    public SSEDescription? DescribeKey(TableDefinition table, bool awaitsReplicas = false)
+        => table.Encryption is null ? null : new()
+        {
+            Status = catalog.Current.IsEncrypted() && !awaitsReplicas ? "ENABLED" : "UPDATING",
+            SseType = "KMS",
+            KmsMasterKeyArn = table.KmsKeyHere() is { Length: > 0 } own
+                ? own
+                : KmsKeys.ManagedArn(options.Region, options.Account),
+        };
 
     /// <summary>The on-demand limits that are above 0; null if neither is.</summary>
     public static OnDemandThroughput? CeilingsOf(long read, long write) => (read > 0, write > 0) switch
@@ -187,7 +188,8 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
     private static IEnumerable<AttributeDefinition> DefinitionsOf(TableDefinition table)
         => new[] { table.PartitionKey, table.SortKey }
             .Concat(table.LocalIndexes.Select(static index => index.SortKey))
-            .Concat(table.GlobalIndexes.SelectMany(static index => index.PartitionKey.Concat(index.SortKey)))
+            .Concat(table.GlobalIndexes.OrderBy(static index => index.Status == IndexStatus.Deleting)
+                .SelectMany(static index => index.PartitionKey.Concat(index.SortKey)))
             .OfType<KeyAttribute>().DistinctBy(static key => key.Name).Select(static key
                 => new AttributeDefinition { AttributeName = key.Name, AttributeType = TableWords.Of(key.Type) });
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
@@ -41,10 +42,10 @@ internal sealed class DescribeTimeToLiveOperation(RouterContext context)
             return ApiErrors.TableNotFound(name);
         }
 
-        TableTtl? ttl = table.Definition.Ttl;
-        return ttl?.Status switch
+        TableTtl ttl = table.Definition.Ttl ?? new TableTtl();
+        return table.Definition.ReportedTtlStatus() switch
         {
-            null or TtlStatus.Unspecified or TtlStatus.Disabled => new TimeToLiveState("DISABLED", null),
+            TtlStatus.Unspecified or TtlStatus.Disabled => new TimeToLiveState("DISABLED", null),
             TtlStatus.Enabling => new TimeToLiveState("ENABLING", ttl.Attribute),
             TtlStatus.Enabled => new TimeToLiveState("ENABLED", ttl.Attribute),
             TtlStatus.Disabling => new TimeToLiveState("DISABLING", ttl.Attribute),

@@ -54,6 +54,7 @@ internal sealed class JobRole : IAsyncDisposable
             },
             ExportIdentities = setup.Identities.Export,
             ImportIdentities = setup.Identities.ImportAsync,
+            S3 = options.Backups.S3,
             IsArchiveNamed = options.Backups.Archive is not null,
             SortSpace = new SortSpace(setup.Folder.OpenScratch)
             {
@@ -80,6 +81,7 @@ internal sealed class JobRole : IAsyncDisposable
             Failed = failed,
         };
         _jobs = new JobService(_context);
+        node.SurveyArchiveKeys = _jobs.Keys.SurveyAsync;
         new JobMetrics(_context, _jobs).Observe(_meter);
         _meter.Observe(MetricList.JournalInterval, () => options.Backups.JournalInterval.TotalSeconds);
         NodePortService grpc = NodePortService.Of<BackupsGrpc>(_jobs.Grpc);

@@ -66,6 +66,20 @@ internal sealed partial class KinesisClient : IKinesisEndpoint, IDisposable
         }
     }
 
+    public async Task<int?> FindRecordLimitAsync(string streamArn, CancellationToken token)
+    {
+        int? bytes = null;
+        await CallAsync(async limit =>
+        {
+            DescribeStreamSummaryResponse response = await _client
+                .DescribeStreamSummaryAsync(new() { StreamName = NameOf(streamArn) }, limit).WaitAsync(limit);
+            bytes = Math.Max(
+                Limits.KinesisRecordBytesDefault, 1024 * (response.StreamDescriptionSummary.MaxRecordSizeInKiB ?? 0));
+            return null;
+        }, token);
+        return bytes;
+    }
+
     public Task<string?> PutAsync(string streamArn, List<KinesisRecord> records, CancellationToken token)
         => CallAsync(async limit =>
         {

@@ -56,7 +56,7 @@ public sealed class KeyMistakeTests : IDisposable
     }
 
     [Fact(Explicit = true)]
-    public async Task HazardR52_A_cluster_that_has_not_used_the_archive_rewraps_the_keys_of_a_lost_one()
+    public async Task HazardR52_The_keys_of_another_cluster_stay_unchanged_and_needed_until_they_are_taken_over()
     {
         string[] archive = ["--archive", _site.At("archive")];
         await using (ServerProcess lost = await _site.StartAsync([.. archive, .. _site.Keys("a")]))
@@ -80,8 +80,15 @@ public sealed class KeyMistakeTests : IDisposable
         await using (ServerProcess server = await _site.StartAsync([.. archive, .. _site.Keys("b", "a")]))
         {
             using AdminClient admin = EncryptedSite.Operate(server);
-            await EncryptedSite.UntilAsync(admin, status
-                => !status.ArchiveNeedsRewrap && status.NeededMasterKeys.SequenceEqual([_site.IdOf("b")]));
+            await EncryptedSite.UntilAsync(admin, static status => !status.ArchiveNeedsRewrap);
+            string directory = Directory.GetDirectories(_site.At("archive")).Single();
+            Assert.All(
+                Directory.GetFiles(Path.Combine(directory, "keys")),
+                file => Assert.EndsWith($"{_site.IdOf("a"):x16}", file));
+            string report = (await _site.DynaAsync("encryption", "status", "--data", "data")).Output;
+            Assert.DoesNotContain("Nothing needs", report);
+            await _site.DynaAsync([.. report.Split('`')[1].Split(' ')[1..], "--yes", "--data", "data"]);
+            await EncryptedSite.UntilAsync(admin, status => status.NeededMasterKeys.SequenceEqual([_site.IdOf("b")]));
         }
 
         Assert.Contains(

@@ -47,7 +47,8 @@ public sealed class S3StoreTests(SeaweedServer server)
         Assert.Equal(names, await store.ListAsync(prefix, Token));
         Assert.Equal(
             names[..1005].Select(name => ($"{prefix}/{name}", 1L)),
-            await buckets.ListAsync(new(Bucket), prefix, 1005, Token));
+            (await buckets.OpenReader(new(Bucket)).ListAsync(prefix, 1005, Token))
+                .Select(static one => (one.Key, one.Length)));
     }
 
     [Theory(Explicit = true)]

@@ -88,10 +88,11 @@ public sealed class OperatorTests
         await using PolicyServer server = new() { Options = ["--auth", "on", "--archive", archive] };
         await server.InitializeAsync();
         string cluster = (string)JsonNode.Parse(await server.DynaAsync("backup list --lost --json"))![0]!["id"]!;
-        Assert.Contains(user.Arn, await server.DynaAsync($"backup restore --cluster {cluster} --all"));
+        Assert.Contains(user.Arn, await server.DynaAsync($"backup restore --cluster {cluster} --all", 1));
         await server.DynaAsync("users delete admin");
         await server.DynaAsync($"users import {lost.At("all")}");
         await server.DynaAsync($"users import {lost.At("all")}");
+        await server.DynaAsync($"backup restore --cluster {cluster} --all");
         user = new PolicyCaller(server.Process, user.Key);
         string get = ResourceTests.Get("orders");
         await user.AllowedAsync("DescribeTable", get);

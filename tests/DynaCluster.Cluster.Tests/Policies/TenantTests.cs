@@ -49,7 +49,7 @@ public sealed class TenantTests(PolicyServer server)
         RemoveRegion InviteRegion AcceptInvitation ArchiveStatus ListJobs ListLostClusters CancelJob SetSchedule
         BeginVerify ReplaceArchive BeginRestore ReadArchive ListKeys AuthReport ListAccess CheckAccess ExportIdentities
         CreateKey DisableKey EnableKey DeleteKey RequireCredentials ChangeAccess ImportIdentities RotateKeyring
-        EncryptionStatus RotateDataKeys RestoreIdentities BeginTask CancelTask
+        EncryptionStatus RotateDataKeys RestoreIdentities TakeOverArchive BeginTask CancelTask
         DescribeContributorInsights ListContributorInsights UpdateContributorInsights DescribeTableReplicaAutoScaling
         UpdateTableReplicaAutoScaling CapacityStatus SetThroughputMode Usage HotKeys HeatMap RegisterScalableTarget
         DeregisterScalableTarget DescribeScalableTargets PutScalingPolicy DeleteScalingPolicy DescribeScalingPolicies

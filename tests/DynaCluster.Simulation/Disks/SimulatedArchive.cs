@@ -21,14 +21,19 @@ public sealed class SimulatedArchive(SimulatedWorld world)
 
     public bool IsUnmounted { get; set; }
 
+    /// <summary>Is called with PUT, GET, LIST or DELETE and the key at the start of each call. It may throw.</summary>
+    public Action<string, string> Called { get; set; } = static (_, _) => { };
+
     /// <summary>The attempts to write a file while the archive was not mounted.</summary>
     public int StrayWrites { get; private set; }
 
     /// <param name="time">The caller's clock, so that calls end with the caller's process.</param>
     public IObjectStore Open(TimeProvider time) => new Store(this, time);
 
-    private async Task<T> CallAsync<T>(TimeProvider time, Func<T> effect, CancellationToken token)
+    private async Task<T> CallAsync<T>(
+        string verb, string key, TimeProvider time, Func<T> effect, CancellationToken token)
     {
+        Called(verb, key);
         await DelayAsync(time, token);
         T result = effect();
         await DelayAsync(time, token);
@@ -74,15 +79,16 @@ public sealed class SimulatedArchive(SimulatedWorld world)
         public string Location => "archive";
 
         public Task PutAsync(string key, ReadOnlyMemory<byte> content, CancellationToken token)
-            => archive.CallAsync(time, () => archive.Put(key, content), token);
+            => archive.CallAsync("PUT", key, time, () => archive.Put(key, content), token);
 
         public Task<byte[]?> GetAsync(string key, long offset, int length, CancellationToken token)
-            => archive.CallAsync(time, () => archive.Get(key, offset, length), token);
+            => archive.CallAsync("GET", key, time, () => archive.Get(key, offset, length), token);
 
         public Task<IReadOnlyList<string>> ListAsync(string directory, CancellationToken token)
-            => archive.CallAsync(time, () => archive.List(directory.Length == 0 ? "" : directory + "/"), token);
+            => archive.CallAsync(
+                "LIST", directory, time, () => archive.List(directory.Length == 0 ? "" : directory + "/"), token);
 
         public Task DeleteAsync(string key, CancellationToken token)
-            => archive.CallAsync(time, () => !archive.IsUnmounted && archive.Files.Remove(key), token);
+            => archive.CallAsync("DELETE", key, time, () => !archive.IsUnmounted && archive.Files.Remove(key), token);
     }
 }

@@ -6,9 +6,14 @@ namespace DynaCluster.Simulation.Networks;
 /// <param name="stream">The records that the stream has stored.</param>
 public sealed class SimulatedKinesis(List<KinesisRecord> stream, TimeProvider time, Random random) : IKinesisEndpoint
 {
+    private const int RecordBytesMax = 2 * 1024 * 1024;
+
     public required Func<bool> IsDown { get; init; }
 
     public Task<string?> CheckAsync(string streamArn, CancellationToken token) => Task.FromResult<string?>(null);
+
+    public Task<int?> FindRecordLimitAsync(string streamArn, CancellationToken token)
+        => Task.FromResult<int?>(IsDown() ? null : RecordBytesMax);
 
     public async Task<string?> PutAsync(string streamArn, List<KinesisRecord> records, CancellationToken token)
     {

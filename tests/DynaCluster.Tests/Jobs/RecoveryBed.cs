@@ -109,6 +109,16 @@ internal sealed class RecoveryBed
         await Client.UntilAsync(catalog => catalog.Find(table)!.Definition.RecoveryWindow.CopiedAtMs > 0);
     }
 
+    /// <summary>Moves the cluster to a new timeline, as if it had met a clone.</summary>
+    public async Task ForkAsync()
+    {
+        for (string old = Catalog.Recovery.Timeline; Catalog.Recovery.Timeline == old;)
+        {
+            TimelineChange fork = new() { Timeline = old, Sequence = Catalog.Recovery.Sequence, Forks = true };
+            await Client.AskAsync(new JobRequest { Timeline = fork });
+        }
+    }
+
     public string KeyIn(uint group) => Enumerable.Range(0, 1000).Select(static number => $"key-{number}")
         .First(key => NodeItems.GroupOf(Catalog, NodeItems.Key(key)) == group);
 

@@ -23,14 +23,21 @@ function localTime(seconds) {
 /** @param {number} seconds */
 const shownTime = (seconds) => localTime(seconds).replace('T', ' ')
 
-/** The time in UTC is also shown, because a local time is ambiguous when clocks are set back. */
-function TimeFields() {
+/**
+ * The latest time is the one that was shown when the dialog opened: by now, a later one may include the mistake.
+ * The time in UTC is also shown, because a local time is ambiguous when clocks are set back.
+ * @param {{ latest: number }} props
+ */
+function TimeFields({ latest }) {
+  const [shown] = useState(Math.floor(latest))
   const [isLatest, setLatest] = useState(true)
   const [time, setTime] = useState(() => localTime(Date.now() / 1000))
   const chosen = new Date(time)
   return html`<div class="row">
     <${Choice} label="Restore to" options=${{ latest: 'The latest time', chosen: 'A chosen time' }}
       onChange=${(event) => setLatest(event.target.value === 'latest')} />
+    ${isLatest && html`<input type="hidden" name="time" value=${new Date(shown * 1000).toISOString()} />
+      <span class="quiet">${`${shownTime(shown)} (${ZONE})`}</span>`}
     ${!isLatest && html`<${Field} label="Time (${ZONE})" name="time" type="datetime-local" step="1" required
       value=${time} onInput=${(event) => setTime(event.target.value)} />
       <span class="quiet">${!Number.isNaN(chosen.getTime()) && `In UTC: ${chosen.toISOString().slice(0, 19)}Z`}</span>`}
@@ -48,7 +55,7 @@ function Recovery({ TableName, restore }) {
   /** @param {Fields} fields */
   const restoreToTime = ({ target, time }) => restore('RestoreTableToPointInTime', target, {
     SourceTableName: TableName,
-    ...time ? { RestoreDateTime: new Date(time).getTime() / 1000 } : { UseLatestRestorableTime: true },
+    RestoreDateTime: new Date(time).getTime() / 1000,
   })
   /** @param {Fields} fields */
   const turnOn = ({ days }) => update({ PointInTimeRecoveryEnabled: true, RecoveryPeriodInDays: Number(days) })
@@ -60,8 +67,9 @@ function Recovery({ TableName, restore }) {
       : 'The restorable times appear when the first copy of the table is made.'}</p>
     <div class="row">
       <${DialogButton} key="restore" look="primary" title="Restore to a point in time" verb="Restore"
-        needs=${['dynamodb:RestoreTableToPointInTime', TableName]} act=${restoreToTime}>
-        <${Field} label="New table name" name="target" required /><${TimeFields} /><p>${NOT_RESTORED}</p>
+        needs=${['dynamodb:RestoreTableToPointInTime', TableName]} act=${restoreToTime} disabled=${!latest}>
+        <${Field} label="New table name" name="target" required /><${TimeFields} latest=${latest ?? 0} />
+        <p>${NOT_RESTORED}</p>
       <//>
       <${DialogButton} key="off" look="bad" title="Turn off point-in-time recovery" verb="Turn off"
         needs=${mayUpdate} act=${() => update({ PointInTimeRecoveryEnabled: false })}>

@@ -95,7 +95,8 @@ public sealed class BackupCommandTests : IAsyncDisposable
         await _client.DeleteTableAsync("taken", Token);
         await PutAsync("sessions", "later");
         await ExpectAsync($"backup restore --cluster {cluster} --all --at 1h", 1, "all tables must have one time");
-        await ExpectAsync($"backup restore --cluster {cluster} --all", 0, "2 of 3 tables are restored");
+        await ExpectAsync($"backup restore --cluster {cluster} --all", 1, "add --allow-missing");
+        await ExpectAsync($"backup restore --cluster {cluster} --all --allow-missing", 0, "2 of 3 tables are restored");
         Assert.Equal("a later", await KeysAsync("sessions"));
         Assert.Equal("newest old", await KeysAsync("taken"));
     }

@@ -56,7 +56,7 @@ internal sealed class BucketBed : IDisposable
 }
 
 /// <summary>Remote buckets in which every second call fails.</summary>
-internal sealed class FlakyBuckets(IBuckets inner) : IBuckets, IObjectStore
+internal sealed class FlakyBuckets(IBuckets inner) : IBuckets, IObjectStore, IBucketReader
 {
     private readonly IObjectStore _store = inner.Open(new BucketAccess("b"));
     private int _calls;
@@ -67,9 +67,16 @@ internal sealed class FlakyBuckets(IBuckets inner) : IBuckets, IObjectStore
 
     public IObjectStore Open(BucketAccess bucket) => this;
 
-    public Task<IReadOnlyList<(string Key, long Length)>> ListAsync(
-        BucketAccess bucket, string prefix, int countMax, CancellationToken token)
-        => Call(() => inner.ListAsync(bucket, prefix, countMax, token));
+    public IBucketReader OpenReader(BucketAccess bucket) => this;
+
+    public Task<IReadOnlyList<BucketObject>> ListAsync(string prefix, int countMax, CancellationToken token)
+        => Call(() => inner.OpenReader(new("b")).ListAsync(prefix, countMax, token));
+
+    public Task<ObjectRange?> ReadAsync(string key, long offset, int length, CancellationToken token)
+        => Call(() => inner.OpenReader(new("b")).ReadAsync(key, offset, length, token));
+
+    public Task<ObjectChecksum?> FindChecksumAsync(string key, CancellationToken token)
+        => inner.OpenReader(new("b")).FindChecksumAsync(key, token);
 
     public Task PutAsync(string key, ReadOnlyMemory<byte> content, CancellationToken token)
         => Call(() => _store.PutAsync(key, content, token));

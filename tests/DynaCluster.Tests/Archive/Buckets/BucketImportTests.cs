@@ -38,7 +38,7 @@ public sealed class BucketImportTests : IDisposable
     [Fact]
     public void Transient_failures_are_retried_within_a_file_of_several_ranges()
     {
-        _bed.Write("b/f", "{'id':{'N':'1'}}" + new string('\n', RangeStream.RangeBytes - 20) + "{'id':{'N':'2'}}");
+        _bed.Write("b/f", "{'id':{'N':'1'}}" + new string('\n', ObjectDownload.RangeBytes - 20) + "{'id':{'N':'2'}}");
         int retries = 0;
         Assert.Equal(
             ["{'id':{'N':'1'}}", "{'id':{'N':'2'}}"],

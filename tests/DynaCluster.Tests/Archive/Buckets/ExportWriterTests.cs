@@ -124,7 +124,11 @@ public sealed class ExportWriterTests : IDisposable
     {
         Job job = await ExportAsync(JobOf(), s_items);
         string[] before = Contents();
-        await Archive.DeleteFilesAsync(job.Directory, Token);
+        foreach (string file in await Archive.ListAllAsync(job.Directory, Token))
+        {
+            await Archive.DeleteAsync(file, Token);
+        }
+
         await WriterOf(job).FinishAsync("arn", Noon, Token);
         Assert.Equal(before, Contents());
         File.Delete(_bed.At($"b/{ExportLayout.ManifestKeyOf(job)}"));

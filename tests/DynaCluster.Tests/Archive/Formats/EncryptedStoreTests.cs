@@ -82,6 +82,28 @@ public sealed class EncryptedStoreTests : IDisposable
         Assert.Equal([7], await Open(next).GetAsync(File1, Token));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task HazardR52_A_backup_needs_its_master_key_until_it_is_rewrapped(bool hasKeyFiles)
+    {
+        const string Manifest = "cluster/timeline/backups/b/backup.json";
+        byte[] next = GcmCipher.NewKey();
+        foreach (string file in (string[])[File1, Manifest])
+        {
+            await Open(_key).PutAsync(file, new byte[] { 7 }, Token);
+            Array.ForEach(hasKeyFiles ? [] : Directory.GetFiles(PathOf("cluster/keys")), File.Delete);
+        }
+
+        ArchiveKeys keys = Open(next, _key).Keys;
+        Assert.Equal([MasterKeys.IdOf(_key)], await keys.FindNeededAsync("cluster", Token));
+        Assert.Contains(MasterKeys.Format(MasterKeys.IdOf(_key)), await FailureAsync(Open(next), File1));
+        Assert.Empty(await keys.RewrapAsync("cluster", Token));
+        Assert.Empty(await keys.FindNeededAsync("cluster", Token));
+        Assert.Equal([7], await Open(next).GetAsync(File1, Token));
+        Assert.Equal([7], await Open(next).GetAsync(Manifest, Token));
+    }
+
     [Fact]
     public async Task A_file_that_was_copied_out_needs_only_the_master_key_of_its_time()
     {

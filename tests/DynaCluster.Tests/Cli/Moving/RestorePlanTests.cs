@@ -42,7 +42,7 @@ public sealed class RestorePlanTests
         last.Backup.IsSystem = true;
         RestorePlan plan = new(Cluster([Table(1), Table(2, 1000, 5000)], namesake, last, Backup(3, 3000)), 0, []);
         Assert.Empty(plan.Steps);
-        Assert.StartsWith("table1 was not restored", Assert.Single(plan.Omitted), StringComparison.Ordinal);
+        Assert.StartsWith("table1 was not restored", Assert.Single(plan.Omitted).Reason, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -55,7 +55,7 @@ public sealed class RestorePlanTests
         (last.Backup.IsSystem, last.Table.CreatedAtMs) = (true, 2000);
         RestorePlan plan = new(Cluster([Table(1, 1000, 9000)], last), requested, []);
         Assert.Equal(omitted, plan.Omitted.Count);
-        Assert.All(plan.Omitted, line => Assert.Matches($"^table2 was not restored.*{last.Id.Name}", line));
+        Assert.All(plan.Omitted, line => Assert.Matches($"^table2 was not restored.*{last.Id.Name}", line.Reason));
     }
 
     [Fact]
@@ -63,7 +63,7 @@ public sealed class RestorePlanTests
     {
         LostTable table = Table(1);
         table.Table.RecoveryPeriodDays = 7;
-        Assert.Contains("first copy", Assert.Single(new RestorePlan(Cluster([table]), 0, []).Omitted));
+        Assert.Contains("first copy", Assert.Single(new RestorePlan(Cluster([table]), 0, []).Omitted).Reason);
     }
 
     [Fact]

@@ -85,8 +85,7 @@ public sealed class ExportJobTests
 
         public IObjectStore Open(BucketAccess bucket) => store;
 
-        public Task<IReadOnlyList<(string Key, long Length)>> ListAsync(
-            BucketAccess bucket, string prefix, int countMax, CancellationToken token)
+        public IBucketReader OpenReader(BucketAccess bucket)
             => throw new InvalidOperationException("An export lists no files.");
     }
 }

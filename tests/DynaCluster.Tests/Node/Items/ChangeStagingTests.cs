@@ -49,14 +49,14 @@ public sealed class ChangeStagingTests
     public void Other_regions_need_every_new_item_whole_and_every_stamp()
         => Check(null, indexed: false,
             [(Inserted, "", "a:1"), (Modified | ChangeFlags.Unchanged, "", "a:1"), (Modified, "", "a:2"),
-            (Removed | ChangeFlags.KeysOnly, "a", "")],
+            (Removed | ChangeFlags.KeysOnly, "a", ""), (ChangeFlags.Unchanged | ChangeFlags.KeysOnly, "a", "")],
             isGlobal: true);
 
     [Fact]
     public void What_other_regions_need_adds_nothing_to_what_a_stream_and_an_index_see()
         => Check(StreamView.NewAndOldImages, indexed: true,
             [(Inserted, "", "a:1"), (Modified | ChangeFlags.Unchanged, "", "a:1"), (Modified, "a:1", "a:2"),
-            (Removed, "a:2", "")],
+            (Removed, "a:2", ""), (ChangeFlags.Unchanged | ChangeFlags.KeysOnly, "a", "")],
             isGlobal: true);
 
     /// <summary>Puts an item twice with the same value, changes it, deletes it twice.</summary>

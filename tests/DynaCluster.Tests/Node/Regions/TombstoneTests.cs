@@ -1,10 +1,12 @@
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Node.Transactions;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Records;
 using DynaCluster.Tests.Node.Items;
 using DynaCluster.Tests.Node.Sequencing;
+using Google.Protobuf;
 
 namespace DynaCluster.Tests.Node.Regions;
 
@@ -22,12 +24,23 @@ public sealed class TombstoneTests
         Assert.Matches("^a@[0-9]+\\.1$", bed.Tombstones(1));
     });
 
-    [Fact]
-    public void A_delete_of_nothing_leaves_nothing() => RegionsBed.Run(2, async bed =>
-    {
-        await bed[1].DeleteAsync(NodeItems.Key("a"));
-        Assert.Equal("", bed.Tombstones(1));
-    });
+    [Theory]
+    [InlineData("DeleteItem")]
+    [InlineData("one group")]
+    [InlineData("two phases")]
+    public void The_delete_of_an_item_that_has_not_arrived_yet_wins_in_all_regions(string route)
+        => RegionsBed.Run(2, async bed =>
+        {
+            await bed[2].PutAsync(NodeItems.Item("a", 1));
+            await bed[2].IdleAsync();
+            SettleRequest commit = new() { TryId = ByteString.CopyFrom(new byte[16]), Committed = true };
+            await (route == "DeleteItem" ? (Task)bed[1].DeleteAsync(NodeItems.Key("a"))
+                : route == "one group" ? bed[1].TransactAsync("token", WriteKind.Delete, null, [NodeItems.Key("a")])
+                : bed[1].PrepareDeletesAsync(commit.TryId, [NodeItems.Key("a")]));
+            await SettleWrite.SubmitAsync(bed[1].Core, commit);
+            await bed.DrainAllAsync();
+            Assert.Equal(("", ""), (bed.Items(1), bed.Items(2)));
+        });
 
     [Fact]
     public void A_table_of_one_region_keeps_no_tombstones() => RegionsBed.Run(

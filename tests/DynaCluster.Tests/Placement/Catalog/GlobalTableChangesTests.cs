@@ -242,12 +242,14 @@ public sealed class GlobalTableChangesTests
     }
 
     [Fact]
-    public void A_replica_whose_last_source_is_lost_keeps_what_it_has()
+    public void A_replica_whose_last_source_is_lost_becomes_usable_only_on_request()
     {
         _eu.AddReplica("us");
         RegionCatalog.Meet(_eu, _us);
+        Assert.Contains("has them: tab.", _us.Forget("eu", isLost: true).Error?.Message);
+        _us.Settle();
         Assert.Equal(TableStatus.Creating, _us.Table?.Status);
-        Assert.Null(_us.Forget("eu", isLost: true).Error);
+        Assert.Null(_us.Forget("eu", isLost: true, acceptsIncomplete: true).Error);
         _us.Settle();
         Assert.Equal(TableStatus.Active, _us.Table?.Status);
     }

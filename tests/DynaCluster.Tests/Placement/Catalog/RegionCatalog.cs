@@ -23,6 +23,8 @@ internal sealed class RegionCatalog
 
     public string Name { get; }
 
+    public List<CatalogNotice> Notices { get; } = [];
+
     public DateTimeOffset Now { get; set; } = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     public TimeSpan SeedHold { get; init; } = Limits.SeedHold;
@@ -113,8 +115,9 @@ internal sealed class RegionCatalog
     public Outcome<RegionDefinition> Add(RegionDefinition region)
         => Apply(edit => CatalogChanges.AddRegion(edit, new AddRegionChange { Region = region }, Now));
 
-    public Outcome<RegionDefinition> Forget(string region, bool isLost = false) => Apply(edit =>
-        CatalogChanges.RemoveRegion(edit, new RemoveRegionChange { Name = region, Lost = isLost }, ["tab"]));
+    public Outcome<RegionDefinition> Forget(string region, bool isLost = false, bool acceptsIncomplete = false)
+        => Apply(edit => CatalogChanges.RemoveRegion(
+            edit, new() { Name = region, Lost = isLost, AcceptsIncomplete = acceptsIncomplete }, ["tab"]));
 
     /// <summary>A table of this region alone.</summary>
     public Outcome<TableDefinition> Create(
@@ -149,15 +152,30 @@ internal sealed class RegionCatalog
         return Update(change);
     }
 
-    public Outcome<TableDefinition> AddIndex(string attribute)
+    public Outcome<TableDefinition> AddIndex(string attribute, KeyType type = KeyType.String, int projected = 0)
     {
-        UpdateTableChange change = new()
-        {
-            CreateIndex = IndexCatalog.Index(attribute, BillingMode.PayPerRequest),
-        };
-        change.AttributeDefinitions.Add(new KeyAttribute { Name = attribute, Type = KeyType.String });
-        return Update(change);
+        GlobalIndexDefinition index = IndexCatalog.Index(attribute, Table?.BillingMode ?? BillingMode.PayPerRequest);
+        index.Name += type == KeyType.String ? "" : $"-{type}";
+        index.NonKeyAttributes.Add(Enumerable.Range(0, projected).Select(static number => $"p{number}"));
+        KeyAttribute key = new() { Name = attribute, Type = type };
+        return Update(new UpdateTableChange { CreateIndex = index, AttributeDefinitions = { key } });
     }
+
+    /// <summary>Switches the table and its indexes to provisioned units.</summary>
+    public Outcome<TableDefinition> Provision(long units) => Update(new UpdateTableChange
+    {
+        BillingMode = BillingMode.Provisioned,
+        ReadCapacityUnits = units,
+        WriteCapacityUnits = units,
+        UpdateIndexes =
+        {
+            from index in Table?.GlobalIndexes ?? []
+            select new IndexThroughputChange { Name = index.Name, ReadCapacityUnits = units, WriteCapacityUnits = 1 },
+        },
+    });
+
+    public void Merge(MergeTableChange change)
+        => Assert.Null(Apply(edit => CatalogChanges.MergeTable(edit, change, Now, _random)).Error);
 
     public Outcome<TableDefinition> Expire(string attribute, bool enabled) => Apply(edit =>
         CatalogChanges.UpdateTimeToLive(
@@ -181,7 +199,7 @@ internal sealed class RegionCatalog
                 Region = region,
                 Membership = theirs.Global.Find(region)?.Version ?? 0,
             }));
-            Assert.Null(Apply(edit => CatalogChanges.MergeTable(edit, change, Now, _random)).Error);
+            Merge(change);
         }
     }
 
@@ -236,6 +254,7 @@ internal sealed class RegionCatalog
     {
         CatalogEdit edit = Edit();
         Outcome<T> outcome = rule(edit);
+        Notices.AddRange(edit.Notices);
         foreach (CatalogMutation mutation in outcome.Error is null ? edit.Mutations : [])
         {
             string key = Convert.ToHexString(mutation.Key);

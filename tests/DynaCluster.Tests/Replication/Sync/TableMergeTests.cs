@@ -86,6 +86,52 @@ public sealed class TableMergeTests
         Assert.Empty(Accord.Copied());
     }
 
+    [Fact]
+    public void A_new_replica_is_not_complete_before_the_other_sources_know_that_one_was_lost()
+    {
+        SetStatus(_own, TableReplicaStatus.Creating);
+        _own.Replicas[0].Status = TableReplicaStatus.Removed;
+        Assert.Empty(Accord.Copied());
+    }
+
+    [Fact]
+    public void A_new_replica_without_a_source_is_not_complete()
+    {
+        SetStatus(_own, TableReplicaStatus.Creating);
+        _own.Replicas[0].Status = _own.Replicas[1].Status = TableReplicaStatus.Removed;
+        Assert.Empty(Accord.Copied());
+    }
+
+    [Theory]
+    [InlineData("has both", "ttl encryption")]
+    [InlineData("is unreachable", "")]
+    [InlineData("has another version", "encryption")]
+    [InlineData("is applying TTL", "encryption")]
+    [InlineData("has deletes to send", "encryption")]
+    [InlineData("is converting", "ttl")]
+    public void A_setting_is_confirmed_when_it_holds_in_every_replica(string region, string confirmed)
+    {
+        GlobalTableNews news = _said[RegionId.Of("b")];
+        _ = region == "is unreachable" && _said.Remove(RegionId.Of("b"));
+        news.Definition.Global.Settings.Add(region == "has another version" ? [new() { Name = "ttl", Time = 1 }] : []);
+        news.Definition.Ttl = new() { Status = region == "is applying TTL" ? TtlStatus.Disabling : TtlStatus.Disabled };
+        (news.MaySendExpiries, news.HasPlaintext) = (region == "has deletes to send", region == "is converting");
+        Assert.Equal(confirmed, string.Join(' ', Accord.Confirmed(["ttl", "encryption"]).Select(one => one.Name)));
+    }
+
+    [Fact]
+    public void Expiries_have_drained_when_the_earlier_changes_have_arrived_although_later_ones_are_pending()
+    {
+        ExpiryDrain drain = new(new TableTtl());
+        bool IsDoneAt(ulong passed)
+        {
+            drain.Note([(1, new ShippingState { Place = new() { PassedChanges = passed }, PendingRecords = 5 })]);
+            return drain.IsDone;
+        }
+
+        Assert.Equal((false, false, true), (IsDoneAt(10), IsDoneAt(14), IsDoneAt(15)));
+    }
+
     private static void SetStatus(GlobalTable table, TableReplicaStatus status) => table.Replicas[2].Status = status;
 
     private static GlobalTable Members(TableReplicaStatus status)

@@ -1,0 +1,36 @@
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Cli.Views;
+
+/// <summary>The verdict of dyna backup status --check.</summary>
+internal static class BackupHealth
+{
+    public const int Unhealthy = 3;
+
+    /// <param name="jobs">The jobs of each kind, oldest first.</param>
+    public static List<string> Problems(ArchiveStatusResponse status, IEnumerable<Job> jobs)
+    {
+        ILookup<string, Job> backups = jobs.Where(static job => job is { Backup: not null, IsActive: false })
+            .ToLookup(static job => job.Table.Name);
+        return
+        [
+            .. status.Problem.Length > 0 ? [status.Problem] : Array.Empty<string>(),
+            .. status.Nodes.Where(static node => node.Problem.Length > 0)
+                .Select(static node => $"Node {node.Node} cannot use the archive."),
+            .. status.OpenJobs.Where(static job => job is { IsActive: true, Delay.Length: > 0 })
+                .Select(static job => $"The {JobView.Title(job)} is delayed."),
+            .. status.Tables.Select(table => ProblemOf(table, backups[table.TableName].LastOrDefault()))
+                .OfType<string>(),
+        ];
+    }
+
+    private static string? ProblemOf(TableProtection table, Job? latest) => table switch
+    {
+        { RecoveryPeriodDays: > 0, Window: not { CopiedAtMs: > 0 } } => $"{table.TableName} has no base copy yet.",
+        { Window.Mismatch.Length: > 0 } => $"The last verification of {table.TableName} failed.",
+        { IsStale: true } => $"The recent changes of {table.TableName} are not known to be in the archive.",
+        { Schedule: not null } when latest is null => $"{table.TableName} has no scheduled backup yet.",
+        { Schedule: not null } when latest.FailureMessage.Length > 0 => $"The last backup of {table.TableName} failed.",
+        _ => null,
+    };
+}

@@ -1,0 +1,75 @@
+using System.Security.Cryptography;
+using System.Text;
+using DynaCluster.Archive.Formats;
+using DynaCluster.Jobs.Driving;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using Google.Protobuf;
+
+namespace DynaCluster.Jobs.Timelines;
+
+/// <summary>The content of the catalog files, from which a lost cluster is restored.</summary>
+internal static class ArchivedCatalogs
+{
+    public static bool Differ(CatalogSnapshot one, CatalogSnapshot other)
+        => !one.Tables.SequenceEqual(other.Tables) || one.Access != other.Access
+            || one.Identities.Revision != other.Identities.Revision
+            || one.Cluster.Encryption?.Generation != other.Cluster.Encryption?.Generation
+            || one.Cluster.Throughput != other.Cluster.Throughput
+            || !one.Regions.SequenceEqual(other.Regions) || !one.Streams.SequenceEqual(other.Streams);
+
+    public static async Task<ArchivedCatalog> CreateAsync(
+        JobContext context, CatalogSnapshot catalog, CancellationToken token) => new()
+        {
+            Format = ArchiveIdentity.Format,
+            MinimumReader = ArchiveIdentity.Format,
+            Cluster = catalog.Cluster,
+            WrittenAtMs = context.NowMs,
+            Tables =
+            {
+                catalog.UserTables().Where(table => catalog.AwaitingSystemBackup().All(one => one.Id != table.Id)),
+                catalog.AwaitingSystemBackup(),
+            },
+            Identities = context.Store is EncryptedStore { Encrypts: true } ? context.ExportIdentities?.Invoke() : null,
+            ResourcePolicies =
+                { catalog.Access.Of(AccessKind.TablePolicy), catalog.Access.Of(AccessKind.StreamPolicy) },
+            Inventory = InventoryOf(catalog, await context.ListJobsAsync(JobKind.Backup, token)),
+        };
+
+    /// <summary>The deleted tables that exist only as a base copy and a journal so far.</summary>
+    public static IEnumerable<TableDefinition> AwaitingSystemBackup(this CatalogSnapshot catalog) => catalog.Jobs
+        .Where(static job => job is { Backup.IsSystem: true, Phase: JobPhase.Running }).Select(static job => job.Table);
+
+    /// <summary>The users, groups, roles, policies and networks.</summary>
+    public static IEnumerable<AccessRecord> IdentitiesOf(CatalogSnapshot catalog) => catalog.Identities.Users
+        .Select(user => catalog.Access.Find(AccessKind.User, user.Name) ?? AccessRules.RecordOf(user))
+        .Concat(new[] { AccessKind.Group, AccessKind.Role, AccessKind.Policy, AccessKind.Network }
+            .SelectMany(catalog.Access.Of));
+
+    public static IdentityName NameOf(AccessRecord record) => new()
+    {
+        Kind = record.Kind,
+        Name = record.Name,
+        Id = record.Id,
+        DocumentsSha256 = ByteString.CopyFrom(SHA256.HashData(Encoding.UTF8.GetBytes(
+            string.Concat(record.InlinePolicies.Values.Append(record.Document).Order(StringComparer.Ordinal))))),
+    };
+
+    private static ArchivedInventory InventoryOf(CatalogSnapshot catalog, List<Job> backups) => new()
+    {
+        Regions =
+        {
+            from region in catalog.Regions
+            select new RegionDefinition { Name = region.Name, Endpoints = { region.Endpoints } },
+        },
+        Streams = { catalog.Streams.Where(static stream => stream.Tags.Count > 0) },
+        CredentialsRequired = catalog.Identities.CredentialsRequired,
+        Identities = { IdentitiesOf(catalog).Select(NameOf) },
+        Backups =
+        {
+            from job in backups
+            where job.Phase == JobPhase.Completed
+            select new BackupLocation { Id = job.Id, Directory = job.Directory, Table = job.Table.Id },
+        },
+    };
+}

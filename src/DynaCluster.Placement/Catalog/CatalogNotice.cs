@@ -1,0 +1,11 @@
+namespace DynaCluster.Placement.Catalog;
+
+/// <summary>A consequence of a catalog change that nobody in this region requested.</summary>
+public abstract record CatalogNotice
+{
+    /// <summary>This region's replica has become an independent table.</summary>
+    public sealed record ReplicaKept(string Table, string Reason) : CatalogNotice;
+
+    /// <summary>A change of a shared setting has lost against a concurrent one.</summary>
+    public sealed record SettingDiscarded(string Table, string Setting, string Reason) : CatalogNotice;
+}
