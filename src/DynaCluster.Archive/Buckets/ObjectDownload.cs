@@ -13,8 +13,7 @@ internal sealed class ObjectDownload(IBucketReader reader, BucketObject listed) 
 
     private string? _version;
     private ObjectChecksum? _checksum;
-    private ObjectHasher? _hasher;
-    private long _hashed;
+    private ChecksumPass? _pass;
 
     public static BucketException Modified(string name) => new(
         "ObjectModifiedInS3DuringImport",
@@ -25,18 +24,13 @@ internal sealed class ObjectDownload(IBucketReader reader, BucketObject listed) 
         Task<byte[]> reading = ReadPinnedAsync(offset, count, token);
         await (offset == 0 ? Task.WhenAll(reading, StartPassAsync(token)) : reading);
         byte[] bytes = await reading;
-        if (_hasher is null || _checksum is null || _checksum.Version != _version)
+        if (_pass is null || _checksum is null || _checksum.Version != _version)
         {
             return bytes;
         }
 
-        if (offset == _hashed)
-        {
-            _hasher.Append(bytes);
-            _hashed += count;
-        }
-
-        string? found = _hashed == listed.Length ? _hasher.ToBase64() : null;
+        await _pass.AppendAsync(offset, bytes, token);
+        string? found = _pass.Result;
         return found is null || found == _checksum.Value
             || (_checksum.Kind == ChecksumKind.ETag && await DownloadsEquallyAsync(found, token))
             ? bytes
@@ -46,13 +40,13 @@ internal sealed class ObjectDownload(IBucketReader reader, BucketObject listed) 
                 + "again. If that fails too, upload the object again");
     }
 
-    public void Dispose() => _hasher?.Dispose();
+    public void Dispose() => _pass?.Dispose();
 
     private async Task StartPassAsync(CancellationToken token)
     {
         _checksum ??= await reader.FindChecksumAsync(listed.Key, token);
-        _hasher?.Dispose();
-        (_hasher, _hashed) = (_checksum is null ? null : new ObjectHasher(_checksum.Kind), 0);
+        _pass?.Dispose();
+        _pass = _checksum is null ? null : new ChecksumPass(_checksum, listed.Length);
     }
 
     /// <summary>If a second download has the same digest, the store's ETags are not MD5 digests.</summary>

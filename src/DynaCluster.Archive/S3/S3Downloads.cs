@@ -45,45 +45,36 @@ internal sealed class S3Downloads(S3Connection connection, BucketAccess bucket, 
         }
     }
 
-    /// <summary>A checksum of a multipart upload that ends in -N covers the parts' checksums, and is not used.
-    /// </summary>
-    public Task<ObjectChecksum?> FindChecksumAsync(string key, CancellationToken token) => connection.CallAsync(
-        $"read {_location}/{key}",
-        async (_, deadline) =>
-        {
-            GetObjectMetadataRequest request = new()
-            {
-                BucketName = bucket.Name,
-                Key = prefix + key,
-                ChecksumMode = ChecksumMode.ENABLED,
-                ExpectedBucketOwner = bucket.Owner,
-            };
-            try
-            {
-                return ChecksumOf(await connection.Client.GetObjectMetadataAsync(request, deadline));
-            }
-            catch (AmazonS3Exception rejected)
-                when (rejected.StatusCode is < HttpStatusCode.RequestTimeout or HttpStatusCode.NotImplemented)
-            {
-                return null; // if the object cannot be read either, its download reports why
-            }
-        },
-        token);
-
-    private static ObjectChecksum? ChecksumOf(GetObjectMetadataResponse head)
+    public async Task<ObjectChecksum?> FindChecksumAsync(string key, CancellationToken token)
     {
+        if (await HeadAsync(key, part: null, token) is not { } head)
+        {
+            return null;
+        }
+
         (ChecksumKind Kind, string? Value)[] stated =
         [
             (ChecksumKind.Sha256, head.ChecksumSHA256), (ChecksumKind.Sha1, head.ChecksumSHA1),
             (ChecksumKind.Crc64Nvme, head.ChecksumCRC64NVME), (ChecksumKind.Crc32C, head.ChecksumCRC32C),
             (ChecksumKind.Crc32, head.ChecksumCRC32),
+            (ChecksumKind.ETag, Md5Of(head.ETag, head.ServerSideEncryptionMethod)),
         ];
-        return stated.Where(_ => head.ChecksumType != ChecksumType.COMPOSITE)
-            .Append((Kind: ChecksumKind.ETag, Value: Md5Of(head.ETag, head.ServerSideEncryptionMethod)))
-            .FirstOrDefault(static one => one.Value is { Length: > 0 } text && !text.Contains('-'))
-            is (var kind, { } value)
-            ? new ObjectChecksum(kind, value, VersionOf(head.ETag, head.LastModified))
-            : null;
+        if (Array.Find(stated, static one => one.Value?.Length > 0) is not (var kind, { } value))
+        {
+            return null;
+        }
+
+        ObjectChecksum checksum = new(kind, value.Split('-')[0], VersionOf(head.ETag, head.LastModified));
+        bool isOfParts = kind != ChecksumKind.ETag
+            && (head.ChecksumType == ChecksumType.COMPOSITE || value.Contains('-'));
+        return !isOfParts ? checksum : checksum with
+        {
+            FindPartLength = async (part, cancel)
+                => await HeadAsync(key, part, cancel) is { ContentLength: > 0 } found && part <= found.PartsCount
+                    && (found.PartsCount == 1 || found.ContentLength < head.ContentLength)
+                    ? found.ContentLength
+                    : null,
+        };
     }
 
     private static async Task<ObjectRange> ReadBodyAsync(
@@ -112,6 +103,31 @@ internal sealed class S3Downloads(S3Connection connection, BucketAccess bucket, 
                 total,
                 VersionOf(response.ETag, response.LastModified));
     }
+
+    private Task<GetObjectMetadataResponse?> HeadAsync(string key, int? part, CancellationToken token)
+        => connection.CallAsync<GetObjectMetadataResponse?>(
+            $"read {_location}/{key}",
+            async (_, deadline) =>
+            {
+                GetObjectMetadataRequest request = new()
+                {
+                    BucketName = bucket.Name,
+                    Key = prefix + key,
+                    PartNumber = part,
+                    ChecksumMode = ChecksumMode.ENABLED,
+                    ExpectedBucketOwner = bucket.Owner,
+                };
+                try
+                {
+                    return await connection.Client.GetObjectMetadataAsync(request, deadline);
+                }
+                catch (AmazonS3Exception rejected) when (rejected.StatusCode is < HttpStatusCode.RequestTimeout
+                    or HttpStatusCode.NotImplemented or HttpStatusCode.RequestedRangeNotSatisfiable)
+                {
+                    return null; // if the object cannot be read either, its download reports why
+                }
+            },
+            token);
 
     private Task<ObjectRange?> ReadOnceAsync(
         string key, long offset, int length, Action responded, CancellationToken token) => connection.CallAsync(

@@ -39,9 +39,14 @@ internal sealed class S3Store(S3Connection connection, BucketAccess bucket, stri
                     + "Check --s3-endpoint, and any proxy in front of the store.");
             }
         }
-        catch (BucketException denied) when (hasTag && denied.Code == BucketException.AccessDenied)
+        catch (BucketException denied) when (denied.Code == BucketException.AccessDenied)
         {
-            // Exports need no permission to read. The store has received Content-MD5 and has issued an ETag.
+            // Exports need no permission to read if the store has received Content-MD5 and has issued an ETag.
+            if (!hasTag)
+            {
+                throw new BucketException(denied.Code, $"The store did not confirm {Location}/{key} with an ETag, and "
+                    + "it cannot be read back. Check --s3-endpoint, or allow s3:GetObject.");
+            }
         }
     }
 

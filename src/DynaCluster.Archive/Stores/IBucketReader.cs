@@ -21,7 +21,12 @@ public sealed record BucketObject(string Key, long Length, string Version);
 public sealed record ObjectRange(byte[] Bytes, long? ObjectLength, string Version);
 
 /// <param name="Value">In Base64.</param>
-public sealed record ObjectChecksum(ChecksumKind Kind, string Value, string Version);
+public sealed record ObjectChecksum(ChecksumKind Kind, string Value, string Version)
+{
+    /// <summary>Set if the value is the checksum of the checksums of a multipart upload's parts. It finds the length
+    /// of a part by its number from 1, and returns null if the store does not state it.</summary>
+    public Func<int, CancellationToken, Task<long?>>? FindPartLength { get; init; }
+}
 
 public enum ChecksumKind
 {

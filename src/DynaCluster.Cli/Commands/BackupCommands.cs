@@ -112,7 +112,8 @@ internal sealed class BackupCommands(CliContext context)
         })];
         if (clusters.Length == 0)
         {
-            context.Errors.WriteLine("The archive has no other cluster. Check that --archive is the lost cluster's.");
+            context.Errors.WriteLine("The archive has no other cluster. Start a new cluster with the lost one's "
+                + "--archive, or copy the lost cluster's directory from there into this archive.");
         }
 
         return action.Print(
@@ -247,8 +248,8 @@ internal sealed class BackupCommands(CliContext context)
         BackupAction action = new(context);
         Option<bool> check = Arguments.Flag(
             "--check",
-            $"Exit with {BackupHealth.Unhealthy} if a node cannot use the archive, a job is delayed, or a table is not "
-            + "protected as it is configured.");
+            $"Exit with {BackupHealth.Unhealthy} if a node cannot use the archive, a file is missing, a job is "
+            + "delayed, or a table is not protected as it is configured.");
         return action.Bind(
             new("status", "Show the archive, the protected tables, the running jobs and the jobs that failed.")
             {
@@ -256,7 +257,9 @@ internal sealed class BackupCommands(CliContext context)
             },
             async (parsed, session, token) =>
             {
-                ArchiveStatusResponse status = await session.Admin.ArchiveStatusAsync(token);
+                ArchiveStatusResponse status = await (parsed.GetValue(check)
+                    ? session.Admin.CheckArchiveAsync(token)
+                    : session.Admin.ArchiveStatusAsync(token));
                 IReadOnlyList<Job>[] jobs = status.Timeline.Length == 0 ? [] : await Task.WhenAll(
                     Enum.GetValues<JobKind>().Where(static kind => kind != JobKind.Unspecified)
                         .Select(kind => session.Admin.ListJobsAsync(kind, null, token)));
@@ -291,7 +294,7 @@ internal sealed class BackupCommands(CliContext context)
                 action.Connector.AnnounceWrites();
                 await session.Admin.ReplaceArchiveAsync(token);
                 return action.Print("Created an empty archive, and point-in-time recovery restarts. The backups that "
-                    + "`dyna backup list` shows have no files any more. Delete them.");
+                    + "`dyna backup list` shows have no files any more. Delete them; system backups expire instead.");
             });
     }
 
@@ -319,7 +322,7 @@ internal sealed class BackupCommands(CliContext context)
 
                 action.Connector.AnnounceWrites();
                 await session.Admin.TakeOverArchiveAsync(cluster, token);
-                return action.Print($"This cluster's first master key now decrypts the archive files of {cluster}.");
+                return action.Print($"No archive file of {cluster} needs any master key but this cluster's first.");
             });
     }
 

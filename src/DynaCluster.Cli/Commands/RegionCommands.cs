@@ -2,6 +2,7 @@ using System.CommandLine;
 using DynaCluster.Cli.Views;
 using DynaCluster.Client.Admin;
 using DynaCluster.Protocol;
+using Google.Protobuf.Collections;
 using Spectre.Console;
 
 namespace DynaCluster.Cli.Commands;
@@ -259,7 +260,7 @@ internal static class RegionCommands
             }
         });
 
-    private static int ListRemaining(CliContext context, IReadOnlyCollection<string> notes)
+    private static int ListRemaining(CliContext context, RepeatedField<string> notes)
     {
         foreach (string note in notes)
         {

@@ -134,8 +134,29 @@ internal sealed class TableCommands(CliContext context)
 
                 connector.AnnounceWrites();
                 await client.DeleteTableAsync(table.TableName, token);
-                context.WriteLine($"Deleted {table.TableName}.");
+                context.WriteLine(await IsGoneSoonAsync(client, table.TableName, token)
+                    ? $"Deleted {table.TableName}."
+                    : $"The deletion of {table.TableName} has begun, and the cluster completes it by itself. If it "
+                        + "waits for a system backup, `dyna backup status` shows that.");
                 return CliExitCodes.Done;
             });
+    }
+
+    private async Task<bool> IsGoneSoonAsync(DynaClient client, string table, CancellationToken token)
+    {
+        try
+        {
+            for (int pauseMs = 25; pauseMs < 2000; pauseMs *= 2)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(pauseMs), context.Time, token);
+                await client.DescribeTableAsync(table, token);
+            }
+
+            return false;
+        }
+        catch (DynaException e)
+        {
+            return e is ResourceNotFoundException;
+        }
     }
 }

@@ -15,6 +15,9 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
 {
     private readonly OmittedSettings _omitted = new(session.Cluster);
 
+    /// <summary>Listed after the cluster's settings, because a replica needs the connection to its region.</summary>
+    private readonly List<LeftOut> _tableSettings = [];
+
     /// <param name="requestedMs">0 for the latest time.</param>
     /// <exception cref="CliException">The time cannot be restored, or the cluster does not respond.</exception>
     public async Task RunAsync(long requestedMs, bool allowsInexact, CancellationToken token)
@@ -22,6 +25,7 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
         Dictionary<string, Job?> existing = await FindExistingAsync(token);
         RestorePlan plan = new(cluster, requestedMs, existing.Values.OfType<Job>());
         bool hasIdentities = cluster.HasIdentities && await RestoreIdentitiesAsync(token);
+        report.Warnings = cluster.Problems;
         cluster.Problems.ToList().ForEach(problem => session.Progress.Say($"Warning: {problem}"));
         Dictionary<RestoreStep, Job> jobs = [];
         Queue<RestoreStep> waiting = new();
@@ -35,6 +39,11 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
             else if (job is not null && step.IsDoneBy(job))
             {
                 jobs[step] = job;
+            }
+            else if (job?.Table.TableUuid == step.Table.TableUuid)
+            {
+                Fail(step.Table.Name, $"{step.Table.Name} was already restored as of another time, and was not "
+                    + "changed. Repeat the --at of that run, or delete the table.");
             }
             else
             {
@@ -60,7 +69,7 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
             await FinishClusterAsync(token);
         }
 
-        report.Add([.. plan.Omitted, .. plan.Damaged, .. plan.Outdated]);
+        report.Add([.. _tableSettings, .. plan.Omitted, .. plan.Damaged, .. plan.Outdated]);
         report.Note($"{restored} of {plan.Steps.Count + plan.Omitted.Count + plan.Damaged.Count} tables are restored.");
     }
 
@@ -191,7 +200,11 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
     {
         if (job.Phase != JobPhase.Completed)
         {
-            Fail(step.Table.Name, BackupSession.FailureOf(job));
+            Job? backup = cluster.Backups
+                .Where(one => one.Table.TableUuid == step.Table.TableUuid && !one.Id.Equals(step.Source.Backup))
+                .MaxBy(static one => one.Time);
+            Fail(step.Table.Name, BackupSession.FailureOf(job) + (backup is null ? ""
+                : $" The table also has the backup {backup.Id.Name} of {JobView.Time(JobView.TimeMs(backup))}."));
             return false;
         }
 
@@ -206,7 +219,7 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
         }
 
         LostTable lost = cluster.Tables.FirstOrDefault(one => one.Table.Id == table.Id) ?? new() { Table = table };
-        report.Add(_omitted.Of(lost));
+        _tableSettings.AddRange(_omitted.Of(lost));
         table = lost.HasStreamPolicy ? new TableDefinition(table) { Stream = null } : table;
         try
         {

@@ -42,6 +42,7 @@ internal sealed class RestorePlan
                 && time < JobView.TimeMs(job))
             .Select(static job => Missing(job.Table, "was not restored: it existed at that time, but was deleted at "
                 + $"{JobView.Time(JobView.TimeMs(job))}. Its system backup {job.Id.Name} has its last items.")));
+        Omitted.AddRange(DeletedAtUnknownTime(cluster, requestedMs));
         if (cluster.HasNewerCatalog)
         {
             Outdated.Add(new(LeftOutKind.Missing, null, "The newest table definitions cannot be read, so tables and "
@@ -65,6 +66,20 @@ internal sealed class RestorePlan
 
     private static LeftOut Missing(TableDefinition table, string predicate)
         => new(LeftOutKind.Missing, table.Name, $"{table.Name} {predicate}");
+
+    /// <summary>Only a system backup records when its table was deleted.</summary>
+    private static IEnumerable<LeftOut> DeletedAtUnknownTime(LostCluster cluster, long requestedMs)
+        => cluster.DeletingTables.Select(static table => (Table: table, Source: "by its name, with --at"))
+            .Concat(cluster.Backups.Where(job => JobView.TimeMs(job) <= requestedMs).Reverse().Concat(cluster.Backups)
+                .Select(static job => (job.Table, Source: $"from the backup {job.Id.Name}")))
+            .ExceptBy(
+                cluster.Tables.Select(static lost => lost.Table.Id).Concat(
+                    cluster.Backups.Where(static job => job.Backup.IsSystem).Select(static job => job.Table.Id)),
+                static one => one.Table.Id)
+            .Where(one => requestedMs != 0 && one.Table.CreatedAtMs <= requestedMs && requestedMs < cluster.WrittenAtMs
+                && !cluster.Tables.Any(now => now.Table.Name == one.Table.Name && now.Table.CreatedAtMs <= requestedMs))
+            .Select(static one => Missing(
+                one.Table, $"was not restored: it was deleted, possibly after that time. Restore it {one.Source}."));
 
     private static long ChooseTime(LostTable[] recorded, long requestedMs, long[] usedMs)
     {

@@ -13,6 +13,8 @@ internal sealed class RestoreReport(bool allowsMissing, Action<string> output)
 
     public bool Succeeded => !_leftOut.Exists(Fails);
 
+    public IEnumerable<string> Warnings { get; set; } = [];
+
     public void Note(string text)
     {
         _notes.Add(text);
@@ -62,6 +64,7 @@ internal sealed class RestoreReport(bool allowsMissing, Action<string> output)
             ["fails"] = Fails(part),
         })),
         ["notes"] = BackupView.ArrayOf(_notes.Select(static note => (JsonNode)note)),
+        ["warnings"] = BackupView.ArrayOf(Warnings.Select(static warning => (JsonNode)warning)),
     };
 
     private bool Fails(LeftOut part)

@@ -15,6 +15,7 @@ internal static class BackupHealth
         return
         [
             .. status.Problem.Length > 0 ? [status.Problem] : Array.Empty<string>(),
+            .. status.CheckedFiles ? status.MissingFiles : ["This node cannot check the archive's files. Upgrade it."],
             .. status.Nodes.Where(static node => node.Problem.Length > 0)
                 .Select(static node => $"Node {node.Node} cannot use the archive."),
             .. status.OpenJobs.Where(static job => job is { IsActive: true, Delay.Length: > 0 })
@@ -27,7 +28,8 @@ internal static class BackupHealth
     private static string? ProblemOf(TableProtection table, Job? latest) => table switch
     {
         { RecoveryPeriodDays: > 0, Window: not { CopiedAtMs: > 0 } } => $"{table.TableName} has no base copy yet.",
-        { Window.Mismatch.Length: > 0 } => $"The last verification of {table.TableName} failed.",
+        { Window.Mismatch.Length: > 0 } => $"The last verification of {table.TableName} failed. After correcting the "
+            + $"cause, run `dyna backup verify --live {table.TableName}`.",
         { IsStale: true } => $"The recent changes of {table.TableName} are not known to be in the archive.",
         { Schedule: not null } when latest is null => $"{table.TableName} has no scheduled backup yet.",
         { Schedule: not null } when latest.FailureMessage.Length > 0 => $"The last backup of {table.TableName} failed.",

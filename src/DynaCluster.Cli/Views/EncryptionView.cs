@@ -115,7 +115,8 @@ internal static class EncryptionView
         if (status.Archive is { MissingMasterKeys.Count: > 0 } archive)
         {
             yield return $"Some archive files need the master key {Join(archive.MissingMasterKeys)}. Add it to the "
-                + "nodes as a second --master-key until their keys are rewrapped.";
+                + "nodes as a second --master-key until their keys are rewrapped. If the cluster has earlier "
+                + "timelines and is not a clone, also run `dyna backup take-over` with its own id.";
         }
         else if (unused.Length > 0)
         {

@@ -82,7 +82,9 @@ internal static class RegionView
                 links.Key.Table.EscapeMarkup(),
                 isDetailed ? links.Key.Group.ToString(CultureInfo.InvariantCulture) : "all",
                 State(links),
-                links.Sum(static link => link.PendingRecords).ToString("N0", CultureInfo.InvariantCulture),
+                links.All(static link => link.State == "following")
+                    ? links.Sum(static link => link.PendingRecords).ToString("N0", CultureInfo.InvariantCulture)
+                    : "unknown",
                 Time(links.Max(static link => link.LagMs)),
                 Drawn(lags),
                 Time(lags.DefaultIfEmpty(0).Max()));

@@ -23,6 +23,14 @@ public sealed partial class AdminClient
         return response.Refusal.Length == 0 ? response : throw new AdminException(response.Refusal);
     }
 
+    /// <summary>The status, after the node has also looked for the files that restores need.</summary>
+    public async Task<ArchiveStatusResponse> CheckArchiveAsync(CancellationToken token)
+    {
+        ArchiveStatusResponse response = await AskArchiveAsync(
+            Archive.ArchiveStatusAsync, new ArchiveStatusRequest { ChecksFiles = true }, s_archiveDuration, token);
+        return response.Refusal.Length == 0 ? response : throw new AdminException(response.Refusal);
+    }
+
     /// <summary>Lists the jobs of one kind, oldest first. A completed backup job is the backup.</summary>
     /// <param name="table">The name of the source table, or null for all tables.</param>
     public async Task<IReadOnlyList<Job>> ListJobsAsync(JobKind kind, string? table, CancellationToken token)

@@ -2,6 +2,7 @@ using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Reading;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Running;
+using DynaCluster.Protocol;
 
 namespace DynaCluster.Jobs.Backups;
 
@@ -22,4 +23,13 @@ internal sealed class VerifyHandler(JobContext context, ArchiveSources sources) 
 
         run.CheckCount(source);
     }
+
+    /// <summary>The backups whose last verification did not succeed.</summary>
+    public static async Task<HashSet<JobId>> FindFailedAsync(JobContext context, CancellationToken token) =>
+    [
+        .. (await context.ListJobsAsync(JobKind.Verify, token))
+            .Where(static job => job is { IsActive: false, Source.Backup: not null })
+            .GroupBy(static job => job.Source.Backup).Where(static jobs => jobs.Last().FailureMessage.Length > 0)
+            .Select(static jobs => jobs.Key),
+    ];
 }

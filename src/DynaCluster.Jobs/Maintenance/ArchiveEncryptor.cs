@@ -1,4 +1,5 @@
 using DynaCluster.Archive.Formats;
+using DynaCluster.Archive.Stores;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Timelines;
 using DynaCluster.Placement.Catalog;
@@ -11,7 +12,7 @@ namespace DynaCluster.Jobs.Maintenance;
 /// until the last one has expired or was deleted. Files are not encrypted in place, because that would race with the
 /// jobs that read, replace and delete them.
 /// </summary>
-internal sealed class ArchiveEncryptor(JobContext context, ClusterArchive archive)
+internal sealed class ArchiveEncryptor(JobContext context, ClusterArchive archive, TimelineGuard guard)
 {
     private const int DirectoriesMax = 20;
 
@@ -32,10 +33,13 @@ internal sealed class ArchiveEncryptor(JobContext context, ClusterArchive archiv
         for (long? rewrappedAt = null; ;)
         {
             ArchiveEncryption before = context.Catalog.Current.Cluster.Encryption.Archive;
-            if (rewrappedAt is not { } at
+            if ((rewrappedAt is null || missing.Length > 0) && await SharesKeysAsync(own, token))
+            {
+                (missing, rewrappedAt) = (await store.Keys.FindNeededAsync(own, token), context.Time.GetTimestamp());
+            }
+            else if (rewrappedAt is not { } at
                 || (missing.Length > 0 && context.Time.GetElapsedTime(at) >= context.Settings.SweepInterval))
             {
-                await archive.CheckAsync(token);
                 (missing, rewrappedAt) = (await store.Keys.RewrapAsync(own, token), context.Time.GetTimestamp());
             }
 
@@ -58,5 +62,15 @@ internal sealed class ArchiveEncryptor(JobContext context, ClusterArchive archiv
 
             await context.DelayAsync(context.Settings.Period, token);
         }
+    }
+
+    /// <summary>A cluster that has left a timeline may be a clone, whose keys also protect the original's files. Only
+    /// an operator's take-over rewraps them.</summary>
+    private async Task<bool> SharesKeysAsync(string own, CancellationToken token)
+    {
+        await archive.CheckAsync(token);
+        string timeline = context.Catalog.Current.Recovery.ArchiveId == 0 ? "" : await guard.ConfirmAsync(token);
+        return context.Catalog.Current.Recovery.ForkedAtMs != 0 && (await archive.ListDirectoriesAsync(own, token))
+            .Any(name => JobId.Parse(default, name) is not null && $"{own}/{name}" != timeline);
     }
 }

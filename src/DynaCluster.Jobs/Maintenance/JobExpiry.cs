@@ -1,3 +1,4 @@
+using DynaCluster.Jobs.Backups;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
@@ -29,9 +30,10 @@ internal sealed class JobExpiry(JobContext context)
             long nowMs = Math.Min(
                 context.NowMs, state.RetentionTimeMs + (long)(CatchUpRate * context.Settings.Period).TotalMilliseconds);
             await context.AskCatalogAsync(new JobRequest { RetentionTimeMs = nowMs }, token);
+            HashSet<JobId> damaged = await VerifyHandler.FindFailedAsync(context, token);
             foreach (JobKind kind in Enum.GetValues<JobKind>().Where(static kind => kind != JobKind.Unspecified))
             {
-                foreach (Job job in Expired(await context.ListJobsAsync(kind, token), nowMs))
+                foreach (Job job in Expired(await context.ListJobsAsync(kind, token), damaged, nowMs))
                 {
                     await DeleteAsync(job, token);
                 }
@@ -39,14 +41,15 @@ internal sealed class JobExpiry(JobContext context)
         }
     }
 
-    private IEnumerable<Job> Expired(List<Job> jobs, long nowMs)
+    private IEnumerable<Job> Expired(List<Job> jobs, HashSet<JobId> damaged, long nowMs)
     {
-        // Only available backups count, so failing backups never displace good ones.
+        // Only available backups count, so failing or damaged backups never displace good ones.
         IEnumerable<Job> surplus = jobs
             .Where(static job => job is { Backup.IsScheduled: true, Phase: JobPhase.Completed })
             .GroupBy(static job => job.Table.Id)
             .SelectMany(table => context.Catalog.Current.Find(table.Key)?.Definition.BackupSchedule is { } schedule
-                ? table.SkipLast(schedule.Keep)
+                && table.Where(job => !damaged.Contains(job.Id)).ElementAtOrDefault(^schedule.Keep) is { } oldest
+                ? table.TakeWhile(job => job != oldest)
                 : []);
         return surplus.Concat(jobs.Where(job => job switch
         {

@@ -137,7 +137,8 @@ internal sealed class JobRunner(
 
         // A system backup is the last copy of its table. While it is open, it keeps its source files from expiring.
         if (IsTransient(failure) || !job.IsActive || (failure is ArchiveDamagedException && count < DamageAttemptsMax)
-            || (job.Backup is { IsSystem: true } && context.NowMs < job.Backup.ExpiresAtMs))
+            || (job.Backup is { IsSystem: true }
+                && context.Catalog.Current.Recovery.RetentionTimeMs < job.Backup.ExpiresAtMs))
         {
             if (count > 1 && message != job.Delay)
             {

@@ -9,8 +9,8 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Jobs.Running;
 
-/// <summary>The STARTING phase of a job: fixes its time and assigns its parts. Only a job that reads a backup
-/// or a lost cluster needs the archive for this, so CreateBackup and DeleteTable work while it is down.</summary>
+/// <summary>The STARTING phase of a job: fixes its time and assigns its parts. CreateBackup does not need the
+/// archive for this, and so works while that is down.</summary>
 internal sealed class JobStarter(JobContext context, JournalArchiver journals, ArchiveSources sources)
 {
     /// <returns>The job with its time and parts.</returns>
@@ -42,6 +42,9 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
         return next;
     }
 
+    private static string WayOut(Job job)
+        => $"To delete the table without a backup, run `dyna backup cancel {job.Id.Name}`.";
+
     private async Task StartLiveAsync(Job job, PartitionMap map, CancellationToken token)
     {
         JournalResponse[] first = await FixTimeAsync(job, map, token);
@@ -61,8 +64,7 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
             && context.Catalog.Current.Find(job.Table.Id)?.Definition.RecoveryWindow is { CopiedAtMs: 0 })
         {
             JobNote note = new() { Id = job.Id, Phase = job.Phase };
-            note.Delay = "The deletion waits for a base copy of the table. To delete the table without a backup, "
-                + $"run `dyna backup cancel {job.Id.Name}`.";
+            note.Delay = $"The deletion waits for a base copy of the table. {WayOut(job)}";
             await context.AskCatalogAsync(new JobRequest { Note = note }, token);
         }
 
@@ -89,9 +91,9 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
         {
             await (await sources.OpenAsync(job, 0, ulong.MaxValue, token)).CheckAsync(token);
         }
-        catch (IOException)
+        catch (IOException failure)
         {
-            // Deleting a table may be the way to free disk space while the archive is down.
+            throw new IOException($"The deletion waits for the archive. {WayOut(job)} {failure.Message}", failure);
         }
         catch (ArchiveDamagedException damage) when (window?.CopiedAtMs <= job.Id.CreatedAtMs
             || context.NowMs - window?.CopiedAtMs > context.Settings.SweepInterval.TotalMilliseconds)

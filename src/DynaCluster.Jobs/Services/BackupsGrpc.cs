@@ -12,7 +12,9 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
     internal BackupsGrpc(BackupsService service) => _service = service;
 
     public override Task<ArchiveStatusResponse> ArchiveStatus(ArchiveStatusRequest request, ServerCallContext context)
-        => _service.StatusAsync(context.CancellationToken);
+        => request.ChecksFiles
+            ? _service.CheckAsync(context.CancellationToken)
+            : _service.StatusAsync(context.CancellationToken);
 
     public override Task<JobsResponse> ListJobs(JobQuery request, ServerCallContext context)
         => _service.AskAsync(new JobRequest { Query = request }, context.CancellationToken);

@@ -46,6 +46,16 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         },
         static refusal => new ArchiveStatusResponse { Refusal = refusal });
 
+    public Task<ArchiveStatusResponse> CheckAsync(CancellationToken token) => TryAsync(
+        async () =>
+        {
+            ArchiveStatusResponse status = await StatusAsync(token);
+            status.MissingFiles.Add(await new ArchiveFileCheck(context, archive).RunAsync(status, token));
+            status.CheckedFiles = true;
+            return status;
+        },
+        static refusal => new ArchiveStatusResponse { Refusal = refusal });
+
     public Task<JobsResponse> AskAsync(JobRequest request, CancellationToken token)
         => TryAsync(() => Task.FromResult(request), token);
 

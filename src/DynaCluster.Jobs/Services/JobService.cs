@@ -48,7 +48,7 @@ public sealed class JobService
                 new RecoveryScheduler(context).Tasks,
                 new JobExpiry(context).Tasks,
                 Sweeper.Tasks,
-                new ArchiveEncryptor(context, Archive).Tasks,
+                new ArchiveEncryptor(context, Archive, guard).Tasks,
             ]);
     }
 

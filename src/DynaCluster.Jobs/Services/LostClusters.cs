@@ -136,9 +136,10 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
         }
 
         new LostSettings(catalog, own).Describe(cluster);
-        cluster.Problems.Add(catalog.Tables
+        cluster.DeletingTables.Add(catalog.Tables
             .Where(table => table is { Status: TableStatus.Deleting, RecoveryWindow.CopiedAtMs: > 0 }
-                && !cluster.Backups.Any(backup => backup.Backup.IsSystem && backup.Table.Id == table.Id))
+                && !cluster.Backups.Any(backup => backup.Backup.IsSystem && backup.Table.Id == table.Id)));
+        cluster.Problems.Add(cluster.DeletingTables
             .Select(static table => $"The table {table.Name} was being deleted and has no system backup yet. It is "
                 + "not part of --all, but you can restore it by its name, with --at and a time before the deletion."));
         return cluster;

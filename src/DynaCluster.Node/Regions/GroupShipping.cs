@@ -73,7 +73,10 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
                 Place = place,
                 PendingRecords = records,
                 PendingBytes = records == 0 ? 0 : BytesBehind(place, totals),
-                OldestAtMs = records == 0 ? 0 : OldestBehind(schema.Id, place),
+                OldestAtMs = stored.Detached && !place.Copied // the abandoned changes are newer than the floor
+                        ? HybridTime.Milliseconds(Math.Max(stored.Floor, place.Membership))
+                    : records == 0 ? 0
+                    : OldestBehind(schema.Id, place),
                 Floor = stored.Floor,
                 Detached = stored.Detached,
                 ShippedBy = lane.Shipper,

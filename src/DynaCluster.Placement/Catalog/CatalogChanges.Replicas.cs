@@ -77,10 +77,10 @@ public static partial class CatalogChanges
     private static TableReplica? FindReplica(TableDefinition table, string region) => table.Global?.Replicas
         .FirstOrDefault(replica => replica.Region == region && replica.Status != TableReplicaStatus.Removed);
 
-    /// <summary>A replica that was copied from the region lately is there.</summary>
+    /// <summary>Whether another replica was recently copied from the region's current one.</summary>
     private static bool IsSeed(TableDefinition table, string region, DateTimeOffset now, TimeSpan seedHold)
         => table.Global is { } global && global.Replicas.Any(replica => replica.Seed == region
-            && replica.IsDestination()
+            && replica.IsDestination() && FindReplica(table, region)?.Version <= replica.Version
             && now.ToUnixTimeMilliseconds() - HybridTime.Milliseconds(replica.Version)
                 < (long)seedHold.TotalMilliseconds);
 

@@ -97,6 +97,31 @@ public sealed class KeyMistakeTests : IDisposable
     }
 
     [Fact(Explicit = true)]
+    public async Task A_clone_rewraps_the_keys_of_its_original_only_on_request()
+    {
+        string[] archive = ["--archive", _site.At("archive"), "--journal-interval", "1s"];
+        await using (ServerProcess original = await _site.StartAsync([.. archive, .. _site.Keys("a")]))
+        {
+            using BackupClient client = new(original.Endpoint, new Uri(original.Grpc).Authority);
+            await client.CreateAsync("orders", count: 3, amount: 1);
+            await client.BackUpAsync("orders");
+        }
+
+        // A catalog file that this data directory has not issued makes it a clone.
+        string cluster = Directory.GetDirectories(_site.At("archive")).Single();
+        string catalog = Directory.CreateDirectory($"{Directory.GetDirectories(cluster, "0*")[0]}/catalog").FullName;
+        await File.WriteAllTextAsync($"{catalog}/000000009999-1", "", Token);
+        string rewrapped = Directory.GetFiles($"{cluster}/keys")[0][..^16] + $"{_site.IdOf("b"):x16}";
+        await using ServerProcess clone = await _site.StartAsync([.. archive, .. _site.Keys("b", "a")]);
+        using AdminClient admin = EncryptedSite.Operate(clone);
+        await EncryptedSite.UntilAsync(admin, static status => status.Archive.MissingMasterKeys.Count > 0);
+        Assert.False(File.Exists(rewrapped));
+        await admin.TakeOverArchiveAsync(Path.GetFileName(cluster), Token);
+        await EncryptedSite.UntilAsync(admin, status => status.NeededMasterKeys.SequenceEqual([_site.IdOf("b")]));
+        Assert.True(File.Exists(rewrapped));
+    }
+
+    [Fact(Explicit = true)]
     public async Task Plain_recovery_data_does_not_keep_a_table_from_ENABLED()
     {
         await using (ServerProcess plain = await _site.StartAsync())

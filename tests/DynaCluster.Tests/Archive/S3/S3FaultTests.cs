@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using DynaCluster.Archive.Buckets;
 using DynaCluster.Archive.S3;
@@ -120,6 +121,27 @@ public sealed class S3FaultTests : IAsyncLifetime
         Assert.Equal("S3BadDigest", await ImportAsync());
     }
 
+    [Theory]
+    [InlineData(true, "S3BadDigest")]
+    [InlineData(false, "1 rows")]
+    public async Task A_multipart_checksum_is_verified_if_the_store_describes_the_parts(bool describes, string damaged)
+    {
+        string value = Convert.ToBase64String(
+            SHA256.HashData([.. SHA256.HashData("12345"u8), .. SHA256.HashData("6789"u8)]));
+        Alter(call =>
+        {
+            call.Response.Headers["x-amz-checksum-sha256"] = call.Request.Method == "HEAD" ? $"{value}-2" : null;
+            if (describes && call.Request.Query["partNumber"] is [var part])
+            {
+                call.Response.Headers["x-amz-mp-parts-count"] = "2";
+                call.Response.ContentLength = part == "1" ? 5 : 4;
+            }
+        });
+        Assert.Equal("1 rows", await ImportAsync());
+        _s3.Objects["/files/a"][7]++;
+        Assert.Equal(damaged, await ImportAsync());
+    }
+
     [Fact]
     public async Task An_ETag_reveals_a_damaged_download()
     {
@@ -162,7 +184,7 @@ public sealed class S3FaultTests : IAsyncLifetime
     private void Alter(Action<HttpContext> change) => _s3.Respond = (call, body) =>
     {
         change(call);
-        return Task.FromResult(body);
+        return Task.FromResult(call.Request.Method == "HEAD" ? [] : body);
     };
 
     private Task<string> PreviewAsync() => BucketImports.OnOwnThreadAsync(()

@@ -93,6 +93,16 @@ public sealed class RestorePlanTests
         AssertRejected("--at 1970-01-01T00:00:04Z", () => new RestorePlan(cluster, 5000, [earlier]));
     }
 
+    [Theory]
+    [InlineData(5000, "table3 table2")]
+    [InlineData(0, "")]
+    public void A_deleted_table_without_a_system_backup_is_missing_at_an_earlier_time(long atMs, string missing)
+    {
+        LostCluster cluster = Cluster([Table(1, 1000, 9000)], Backup(2, 2000), Backup(2, 3000));
+        cluster.DeletingTables.Add(Table(3).Table);
+        Assert.Equal(missing, string.Join(' ', new RestorePlan(cluster, atMs, []).Omitted.Select(one => one.Table)));
+    }
+
     [Fact]
     public void A_time_that_not_all_journals_reach_is_rejected() => AssertRejected(
         "only up to 1970-01-01T00:00:08Z",

@@ -46,10 +46,11 @@ public sealed class ArchiveFaultTests
             await bed.PassAsync(4);
             await bed.FillAsync(2);
             await bed.PassAsync(2);
-            bed.Archive.Files.Remove(bed.FilesWith("/journal/")[^1]);
-            bed.Archive.IsUnreachable = true;
+            string file = bed.FilesWith("/journal/")[^1];
+            bed.Archive.Called = (verb, key)
+                => _ = bed.Catalog.Jobs.Any(static job => job is { Backup: not null, Phase: not JobPhase.Starting })
+                    && bed.Archive.Files.Remove(file);
             await bed.DeleteTableAsync();
-            bed.Archive.IsUnreachable = false;
             await bed.Client.UntilAsync(static catalog => catalog.Jobs.Any(job => job.Delay.Contains("a time before")));
             JobsResponse begun = await bed.Service.BeginRestoreAsync(
                 new() { Source = new() { TableName = RecoveryBed.Name, TimeMs = time }, TargetName = "rescued" },
@@ -59,6 +60,46 @@ public sealed class ArchiveFaultTests
             Assert.Equal(items, await bed.Client.ReadRestoredAsync(restore));
         },
         s_oneCopy);
+
+    [Fact]
+    public void A_table_is_not_dropped_while_its_archive_files_cannot_be_checked() => RecoveryBed.Run(async bed =>
+    {
+        await bed.FillAsync(1);
+        await bed.ProtectAsync();
+        bed.Archive.IsUnreachable = true;
+        await bed.Client.ChangeAsync(
+            new CatalogRequest { DeleteTable = new() { Name = RecoveryBed.Name } },
+            static catalog => catalog.Jobs.Any(job => job.Delay.Contains("dyna backup cancel")));
+        await bed.PassAsync(5);
+        Assert.NotNull(bed.Catalog.Find(RecoveryBed.Name));
+        bed.Archive.IsUnreachable = false;
+        await bed.Client.UntilAsync(static catalog => catalog.Find(RecoveryBed.Name) is null);
+    });
+
+    [Fact]
+    public void A_backup_that_failed_its_verification_fails_the_check_and_displaces_no_other()
+        => RecoveryBed.Run(async bed =>
+        {
+            JobRequest Schedule(long ms, int keep) => new()
+            {
+                Schedule = new() { TableName = RecoveryBed.Name, Schedule = new() { IntervalMs = ms, Keep = keep } },
+            };
+            async Task<Job[]> ListAsync() => [.. (await bed.Client.AskAsync(
+                new JobRequest { Query = new() { Id = new() { Kind = JobKind.Backup }, Limit = 9 } })).Jobs];
+            await bed.FillAsync(1);
+            await bed.Client.AskAsync(Schedule(60_000, keep: 5));
+            await bed.PassAsync(130);
+            Job[] backups = await ListAsync();
+            string file = bed.FilesWith(backups[2].Directory).First(static name => name.Contains("-data-"));
+            ArchiveDamage.Apply(bed.Archive.Files, file, "flipped");
+            await bed.Service.BeginVerifyAsync(new() { Backup = backups[2].Id }, null, default);
+            await bed.Client.UntilAsync(static catalog => !catalog.Jobs.Any());
+            await bed.Client.AskAsync(Schedule(3_600_000, keep: 1));
+            await bed.PassAsync(5);
+            Assert.Equal(backups[1..], await ListAsync());
+            Assert.Contains(
+                "failed its verification", Assert.Single((await bed.Service.CheckAsync(default)).MissingFiles));
+        });
 
     [Fact]
     public void A_new_timeline_does_not_drop_a_table_that_waits_for_its_system_backup() => RecoveryBed.Run(async bed =>
@@ -140,8 +181,29 @@ public sealed class ArchiveFaultTests
         },
         s_oneCopy);
 
+    [Theory]
+    [InlineData("/journal/", "", "The latest time of source")]
+    [InlineData("/copies/", "-data-", "The latest time of source")]
+    [InlineData("/copies/", ".json", "The latest time of source")]
+    [InlineData("/backups/", "-data-", "The backup ")]
+    [InlineData("/backups/", ".json", "The backup ")]
+    public void The_check_finds_a_missing_file(string directory, string kind, string problem) => RecoveryBed.Run(
+        async bed =>
+        {
+            await bed.FillAsync(1);
+            await bed.ProtectAsync();
+            await bed.BackUpAsync();
+            string file = bed.FilesWith(directory).Last(name => name.Contains(kind));
+            await bed.FillAsync(2);
+            await bed.PassAsync(3);
+            Assert.Empty(await ProblemsAsync(bed));
+            bed.Archive.Files.Remove(file);
+            Assert.StartsWith(problem, Assert.Single(await ProblemsAsync(bed)));
+        },
+        s_oneCopy);
+
     private static async Task<List<string>> ProblemsAsync(RecoveryBed bed)
-        => BackupHealth.Problems(await bed.Service.StatusAsync(default), []);
+        => BackupHealth.Problems(await bed.Service.CheckAsync(default), []);
 
     private static void Deny(RecoveryBed bed, string denied, string path) => bed.Archive.Called = (verb, key)
         => _ = verb == denied && key.Contains(path) ? throw new BucketException("S3AccessDenied", "Denied.") : 0;

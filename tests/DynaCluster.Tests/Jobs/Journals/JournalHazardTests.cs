@@ -135,10 +135,11 @@ public sealed class JournalHazardTests
         bed.Archive.IsUnreachable = true;
         await bed.FillAsync(1);
         SortedDictionary<string, string> items = await bed.ReadAsync();
-        JobResponse backup = await bed.DeleteTableAsync();
+        Task<JobResponse> backup = bed.DeleteTableAsync();
         await bed.PassAsync(3);
+        Assert.True(KeepsChanges(bed));
         bed.Archive.IsUnreachable = false;
-        Assert.Equal(items, await bed.RestoreAsync(await bed.Client.WaitAsync(backup)));
+        Assert.Equal(items, await bed.RestoreAsync(await bed.Client.WaitAsync(await backup)));
         await bed.Client.UntilAsync(_ => !KeepsChanges(bed));
     });
 

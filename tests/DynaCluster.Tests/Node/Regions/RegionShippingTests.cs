@@ -304,9 +304,10 @@ public sealed class RegionShippingTests
             await bed[1].Regions.KeepAsync(CancellationToken.None);
             ShipmentResponse told = await bed.ShipAsync(1, 2, old, request => request.MayCopy = false);
             Assert.Equal((true, false, ""), (told.Detached, told.Next.Copied, TextOf(told)));
+            Assert.NotEqual(0, (await StatesAsync(bed)).Single().OldestAtMs);
             await bed.DrainAsync(1, 2);
             Assert.Equal(bed.Items(1), bed.Items(2));
-            Assert.False((await StatesAsync(bed)).Single().Detached);
+            Assert.True((await StatesAsync(bed)).Single() is { Detached: false, OldestAtMs: 0 });
         });
 
     [Fact]

@@ -269,6 +269,18 @@ public sealed class GlobalTableChangesTests
     }
 
     [Fact]
+    public void A_new_replica_in_a_former_source_region_can_be_deleted_at_once()
+    {
+        AddReplica(_us);
+        Assert.Null(_us.Forget("eu", isLost: true).Error);
+        _us.Settle();
+        _us.Add(RegionCatalog.Definition("eu"));
+        Assert.Null(_us.AddReplica("eu").Error);
+        _us.Settle();
+        Assert.Null(_us.DeleteReplica("eu").Error);
+    }
+
+    [Fact]
     public void A_day_later_the_region_may_go()
     {
         AddReplica(_us);

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Runs;
 using Xunit;
@@ -10,9 +9,10 @@ public sealed class FailedSeedTests
     [Fact(Explicit = true)]
     [Trait("Suite", "failed-seeds")]
     public void Seeds_that_failed_once_find_nothing_any_more()
-        => Assert.Empty(Partitioner.Create(FailedSeed.ReadAll(), EnumerablePartitionerOptions.NoBuffering).AsParallel()
-            .Select(static failed => failed.Scenario.Run()).Where(static report => report.Findings.Count > 0)
-            .Select(static report => report.ToString()).ToArray());
+    {
+        using StringWriter output = new();
+        Assert.True(new SimulationCommand().Run(["--failed", "--quiet"], output, output) == 0, output.ToString());
+    }
 
     [Fact]
     public void A_line_names_the_seed_the_options_the_commit_and_what_was_found()
