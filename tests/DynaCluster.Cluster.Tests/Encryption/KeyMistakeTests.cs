@@ -99,7 +99,7 @@ public sealed class KeyMistakeTests : IDisposable
     [Fact(Explicit = true)]
     public async Task A_clone_rewraps_the_keys_of_its_original_only_on_request()
     {
-        string[] archive = ["--archive", _site.At("archive"), "--journal-interval", "1s"];
+        string[] archive = ["--archive", _site.At("archive")];
         await using (ServerProcess original = await _site.StartAsync([.. archive, .. _site.Keys("a")]))
         {
             using BackupClient client = new(original.Endpoint, new Uri(original.Grpc).Authority);
@@ -111,8 +111,9 @@ public sealed class KeyMistakeTests : IDisposable
         string cluster = Directory.GetDirectories(_site.At("archive")).Single();
         string catalog = Directory.CreateDirectory($"{Directory.GetDirectories(cluster, "0*")[0]}/catalog").FullName;
         await File.WriteAllTextAsync($"{catalog}/000000009999-1", "", Token);
+        string[] options = [.. archive, .. _site.Keys("b", "a")];
         string rewrapped = Directory.GetFiles($"{cluster}/keys")[0][..^16] + $"{_site.IdOf("b"):x16}";
-        await using ServerProcess clone = await _site.StartAsync([.. archive, .. _site.Keys("b", "a")]);
+        await using ServerProcess clone = await _site.StartAsync(options);
         using AdminClient admin = EncryptedSite.Operate(clone);
         await EncryptedSite.UntilAsync(admin, static status => status.Archive.MissingMasterKeys.Count > 0);
         Assert.False(File.Exists(rewrapped));
