@@ -22,6 +22,7 @@ public static class FeatureLevels
         (NodeDefinition.DaxLevel, "the DAX protocol"),
         (NodeDefinition.KinesisLevel, "Kinesis destinations"),
         (NodeDefinition.ElasticityLevel, "splits, drains and the automatic replacement of nodes"),
+        (NodeDefinition.TolerantPoliciesLevel, "policies with unknown actions or the condition key of auto scaling"),
     ];
 
     /// <summary>The level that this version supports.</summary>

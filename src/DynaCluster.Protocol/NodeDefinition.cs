@@ -33,6 +33,10 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that drain nodes and split groups.</summary>
     public const uint ElasticityLevel = 11;
 
+    /// <summary>The level of versions that accept unknown actions in an Allow, and the condition key of auto scaling.
+    /// </summary>
+    public const uint TolerantPoliciesLevel = 12;
+
     public Evacuation Evacuation => Standing?.Evacuation ?? Evacuation.None;
 
     /// <summary>Whether replicas may be placed on the node.</summary>

@@ -17,6 +17,7 @@ internal sealed class PolicyCommands(CliContext context)
         _records.Show("Print a policy's document."),
         _records.Delete("Delete a policy that is not in use."),
         Check(),
+        new RetainedCommands(context).Create(),
     };
 
     private Command Store(AccessAction action, string verb, string description)
@@ -68,6 +69,7 @@ internal sealed class PolicyCommands(CliContext context)
             };
             CheckAccessResponse decision = await client.CheckAccessAsync(request, token);
             _records.Run.Show(parsed, decision, IdentityView.Of(decision));
+            _records.Run.Warn(new AccessChangeResponse { Warnings = { decision.Warnings } });
             _records.Run.ExitCode = decision.Allowed ? CliExitCodes.Done : CliExitCodes.Denied;
         });
     }

@@ -31,7 +31,7 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
 
     public override Task<JobsResponse> BeginRestore(BeginRestoreRequest request, ServerCallContext context)
         => _service.BeginRestoreAsync(
-            request, context.FindOrigin(), context.FindTableCheck(), context.CancellationToken);
+            request, context.FindOrigin(), context.FindSourceCheck(), context.CancellationToken);
 
     public override Task<JobsResponse> ReplaceArchive(ReplaceArchiveRequest request, ServerCallContext context)
         => _service.ReplaceArchiveAsync(context.CancellationToken);
@@ -49,5 +49,5 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
 
     public override Task ReadArchive(
         ArchiveSelection request, IServerStreamWriter<ArchivePage> responseStream, ServerCallContext context)
-        => _service.ReadAsync(request, responseStream.WriteAsync, context.FindTableCheck(), context.CancellationToken);
+        => _service.ReadAsync(request, responseStream.WriteAsync, context.FindSourceCheck(), context.CancellationToken);
 }

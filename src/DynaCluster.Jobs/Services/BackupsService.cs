@@ -8,7 +8,9 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Security;
 using DynaCluster.Routing;
+using Google.Protobuf;
 
 namespace DynaCluster.Jobs.Services;
 
@@ -16,6 +18,8 @@ namespace DynaCluster.Jobs.Services;
 internal sealed class BackupsService(JobContext context, ClusterArchive archive, ArchiveSources sources)
 {
     private LostClusters Lost => new(archive, context.Catalog.Current);
+
+    private string Timeline => context.Catalog.Current.Recovery.Timeline;
 
     /// <summary>An idle group writes a journal file every five intervals.</summary>
     private TimeSpan StaleAge => (6 * context.Settings.Period) + TimeSpan.FromMinutes(1);
@@ -40,7 +44,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                         .Where(static table => table.RecoveryPeriodDays > 0 || table.BackupSchedule is not null)
                         .Select(table => Describe(table, journals)),
                 },
-                OpenJobs = { catalog.Jobs },
+                OpenJobs = { catalog.Jobs.Select(WithoutKeys) },
                 S3Options = { context.S3 is { } s3 ? OptionsOf(s3) : [] },
             };
         },
@@ -71,7 +75,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
     }
 
     public Task<JobsResponse> BeginRestoreAsync(
-        BeginRestoreRequest request, RequestOrigin? origin, Action<string>? authorize,
+        BeginRestoreRequest request, RequestOrigin? origin, SourceCheck? authorize,
         CancellationToken token) => TryAsync(
         async () =>
         {
@@ -81,7 +85,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                 throw new ApiException(ApiErrors.InvalidTableName);
             }
 
-            Job job = await SelectAsync(request.Source ?? new ArchiveSelection(), authorize, token);
+            Job job = await SelectAsync(request.Source ?? new(), request.TargetName, authorize, token);
             job.Id = context.NewId(JobKind.Restore);
             job.Time = job.Source.IsLatest ? 0 : job.Time;
             job.Restore = new RestoreJob { TargetName = request.TargetName };
@@ -168,11 +172,11 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
 
     /// <summary>No job pins the files. If they are deleted meanwhile, the last page names the missing one.</summary>
     public async Task ReadAsync(
-        ArchiveSelection selection, Func<ArchivePage, Task> send, Action<string>? authorize, CancellationToken token)
+        ArchiveSelection selection, Func<ArchivePage, Task> send, SourceCheck? authorize, CancellationToken token)
         => await send(await TryAsync(
             async () =>
             {
-                Job job = await SelectAsync(selection, authorize, token);
+                Job job = await SelectAsync(selection, null, authorize, token);
                 ArchiveManifest manifest = (await sources.FindAsync(job, token)).Manifest;
                 ArchivePage page = new() { Table = job.Table };
                 page.ExpectedItems = manifest.Ranges.Sum(static range => range.Items);
@@ -215,6 +219,14 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         }
     }
 
+    /// <summary>The progress of a part is the key of an item, which the caller may not be allowed to read.</summary>
+    private static Job WithoutKeys(Job job)
+    {
+        Job shown = job.Clone();
+        shown.Parts.ToList().ForEach(static part => part.LastKey = ByteString.Empty);
+        return shown;
+    }
+
     private static string[] OptionsOf(S3Settings s3) =>
     [
         .. s3.Endpoint is { } url ? ["--s3-endpoint", url] : Array.Empty<string>(), "--s3-region", s3.Region,
@@ -231,7 +243,8 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         async () =>
         {
             JobResponse response = await context.AskCatalogAsync(await prepare(), token);
-            return new JobsResponse { Jobs = { response.Job is { } job ? [job] : response.Jobs } };
+            IEnumerable<Job> jobs = response.Job is { } job ? [job] : response.Jobs;
+            return new JobsResponse { Jobs = { jobs.Select(WithoutKeys) } };
         },
         static refusal => new JobsResponse { Refusal = refusal });
 
@@ -252,8 +265,18 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
     }
 
     /// <summary>Returns a job with the table, time and source that a selection names.</summary>
-    /// <param name="authorize">Is given the table's name if it comes from another timeline of this cluster.</param>
-    private async Task<Job> SelectAsync(ArchiveSelection selection, Action<string>? authorize, CancellationToken token)
+    /// <param name="target">The new table of a restore.</param>
+    private async Task<Job> SelectAsync(
+        ArchiveSelection selection, string? target, SourceCheck? authorize, CancellationToken token)
+    {
+        Job job = await SelectAsync(selection, token);
+        authorize?.Invoke(job, selection.Timeline.Length == 0 || selection.Timeline == Timeline
+            ? null
+            : (await Lost.ReadSettingsAsync(selection.Timeline, token))?.RulesOf(job.Table, target));
+        return job;
+    }
+
+    private async Task<Job> SelectAsync(ArchiveSelection selection, CancellationToken token)
     {
         if (selection.TimeMs < 0 || selection.TimeMs > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds())
         {
@@ -262,13 +285,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
 
         if (selection.Timeline.Length > 0)
         {
-            Job lost = await Lost.SelectAsync(selection, token);
-            if (selection.Timeline.Split('/')[0] == context.Catalog.Current.Recovery.Timeline.Split('/')[0])
-            {
-                authorize?.Invoke(lost.Table.Name);
-            }
-
-            return lost;
+            return await Lost.SelectAsync(selection, token);
         }
 
         // The query also brings this node's copy of the catalog up to date.

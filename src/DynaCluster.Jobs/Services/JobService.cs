@@ -47,6 +47,7 @@ public sealed class JobService
                 new ImportRunner(context).Tasks,
                 new RecoveryScheduler(context).Tasks,
                 new JobExpiry(context).Tasks,
+                new RetainedRulesExpiry(context).Tasks,
                 Sweeper.Tasks,
                 new ArchiveEncryptor(context, Archive, guard).Tasks,
             ]);

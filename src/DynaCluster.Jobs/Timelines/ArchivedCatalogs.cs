@@ -32,7 +32,10 @@ internal static class ArchivedCatalogs
             },
             Identities = context.Store is EncryptedStore { Encrypts: true } ? context.ExportIdentities?.Invoke() : null,
             ResourcePolicies =
-                { catalog.Access.Of(AccessKind.TablePolicy), catalog.Access.Of(AccessKind.StreamPolicy) },
+            {
+                catalog.Access.Of(AccessKind.TablePolicy), catalog.Access.Of(AccessKind.StreamPolicy),
+                catalog.Access.Of(AccessKind.DeletedTable),
+            },
             Inventory = InventoryOf(catalog, await context.ListJobsAsync(JobKind.Backup, token)),
         };
 

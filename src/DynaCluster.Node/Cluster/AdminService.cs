@@ -30,7 +30,8 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
         status.Summary = safety.Tell(parts.Time, TimeSpan.FromMinutes(offset));
         (status.Complete, status.Writable) = (safety.IsComplete, safety.IsWritable);
         status.PoliciesUnenforced = !parts.RequiresCredentials
-            && parts.View.Current is { Identities.CredentialsRequired: false, Access.Count: > 0 };
+            && parts.View.Current is { Identities.CredentialsRequired: false, Access: var access }
+            && access.Count > access.DeletedTableCount;
         return status;
     }
 

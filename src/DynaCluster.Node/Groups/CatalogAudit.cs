@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Audit;
+using Google.Protobuf;
 
 namespace DynaCluster.Node.Groups;
 
@@ -28,12 +29,16 @@ internal sealed class CatalogAudit(CatalogView view)
         }
         else
         {
-            string service =
-                request is { Capacity.HasMode: true } or { Encryption: not null } or { Topology: not null }
-                    ? "dynacluster"
-                    : "dynamodb";
-            Note(request.Origin, service, response.Table?.Name
-                ?? request.ResourcePolicy?.Table ?? request.TagTable?.StreamTable);
+            IMessage? setting = request.Capacity is { HasMode: true } mode
+                ? mode
+                : (IMessage?)request.Encryption ?? request.Topology;
+            string? name = response.Table?.Name ?? request.ResourcePolicy?.Table ?? request.TagTable?.StreamTable
+                ?? (request.Capacity?.Table is { Length: > 0 } scaled ? scaled : null);
+            string? stream = request.ResourcePolicy?.StreamLabel ?? request.TagTable?.StreamLabel;
+            Note(
+                request.Origin, setting is null ? "dynamodb" : "dynacluster",
+                stream is { Length: > 0 } ? $"{name}/stream/{stream}" : name,
+                setting is null || request.Origin is null ? null : JsonFormatter.Default.Format(setting));
         }
     }
 
@@ -65,16 +70,19 @@ internal sealed class CatalogAudit(CatalogView view)
     private static string? ParametersOf(IdentityChange change) => (change switch
     {
         { AddKey: { } added } => new JsonObject { ["user"] = added.User, ["keyId"] = added.Key?.Id },
-        { Access.Changes: [{ Record: { } record } only] } => new JsonObject
-        {
-            ["action"] = only.Action.ToString(),
-            ["kind"] = record.Kind.ToString(),
-            ["name"] = record.Name,
-        },
+        { Access.Changes: [var only] } => ParametersOf(only),
+        { Access.Changes: { } all } => new JsonObject { ["changes"] = new JsonArray([.. all.Select(ParametersOf)]) },
         _ when change.DisableKey + change.EnableKey + change.DeleteKey is { Length: > 0 } key
             => new JsonObject { ["keyId"] = key },
         _ => null,
     })?.ToJsonString();
+
+    private static JsonObject ParametersOf(AccessChange change) => new()
+    {
+        ["action"] = change.Action.ToString(),
+        ["kind"] = change.Record?.Kind.ToString(),
+        ["name"] = change.Record is { Kind: AccessKind.DeletedTable } rules ? rules.TableName : change.Record?.Name,
+    };
 
     private AuditEvent EventOf(AuditIdentity identity, string service, string name, string? table)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Placement.Catalog;
@@ -38,7 +39,12 @@ internal static class CatalogJobs
             return new JobResponse { Error = failure };
         }
 
-        audit.Note(request.Begin?.Job.Origin, "dynamodb", response.Job?.Table?.Name);
+        if (request.Begin?.Job.Origin is { } origin && response.Job is { } job)
+        {
+            JsonObject made = new() { ["id"] = job.Id.Name, ["tableName"] = job.Restore?.TargetName ?? job.Table.Name };
+            audit.Note(origin, "dynamodb", job.Table.Name, made.ToJsonString());
+        }
+
         response.Revision = view.Current.Revision; // the change was applied before the write completed
         return response;
     }

@@ -96,9 +96,14 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
         => Task.FromResult(desk.Export());
 
     public override async Task<AccessChangeResponse> ImportIdentities(IdentityExport request, ServerCallContext context)
-        => await AnswerAsync(
-            await desk.ImportAsync(request, context.FindOrigin(), context.CancellationToken),
-            context);
+    {
+        ApiError? error = await desk.ImportAsync(request, context.FindOrigin(), context.CancellationToken);
+        AccessChangeResponse response = await AnswerAsync(error, context);
+        response.Warnings.Add(from record in error is null ? request.Records : []
+                              from warning in PolicyWarnings.Of(record, Directory)
+                              select $"{AccessRecords.WordOf(record.Kind)} {record.Name}: {warning}");
+        return response;
+    }
 
     public override async Task<AccessChangeResponse> RotateKeyring(
         RotateKeyringRequest request, ServerCallContext context)

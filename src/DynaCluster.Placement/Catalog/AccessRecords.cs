@@ -9,12 +9,17 @@ namespace DynaCluster.Placement.Catalog;
 public sealed class AccessRecords
 {
     private readonly ImmutableDictionary<(AccessKind, string), AccessRecord> _records;
+    private int _deletedTables = -1;
 
     private AccessRecords(ImmutableDictionary<(AccessKind, string), AccessRecord> records) => _records = records;
 
     public static AccessRecords Empty { get; } = new([]);
 
     public int Count => _records.Count;
+
+    public int DeletedTableCount => _deletedTables is >= 0 and var known
+        ? known
+        : _deletedTables = _records.Keys.Count(static key => key.Item1 == AccessKind.DeletedTable);
 
     public bool HasResourcePolicies
         => _records.Values.Any(static one => one.Kind is AccessKind.TablePolicy or AccessKind.StreamPolicy);

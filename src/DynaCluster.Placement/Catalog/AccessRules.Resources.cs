@@ -37,6 +37,33 @@ public sealed partial class AccessRules
         }
     }
 
+    /// <summary>A table's policy and tags as one record.</summary>
+    public static AccessRecord RulesOf(TableDefinition table, AccessRecord? policy) => new(policy ?? new())
+    {
+        Kind = AccessKind.DeletedTable,
+        Name = AccessRecords.NameOf(table.Id),
+        TableName = table.Name,
+        TableCreatedAtMs = table.CreatedAtMs,
+        Tags = { table.Tags.ToDictionary(static tag => tag.Key, static tag => tag.Value) },
+    };
+
+    /// <summary>Keeps the policy and tags of a table that is being removed, if it may leave backups or streams. A
+    /// cluster that has used neither policies nor an archive keeps none, so that it can still be rolled back.</summary>
+    public static void RetainRules(CatalogEdit edit, TableDefinition table)
+    {
+        AccessRecord rules = RulesOf(table, edit.FindAccess(AccessKind.TablePolicy, AccessRecords.NameOf(table.Id)));
+        if (rules is not { Document: "", Tags.Count: 0 } && CheckLevel(edit.ReadNodes()) is null
+            && (edit.ReadRecovery().ArchiveId != 0
+                || (table.LastStreamLabel.Length > 0 && edit.ReadIdentities().HasPolicies)))
+        {
+            CatalogCounters counters = edit.ReadCounters();
+            counters.AccessBytes += rules.CalculateSize();
+            counters.IdentityRevision++;
+            edit.Store(counters);
+            edit.Store(rules.Kind, rules.Name, rules);
+        }
+    }
+
     /// <summary>Deletes the policy of a table or stream that is being removed from the catalog.</summary>
     public static void RemoveResourcePolicy(CatalogEdit edit, AccessKind kind, uint id)
     {
@@ -89,7 +116,8 @@ public sealed partial class AccessRules
     /// <summary>The same for the policy that the table had in a lost cluster. It keeps the ids of its principals, so it
     /// applies to them as soon as they are imported.</summary>
     public ApiError? RestoreResourcePolicy(TableDefinition table, AccessRecord policy)
-        => Put(new AccessRecord(policy) { Name = AccessRecords.NameOf(table.Id) }) ?? Save();
+        => CheckActions(PolicyDocument.ParseStored(policy.Document, PolicyKind.Resource))
+            ?? Put(new AccessRecord(policy) { Name = AccessRecords.NameOf(table.Id) }) ?? Save();
 
     private string TableArn(string table) => $"arn:aws:dynamodb:{edit.Region}:{edit.Account}:table/{table}";
 

@@ -26,6 +26,13 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             ? ApiErrors.NodesEnforceNoPolicies(behind)
             : null;
 
+    /// <returns>An error if some node could not compile the policy.</returns>
+    public static ApiError? CheckLevel(IEnumerable<NodeDefinition> nodes, PolicyDocument document)
+        => nodes.Where(node => !node.Reaches(document.Level)).Select(static node => node.Id).Order().ToArray()
+            is { Length: > 0 } behind
+            ? ApiErrors.NodesLackActions(behind)
+            : null;
+
     /// <summary>The record of a user that has only been given keys, and has no stored record.</summary>
     public static AccessRecord RecordOf(UserDefinition user)
         => new() { Kind = AccessKind.User, Name = user.Name, Id = user.Id, Policies = { user.Policies } };
@@ -59,6 +66,13 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
     private ApiError? Apply(AccessChange change)
     {
         AccessRecord given = change.Record ?? new AccessRecord();
+        if (given.Kind == AccessKind.DeletedTable && change.Action == AccessAction.Delete)
+        {
+            return Find(given.Kind, given.Name) is { } kept && kept.TableName == given.TableName
+                ? Put(given.Kind, given.Name, null)
+                : ApiErrors.Validation("No deleted table has that id and name. Run `dyna policies retained list`.");
+        }
+
         if (AccessRecordChecks.CheckName(given) is { } invalid)
         {
             return invalid;
@@ -135,11 +149,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
         .Select(one => CheckActions(PolicyDocument.Parse(one.Text, one.Kind)))
         .FirstOrDefault(static error => error is not null);
 
-    private ApiError? CheckActions(PolicyDocument document)
-        => edit.ReadNodes().Where(node => !node.Reaches(document.Level)).Select(static node => node.Id).Order()
-            .ToArray() is { Length: > 0 } behind
-            ? ApiErrors.NodesLackActions(behind)
-            : null;
+    private ApiError? CheckActions(PolicyDocument document) => CheckLevel(edit.ReadNodes(), document);
 
     private ApiError? Delete(AccessRecord record)
     {
@@ -223,7 +233,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             {
                 counters.AccessBytes += (record?.CalculateSize() ?? 0) - (before?.CalculateSize() ?? 0);
                 edit.Store(kind, name, record);
-                hasStored = true;
+                hasStored |= kind != AccessKind.DeletedTable;
             }
         }
 

@@ -65,7 +65,10 @@ public static partial class CatalogChanges
             }
             else
             {
-                Leave(edit, before, table, now); // without the others' settings: their TTL could delete items here
+                // The others' settings are not merged, because their TTL could delete items here.
+                bool isDenied = change.EnforcesPolicies
+                    && ReplicaDeletion.IsDenied(edit, before, table.Global.Own()?.DeletedBy);
+                Leave(edit, before, table, ReasonToKeep(before, table.Global, isDenied), now);
             }
 
             TellGroups(before, table);
@@ -198,9 +201,10 @@ public static partial class CatalogChanges
     /// This region's membership has ended. The table is deleted only if a user asked for that, or if it has never
     /// accepted a write. Otherwise it may hold the only copy of some writes, and becomes independent.
     /// </summary>
-    private static void Leave(CatalogEdit edit, TableDefinition before, TableDefinition table, DateTimeOffset now)
+    private static void Leave(
+        CatalogEdit edit, TableDefinition before, TableDefinition table, string? reasonToKeep, DateTimeOffset now)
     {
-        if (ReasonToKeep(before, table.Global) is not { } reason)
+        if (reasonToKeep is not { } reason)
         {
             EndStream(edit, table, now);
             table.Status = TableStatus.Deleting;
@@ -220,7 +224,7 @@ public static partial class CatalogChanges
         edit.Notices.Add(new CatalogNotice.ReplicaKept(table.Name, reason));
     }
 
-    private static string? ReasonToKeep(TableDefinition before, GlobalTable merged)
+    private static string? ReasonToKeep(TableDefinition before, GlobalTable merged, bool isDenied)
     {
         (TableReplica held, TableReplica own) = (before.Global.Own()!, merged.Own()!); // a replica lists itself
         bool isRequested = own.DeletedVersion == held.Version
@@ -228,6 +232,7 @@ public static partial class CatalogChanges
         return held.Status == TableReplicaStatus.Creating ? null
             : !isRequested ? "another region has removed this region as lost"
             : before.DeletionProtection ? "it has deletion protection, although another region deleted this replica"
+            : isDenied ? "its resource policy denies the deletion that another region requested"
             : merged.Find(own.RemovedBy) is { RemovedBy: not 0 }
                 ? "the region that deleted this replica has itself been removed from the table"
             : null;

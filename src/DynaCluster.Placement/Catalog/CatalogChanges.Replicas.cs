@@ -100,7 +100,7 @@ public static partial class CatalogChanges
                 case ReplicaAction.Delete:
                     TableReplica deleted = FindReplica(table, replica.Replica.Region)!; // it was checked
                     deleted.Status = TableReplicaStatus.Deleting;
-                    deleted.RemovedBy = table.Global.OwnRegion;
+                    (deleted.RemovedBy, deleted.DeletedBy) = (table.Global.OwnRegion, replica.Requester);
                     break;
             }
         }

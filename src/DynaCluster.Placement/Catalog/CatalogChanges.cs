@@ -231,6 +231,7 @@ public static partial class CatalogChanges
             counters.Tables--;
             edit.Remove(table);
             edit.Store(counters);
+            AccessRules.RetainRules(edit, table);
             AccessRules.RemoveResourcePolicy(edit, AccessKind.TablePolicy, table.Id);
             foreach (GlobalIndexDefinition? index in table.GlobalIndexes.Prepend(null))
             {

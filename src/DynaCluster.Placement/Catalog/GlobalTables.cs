@@ -121,6 +121,7 @@ public static class GlobalTables
             mine.Status = theirs.Status;
             mine.Problem = theirs.Problem;
             mine.RemovedBy = theirs.RemovedBy;
+            mine.DeletedBy = theirs.DeletedBy?.Clone();
             mine.DeletedVersion = theirs.DeletedVersion;
         }
     }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
@@ -30,34 +31,69 @@ public static class AccessCheck
         Outcome<Principal> principal = FindPrincipal(request, directory, state.Time);
         Outcome<RequestFacts> facts = principal.Error is { } missing
             ? missing
-            : FactsOf(context, principal.Value, resource, (directory, state.Time));
+            : FactsOf(context, principal.Value, directory, state.Time);
         if (facts.Error is not null)
         {
             return facts.Error;
         }
 
-        Decision decision = new PolicyEvaluator(principal.Value, action, resource.Arn, resource.Policy)
-            .Decide(facts.Value);
+        resource = resource.OwnedBy(LikelyOwnerOf(resource, catalog), catalog);
+        CheckAccessResponse response = Explain(new("", principal.Value, directory), action, resource, facts.Value);
+        response.Context.Add(context);
+        response.Warnings.Add(PolicyWarnings.Of(principal.Value, resource, directory));
+        return response;
+    }
+
+    private static CheckAccessResponse Explain(
+        Caller caller, PolicyAction action, AccessResource resource, RequestFacts facts)
+    {
+        Principal principal = caller.Principal;
+        AccessResource identity = resource.Arn == "*" ? new(caller.Directory.IdentityArn(default, null)) : resource;
+        if ((action.ChangesIdentities ? PolicyAction.DenyOnly["iam"] : [])
+            .FirstOrDefault(one => !identity.Decide(principal, one, facts).IsAllowed) is { } veto)
+        {
+            (action, resource) = (veto, identity);
+        }
+
+        Decision decision = resource.Decide(principal, action, facts);
+        List<StatementResult> results = [.. StatementResult.AllOf(
+            principal, action, resource.Arn, resource.Policy, facts.For(action, resource.Tags))];
+        foreach (InheritedRules rules in resource.Inherited)
+        {
+            results.AddRange(StatementResult
+                .AllOf(principal, action, resource.Arn, rules.Policy, facts.For(action, rules.Over(resource.Tags)))
+                .Where(static result => result.Statement.IsDenial));
+        }
+
         return new CheckAccessResponse
         {
             Allowed = decision.IsAllowed,
             Summary = decision.IsAllowed
-                ? $"User: {principal.Value.Arn} may perform: {action} on resource: {resource.Arn}"
-                : new Caller("", principal.Value, directory).Deny(action, resource.Arn, decision).Message,
-            Context = { context },
+                ? $"User: {principal.Arn} may perform: {action} on resource: {resource.Arn}"
+                : caller.Deny(action, resource.Arn, decision).Message,
             Statements =
             {
-                StatementResult.AllOf(principal.Value, action, resource.Arn, resource.Policy, facts.Value)
-                    .Select(static result => new StatementReport
-                    {
-                        Policy = result.Policy.Name,
-                        Statement = result.Statement.Label,
-                        Effect = result.Statement.IsDenial ? "Deny" : "Allow",
-                        Mismatch = result.Mismatch ?? "",
-                    }),
+                results.GroupBy(static one => (one.Policy.Name, one.Statement), static (key, all) => new StatementReport
+                {
+                    Policy = key.Name,
+                    Statement = key.Statement.Label,
+                    Effect = key.Statement.IsDenial ? "Deny" : "Allow",
+                    Mismatch = all.Any(static one => one.Mismatch is null) ? "" : all.Last().Mismatch,
+                }),
             },
         };
     }
+
+    /// <summary>Finds the deleted table of a backup or export by the time in its ARN. A real request reads the job.
+    /// </summary>
+    private static uint LikelyOwnerOf(AccessResource resource, CatalogSnapshot catalog)
+        => resource.Arn.Split('/') is [_, var table, "backup" or "export", var name]
+            && JobId.Parse(default, name) is { } job && !(resource.Table?.Definition.CreatedAtMs <= job.CreatedAtMs)
+            && catalog.Access.Of(AccessKind.DeletedTable)
+                .Where(one => one.TableName == table && one.TableCreatedAtMs <= job.CreatedAtMs)
+                .MaxBy(static one => one.TableCreatedAtMs) is { } record
+            ? uint.Parse(record.Name, CultureInfo.InvariantCulture)
+            : 0;
 
     private static Outcome<Principal> FindPrincipal(
         CheckAccessRequest request, AccessDirectory directory, TimeProvider time)
@@ -104,8 +140,7 @@ public static class AccessCheck
     }
 
     private static Outcome<RequestFacts> FactsOf(
-        ContextValue[] context, Principal principal, AccessResource resource,
-        (AccessDirectory Directory, TimeProvider Time) node)
+        ContextValue[] context, Principal principal, AccessDirectory directory, TimeProvider time)
     {
         GivenValues given = new();
         IPAddress? source = null;
@@ -126,11 +161,6 @@ public static class AccessCheck
             }
         }
 
-        return new RequestFacts(principal, node.Directory, node.Time)
-        {
-            Source = source,
-            ResourceTags = resource.Tags,
-            Details = given,
-        };
+        return new RequestFacts(principal, directory, time) { Source = source, Details = given };
     }
 }

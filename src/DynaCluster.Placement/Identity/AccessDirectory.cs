@@ -78,12 +78,19 @@ public sealed class AccessDirectory(CatalogSnapshot catalog)
 
     /// <param name="kind">The policy of a table or of a stream.</param>
     public AttachedPolicy? PolicyOf(AccessKind kind, uint id)
-        => _records.Find(kind, AccessRecords.NameOf(id)) is { } record
-            ? new("resource policy", PolicyLayer.Resource, Compile(record.Document, PolicyKind.Resource))
-            {
-                PrincipalIds = record.PrincipalIds,
-            }
-            : null;
+        => _records.Find(kind, AccessRecords.NameOf(id)) is { } record ? PolicyOf(record, "resource policy") : null;
+
+    public static AttachedPolicy PolicyOf(AccessRecord record, string name)
+        => new(name, PolicyLayer.Resource, Compile(record.Document, PolicyKind.Resource))
+        {
+            PrincipalIds = record.PrincipalIds,
+        };
+
+    /// <summary>The ARN of a user, group, role or policy; for anything else, one that stands for all of them.</summary>
+    public string IdentityArn(AccessKind kind, string? name) => $"arn:aws:iam::{Account}:"
+        + (kind is >= AccessKind.User and <= AccessKind.Policy && name is { Length: > 0 }
+            ? $"{AccessRecords.WordOf(kind)}/{name}"
+            : "*");
 
     public static AttachedPolicy TrustOf(AccessRecord role)
         => new($"trust policy of {role.Name}", PolicyLayer.Trust, Compile(role.Document, PolicyKind.Trust))
@@ -135,17 +142,7 @@ public sealed class AccessDirectory(CatalogSnapshot catalog)
     /// <summary>A policy that is missing or that this version cannot compile denies everything.</summary>
     private static PolicyDocument Compile(string? text, PolicyKind kind) => text is null
         ? PolicyDocument.DenyAll
-        : s_compiled.GetValue(text, _ =>
-        {
-            try
-            {
-                return PolicyDocument.Parse(text, kind);
-            }
-            catch (PolicyException)
-            {
-                return PolicyDocument.DenyAll;
-            }
-        });
+        : s_compiled.GetValue(text, _ => PolicyDocument.ParseStored(text, kind));
 
     private Principal PrincipalOf(AccessRecord record, SessionToken? session)
     {

@@ -1,5 +1,6 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Policies.Evaluation;
+using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Identity;
@@ -23,9 +24,11 @@ public sealed record AccessResource(string Arn)
     public AccessRecord? Role { get; private init; }
 
     /// <summary>The resource policy or trust policy that applies.</summary>
-    public AttachedPolicy? Policy { get; private init; }
+    public AttachedPolicy? Policy { get; init; }
 
-    public IReadOnlyList<TableTag> Tags { get; private init; } = [];
+    public IReadOnlyList<TableTag> Tags { get; init; } = [];
+
+    public IReadOnlyList<InheritedRules> Inherited { get; private init; } = [];
 
     /// <summary>Operations accept several spellings of a table's ARN, so this reduces them to one.</summary>
     /// <param name="text">An ARN, a table's name, or *.</param>
@@ -50,8 +53,34 @@ public sealed record AccessResource(string Arn)
             [_, "aws", "iam", "", var account, var path] when account == directory.Account
                 && path.Split('/') is ["role", .., var name]
                 => OfRole(name, directory),
+            [_, "aws", "iam", "", _, var path] when path.Split('/') is ["user", var name] => new AccessResource(text)
+            {
+                Tags = InheritedRules.TagsOf(directory.Find(AccessKind.User, name)?.Tags ?? []),
+            },
             _ => new AccessResource(text),
         };
+    }
+
+    public AccessResource With(InheritedRules? rules)
+        => rules is null or { Policy: null, Tags: [] } ? this : this with { Inherited = [.. Inherited, rules] };
+
+    /// <summary>Adds the rules that a table has left behind, if it has been deleted.</summary>
+    public AccessResource OwnedBy(uint table, CatalogSnapshot catalog)
+        => catalog.Access.Find(AccessKind.DeletedTable, AccessRecords.NameOf(table)) is { } record
+            && record.TableName == TableName
+            ? With(InheritedRules.Of(record))
+            : this;
+
+    /// <param name="isIndirect">The request does not name the resource, so only a Deny that is aimed at it counts: not
+    /// one with NotResource, and none for the lack of a tag that it inherits.</param>
+    public Decision Decide(Principal principal, PolicyAction action, RequestFacts facts, bool isIndirect = false)
+    {
+        Decision Under(AttachedPolicy? policy, IReadOnlyList<TableTag> tags)
+            => new PolicyEvaluator(principal, action, Arn, policy, isIndirect).Decide(facts.For(action, tags));
+        Decision own = Under(
+            Policy, isIndirect ? new InheritedRules(null, Tags).Over(Inherited.SelectMany(one => one.Tags)) : Tags);
+        return Inherited.Select(rules => Under(rules.Policy, rules.Over(Tags))).Prepend(own)
+            .FirstOrDefault(static one => one.Verdict == Verdict.ExplicitDeny, own);
     }
 
     /// <param name="path">The table's name, and optionally a type and a name below it.</param>
@@ -60,6 +89,8 @@ public sealed record AccessResource(string Arn)
         TableEntry? table = catalog.Find(path[0]);
         AccessResource resource =
             new(directory.TableArn(string.Join('/', path))) { TableName = path[0], Table = table };
+        InheritedRules? live = table is null || path is [_] or [_, "index", _] ? null : new(
+            directory.PolicyOf(AccessKind.TablePolicy, table.Definition.Id), table.Definition.Tags);
         return path switch
         {
             [_] or [_, "index", _] when table is not null => resource with
@@ -67,13 +98,13 @@ public sealed record AccessResource(string Arn)
                 Policy = directory.PolicyOf(AccessKind.TablePolicy, table.Definition.Id),
                 Tags = table.Definition.Tags,
             },
-            [_, "stream", var label] when catalog.FindStream(path[0], label) is { } stream => resource with
+            [_, "stream", var label] when catalog.FindStream(path[0], label) is { } stream => (resource with
             {
                 Stream = stream,
                 Policy = directory.PolicyOf(AccessKind.StreamPolicy, stream.Id),
                 Tags = stream.Tags,
-            },
-            _ => resource,
+            }).With(stream.Table == table?.Definition.Id ? live : new(live?.Policy, [])).OwnedBy(stream.Table, catalog),
+            _ => resource.With(live),
         };
     }
 
@@ -87,7 +118,7 @@ public sealed record AccessResource(string Arn)
             Policy = role is null
                 ? new AttachedPolicy("missing role", PolicyLayer.Trust, Policies.Documents.PolicyDocument.Empty)
                 : AccessDirectory.TrustOf(role),
-            Tags = [.. role?.Tags.Select(static tag => new TableTag { Key = tag.Key, Value = tag.Value }) ?? []],
+            Tags = InheritedRules.TagsOf(role?.Tags ?? []),
         };
     }
 }

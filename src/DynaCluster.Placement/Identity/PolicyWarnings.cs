@@ -1,5 +1,6 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Policies.Documents;
+using DynaCluster.Policies.Evaluation;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Identity;
@@ -9,8 +10,19 @@ public static class PolicyWarnings
 {
     /// <param name="record">Its documents must be valid.</param>
     public static IEnumerable<string> Of(AccessRecord record, AccessDirectory directory)
-        => AccessRecordChecks.DocumentsOf(record).SelectMany(one
-            => Of(PolicyDocument.Parse(one.Text, one.Kind), directory).Select(warning => $"{one.Name}: {warning}"));
+        => from one in AccessRecordChecks.DocumentsOf(record)
+           let owner = one.Kind == PolicyKind.Trust ? directory.IdentityArn(record.Kind, record.Name) : null
+           from warning in Of(PolicyDocument.Parse(one.Text, one.Kind), owner, directory)
+           select $"{one.Name}: {warning}";
+
+    /// <summary>For all policies that take part in a decision.</summary>
+    public static IEnumerable<string> Of(Principal principal, AccessResource resource, AccessDirectory directory)
+        => from one in principal.Policies.Select(static policy => (Policy: (AttachedPolicy?)policy, Arn: (string?)null))
+               .Append((Policy: resource.Policy, Arn: resource.Arn))
+               .Concat(resource.Inherited.Select(rules => (rules.Policy, Arn: (string?)directory.TableArn("*"))))
+           where one.Policy is not null
+           from warning in Of(one.Policy!.Document, one.Arn, directory).Concat(OfPrincipals(one.Policy, directory))
+           select $"{one.Policy!.Name}: {warning}"; // it is not null
 
     public static IEnumerable<string> OfDeletedNetwork(string name, CatalogSnapshot catalog)
     {
@@ -22,10 +34,21 @@ public static class PolicyWarnings
             : [$"{count} stored policies still name the network {name}. No request comes from it any more."];
     }
 
-    public static IEnumerable<string> Of(PolicyDocument document, AccessDirectory directory) => document.Warnings
+    /// <inheritdoc cref="DenyAdvice.Of" path="/param"/>
+    public static IEnumerable<string> Of(PolicyDocument document, string? owner, AccessDirectory directory)
+        => document.Warnings.Concat(DenyAdvice.Of(document, owner))
         .Concat(PolicyScope.FindForeign(document, directory.Region, directory.Account).Select(statement
             => $"Statement {statement.Label} names a resource of another region or account. ARNs here begin with "
-                + $"{directory.TableArn("")}."))
+                + $"{directory.TableArn("")}. Another region's ARN matches only changes of a replica there."))
         .Concat(PolicyScope.NetworksOf(document).Where(name => directory.Find(AccessKind.Network, name) is null)
             .Select(static name => $"There is no network {name}. Create it with `dyna networks add`."));
+
+    private static IEnumerable<string> OfPrincipals(AttachedPolicy policy, AccessDirectory directory)
+        => from statement in policy.Document.Statements
+           from name in statement.Principals
+           let kind = name.Kind == PrincipalKind.User ? AccessKind.User : AccessKind.Role
+           where statement.IsDenial && policy.PrincipalIds?.GetValueOrDefault(name.Arn) is { } id
+               && directory.Find(kind, name.Name)?.Id != id
+           select $"Statement {statement.Label}: The Deny for {name.Arn} can never match, because that principal was "
+               + "deleted. If there is a new one of that name, store the policy again.";
 }

@@ -32,6 +32,20 @@ public sealed class RequestFacts(Principal principal, AccessDirectory directory,
 
     public override bool KnowsItems => !IsPreliminary;
 
+    private bool IsOfScaling { get; init; }
+
+    /// <summary>The same request, for one of its actions on a resource with these tags.</summary>
+    public RequestFacts For(PolicyAction action, IReadOnlyList<TableTag> tags) => new(principal, directory, time)
+    {
+        Source = Source,
+        IsSecure = IsSecure,
+        EnclosingOperation = EnclosingOperation,
+        Details = Details,
+        IsPreliminary = IsPreliminary,
+        ResourceTags = tags,
+        IsOfScaling = action.Service == "application-autoscaling",
+    };
+
     public override IReadOnlyList<string> ValuesOf(ConditionKey key)
         => Details?.ValuesOf(key) is { Count: > 0 } given ? given : key.Name switch
         {
@@ -54,6 +68,7 @@ public sealed class RequestFacts(Principal principal, AccessDirectory directory,
             ConditionName.RequestedRegion => One(directory.Region),
             ConditionName.PrincipalTag => One(FindPrincipalTag(key.Tag)),
             ConditionName.ResourceTag => TagValues(ResourceTags, key.Tag),
+            ConditionName.ScalingNamespace => One(IsOfScaling ? "dynamodb" : null),
             _ => [],
         };
 

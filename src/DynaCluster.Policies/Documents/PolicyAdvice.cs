@@ -11,6 +11,11 @@ internal static class PolicyAdvice
         "Scan PartiQLSelect GetRecords CreateBackup RestoreTableFromBackup RestoreTableToPointInTime "
         + "ExportTableToPointInTime");
 
+    /// <summary>The actions that pass items on with all their attributes.</summary>
+    private static readonly PolicyAction[] s_whole = Actions(
+        "GetRecords RestoreTableFromBackup RestoreTableToPointInTime ExportTableToPointInTime CreateTableReplica "
+        + "EnableKinesisStreamingDestination dynacluster:ReadArchive dynacluster:BeginRestore");
+
     private static readonly PolicyAction[] s_reads = Actions("GetItem BatchGetItem Query Scan PartiQLSelect");
 
     private static readonly PolicyAction[] s_writes = Actions(
@@ -45,6 +50,14 @@ internal static class PolicyAdvice
         }
 
         bool limitsAttributes = On(statement, ConditionName.Attributes).Any();
+        if (limitsAttributes && s_whole.Where(statement.Actions.Contains).ToArray() is [_, ..] whole
+            && !statement.Conditions.Any(static one
+                => one is { Key.IsOfItems: true, Operator: { RequiresMatch: true } or { Kind: OperandKind.Null } }))
+        {
+            yield return "The condition on dynamodb:Attributes holds for requests that name no attributes, so "
+                + $"{string.Join<PolicyAction>(", ", whole)} can reach all of them. Remove those actions.";
+        }
+
         if (limitsAttributes && statement.Actions.Overlaps(s_reads) && !On(statement, ConditionName.Select).Any())
         {
             yield return "A read without a projection returns all attributes. Add \"StringEqualsIfExists\": "

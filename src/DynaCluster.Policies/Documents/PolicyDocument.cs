@@ -45,12 +45,28 @@ public sealed class PolicyDocument
     /// </summary>
     public uint Level { get; internal init; }
 
+    /// <summary>The actions of DynamoDB or DynaCluster that an Allow names, and that do not exist.</summary>
+    public IReadOnlyList<string> UnknownActions { get; internal init; } = [];
+
     public IEnumerable<PrincipalName> Principals => Statements.SelectMany(static statement => statement.Principals);
 
     /// <exception cref="PolicyException">The document is invalid, or uses something that is not supported.</exception>
     public static PolicyDocument Parse(string text, PolicyKind kind) => text.Length > TextLengthMax
         ? throw new PolicyException($"The policy has more than {TextLengthMax} characters")
         : new PolicyParser(kind).Parse(PolicyNode.Parse(text));
+
+    /// <summary>A stored policy that this version cannot compile denies everything.</summary>
+    public static PolicyDocument ParseStored(string text, PolicyKind kind)
+    {
+        try
+        {
+            return Parse(text, kind);
+        }
+        catch (PolicyException)
+        {
+            return DenyAll;
+        }
+    }
 
     /// <summary>The size that IAM's limits refer to.</summary>
     public static int SizeOf(string text) => text.Count(static one => !char.IsWhiteSpace(one));

@@ -16,6 +16,9 @@ internal sealed class PolicyParser(PolicyKind kind)
     /// <summary>Bounds the work for each character that a pattern is matched against.</summary>
     private const int InnerSegmentLengthMax = 128;
 
+    /// <summary>The feature level that accepts unknown actions in an Allow, and the key of auto scaling.</summary>
+    private const uint TolerantLevel = 12;
+
     /// <summary>Operations that have no action of their own, which policies often list all the same.</summary>
     private static readonly string[] s_compositeOperations =
     [
@@ -24,6 +27,7 @@ internal sealed class PolicyParser(PolicyKind kind)
     ];
 
     private readonly List<string> _warnings = [];
+    private readonly List<string> _unknownActions = [];
     private bool _hasVariables;
     private uint _level;
 
@@ -50,7 +54,7 @@ internal sealed class PolicyParser(PolicyKind kind)
                 .Select(advice => $"Statement {statements[^1].Label}: {advice}"));
         }
 
-        return new PolicyDocument(statements) { Warnings = _warnings, Level = _level };
+        return new(statements) { Warnings = _warnings, Level = _level, UnknownActions = _unknownActions };
     }
 
     private static PolicyNode Required(PolicyNode owner, string name)
@@ -115,7 +119,13 @@ internal sealed class PolicyParser(PolicyKind kind)
         }
 
         PolicyNode effect = Required(node, "Effect");
-        FrozenSet<PolicyAction> actions = ParseActions(Either(node, "Action"));
+        int unknownBefore = _unknownActions.Count;
+        (string Text, PolicyAction[] Actions)[] entries = ParseActions(Either(node, "Action"), effect.Text == "Deny");
+        FrozenSet<PolicyAction> actions = entries.SelectMany(static entry => entry.Actions).ToFrozenSet();
+
+        // An unknown action may exist in a later version, which must still accept the statement's keys.
+        bool isForeign = _unknownActions.Count == unknownBefore
+            && actions.All(static action => action.IsDenyOnly || action.Service == "s3");
         return new PolicyStatement
         {
             Label = node["Sid"]?.AsString() is { Length: > 0 } id ? id : $"{number}",
@@ -123,67 +133,63 @@ internal sealed class PolicyParser(PolicyKind kind)
                 ? effect.Text == "Deny"
                 : throw effect.Fault("The effect must be Allow or Deny"),
             Actions = actions,
+            Entries = entries,
             Principals = kind == PolicyKind.Identity ? [] : ParsePrincipals(Required(node, "Principal")),
             Resources = kind == PolicyKind.Trust ? [] : [.. Either(node, "Resource").AsList().Select(ParseResource)],
             IsNotResource = node["NotResource"] is not null,
             Conditions = [.. node["Condition"]?.AsObject().Children.SelectMany(
-                block => ParseConditions(block, actions)) ?? []],
+                block => ParseConditions(block, actions, isForeign)) ?? []],
         };
     }
 
-    private FrozenSet<PolicyAction> ParseActions(PolicyNode element)
+    private (string, PolicyAction[])[] ParseActions(PolicyNode element, bool isDenial) => element.Name == "Action"
+        ? [.. element.AsList().Select(node => (node.Text, ParseAction(node, denies: isDenial, allows: !isDenial)))]
+        : [("NotAction", [.. PolicyAction.All.Except(
+            element.AsList().SelectMany(node => ParseAction(node, denies: false, allows: false)))])];
+
+    /// <summary>A misspelled action is harmless only where it allows.</summary>
+    private PolicyAction[] ParseAction(PolicyNode node, bool denies, bool allows)
     {
-        HashSet<PolicyAction> listed = [];
-        foreach (PolicyNode node in element.AsList())
+        string text = node.AsString();
+        string service = text.Split(':')[0].ToLowerInvariant();
+        if (text != "*" && (text.Split(':') is not [{ Length: > 0 }, { Length: > 0 }]
+            || !service.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')))
         {
-            string text = node.AsString();
-            string service = text.Split(':')[0].ToLowerInvariant();
-            if (text != "*" && (text.Split(':') is not [{ Length: > 0 }, { Length: > 0 }]
-                || !service.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')))
-            {
-                throw node.Fault("An action must be * or have the form service:Name");
-            }
-
-            PolicyAction[] found = Expand(text);
-            listed.UnionWith(found);
-            if (found.Length > 0)
-            {
-                _level = Math.Max(_level, found.Min(static action => action.Level));
-                continue;
-            }
-
-            if (service is not ("dynamodb" or "dynacluster"))
-            {
-                if (service.StartsWith("dyn", StringComparison.Ordinal) || (service == "sts" && !IsOfSts(text)))
-                {
-                    _warnings.Add($"{text} matches no action here. Check its spelling ({node.Position}).");
-                }
-
-                continue;
-            }
-
-            Glob pattern = Glob.Of([(text.ToUpperInvariant(), false)]);
-            _warnings.Add(s_compositeOperations.Any(name => pattern.Matches(name.ToUpperInvariant()))
-                ? $"{text} has no effect, as in DynamoDB. Transactions and PartiQL statements need the actions of "
-                    + $"their parts, such as dynamodb:PutItem or dynamodb:PartiQLSelect ({node.Position})."
-                : throw node.Fault($"There is no action {text}"));
+            throw node.Fault("An action must be * or have the form service:Name");
         }
 
-        return (element.Name == "Action" ? listed : PolicyAction.All.Except(listed)).ToFrozenSet();
+        Glob pattern = Glob.Of([(text.ToUpperInvariant(), false)]);
+        PolicyAction[] found = pattern.HasWildcard
+            ? [.. PolicyAction.All.Concat(denies ? PolicyAction.DenyOnly[service] : [])
+                .Where(one => pattern.Matches(one.Name.ToUpperInvariant()))]
+            : PolicyAction.Find(text) is { } named && (denies || !named.IsDenyOnly) ? [named] : [];
+        if (found.Length > 0)
+        {
+            _level = Math.Max(_level, found.Min(static action => action.Level));
+        }
+        else if (s_compositeOperations.Any(name => pattern.Matches(name.ToUpperInvariant())))
+        {
+            _warnings.Add($"{text} has no effect, as in DynamoDB. Transactions and PartiQL statements need the actions "
+                + $"of their parts, such as dynamodb:PutItem or dynamodb:PartiQLSelect ({node.Position}).");
+        }
+        else if (service.StartsWith("dyn", StringComparison.Ordinal) || (service == "sts" && !IsOfSts(text)))
+        {
+            if (service is "dynamodb" or "dynacluster")
+            {
+                _level = allows ? Math.Max(_level, TolerantLevel) : throw node.Fault($"There is no action {text}");
+                _unknownActions.Add(text);
+            }
+
+            _warnings.Add($"{text} matches no action here. Check its spelling ({node.Position}).");
+        }
+
+        return found;
     }
 
     /// <summary>Whether it begins like an action of AWS's STS that needs no permission here, or does not exist here.
     /// </summary>
     private static bool IsOfSts(string action) => ((string[])["Get", "Set", "Decode", "AssumeRoleWith", "AssumeRoot"])
         .Any(start => action.StartsWith("sts:" + start, StringComparison.OrdinalIgnoreCase));
-
-    private static PolicyAction[] Expand(string text)
-    {
-        Glob pattern = Glob.Of([(text.ToUpperInvariant(), false)]);
-        return pattern.HasWildcard ? [.. PolicyAction.All.Where(one => pattern.Matches(one.Name.ToUpperInvariant()))]
-            : PolicyAction.Find(text) is { } action ? [action]
-            : [];
-    }
 
     private ArnPattern ParseResource(PolicyNode node)
     {
@@ -212,13 +218,13 @@ internal sealed class PolicyParser(PolicyKind kind)
             $"A pattern can have at most {InnerSegmentLengthMax} characters between two wildcards or variables");
     }
 
-    private IEnumerable<Condition> ParseConditions(PolicyNode block, FrozenSet<PolicyAction> actions)
+    private IEnumerable<Condition> ParseConditions(PolicyNode block, FrozenSet<PolicyAction> actions, bool isForeign)
     {
         ConditionOperator comparison = ConditionOperator.Find(block.Name!) // it is a member
             ?? throw block.Fault($"There is no condition operator {block.Name}");
         foreach (PolicyNode node in block.AsObject().Children)
         {
-            ConditionKey key = ParseKey(node, actions);
+            ConditionKey key = isForeign ? ParseForeignKey(node, comparison, actions) : ParseKey(node);
             if (!comparison.Fits(key))
             {
                 throw node.Fault($"{comparison.Text} cannot be used with {key.Text}, whose values have another type");
@@ -236,25 +242,37 @@ internal sealed class PolicyParser(PolicyKind kind)
     }
 
     /// <summary>A misspelled key must not pass as absent, because ForAllValues and IfExists would then hold.</summary>
-    private ConditionKey ParseKey(PolicyNode node, FrozenSet<PolicyAction> actions)
+    private ConditionKey ParseKey(PolicyNode node)
     {
         string text = node.Name!; // it is a member
-        if (ConditionKey.Find(text) is { } key)
+        ConditionKey key = ConditionKey.Find(text) ?? throw node.Fault($"The condition key {text} is not supported" + (
+            text.Equals("aws:SourceVpc", StringComparison.OrdinalIgnoreCase)
+                ? ". Use aws:SourceVpce with the name of a network"
+                : ""));
+        _level = Math.Max(_level, key.Name == ConditionName.ScalingNamespace ? TolerantLevel : 0);
+        return key;
+    }
+
+    /// <summary>A statement about other services may have any key.</summary>
+    private ConditionKey ParseForeignKey(PolicyNode node, ConditionOperator comparison, FrozenSet<PolicyAction> actions)
+    {
+        string text = node.Name!; // it is a member
+        ConditionKey enclosing = new(ConditionName.EnclosingOperation, text);
+        if (text.Equals("dax:EnclosingOperation", StringComparison.OrdinalIgnoreCase) && comparison.Fits(enclosing))
+        {
+            return enclosing;
+        }
+
+        if (ConditionKey.Find(text) is { Name: not ConditionName.ScalingNamespace } key)
         {
             return key;
         }
 
-        if (actions.Any(static action => action.Service != "s3"))
-        {
-            throw node.Fault($"The condition key {text} is not supported" + (
-                text.Equals("aws:SourceVpc", StringComparison.OrdinalIgnoreCase)
-                    ? ". Use aws:SourceVpce with the name of a network"
-                    : ""));
-        }
-
         if (actions.Count > 0)
         {
-            _warnings.Add($"No import or export has the condition key {text} ({node.Position}).");
+            _warnings.Add(actions.Any(static action => action.IsDenyOnly)
+                ? $"The condition key {text} is not evaluated, so the Deny applies regardless of it ({node.Position})."
+                : $"No import or export has the condition key {text} ({node.Position}).");
         }
 
         return new ConditionKey(ConditionName.Foreign, text);

@@ -16,6 +16,17 @@ public static class PolicyScope
         => document.Statements.FirstOrDefault(statement
             => !statement.IsNotResource && !statement.Resources.Any(pattern => pattern.MayCover(arn)));
 
+    /// <summary>The values of Action that concern only streams or backups, which AWS rejects in a table's policy.
+    /// </summary>
+    public static IEnumerable<string> FindBeyondTable(PolicyDocument document)
+        => from statement in document.Statements
+           let namesThem = !statement.IsNotResource && statement.Resources.Any(static pattern
+               => pattern.Fields[^1].Outline.Prefix.Split('/') is ["table", _, "stream" or "backup", ..])
+           from entry in statement.Entries
+           where entry.Actions.Length > 0
+               && ((namesThem && statement.IsDenial) || entry.Actions.All(ActionTargets.IsOfStreamsOrBackups))
+           select entry.Text;
+
     /// <summary>Finds the statements that name DynamoDB resources of another region or account.</summary>
     public static IEnumerable<PolicyStatement> FindForeign(PolicyDocument document, string region, string account)
         => document.Statements.Where(statement => statement.Resources.Any(pattern

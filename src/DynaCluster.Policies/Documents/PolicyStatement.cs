@@ -15,6 +15,9 @@ public sealed class PolicyStatement
     /// <summary>The actions that the statement applies to, with NotAction resolved.</summary>
     public required IReadOnlySet<PolicyAction> Actions { get; init; }
 
+    /// <summary>Each value of Action, or NotAction as a whole, with the actions that it stands for.</summary>
+    internal (string Text, PolicyAction[] Actions)[] Entries { get; init; } = [];
+
     /// <summary>Empty in a policy that is attached to an identity.</summary>
     public IReadOnlyList<PrincipalName> Principals { get; init; } = [];
 
@@ -27,11 +30,14 @@ public sealed class PolicyStatement
 
     internal bool HasResourceVariables => Array.Exists(Resources, static pattern => pattern.HasVariables);
 
-    internal bool Covers(string resource, ConditionContext context)
+    internal bool Covers(PolicyAction action, string resource, ConditionContext context)
     {
+        // The cluster stands for every DAX cluster, and the resource * of IAM for every identity.
+        bool isOfWholeService = action.IsDenyOnly
+            && (action.Service == "dax" || (action.Service == "iam" && resource.EndsWith('*') && !IsNotResource));
         foreach (ArnPattern pattern in Resources)
         {
-            if (pattern.Matches(resource, context))
+            if (pattern.Matches(resource, context) || (isOfWholeService && pattern.IsOf(action.Service, resource)))
             {
                 return !IsNotResource;
             }
@@ -40,12 +46,14 @@ public sealed class PolicyStatement
         return IsNotResource || Resources.Length == 0;
     }
 
+    /// <summary>A Deny of IAM, Kinesis or DAX does not fail because of a key that cannot be evaluated.</summary>
     /// <returns>Null if all conditions hold.</returns>
-    internal Condition? FindUnmet(ConditionContext context)
+    internal Condition? FindUnmet(PolicyAction action, ConditionContext context)
     {
         foreach (Condition condition in Conditions)
         {
-            if (!condition.Holds(context, IsDenial))
+            if (!condition.Holds(context, IsDenial)
+                && !(action.IsDenyOnly && condition.Key.Name == ConditionName.Foreign))
             {
                 return condition;
             }

@@ -12,6 +12,7 @@ public sealed class PolicyEvaluator
     private static readonly NoContext s_noContext = new();
 
     private readonly Candidate[] _candidates;
+    private readonly PolicyAction _action;
     private readonly string _resource;
     private readonly bool _isTrust;
 
@@ -19,21 +20,25 @@ public sealed class PolicyEvaluator
     private readonly Grants _given;
 
     /// <param name="resourcePolicy">The policy of the table or stream, or the trust policy of the role.</param>
-    public PolicyEvaluator(Principal principal, PolicyAction action, string resource, AttachedPolicy? resourcePolicy)
+    /// <param name="skipsNotResource">For a resource that the authors of such statements had no reason to list.</param>
+    public PolicyEvaluator(
+        Principal principal, PolicyAction action, string resource, AttachedPolicy? resourcePolicy,
+        bool skipsNotResource = false)
     {
-        _resource = resource;
+        (_action, _resource) = (action, resource);
         _isTrust = resourcePolicy?.Layer == PolicyLayer.Trust;
         bool Has(PolicyLayer layer) => principal.Policies.Any(policy => policy.Layer == layer);
         _given = (principal.Kind == PrincipalKind.Account ? Grants.Identity : 0)
+            | (action.IsDenyOnly ? Grants.Caller : 0)
             | (Has(PolicyLayer.Boundary) ? 0 : Grants.Boundary) | (Has(PolicyLayer.Session) ? 0 : Grants.Session);
         _candidates =
         [
             .. from policy in resourcePolicy is null ? principal.Policies : principal.Policies.Append(resourcePolicy)
                from statement in policy.Document.Statements
-               where statement.Actions.Contains(action)
+               where statement.Actions.Contains(action) && !(skipsNotResource && statement.IsNotResource)
                let grants = GrantsOf(principal, policy, statement)
                let hasVariables = statement.HasResourceVariables
-               where grants != 0 && (hasVariables || statement.Covers(resource, s_noContext))
+               where grants != 0 && (hasVariables || statement.Covers(action, resource, s_noContext))
                select new Candidate(statement, policy.Layer, grants, hasVariables),
         ];
         ConditionKey[] keys =
@@ -67,7 +72,8 @@ public sealed class PolicyEvaluator
         foreach ((PolicyStatement statement, PolicyLayer layer, Grants adds, bool hasVariables) in _candidates)
         {
             if ((statement.IsDenial || (grants & adds) != adds)
-                && (!hasVariables || statement.Covers(_resource, context)) && statement.FindUnmet(context) is null)
+                && (!hasVariables || statement.Covers(_action, _resource, context))
+                && statement.FindUnmet(_action, context) is null)
             {
                 if (statement.IsDenial)
                 {

@@ -66,5 +66,13 @@ public sealed class Principal
         _ => $"{Id}:{SessionName}",
     };
 
+    /// <summary>A resource policy that names users and roles by their names, without the ids that they had.</summary>
+    public AttachedPolicy Resolve(PolicyDocument document) => new("resource policy", PolicyLayer.Resource, document)
+    {
+        PrincipalIds = document.Principals
+            .Where(one => one.Name == Name && (one.Kind == PrincipalKind.User) == (Kind == PrincipalKind.User))
+            .DistinctBy(static one => one.Arn).ToDictionary(static one => one.Arn, _ => Id),
+    };
+
     public static Principal Root(string account) => new() { Kind = PrincipalKind.Account, Account = account };
 }

@@ -20,8 +20,8 @@ public sealed record StatementResult(AttachedPolicy Policy, PolicyStatement Stat
                policy,
                statement,
                grants == 0 ? "it names other principals"
-                   : !statement.Covers(resource, context) ? "it names other resources"
-                   : statement.FindUnmet(context) is { } unmet ? Describe(unmet, context.ValuesOf(unmet.Key))
+                   : !statement.Covers(action, resource, context) ? "it names other resources"
+                   : statement.FindUnmet(action, context) is { } unmet ? Describe(unmet, context.ValuesOf(unmet.Key))
                    : grants == PolicyEvaluator.Grants.Account && !statement.IsDenial
                        && policy.Layer == PolicyLayer.Resource
                        ? "it names the account, which leaves the decision to identity-based policies"

@@ -34,6 +34,16 @@ internal sealed class ArnPattern(Template template)
         return true;
     }
 
+    /// <summary>Whether the pattern names resources of a service, in the region and account of an ARN.</summary>
+    public bool IsOf(string service, string arn)
+        => arn.Split(':') is [var start, var aws, _, var region, var account, ..]
+        && Fields.Length > 2 && Fields[2].Outline.Prefix == service
+        && Fields.Zip([start, aws, service, region, account]).All(static one => one.First.Outline.Matches(one.Second));
+
+    /// <param name="shape">An ARN or *, in the notation of <see cref="Glob.MayMatch"/>.</param>
+    public bool MayMatch(string shape) => Fields.Length == 1 || (shape != "*"
+        && Fields.Zip(shape.Split(':', FieldCount)).All(static field => field.First.Outline.MayMatch(field.Second)));
+
     /// <summary>Whether the pattern can match a resource, or one below it such as an index of a table.</summary>
     public bool MayCover(string arn)
     {

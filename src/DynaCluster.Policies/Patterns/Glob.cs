@@ -79,6 +79,33 @@ internal sealed class Glob
         return true;
     }
 
+    /// <summary>Whether some text of a shape matches.</summary>
+    /// <param name="shape">Literal text, in which # stands for a name without slashes, and % for any text. Neither is
+    /// empty.</param>
+    public bool MayMatch(string shape)
+    {
+        int[] positions = [0];
+        foreach ((int number, Segment segment) in _segments.Index())
+        {
+            if (number > 0 && positions.Length > 0)
+            {
+                positions = [.. Enumerable.Range(positions.Min(), shape.Length - positions.Min() + 1)];
+            }
+
+            for (int at = 0; at < segment.Text.Length && positions.Length > 0; at++)
+            {
+                (char next, bool isAny) = (segment.Text[at], Array.BinarySearch(segment.AnyAt, at) >= 0);
+                bool isOfName = isAny || char.IsAsciiLetterOrDigit(next) || "_-.:".Contains(next);
+                int[] After(int from) => shape[from] == '%' || (shape[from] == '#' && isOfName) ? [from, from + 1]
+                    : isAny || shape[from] == next ? [from + 1]
+                    : [];
+                positions = [.. positions.Where(from => from < shape.Length).SelectMany(After).Distinct()];
+            }
+        }
+
+        return positions.Contains(shape.Length);
+    }
+
     /// <param name="AnyAt">The ascending positions that match any character.</param>
     private readonly record struct Segment(string Text, int[] AnyAt)
     {

@@ -100,7 +100,8 @@ internal sealed class Template
         }
 
         string[] words = body.Split(',', 2, StringSplitOptions.TrimEntries);
-        if (ConditionKey.Find(words[0]) is not { IsOfItems: false, Name: not ConditionName.TagKeys } key)
+        if (ConditionKey.Find(words[0])
+            is not { IsOfItems: false, Name: not (ConditionName.TagKeys or ConditionName.ScalingNamespace) } key)
         {
             throw new FormatException(
                 $"The policy variable ${{{words[0]}}} is not supported. Use ${{aws:username}}, ${{aws:userid}} or "

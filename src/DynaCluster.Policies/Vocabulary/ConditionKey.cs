@@ -41,6 +41,7 @@ public enum ConditionName
     ExternalId,
     RoleSessionName,
     BucketPrefix,
+    ScalingNamespace,
 
     /// <summary>A key of another service, in a statement about that service. No request has it.</summary>
     Foreign,
@@ -88,6 +89,7 @@ public sealed record ConditionKey(ConditionName Name, string Text)
         ["sts:ExternalId"] = ConditionName.ExternalId,
         ["sts:RoleSessionName"] = ConditionName.RoleSessionName,
         ["s3:prefix"] = ConditionName.BucketPrefix,
+        ["application-autoscaling:service-namespace"] = ConditionName.ScalingNamespace,
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The supported keys. Those of tags end with a slash.</summary>

@@ -38,6 +38,19 @@ public sealed class PolicyAction
         PutScheduledAction RegisterScalableTarget TagResource UntagResource
         """;
 
+    /// <summary>IAM's writes to users, keys, groups, roles, policies and identity providers.</summary>
+    private const string IamNames = """
+        AddClientIDToOpenIDConnectProvider AddUserToGroup AttachGroupPolicy AttachRolePolicy AttachUserPolicy
+        CreateAccessKey CreateGroup CreateOpenIDConnectProvider CreatePolicy CreatePolicyVersion CreateRole CreateUser
+        DeleteAccessKey DeleteGroup DeleteGroupPolicy DeleteOpenIDConnectProvider DeletePolicy DeletePolicyVersion
+        DeleteRole DeleteRolePermissionsBoundary DeleteRolePolicy DeleteUser DeleteUserPermissionsBoundary
+        DeleteUserPolicy DetachGroupPolicy DetachRolePolicy DetachUserPolicy PutGroupPolicy PutRolePermissionsBoundary
+        PutRolePolicy PutUserPermissionsBoundary PutUserPolicy RemoveClientIDFromOpenIDConnectProvider
+        RemoveUserFromGroup SetDefaultPolicyVersion TagOpenIDConnectProvider TagPolicy TagRole TagUser
+        UntagOpenIDConnectProvider UntagPolicy UntagRole UntagUser UpdateAccessKey UpdateAssumeRolePolicy
+        UpdateOpenIDConnectProviderThumbprint UpdateRole UpdateRoleDescription
+        """;
+
     private static readonly FrozenDictionary<string, PolicyAction> s_byName = new (string Id, string All, uint Level)[]
     {
         ("dynamodb", DynamoDbNames, 0), ("dynacluster", OperatorNames, 0), ("s3", "GetObject ListBucket PutObject", 0),
@@ -45,13 +58,29 @@ public sealed class PolicyAction
         ("dynacluster", "CapacityStatus HeatMap HotKeys SetThroughputMode Usage", 7),
         ("dynacluster", "EncryptionStatus RotateDataKeys", 8),
         ("dynacluster", "BeginTask CancelTask", 11),
+        ("iam", IamNames, 0), ("kinesis", "DescribeStream DescribeStreamSummary PutRecord PutRecords", 0),
+        ("dax", "BatchGetItem BatchWriteItem ConditionCheckItem DeleteItem GetItem PutItem Query Scan UpdateItem", 0),
     }.SelectMany(static service => service.All.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
             .Select(name => new PolicyAction(service.Id, name) { Level = service.Level }))
         .ToFrozenDictionary(static action => action.Name, StringComparer.OrdinalIgnoreCase);
 
-    private PolicyAction(string service, string name) => (Service, Name) = (service, $"{service}:{name}");
+    private PolicyAction(string service, string name)
+        => (Service, Name, IsDenyOnly) = (service, $"{service}:{name}", service is "iam" or "kinesis" or "dax");
 
-    public static IReadOnlyList<PolicyAction> All => s_byName.Values;
+    /// <summary>The actions that * and NotAction stand for.</summary>
+    public static IReadOnlyList<PolicyAction> All { get; } = [.. s_byName.Values.Where(static one => !one.IsDenyOnly)];
+
+    /// <summary>The other actions, by service, each in the order of their names.</summary>
+    public static ILookup<string, PolicyAction> DenyOnly { get; } = s_byName.Values.Where(static one => one.IsDenyOnly)
+        .OrderBy(static one => one.Name, StringComparer.Ordinal).ToLookup(static one => one.Service);
+
+    /// <summary>No request needs an Allow of it. Only a Deny whose Action names its service applies to it.</summary>
+    public bool IsDenyOnly { get; }
+
+    /// <summary>Whether a Deny of any of IAM's writes denies this action too, because it can do their work.</summary>
+    public bool ChangesIdentities => Name is "dynacluster:ChangeAccess" or "dynacluster:CreateKey"
+        or "dynacluster:DeleteKey" or "dynacluster:DisableKey" or "dynacluster:EnableKey"
+        or "dynacluster:ExportIdentities" or "dynacluster:ImportIdentities" or "dynacluster:RotateKeyring";
 
     public string Service { get; }
 

@@ -13,16 +13,19 @@ public static class CallOrigins
         }
     }
 
-    /// <param name="authorize">Throws if the caller may not read the items of the table with that name.</param>
-    public static void SetTableCheck(this ServerCallContext context, Action<string> authorize)
-        => context.UserState[typeof(Action<string>)] = authorize;
+    public static void SetSourceCheck(this ServerCallContext context, SourceCheck authorize)
+        => context.UserState[typeof(SourceCheck)] = authorize;
 
     /// <summary>For a service that learns only from the archive whose items a call reads.</summary>
     /// <returns>Null if the call did not pass a gatekeeper.</returns>
-    public static Action<string>? FindTableCheck(this ServerCallContext context)
-        => context.UserState.TryGetValue(typeof(Action<string>), out object? check) ? (Action<string>)check : null;
+    public static SourceCheck? FindSourceCheck(this ServerCallContext context)
+        => context.UserState.TryGetValue(typeof(SourceCheck), out object? check) ? (SourceCheck)check : null;
 
     /// <returns>Null if the call did not pass a gatekeeper.</returns>
     public static RequestOrigin? FindOrigin(this ServerCallContext context)
         => context.UserState.TryGetValue(typeof(RequestOrigin), out object? origin) ? (RequestOrigin)origin : null;
 }
+
+/// <summary>Throws if the caller may not read the backup or the point in time that a job has as its source.</summary>
+/// <param name="archived">The table's last policy and tags in a lost cluster or an earlier timeline, or null.</param>
+public delegate void SourceCheck(Job source, AccessRecord? archived);

@@ -60,6 +60,21 @@ public sealed class RegionClient : IRegionChannel, IDisposable
             static (region, asked, options) => region.VersionsAsync(asked, options), request, Limits.RegionReadDuration,
             token);
 
+    /// <returns>The policy and tags of the region's replica; null if it has none, or does not respond.</returns>
+    public async Task<AccessRecord?> FindReplicaPolicyAsync(ReplicaPolicyRequest request, CancellationToken token)
+    {
+        try
+        {
+            return (await AskAsync(
+                static (region, asked, options) => region.ReplicaPolicyAsync(asked, options), request,
+                Limits.RegionAnswerDuration / 2, token)).Replica; // a client is waiting
+        }
+        catch (RegionUnreachableException)
+        {
+            return null;
+        }
+    }
+
     public void Dispose()
     {
         foreach (GrpcChannel channel in _channels.Values)

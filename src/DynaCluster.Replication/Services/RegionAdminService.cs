@@ -5,6 +5,7 @@ using DynaCluster.Replication.Comparing;
 using DynaCluster.Replication.Links;
 using DynaCluster.Replication.Receiving;
 using DynaCluster.Replication.Sync;
+using Google.Protobuf;
 using Grpc.Core;
 
 namespace DynaCluster.Replication.Services;
@@ -112,7 +113,7 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
         {
             Table = table,
             Group = lane.Group,
-            State = state,
+            State = new(state) { Place = new(state.Place) { CopiedTo = ByteString.Empty } }, // the key of an item
             LagMs = parts.Survey.LagOf(state),
         };
         report.LagHistoryMs.Add(parts.Survey.LagsOf(lane));

@@ -45,6 +45,12 @@ internal sealed class RegionsEndpoint(RegionsServiceParts parts) : Regions.Regio
         return AnswerAsync(_service.ListAsync(request, context.CancellationToken), context);
     }
 
+    public override Task<ReplicaPolicyResponse> ReplicaPolicy(ReplicaPolicyRequest request, ServerCallContext context)
+    {
+        _callers.Admit(context.GetHttpContext(), request.Region);
+        return AnswerAsync(_service.PolicyAsync(request, context.CancellationToken), context);
+    }
+
     private static async Task<TAnswer> AnswerAsync<TAnswer>(Task<TAnswer> answering, ServerCallContext context)
         where TAnswer : IMessage
     {

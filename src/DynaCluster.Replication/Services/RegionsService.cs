@@ -87,6 +87,21 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         },
         static refusal => new RegionVersionsResponse { Refusal = refusal });
 
+    public async Task<ReplicaPolicyResponse> PolicyAsync(ReplicaPolicyRequest request, CancellationToken token)
+    {
+        Find(request.Region, cluster: null);
+        await parts.Role.Client.RefreshCatalogAsync(token);
+        CatalogSnapshot catalog = parts.Role.Catalog.Current;
+        if (catalog.Find(request.Table)?.Definition is not { } table
+            || table.Global?.Find(request.Region) is not { Status: not TableReplicaStatus.Removed })
+        {
+            return new ReplicaPolicyResponse();
+        }
+
+        AccessRecord? policy = catalog.Access.Find(AccessKind.TablePolicy, AccessRecords.NameOf(table.Id));
+        return new() { Replica = AccessRules.RulesOf(table, parts.Gossip.Trust.AsksForCredentials() ? policy : null) };
+    }
+
     /// <param name="region">Who asks.</param>
     /// <param name="id">The table's global one.</param>
     private async Task<T> ReadAsync<T>(uint region, ByteString id, Func<uint, Task<T>> read, Func<string, T> refuse)

@@ -65,7 +65,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
         foreach (GlobalTableNews news in tables)
         {
             CatalogSnapshot catalog = parts.Catalog.Current;
-            MergeTableChange change = new() { Theirs = news.Definition };
+            MergeTableChange change = new() { Theirs = news.Definition, EnforcesPolicies = Trust.AsksForCredentials() };
             if (catalog.GlobalTables.TryGetValue(news.Definition.Global.Id, out TableEntry? own))
             {
                 TableMerge reports = AccordOf(own);

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Identity;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Requests;
@@ -67,14 +68,18 @@ internal sealed class ScalableTargets(RouterContext context)
     public IEnumerable<Demand> DemandsOf(string action, ScalingInput input)
     {
         TargetName? name = Parse(input);
-        string arn = ArnOf(name is null ? null : Find(name)?.Target);
+        ScalingTarget? target = name is null ? null : Find(name)?.Target;
         return
         [
-            new Demand(action, arn),
-            .. input.Tags.Count > 0 ? [new Demand($"{ScalingOperation.Service}:TagResource", arn)] : (Demand[])[],
+            DemandOn(target, action),
+            .. input.Tags.Count > 0 ? [DemandOn(target, $"{ScalingOperation.Service}:TagResource")] : (Demand[])[],
             .. name is null ? (Demand[])[] : [new Demand("UpdateTable", name.Table)],
         ];
     }
+
+    /// <summary>A target's tags can deny access to it, but not allow it.</summary>
+    public Demand DemandOn(ScalingTarget? target, string action)
+        => new(action, ArnOf(target)) { Inherited = new(null, InheritedRules.TagsOf(target?.Tags ?? [])) };
 
     public RegisteredTarget? Find(TargetName name) => All.FirstOrDefault(
         one => new TargetName(one.Resource.Table.Name, one.Resource.IndexName, one.IsWrite) == name);

@@ -29,7 +29,7 @@ internal sealed class TargetTags(RouterContext context, ScalableTargets targets)
     public async Task<Outcome<ListTargetTagsOutput>> ListAsync(
         ScalingInput input, RequestAccess access, CancellationToken token)
     {
-        Outcome<RegisteredTarget> found = await FindAsync(input, token);
+        Outcome<RegisteredTarget> found = await FindAsync(input, access, token);
         return found.Error is { } error ? error : new ListTargetTagsOutput { Tags = { found.Value.Target.Tags } };
     }
 
@@ -43,13 +43,13 @@ internal sealed class TargetTags(RouterContext context, ScalableTargets targets)
     private async Task<Outcome<EmptyScalingOutput>> ChangeAsync(
         ScalingInput input, TargetTagChange change, RequestAccess access, CancellationToken token)
     {
-        Outcome<RegisteredTarget> found = await FindAsync(input, token);
+        Outcome<RegisteredTarget> found = await FindAsync(input, access, token);
         if (found.Error is not null || !context.Catalog.Current.SupportsCapacity)
         {
             return found.Error ?? ApiErrors.NodesKnowNoCapacity;
         }
 
-        // Tags do not change the table's units, so the permission on the target is enough.
+        // Tags do not change the table's units, so they need no Allow on the table.
         TableDefinition table = found.Value.Resource.Table;
         ScalingEdit edit =
             new() { Index = found.Value.Resource.IndexName, IsWrite = found.Value.IsWrite, Tag = change };
@@ -63,7 +63,8 @@ internal sealed class TargetTags(RouterContext context, ScalableTargets targets)
             : new EmptyScalingOutput();
     }
 
-    private async Task<Outcome<RegisteredTarget>> FindAsync(ScalingInput input, CancellationToken token)
+    private async Task<Outcome<RegisteredTarget>> FindAsync(
+        ScalingInput input, RequestAccess access, CancellationToken token)
     {
         Constraints constraints = default;
         constraints.Required(input.HasResourceArn, "resourceARN");
@@ -75,8 +76,13 @@ internal sealed class TargetTags(RouterContext context, ScalableTargets targets)
         }
 
         await context.Partitions.RefreshCatalogAsync(token);
-        return targets.All.FirstOrDefault(one => targets.ArnOf(one.Target) == input.ResourceArn) is { } found
-            ? found
-            : ApiErrors.TargetArnMissing(input.ResourceArn);
+        if (targets.All.FirstOrDefault(one => targets.ArnOf(one.Target) == input.ResourceArn) is not { } found)
+        {
+            return ApiErrors.TargetArnMissing(input.ResourceArn);
+        }
+
+        Demand own = targets.DemandOn(found.Target, access.Permit.Actions[0].Name);
+        Demand scaled = Demand.Indirect("UpdateTable", found.Resource.Path["table/".Length..]);
+        return access.Authorize(access.Permit.IsReadOnly ? [own] : [own, scaled]) is { } denial ? denial : found;
     }
 }

@@ -1,4 +1,6 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Identity;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Requests;
@@ -40,7 +42,8 @@ internal sealed class UpdateTableReplicaAutoScalingOperation(RouterContext conte
             edits.Edits.Add(new ScalingEdit(edit) { Replace = target.Value });
         }
 
-        Outcome<TableDefinition> changed = Check(input, edits) is { } invalid
+        ApiError? invalid = Check(input, edits) ?? access.Authorize(DemandsOnTargets(table.Value, edits));
+        Outcome<TableDefinition> changed = invalid is not null
             ? invalid
             : await context.ChangeCapacityAsync(
                 access, table.Value.Name, new CapacityChange { Scaling = edits }, token);
@@ -48,6 +51,18 @@ internal sealed class UpdateTableReplicaAutoScalingOperation(RouterContext conte
             : changed.Value.Global is null ? ApiErrors.GlobalTableToScaleMissing(table.Value.Name)
             : DescribeTableReplicaAutoScalingOperation.Describe(context, changed.Value);
     }
+
+    /// <summary>The operation does the work of Application Auto Scaling, so the Denies of that apply.</summary>
+    private IEnumerable<Demand> DemandsOnTargets(TableDefinition table, ScalingEdits edits)
+        => from edit in edits.Edits
+           let isLocal = edit.IsWrite || edit.Region == context.Options.Region
+           let target = isLocal ? CapacityResource.Find(table, edit.Index)?.Target(edit.IsWrite) : null
+           from action in edit.Replace.Policies.Count > 0
+               ? new[] { "RegisterScalableTarget", "PutScalingPolicy" }
+               : ["DeregisterScalableTarget", "DeleteScalingPolicy"]
+           select Demand.Indirect(
+               $"{ScalingOperation.Service}:{action}", new ScalableTargets(context).ArnOf(target),
+               new InheritedRules(null, InheritedRules.TagsOf(target?.Tags ?? [])).Over(table.Tags));
 
     private static ApiError? Check(ReplicaAutoScalingInput input, ScalingEdits edits)
     {

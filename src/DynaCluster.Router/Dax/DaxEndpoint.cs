@@ -184,7 +184,7 @@ public sealed class DaxEndpoint(RouterContext context, OperationTable operations
             IsOfJavaScript =
                 connection.Peer.Request.Headers.UserAgent.ToString().StartsWith("DaxJS", StringComparison.Ordinal),
         };
-        Permit permit = Rights.Find(call.Operation) ?? Rights.All[Rights.DaxPrefix + call.Operation];
+        Permit permit = Rights.OfDax(call.Operation);
         Outcome<RequestAccess> access = connection.Refusal is { } refusal ? refusal
             : Gate?.AdmitDax(connection.Peer, permit, connection.IsConfidential) ?? new RequestAccess(permit);
         if (call.Method == DaxMethod.Endpoints)

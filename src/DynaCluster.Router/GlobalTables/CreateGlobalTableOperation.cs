@@ -14,7 +14,8 @@ internal sealed class CreateGlobalTableOperation(RouterContext context)
 {
     protected override Outcome<GlobalTableWire> Read(RequestBody body) => GlobalTableWire.ReadCreate(body);
 
-    protected override IEnumerable<Demand> DemandsOf(GlobalTableWire input) => input.DemandsOf(Name);
+    protected override IEnumerable<Demand> DemandsOf(GlobalTableWire input)
+        => [.. input.DemandsOf(Name), Demand.OnGlobalTable(Name, input.Name, context)];
 
     protected override void Write(TableDefinition result, ResponseWriter response)
         => GlobalTableJson.WriteDescription(response.Json, result, context.Options);

@@ -11,7 +11,8 @@ internal sealed class DescribeGlobalTableSettingsOperation(RouterContext context
 {
     protected override Outcome<string> Read(RequestBody body) => GlobalTableOperations.ReadName(body);
 
-    protected override IEnumerable<Demand> DemandsOf(string input) => [new(Name, input)];
+    protected override IEnumerable<Demand> DemandsOf(string input)
+        => [new(Name, input), Demand.OnGlobalTable(Name, input, context)];
 
     protected override void Write(TableDefinition result, ResponseWriter response)
         => GlobalTableJson.WriteSettings(response.Json, result);

@@ -11,7 +11,8 @@ internal sealed class UpdateGlobalTableSettingsOperation(RouterContext context)
 {
     protected override Outcome<UpdateTableChange> Read(RequestBody body) => GlobalTableSettingsWire.Read(body);
 
-    protected override IEnumerable<Demand> DemandsOf(UpdateTableChange input) => [new(Name, input.Name)];
+    protected override IEnumerable<Demand> DemandsOf(UpdateTableChange input)
+        => [new(Name, input.Name), Demand.OnGlobalTable(Name, input.Name, context)];
 
     protected override void Write(TableDefinition result, ResponseWriter response)
         => GlobalTableJson.WriteSettings(response.Json, result);

@@ -49,7 +49,10 @@ public sealed partial class ItemsService
         {
             ImportJob? job = (await jobs.ReadAsync(token)).FirstOrDefault(
                 one => request.Name == one.TableName || request.Name.Split('/')[^1] == ImportJobs.NameOf(one));
-            return access.Authorize([new Demand("dynacluster:DescribeLoad", job?.TableName ?? request.Name)])
+
+            // The job's errors can quote rows.
+            Demand[] imported = job is null ? [] : [Demand.Indirect("DescribeImport", jobs.ArnOf(job))];
+            return access.Authorize([new("dynacluster:DescribeLoad", job?.TableName ?? request.Name), .. imported])
                 is { } denial ? denial
                 : job is null ? ApiErrors.ImportNotFound
                 : job;

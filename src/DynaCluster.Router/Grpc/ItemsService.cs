@@ -269,7 +269,7 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
     }
 
     private RequestAccess AccessOf(ServerCallContext call, string operation) => Gate is null
-        ? RequestAccess.Unchecked(operation)
+        ? Rights.Unchecked(operation)
         : call.GetHttpContext().Features.GetRequiredFeature<RequestAccess>();
 
     private async ValueTask<ApiError?> RunAsync<TCall>(TCall call, ServerCallContext context)

@@ -47,16 +47,15 @@ public sealed class OperatorInterceptor(RouterContext router) : Interceptor
         ApiError? error = ApiErrors.InternalFailure; // unless the call completes, its outcome is unknown
         try
         {
-            access.AuditParameters = OperatorAuthorizer.ParametersOf(request);
             if (await _authorizer.AuthorizeAsync(request, access, context.CancellationToken) is { } denial)
             {
                 throw ErrorStatus.Of(error = denial);
             }
 
             context.SetOrigin(access.Origin);
-            context.SetTableCheck(table =>
+            context.SetSourceCheck((source, archived) =>
             {
-                if (OperatorAuthorizer.AuthorizeArchived(table, access) is { } denied)
+                if (OperatorAuthorizer.AuthorizeSource(source, archived, access) is { } denied)
                 {
                     throw ErrorStatus.Of(error = denied);
                 }

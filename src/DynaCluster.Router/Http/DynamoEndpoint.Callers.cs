@@ -43,7 +43,12 @@ public sealed partial class DynamoEndpoint
     private Task AnswerStsAsync(HttpContext context, IQueryCollection fields, RequestBody body)
     {
         Permit? known = Rights.Find(Rights.StsPrefix + fields["Action"]);
-        Permit permit = known ?? new("sts", "Unknown", [], PermitScope.Open, AuditCategory.Read);
+        Permit permit = known ?? Permit.Unlisted("Unknown") with
+        {
+            Service = "sts",
+            Scope = PermitScope.Open,
+            Category = AuditCategory.Read,
+        };
         SignatureClaim? claim =
             Gate is { Mode: not AuthMode.Off } ? Gate.InspectSts(context.Request) : default(SignatureClaim?);
         Outcome<RequestAccess> access = Admit(context, permit, claim, body);

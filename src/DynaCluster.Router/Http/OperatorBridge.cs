@@ -77,7 +77,6 @@ public sealed class OperatorBridge : ServiceBinderBase
                 return ApiErrors.MalformedJson with { Message = wrong.Message };
             }
 
-            access.AuditParameters = OperatorAuthorizer.ParametersOf(request);
             if (await authorizer.AuthorizeAsync(request, access, token) is { } denial)
             {
                 return denial;

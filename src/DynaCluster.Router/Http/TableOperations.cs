@@ -39,7 +39,7 @@ public static class TableOperations
             new DescribeBackupOperation(context, jobs),
             new ListBackupsOperation(context, jobs),
             new DeleteBackupOperation(context, jobs),
-            new RestoreTableFromBackupOperation(context, jobs),
+            new RestoreTableFromBackupOperation(jobs),
             new RestoreTableToPointInTimeOperation(jobs, windows),
             new ExportTableToPointInTimeOperation(context, jobs, windows),
             new DescribeExportOperation(context, jobs),

@@ -20,7 +20,6 @@ internal sealed class CheckPermissionOperation()
             return new(ApiErrors.Validation("The action is unknown. Name it with its service, as in dynamodb:Scan."));
         }
 
-        access.AuditParameters = OperatorAuthorizer.ParametersOf(request);
         return new(access.Predict(action, request.Resource) is { } denial
             ? new CheckPermissionOutput { Denial = denial.Message }
             : new CheckPermissionOutput());

@@ -1,31 +1,22 @@
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Identity;
+using DynaCluster.Policies.Documents;
+using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Security;
 using DynaCluster.Router.Recovery;
 using DynaCluster.Router.Requests;
 using Google.Protobuf;
 
 namespace DynaCluster.Router.Identity;
 
-/// <summary>Authorizes the operator methods that reveal or copy a table's items, and describes all operator calls for
-/// the audit log. Thread-safe.</summary>
+/// <summary>Authorizes the operator methods for the tables, backups and identities that they read or change.
+/// Thread-safe.</summary>
 internal sealed class OperatorAuthorizer(RouterContext context)
 {
-    private const int ParameterBytesMax = 32 * 1024;
-
     private readonly JobCatalog _jobs = new(context);
-
-    /// <summary>Only messages that are known to hold no secrets and no keys of items are shown.</summary>
-    public static string? ParametersOf(IMessage request) => request switch
-    {
-        _ when request.CalculateSize() > ParameterBytesMax => null,
-        CreateKeyRequest key => JsonFormatter.Default.Format(new CreateKeyRequest(key) { Secret = "" }),
-        AccessChange { Keys.Count: 0 } or KeyRequest or RemoveNodeRequest or TransferLeadershipRequest
-            or AddRegionRequest or RemoveRegionRequest or ScheduleChange or JobId or BeginRestoreRequest
-            or ArchiveSelection or SetThroughputModeRequest or HotKeysRequest or Protocol.Shapes.CheckPermissionInput
-            or TakeOverArchiveRequest => JsonFormatter.Default.Format(request),
-        _ => null,
-    };
 
     /// <returns>The reason of a response that reports a rejection in its field "refusal", or null.</returns>
     public static ApiError? RefusalOf(IMessage response)
@@ -33,41 +24,93 @@ internal sealed class OperatorAuthorizer(RouterContext context)
             ? ApiErrors.Validation(reason)
             : null;
 
-    /// <summary>Applies the Deny statements on the table that a backup of an earlier timeline turns out to hold.
-    /// </summary>
-    public static ApiError? AuthorizeArchived(string table, RequestAccess access) => access.Authorize(
-        Demand.ToCopy(access.Permit.Actions[0].Name, table).Select(static one => one with { NeedsNoAllow = true }));
-
-    /// <summary>Keys are a table's data, so a Deny of Scan hides them too. The keys of all tables need the permission
-    /// on table/*, and no Deny on any of them.</summary>
-    private IEnumerable<Demand> DemandsOf(HotKeysRequest request)
+    /// <summary>Applies the Denies on what a call turns out to read from the archive, including those of the DynamoDB
+    /// action that does the same. Nobody can change an archived policy, so the root is exempt from it.</summary>
+    /// <inheritdoc cref="SourceCheck" path="/param"/>
+    public static ApiError? AuthorizeSource(Job source, AccessRecord? archived, RequestAccess access)
     {
-        const string action = "dynacluster:HotKeys";
-        return request.Table.Length > 0
-            ? Demand.ToCopy(action, request.Table)
-            : context.Catalog.Current.UserTables().SelectMany(static one => Demand.ToCopy(action, one.Name))
-                .Select(static demand => demand with { NeedsNoAllow = true })
-                .Prepend(new Demand(action, context.Options.TableArn("*")));
+        (string resource, string equivalent) = source.Source.Directory.Length > 0
+            ? ($"{source.Table.Name}/backup/{source.Source.Directory.Split('/')[^1]}", "RestoreTableFromBackup")
+            : (source.Table.Name, access.Permit.IsReadOnly ? "ExportTableToPointInTime" : "RestoreTableToPointInTime");
+        InheritedRules? rules = archived is null || access.Caller?.Principal.Kind == PrincipalKind.Account
+            ? null
+            : InheritedRules.Of(archived);
+        return access.Authorize(Demand.ToCopy(access.Permit.Actions[0].Name, resource)
+            .Union(Demand.ToCopy(equivalent, resource))
+            .Select(one => one with { NeedsNoAllow = true, Owner = source.Table.Id, Inherited = rules }));
     }
 
     public async Task<ApiError?> AuthorizeAsync(IMessage request, RequestAccess access, CancellationToken token)
     {
-        if (access.Permit.Scope != PermitScope.Resource)
+        access.Request = request;
+        if (access.Permit.Actions is not [{ Name: var action } own])
         {
-            return null; // the gatekeeper has decided
+            return null;
         }
 
-        string action = access.Permit.Actions[0].Name;
-        Outcome<Demand[]> source = request switch
+        // The gatekeeper has already required the Allow of a method that applies to the whole cluster.
+        Outcome<Demand[]> demands = request switch
         {
             VerifyTableRequest verify => Demand.ToCopy(action, verify.Table).ToArray(),
-            HotKeysRequest keys => DemandsOf(keys).ToArray(),
+            HotKeysRequest keys => DemandsOf(action, keys).ToArray(),
             BeginRestoreRequest restore => await DemandsOfAsync(action, restore.Source ?? new(), token),
-            _ => await DemandsOfAsync(action, (ArchiveSelection)request, token),
+            ArchiveSelection selection => await DemandsOfAsync(action, selection, token),
+            ScheduleChange or JobId or BeginVerifyRequest when access.Caller is not null
+                => await new JobDemands(_jobs, action).OfAsync(request, token),
+            _ when own.ChangesIdentities && access.Caller is { } caller
+                => IamDemandsOf(request, caller.Directory).ToArray(),
+            _ when access.Permit.Scope != PermitScope.Resource => Array.Empty<Demand>(),
+            _ => throw new InvariantBrokenException("a method that names a resource has demands"),
         };
-        return source.Error ?? access.Authorize(request is BeginRestoreRequest { TargetName: var target }
-            ? source.Value.Concat(Demand.ToFill(target))
-            : source.Value);
+        return demands.Error ?? access.Authorize(request is BeginRestoreRequest { TargetName: var target }
+            ? demands.Value.Concat(Demand.ToFill(target))
+            : demands.Value);
+    }
+
+    /// <summary>One method can do the work of many of IAM's writes, so a Deny of any of them applies.</summary>
+    private IEnumerable<Demand> IamDemandsOf(IMessage request, AccessDirectory directory)
+    {
+        IEnumerable<string> identities = request switch
+        {
+            CreateKeyRequest key => [directory.IdentityArn(AccessKind.User, key.User)],
+            KeyRequest key when CatalogChanges.FindKey(context.Catalog.Current.Identities, key.KeyId) is var (user, _)
+                => [directory.IdentityArn(AccessKind.User, user.Name)],
+            AccessChange { Record: { } record } change => record.Groups.Union(change.Removed?.Groups ?? [])
+                .Take(2 * Limits.GroupsOfUserMax) // the catalog rejects more
+                .Select(group => directory.IdentityArn(AccessKind.Group, group))
+                .Prepend(directory.IdentityArn(record.Kind, record.Name)),
+            _ => [directory.IdentityArn(default, null)],
+        };
+
+        // If a wildcard denies them all, the error names the first one.
+        PolicyAction first = PolicyAction.Of(request switch
+        {
+            AccessChange { Record.Kind: AccessKind.Policy } => "iam:CreatePolicy",
+            AccessChange { Record.Kind: <= AccessKind.Role and > 0 and var kind } => $"iam:Attach{kind}Policy",
+            KeyRequest => "iam:UpdateAccessKey",
+            _ => "iam:CreateAccessKey",
+        });
+        return from arn in identities
+               from action in PolicyAction.DenyOnly["iam"].Prepend(first)
+               select new Demand(action, arn);
+    }
+
+    /// <summary>Keys are a table's data, so a Deny of Scan hides them too. The keys of all tables need the permission
+    /// on table/*, and no Deny on any of them.</summary>
+    private IEnumerable<Demand> DemandsOf(string action, HotKeysRequest request)
+    {
+        bool isOfAll = request.Table.Length == 0;
+        TableDefinition[] tables =
+            [.. context.Catalog.Current.UserTables().Where(table => isOfAll || table.Name == request.Table)];
+        IEnumerable<Demand> indexes =
+            from table in tables
+            from index in table.GlobalIndexes
+            where request.Index.Length == 0 || index.Name == request.Index
+            from one in new[] { action, "Scan" }
+            select Demand.Indirect(one, $"{table.Name}/index/{index.Name}");
+        return !isOfAll ? Demand.ToCopy(action, request.Table).Concat(indexes) : tables
+            .SelectMany(one => Demand.ToCopy(action, one.Name)).Select(static one => one with { NeedsNoAllow = true })
+            .Prepend(new Demand(action, context.Options.TableArn("*"))).Concat(indexes);
     }
 
     /// <summary>A selection with a timeline has no ARN here, so it needs a permission on all resources. It may still

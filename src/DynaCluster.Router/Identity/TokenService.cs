@@ -67,8 +67,7 @@ internal sealed class TokenService(RouterOptions options, TimeProvider time)
     private Outcome<string> AssumeRole(SessionRequest request, RequestAccess access)
     {
         PrincipalName name = PrincipalName.Parse(request.RoleArn!)!; // the request has checked it
-        access.AuditParameters =
-            new JsonObject { ["roleArn"] = name.Arn, ["roleSessionName"] = request.SessionName }.ToJsonString();
+        access.FormParameters = new JsonObject { ["roleArn"] = name.Arn, ["roleSessionName"] = request.SessionName };
         if (AuthorizeRole(request, access) is { } denial)
         {
             return denial;
@@ -132,6 +131,8 @@ internal sealed class TokenService(RouterOptions options, TimeProvider time)
         {
             CatalogSnapshot catalog = state.Catalog.Current;
             if ((AccessRules.CheckLevel(catalog.Nodes.Values)
+                ?? (session.Policy.Length == 0 ? null : AccessRules.CheckLevel(
+                    catalog.Nodes.Values, PolicyDocument.Parse(session.Policy, PolicyKind.Identity)))
                 ?? (state.Keyring.Has(catalog.Identities.SealingKey) ? null : ApiErrors.KeysChangedMeanwhile))
                 is { } error)
             {

@@ -27,12 +27,9 @@ public sealed class TableLoader(RouterContext context)
 
     internal const int WritesAtOnce = 128;
 
+    /// <summary>A client's rows are authorized like those of BatchWriteItem.</summary>
     /// <returns>An error: not all are stored, and all may be sent again.</returns>
-    public ValueTask<ApiError?> LoadAsync(LoadRequest request, LoadResponse response, CancellationToken token)
-        => LoadAsync(request, response, RequestAccess.Unchecked("Load"), token);
-
-    /// <summary>The same for a client, whose rows are authorized like those of BatchWriteItem.</summary>
-    internal async ValueTask<ApiError?> LoadAsync(
+    public async ValueTask<ApiError?> LoadAsync(
         LoadRequest request, LoadResponse response, RequestAccess access, CancellationToken token)
     {
         if (Authorize(request, access) is { } denial)

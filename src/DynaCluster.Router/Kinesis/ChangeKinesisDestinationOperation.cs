@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Requests;
@@ -17,7 +18,9 @@ internal sealed class ChangeKinesisDestinationOperation(RouterContext context, s
 
     private bool IsUpdate => status == KinesisStatus.Updating;
 
-    protected override IEnumerable<Demand> DemandsOf(KinesisStreaming request) => [new(Name, request.TableName)];
+    protected override IEnumerable<Demand> DemandsOf(KinesisStreaming request) => PolicyAction.DenyOnly["kinesis"]
+        .Where(_ => status != KinesisStatus.Disabling && request.StreamArn.Split(':') is ["arn", _, "kinesis", ..])
+        .Reverse().Select(action => new Demand(action, request.StreamArn)).Prepend(new(Name, request.TableName));
 
     protected override async ValueTask<Outcome<KinesisStreaming>> ActAsync(
         KinesisStreaming request, RequestAccess access, CancellationToken token)

@@ -60,11 +60,14 @@ internal sealed class RangeReadCall
     public Throttle? Throttle { get; set; }
 
     /// <param name="statementKeys">All partition keys of the statement that the Query is a part of, or null.</param>
-    public ItemUse Use(IReadOnlyList<string>? statementKeys)
+    /// <param name="withPageKey">Also count the attributes of LastEvaluatedKey.</param>
+    public ItemUse Use(IReadOnlyList<string>? statementKeys, bool withPageKey)
     {
         string[] keys = [.. Selection?.PartitionKeys.Select(static encoded
             => ItemUse.TextOf(new AttributeView(encoded).Type, new AttributeView(encoded).Bytes)) ?? []];
-        return new ItemUse(Selection is null ? ItemActions.Scan : ItemActions.Query, Table, CollectAttributes)
+        return new ItemUse(
+            Selection is null ? ItemActions.Scan : ItemActions.Query, Table,
+            names => CollectAttributes(names, withPageKey))
         {
             Index = Source.Global?.Name ?? Source.Local?.Name,
             LeadingKeys = statementKeys ?? [.. keys.Take(1)],
@@ -107,8 +110,14 @@ internal sealed class RangeReadCall
         };
     }
 
-    private void CollectAttributes(List<string> names)
+    private void CollectAttributes(List<string> names, bool withPageKey)
     {
+        if (withPageKey && Select is RangeSelect.Specific or RangeSelect.Count) // other reads return them anyway
+        {
+            names.AddRange(Source.PartitionKey.Concat(Source.SortKey).Append(Table.PartitionKey)
+                .Append(Table.SortKey ?? Table.PartitionKey).Select(static key => key.Name));
+        }
+
         if (Selection is { } selection)
         {
             int sortKeys = selection.SortPrefix.Count + (selection.Sort.Comparison == SortComparison.All ? 0 : 1);

@@ -40,8 +40,11 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
             : found;
     }
 
+    /// <summary>A start key uses all key attributes, because trying several would reveal hidden values.</summary>
     protected sealed override IEnumerable<ItemUse> UsesOf(RangeReadCall call, RequestAccess access)
-        => [call.Use(access.StatementKeys)];
+        => !call.After.IsEmpty || (Context.Router.Options.IsStrict && call.Source.IsIndex)
+            ? [call.Use(access.StatementKeys, withPageKey: false), call.Use(access.StatementKeys, withPageKey: true)]
+            : [call.Use(access.StatementKeys, withPageKey: false)];
 
     protected sealed override ApiError? Admit(RangeReadCall call, RequestAccess access)
     {
@@ -106,6 +109,12 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
         charges.Charge(units, isWrite: false);
         charges.Save(
             isFree ? 0 : page.FullUnits(call.Source, call.Consistent).Total - units.Total, call.Source.IndexId);
+        if (access.HasItemConditions && !page.LastKey.IsEmpty
+            && access.Authorize(call.Use(access.StatementKeys, withPageKey: true)) is { } denial)
+        {
+            return denial;
+        }
+
         charges.Meter.CountReturned(call.Source.IndexId, page.Count);
         await WriteAsync(new RangeReadDone(call, page, units), write, target);
         return null;

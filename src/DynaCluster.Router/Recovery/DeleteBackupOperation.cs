@@ -16,7 +16,7 @@ internal sealed class DeleteBackupOperation(RouterContext context, JobCatalog jo
         DeleteBackupRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<Job> backup = await jobs.FindAsync(
-            JobKind.Backup, request.HasBackupArn ? request.BackupArn : null, context.Options, token);
+            JobKind.Backup, request.HasBackupArn ? request.BackupArn : null, access, token);
         if (backup.Error is not null)
         {
             return backup.Error;

@@ -16,7 +16,7 @@ internal sealed class DescribeBackupOperation(RouterContext context, JobCatalog 
         DescribeBackupRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<Job> backup = await jobs.FindAsync(
-            JobKind.Backup, request.HasBackupArn ? request.BackupArn : null, context.Options, token);
+            JobKind.Backup, request.HasBackupArn ? request.BackupArn : null, access, token);
         return backup.Error is { } error
             ? error
             : new DescribeBackupResponse

@@ -16,7 +16,7 @@ internal sealed class DescribeExportOperation(RouterContext context, JobCatalog 
         DescribeExportRequest request, RequestAccess access, CancellationToken token)
     {
         Outcome<Job> export = await jobs.FindAsync(
-            JobKind.Export, request.HasExportArn ? request.ExportArn : null, context.Options, token);
+            JobKind.Export, request.HasExportArn ? request.ExportArn : null, access, token);
         return export.Error is { } error ? error : new DescribeExportResponse
         {
             ExportDescription = ExportDescriber.Describe(export.Value, context.Options),

@@ -28,18 +28,26 @@ internal static class JobArns
                 ? JobId.Parse(kind, name)
                 : kind == JobKind.Backup ? ApiErrors.BackupArnInvalid : ApiErrors.ExportArnInvalid;
 
-    /// <summary>Finds a backup or an export. The ARN must also name its table, region and account.</summary>
+    /// <summary>Finds a backup or an export, and applies the Denies that its table has left if it was deleted. The ARN
+    /// must also name its table, region and account.</summary>
     /// <param name="arn">The request's BackupArn or ExportArn; null if it is absent.</param>
     public static async Task<Outcome<Job>> FindAsync(
-        this JobCatalog jobs, JobKind kind, string? arn, RouterOptions options, CancellationToken token)
+        this JobCatalog jobs, JobKind kind, string? arn, RequestAccess access, CancellationToken token)
     {
         Constraints rules = default;
         Check(arn, kind == JobKind.Backup ? "backupArn" : "exportArn", ref rules);
         Outcome<JobId?> id = rules.Error is { } broken ? broken : Parse(kind, arn!); // null violates a constraint
         Outcome<Job?> found = id.Error is { } invalid ? invalid : await jobs.FindAsync(id.Value, token);
         return found.Error is { } error ? error
-            : found.Value is { } job && Of(job, options) == arn ? job
+            : found.Value is { } job && Of(job, jobs.Context.Options) == arn ? Authorize(job, arn, access)
             : kind == JobKind.Backup ? ApiErrors.BackupNotFound(arn!)
             : ApiErrors.ExportNotFound(arn!);
+    }
+
+    private static Outcome<Job> Authorize(Job job, string arn, RequestAccess access)
+    {
+        string action = access.Permit.Operation;
+        IEnumerable<Demand> all = action == "RestoreTableFromBackup" ? Demand.ToCopy(action, arn) : [new(action, arn)];
+        return access.Authorize(all.Select(one => one with { Owner = job.Table.Id })) is { } denial ? denial : job;
     }
 }

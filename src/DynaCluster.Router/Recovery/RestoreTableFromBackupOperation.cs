@@ -6,7 +6,7 @@ using DynaCluster.Router.Requests;
 namespace DynaCluster.Router.Recovery;
 
 /// <summary>RestoreTableFromBackup. The new table is CREATING until it has all items and indexes.</summary>
-internal sealed class RestoreTableFromBackupOperation(RouterContext context, JobCatalog jobs)
+internal sealed class RestoreTableFromBackupOperation(JobCatalog jobs)
     : MessageOperation<RestoreTableFromBackupRequest, RestoreTableFromBackupResponse>("RestoreTableFromBackup")
 {
     protected override IEnumerable<Demand> DemandsOf(RestoreTableFromBackupRequest request)
@@ -20,7 +20,7 @@ internal sealed class RestoreTableFromBackupOperation(RouterContext context, Job
             return invalid;
         }
 
-        Outcome<Job> backup = await jobs.FindAsync(JobKind.Backup, request.BackupArn, context.Options, token);
+        Outcome<Job> backup = await jobs.FindAsync(JobKind.Backup, request.BackupArn, access, token);
         if (backup.Error is not null || BackupDescriber.IsDeleted(backup.Value))
         {
             return backup.Error ?? ApiErrors.BackupNotFound(request.BackupArn);

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Router.Json;
+using Google.Protobuf;
 
 namespace DynaCluster.Router.Requests;
 
@@ -21,9 +22,12 @@ public abstract class ControlOperation<TInput, TResult>(string name) : DynamoOpe
 
     /// <param name="input">The request as either API has parsed it.</param>
     internal ValueTask<Outcome<TResult>> RunAsync(Outcome<TInput> input, RequestAccess access, CancellationToken token)
-        => (input.Error ?? access.Authorize(DemandsOf(input.Value))) is { } error
+    {
+        access.Request = input.Error is null ? input.Value as IMessage : null;
+        return (input.Error ?? access.Authorize(DemandsOf(input.Value))) is { } error
             ? new(error)
             : ActAsync(input.Value, access, token);
+    }
 
     protected abstract Outcome<TInput> Read(RequestBody body);
 

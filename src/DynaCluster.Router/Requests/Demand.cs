@@ -1,6 +1,7 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 
 namespace DynaCluster.Router.Requests;
@@ -23,6 +24,23 @@ public sealed record Demand(PolicyAction Action, string Resource)
     /// <summary>The request needs no Allow for this, but an explicit Deny rejects it.</summary>
     public bool NeedsNoAllow { get; init; }
 
+    /// <summary>The request affects the resource without naming it; see <see cref="AccessResource.Decide"/>.</summary>
+    public bool IsIndirect { get; private init; }
+
+    /// <summary>The id of the table that a backup or export was made of, which may have been deleted.</summary>
+    public uint Owner { get; init; }
+
+    public InheritedRules? Inherited { get; init; }
+
+    /// <summary>The policy and tags of a resource in another region.</summary>
+    public AccessRecord? Remote { get; init; }
+
+    public static Demand NotDenied(string action, string resource) => new(action, resource) { NeedsNoAllow = true };
+
+    /// <param name="tags">The tags that count for a resource which has none of its own.</param>
+    public static Demand Indirect(string action, string resource, IReadOnlyList<TableTag>? tags = null)
+        => new(action, resource) { NeedsNoAllow = true, IsIndirect = true, Inherited = new(null, tags ?? []) };
+
     /// <summary>The demands of an operation that creates a table, which may come with tags and a policy.</summary>
     public static IEnumerable<Demand> ToCreate(string action, CreateTableRequest? table)
     {
@@ -35,6 +53,11 @@ public sealed record Demand(PolicyAction Action, string Resource)
         ];
         return actions.OfType<string>().Select(one => new Demand(one, table.TableName) { Details = Of(table.Tags) });
     }
+
+    /// <summary>The operations of the first version of global tables also have an ARN without a region.</summary>
+    public static Demand OnGlobalTable(string action, string table, RouterContext context) => Indirect(
+        action, $"arn:aws:dynamodb::{context.Options.Account}:global-table/{table}",
+        context.Catalog.Current.Find(table)?.Definition.Tags);
 
     /// <summary>The tags that throttle a table are settings of it, so changing them needs UpdateTable too.</summary>
     public static IEnumerable<Demand> ToChangeTags(string arn, IEnumerable<string> keys)

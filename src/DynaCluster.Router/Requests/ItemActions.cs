@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
 
@@ -20,6 +21,9 @@ internal static class ItemActions
     public static readonly PolicyAction PartiQlUpdate = PolicyAction.Of("PartiQLUpdate");
     public static readonly PolicyAction PartiQlDelete = PolicyAction.Of("PartiQLDelete");
 
+    private static readonly FrozenDictionary<PolicyAction, PolicyAction> s_dax = PolicyAction.DenyOnly["dax"]
+        .ToFrozenDictionary(static action => PolicyAction.Of(action.Name["dax:".Length..]));
+
     public static IReadOnlyList<PolicyAction> All { get; } =
     [
         GetItem, PutItem, UpdateItem, DeleteItem, ConditionCheckItem, BatchGetItem, BatchWriteItem, Query, Scan,
@@ -40,4 +44,6 @@ internal static class ItemActions
             : action == UpdateItem ? PartiQlUpdate
             : action == DeleteItem ? PartiQlDelete
             : PartiQlSelect;
+
+    public static PolicyAction InDax(PolicyAction action) => s_dax[action];
 }

@@ -20,12 +20,20 @@ public enum PermitScope
     Resource,
 }
 
-/// <summary>The permissions that an operation or gRPC method needs, and how it is audited.</summary>
-/// <param name="Service">dynamodb, dynacluster, sts or application-autoscaling.</param>
-/// <param name="Actions">The operation's action, or for transactions and PartiQL the actions of their parts.</param>
+/// <summary>One operation: the permissions that it needs, and how it is metered and audited.</summary>
+/// <param name="Service">The service in its actions and audit lines.</param>
+/// <param name="Metered">The operation under which its units are counted; null if it consumes none.</param>
 public sealed record Permit(
-    string Service, string Operation, IReadOnlyList<PolicyAction> Actions, PermitScope Scope, AuditCategory Category)
+    string Service, string Operation, AuditCategory Category, AuditParameters Audited, MeteredOperation? Metered)
 {
+    public required PermitScope Scope { get; init; }
+
+    /// <summary>The operation's action, or for transactions and PartiQL the actions of their parts.</summary>
+    public required IReadOnlyList<PolicyAction> Actions { get; init; }
+
+    /// <summary>It arrives through the DAX protocol, so a Deny of the dax: actions applies too.</summary>
+    public bool IsOfDax { get; init; }
+
     /// <summary>It changes nothing.</summary>
     public bool IsReadOnly { get; init; }
 
@@ -41,17 +49,11 @@ public sealed record Permit(
     /// <summary>No user calls it: its service checks the certificate of the calling region.</summary>
     public bool IsByCertificate { get; init; }
 
-    /// <summary>The operation under which its units are counted.</summary>
-    public MeteredOperation Metered { get; private init; }
-
     /// <summary>For an operation that has no permit, which no policy can allow.</summary>
     public static Permit Unlisted(string operation)
-        => new Permit("dynamodb", "", [], PermitScope.Cluster, AuditCategory.Notable).For(operation);
-
-    /// <summary>The same permit for another operation.</summary>
-    public Permit For(string operation) => this with
-    {
-        Operation = operation,
-        Metered = Enum.TryParse(operation, out MeteredOperation metered) ? metered : default,
-    };
+        => new("dynamodb", operation, AuditCategory.Notable, AuditParameters.Resources, Metered: null)
+        {
+            Scope = PermitScope.Cluster,
+            Actions = [],
+        };
 }

@@ -134,10 +134,10 @@ public sealed partial class RequestAccess
             return tableMayAllow || IdentityMayAllow(Caller.Principal, [action]) ? null : Caller.Deny(action, "*");
         }
 
-        PolicyEvaluator evaluator = new(Caller.Principal, action, resource.Arn, resource.Policy);
-        Decision decision = evaluator.Constant ?? (s_withRequestTags.Contains(action)
-            ? new Decision(Verdict.Allow)
-            : evaluator.Decide(FactsOf(Caller.Principal, directory, resource.Tags, null, isPreliminary: true)));
+        Decision decision = s_withRequestTags.Contains(action)
+            ? new PolicyEvaluator(Caller.Principal, action, resource.Arn, resource.Policy).Constant
+                ?? new(Verdict.Allow)
+            : Decide(new Demand(action, resource.Arn), resource, Caller.Principal, directory, isPreliminary: true);
         return decision.IsAllowed ? null : Caller.Deny(action, resource.Arn, decision);
     }
 
@@ -146,16 +146,15 @@ public sealed partial class RequestAccess
     internal bool IsLockedOutBy(PolicyDocument document, AccessResource resource, AccessDirectory directory)
     {
         Principal principal = Caller?.In(directory) ?? directory.Root;
-        AttachedPolicy policy = new("new policy", PolicyLayer.Resource, document)
-        {
-            PrincipalIds = document.Principals.Where(one => one.Name == principal.Name
-                    && (one.Kind == PrincipalKind.User) == (principal.Kind == PrincipalKind.User))
-                .DistinctBy(static one => one.Arn).ToDictionary(static one => one.Arn, _ => principal.Id),
-        };
+        AttachedPolicy policy = principal.Resolve(document);
         return new PolicyEvaluator(principal, PolicyAction.Of("PutResourcePolicy"), resource.Arn, policy)
             .Decide(FactsOf(principal, directory, resource.Tags, null, isPreliminary: false))
             is { Verdict: Verdict.ExplicitDeny, Layer: PolicyLayer.Resource };
     }
+
+    /// <summary>Describes the caller for another region; null if nobody is authenticated.</summary>
+    internal Requester? DescribeCaller() => Caller is null ? null : ReplicaDeletion.Describe(
+        Caller.Principal, FactsOf(Caller.Principal, Caller.Directory, [], null, isPreliminary: false));
 
     /// <summary>Whether the request was authorized for this very table, or nothing is checked.</summary>
     internal bool Covers(TableDefinition table)
@@ -238,7 +237,9 @@ public sealed partial class RequestAccess
                 ?? evaluator.Decide(FactsOf(principal, directory, table.Tags, use, use is null));
         }
 
-        return decision.IsAllowed ? null : Deny(action, new(directory.TableArn(table.Name, index)), decision);
+        return !decision.IsAllowed ? Deny(action, new(directory.TableArn(table.Name, index)), decision)
+            : permit.IsOfDax && !action.IsDenyOnly ? Decide(directory, table, ItemActions.InDax(action), index, use)
+            : null;
     }
 
     private ApiError? Authorize(Demand demand, CatalogSnapshot catalog, bool isPreliminary)
@@ -246,10 +247,11 @@ public sealed partial class RequestAccess
         AccessDirectory directory = State!.DirectoryOf(catalog); // the callers have checked it
         if (AccessResource.Find(demand.Resource, catalog, directory) is not { } resource)
         {
-            return AuthorizeAnywhere([demand.Action]); // the operation will reject the name
+            // The operation will reject the name.
+            return demand.NeedsNoAllow || demand.Action.IsDenyOnly ? null : AuthorizeAnywhere([demand.Action]);
         }
 
-        if (demand.Action.Service != "s3")
+        if (demand.Action.Service != "s3" && !resource.Arn.EndsWith(":*", StringComparison.Ordinal))
         {
             Note(resource);
         }
@@ -261,12 +263,23 @@ public sealed partial class RequestAccess
         }
 
         Decision decision = Caller.In(directory) is { } principal
-            ? new PolicyEvaluator(principal, demand.Action, resource.Arn, resource.Policy)
-                .Decide(FactsOf(principal, directory, resource.Tags, demand.Details, isPreliminary))
+            ? Decide(demand, resource.OwnedBy(demand.Owner, catalog), principal, directory, isPreliminary)
             : default;
         return decision.IsAllowed || (demand.NeedsNoAllow && decision.Verdict == Verdict.ImplicitDeny)
             ? null
             : Deny(demand.Action, resource, decision);
+    }
+
+    private Decision Decide(
+        Demand demand, AccessResource resource, Principal principal, AccessDirectory directory, bool isPreliminary)
+    {
+        if (demand.Remote is { } remote && InheritedRules.Of(remote) is var (own, tags))
+        {
+            resource = resource with { Policy = own is null ? null : principal.Resolve(own.Document), Tags = tags };
+        }
+
+        RequestFacts facts = FactsOf(principal, directory, [], demand.Details, isPreliminary);
+        return resource.With(demand.Inherited).Decide(principal, demand.Action, facts, demand.IsIndirect);
     }
 
     /// <summary>For a request that names no valid resource: denies it unless one of the actions is allowed somewhere.

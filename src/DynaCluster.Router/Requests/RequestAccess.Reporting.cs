@@ -4,14 +4,18 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Policies.Documents;
 using DynaCluster.Policies.Evaluation;
 using DynaCluster.Telemetry.Audit;
+using Google.Protobuf;
 
 namespace DynaCluster.Router.Requests;
 
 /// <summary>Reports the end of a request to the audit log and to the node's tally of rejected callers.</summary>
 public sealed partial class RequestAccess
 {
-    /// <summary>A JSON object for the audit log, without items or secrets. By default it names the table.</summary>
-    internal string? AuditParameters { get; set; }
+    /// <summary>The parsed request, from which the permit selects the parameters for the audit log.</summary>
+    internal IMessage? Request { get; set; }
+
+    /// <summary>The parameters for the audit log, if the request is not a message.</summary>
+    internal JsonObject? FormParameters { get; set; }
 
     /// <summary>The key id of the temporary credentials that the request was given, for the audit log.</summary>
     internal string? IssuedKeyId { get; set; }
@@ -103,10 +107,19 @@ public sealed partial class RequestAccess
             ErrorMessage = error?.Type == ApiErrors.AccessDeniedType ? error.Message : null,
             Resources = resources,
             IssuedKeyId = error is null ? IssuedKeyId : null,
-            Parameters = AuditParameters ?? (resources.FirstOrDefault()?.Split('/') is [var type, var table, ..]
-                && type.EndsWith(":table", StringComparison.Ordinal) && table != "*"
-                    ? new JsonObject { ["tableName"] = table }.ToJsonString()
-                    : null),
+            Parameters = ParametersOf(resources),
         });
+    }
+
+    private string? ParametersOf(string[] resources)
+    {
+        JsonObject parameters = (Request is null ? FormParameters : permit.Audited.Of(Request)) ?? [];
+        if (resources.FirstOrDefault()?.Split('/') is [var type, not "*" and var table, ..]
+            && type.EndsWith(":table", StringComparison.Ordinal))
+        {
+            parameters["tableName"] = table;
+        }
+
+        return parameters.Count > 0 ? parameters.ToJsonString() : null;
     }
 }

@@ -48,9 +48,6 @@ public sealed partial class RequestAccess(Permit permit, HttpContext? http = nul
 
     private string RequestId => (string?)http?.Response.Headers["x-amzn-RequestId"] ?? http?.TraceIdentifier ?? "";
 
-    /// <summary>For work that no user has requested.</summary>
-    public static RequestAccess Unchecked(string operation) => new(Permit.Unlisted(operation));
-
     internal static bool IsSecureTransport(HttpContext request)
         => request.Features.Get<ITlsHandshakeFeature>() is not null || request.Features.Get<TrustedProxy>() is not null
             || request.Features.Get<ForwardedCaller>() is { IsSecure: true };

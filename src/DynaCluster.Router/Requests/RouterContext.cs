@@ -1,6 +1,7 @@
 using DynaCluster.Archive.Stores;
 using DynaCluster.Capacity.Services;
 using DynaCluster.Expressions;
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Tables;
@@ -55,6 +56,9 @@ public sealed class RouterContext
     /// <summary>This node is a storage node or has --archive.</summary>
     public bool HasArchive { get; init; } = true;
 
+    /// <summary>Set before the first request; null if this node cannot call other regions.</summary>
+    public ReplicaPolicySource? ReplicaPolicies { get; set; }
+
     /// <summary>Null unless this is an ephemeral server that has been reset.</summary>
     internal ResetMark? LastReset { get; set; }
 
@@ -73,11 +77,12 @@ public sealed class RouterContext
         => Catalog.Current.FindStream(table, label) is { } stream && access.Covers(stream) ? stream : null;
 
     /// <summary>Changes a table, unless it is no longer the one that the request was authorized for.</summary>
-    internal ValueTask<Outcome<TableDefinition>> ChangeTableAsync(
+    internal async ValueTask<Outcome<TableDefinition>> ChangeTableAsync(
         RequestAccess access, string name, CatalogRequest change, CancellationToken token)
     {
         (change.Guard, change.Origin) = (change.CreateTable is null ? access.GuardOf(name) : null, access.Origin);
-        return CheckSupport(change) is { } error ? new(error) : Partitions.ChangeTableAsync(name, change, token);
+        ApiError? error = await new ChangeAuthorizer(this, access, name).AuthorizeAsync(change, token);
+        return error ?? CheckSupport(change) ?? await Partitions.ChangeTableAsync(name, change, token);
     }
 
     /// <summary>Rejects the settings that an older leader of the catalog would store without applying them.</summary>
@@ -110,7 +115,8 @@ public sealed class RouterContext
 
     /// <summary>The meter of a request for a table's items.</summary>
     internal TableCharges Charges(RequestAccess access, TableSchema table)
-        => new(this, Capacity.Meters.Of(table), access.Permit.Metered);
+        => new(this, Capacity.Meters.Of(table), access.Permit.Metered
+            ?? throw new InvariantBrokenException("an operation that consumes capacity declares its meter"));
 
     /// <summary>Whether a throttled read may run nevertheless, because it would be a hit. An overloaded node throttles
     /// those too.</summary>

@@ -1,4 +1,3 @@
-using System.Text.Json.Nodes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
@@ -40,8 +39,6 @@ internal sealed class PutResourcePolicyOperation(RouterContext context)
             return ApiErrors.ResourcePolicyLocksOut;
         }
 
-        access.AuditParameters =
-            new JsonObject { ["resourceArn"] = target.Value.Arn, ["policy"] = request.Policy }.ToJsonString();
         Outcome<string> revision = await target.Value.ChangeAsync(request.Policy, expected, context, access, token);
         return revision.Error is { } error ? error : new PutResourcePolicyResponse { RevisionId = revision.Value };
     }

@@ -9,7 +9,7 @@ namespace DynaCluster.Router.ResourcePolicies;
 /// <summary>Checks a resource policy before it is sent to the catalog, which also checks its principals.</summary>
 internal static class ResourcePolicyChecks
 {
-    private const int WarningsMax = 5;
+    private const int WarningsMax = 20;
 
     /// <summary>DynamoDB's API has no place for warnings, so they are logged.</summary>
     public static Outcome<PolicyDocument> Check(string text, string arn, RouterContext context)
@@ -20,8 +20,16 @@ internal static class ResourcePolicyChecks
         Outcome<PolicyDocument> document = AccessRules.CheckLevel(catalog.Nodes.Values) is { } unsupported
             ? unsupported
             : AccessRules.ParseResourcePolicy(text, arn);
+        if (document.Error is null && context.Options.IsStrict && document.Value.UnknownActions
+            .Union(arn.Split('/') is [_, _] ? PolicyScope.FindBeyondTable(document.Value) : []).ToArray()
+            is [_, ..] invalid)
+        {
+            return ApiErrors.ResourcePolicyInvalid(
+                $"The following action names are invalid: {string.Join(", ", invalid.Select(one => $"\"{one}\""))}");
+        }
+
         foreach (string warning in document.Error is null
-            ? PolicyWarnings.Of(document.Value, new AccessDirectory(catalog)).Take(WarningsMax)
+            ? PolicyWarnings.Of(document.Value, arn, new AccessDirectory(catalog)).Take(WarningsMax)
             : [])
         {
             context.Log.ResourcePolicyWarning(arn, warning);

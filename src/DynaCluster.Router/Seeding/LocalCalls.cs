@@ -2,6 +2,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Http;
+using DynaCluster.Router.Identity;
 using DynaCluster.Router.Requests;
 using Google.Protobuf;
 
@@ -13,7 +14,7 @@ internal sealed class LocalCalls(RouterContext context, OperationTable operation
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(10);
 
-    public TableEntry? Find(string table) => context.FindTable(RequestAccess.Unchecked("DescribeTable"), table);
+    public TableEntry? Find(string table) => context.FindTable(Rights.Unchecked("DescribeTable"), table);
 
     /// <param name="harmless">A type of error that counts as success.</param>
     /// <returns>Null after the harmless error.</returns>
@@ -24,7 +25,7 @@ internal sealed class LocalCalls(RouterContext context, OperationTable operation
         Outcome<IMessage> answer = default;
         await RetryAsync(operation.Name, async limit =>
         {
-            answer = await operation.AnswerAsync(request, RequestAccess.Unchecked(operation.Name), limit);
+            answer = await operation.AnswerAsync(request, Rights.Unchecked(operation.Name), limit);
             return answer.Error?.Type == harmless ? null : answer.Error;
         }, token);
         return answer.Error is null ? answer.Value : null;

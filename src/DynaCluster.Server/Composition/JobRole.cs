@@ -12,6 +12,7 @@ using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Keys;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Router.Identity;
 using DynaCluster.Router.Imports;
 using DynaCluster.Router.Messages;
 using DynaCluster.Router.Requests;
@@ -72,7 +73,7 @@ internal sealed class JobRole : IAsyncDisposable
             LoadRows = async (rows, response, token) =>
             {
                 await setup.Capacity.WaitWhileStrainedAsync(token);
-                return await new TableLoader(router).LoadAsync(rows, response, token);
+                return await new TableLoader(router).LoadAsync(rows, response, Rights.Unchecked("Load"), token);
             },
             Settings = new JobSettings { Period = options.Backups.JournalInterval },
             Time = TimeProvider.System,

@@ -242,6 +242,14 @@ public static class Roles
     internal static RegionForwarder CreateForwarder(RouterContext router, Gatekeeper gate, RegionTrust trust) => new(
         router, gate, region => new RegionRoute(region, EndpointOrder.Of(region, router.Node), trust.TlsTo(region)));
 
+    internal static ReplicaPolicySource ReplicaPoliciesOf(RouterContext router, RegionTrust trust)
+        => async (region, table, token) =>
+        {
+            using RegionClient client = new(EndpointOrder.Of(region, router.Node), router.Time, trust.TlsTo(region));
+            return await client.FindReplicaPolicyAsync(
+                new() { Region = RegionId.Of(router.Options.Region), Table = table }, token);
+        };
+
     public static PartitionClient CreateClient(ClusterNode node, Random random, IPartitionChannel? through = null)
         => new(
         through ?? node.Partitions, () => node.Host.Catalog.Current.Map, TimeProvider.System, new Random(random.Next()))

@@ -182,6 +182,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         List<GrpcListenerService> services = OperatorServicesOf(_node, keys, _jobs, capacity, router);
         RegionTrust trust =
             new(secrets.Node, options.TakesClearText) { AsksForCredentials = () => gate.Mode == AuthMode.On };
+        router.ReplicaPolicies = Roles.ReplicaPoliciesOf(router, trust);
         _forwarder = options.RoutesByRegion ? Roles.CreateForwarder(router, gate, trust) : null;
         if (options.IsReplicator)
         {

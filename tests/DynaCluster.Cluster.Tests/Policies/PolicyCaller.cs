@@ -35,6 +35,8 @@ internal sealed class PolicyCaller(ServerProcess server, AccessCredentials key, 
 
     public AccessCredentials Key => key;
 
+    public string Region { get; init; } = "us-east-1";
+
     public string Name => name;
 
     public string Arn => $"arn:aws:iam::000000000000:user/{name}";
@@ -53,7 +55,8 @@ internal sealed class PolicyCaller(ServerProcess server, AccessCredentials key, 
         bool isScaling = operation.StartsWith("AnyScaleFrontendService.", StringComparison.Ordinal);
         bool isOfStreams = operation is "ListStreams" or "DescribeStream" or "GetShardIterator" or "GetRecords";
         service ??= isOperator ? "dynacluster" : isScaling ? "application-autoscaling" : "dynamodb";
-        using HttpClient http = new(new RequestSigner(key, new SocketsHttpHandler()) { Service = service });
+        using HttpClient http =
+            new(new RequestSigner(key, new SocketsHttpHandler()) { Service = service, Region = Region });
         using StringContent content =
             new(body.Replace('`', '"'), Encoding.UTF8, $"application/x-amz-json-1.{(isScaling ? 1 : 0)}");
         content.Headers.Add(
@@ -68,7 +71,7 @@ internal sealed class PolicyCaller(ServerProcess server, AccessCredentials key, 
         MethodDescriptor method = FindMethod(operation)!;
         JsonNode request = Convert(JsonNode.Parse(body.Replace('`', '"'))!, method.InputType);
         using GrpcChannel channel = GrpcChannels.Open(
-            new Uri(server.Grpc).Authority, new() { Signing = new(key, "us-east-1", TimeProvider.System) });
+            new Uri(server.Grpc).Authority, new() { Signing = new(key, Region, TimeProvider.System) });
         try
         {
             using AsyncServerStreamingCall<byte[]> call = channel.CreateCallInvoker().AsyncServerStreamingCall(

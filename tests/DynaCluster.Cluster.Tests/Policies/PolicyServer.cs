@@ -22,7 +22,9 @@ public sealed class PolicyServer : ICollectionFixture<PolicyServer>, IAsyncLifet
 
     public string[] Options { get; init; } = ["--auth", "on"];
 
-    internal PolicyCaller Admin => new(Process, _key, "admin");
+    public string Region { get; init; } = "us-east-1";
+
+    internal PolicyCaller Admin => new(Process, _key, "admin") { Region = Region };
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -71,10 +73,13 @@ public sealed class PolicyServer : ICollectionFixture<PolicyServer>, IAsyncLifet
     public async ValueTask InitializeAsync()
     {
         Directory.CreateDirectory(At("buckets/exports"));
-        await File.WriteAllTextAsync(At("key"), CredentialsFile.Format(_key, "us-east-1"));
+        await File.WriteAllTextAsync(At("key"), CredentialsFile.Format(_key, Region));
         Process = await ServerProcess.StartAsync(
             At("data"),
-            ["--groups", "2", "--disk-reserve", "0", "--first-key", At("key"), "--buckets", At("buckets"), .. Options]);
+            [
+                "--groups", "2", "--disk-reserve", "0", "--first-key", At("key"), "--buckets", At("buckets"),
+                "--region", Region, .. Options,
+            ]);
         Operator = new AdminClient(new Uri(Process.Grpc).Authority, new() { Credentials = _key });
     }
 

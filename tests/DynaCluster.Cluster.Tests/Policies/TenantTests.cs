@@ -30,7 +30,7 @@ public sealed class TenantTests(PolicyServer server)
     /// </summary>
     private const string Open = """
         DescribePartitions GetCallerIdentity GetSessionToken Hello Deliver Sync Digest Versions Forward DescribeKey
-        Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
+        ReplicaPolicy Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
         """;
 
     /// <summary>They read no items. ConsoleOperationTests covers their permissions.</summary>

@@ -112,12 +112,13 @@ public sealed class AccessDirectoryTests
     [Fact]
     public void A_stored_policy_that_cannot_be_compiled_denies_everything()
     {
+        string newer = Allow(condition: """ "Null":{"aws:Future":true} """);
         AccessDirectory directory = new(new CatalogSnapshot
         {
             Revision = 1,
             Cluster = _bed.Snapshot.Cluster,
             Access = AccessRecords.Empty.With(
-                [], [Policy("newer", Allow("dynamodb:Future")), User("ann", ManagedPolicies.Administrator, "newer")]),
+                [], [Policy("newer", newer), User("ann", ManagedPolicies.Administrator, "newer")]),
         });
         Assert.Equal(Verdict.ExplicitDeny, Decide(directory.FindUser("ann")!, PolicyAction.Of("GetItem")).Verdict);
     }

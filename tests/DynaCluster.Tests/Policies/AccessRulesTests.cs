@@ -30,7 +30,8 @@ public sealed class AccessRulesTests
         ["must be 1 to 12 hours"] = new(Role("app")) { MaxSessionSeconds = Limits.SessionSecondsMax + 1 },
         ["A tag's key must have"] = new(User("ann")) { Tags = { ["team"] = "a*" } },
         ["must differ in more than case"] = new(User("ann")) { Tags = { ["team"] = "a", ["Team"] = "b" } },
-        ["The policy p is invalid: There is no action dynamodb:Put (line 1"] = Policy("p", Allow("dynamodb:Put")),
+        ["The policy p is invalid: There is no action dynamodb:Put (line 1"] =
+            Policy("p", Document(Statement("Deny", "dynamodb:Put"))),
         ["The inline policy own is invalid"] = new(User("ann")) { InlinePolicies = { ["own"] = "" } },
         ["The trust policy is invalid: There is no user bob"] = Role("app", Iam + "user/bob"),
         ["is not in this cluster's account"] = Role("app", "111111111111"),

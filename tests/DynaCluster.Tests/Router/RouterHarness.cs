@@ -7,6 +7,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Grpc;
 using DynaCluster.Router.Http;
+using DynaCluster.Router.Identity;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
 using DynaCluster.Routing;
@@ -84,7 +85,7 @@ internal sealed class RouterHarness
         try
         {
             ApiError? error = await served.ExecuteAsync(
-                new RequestBody(Encoding.UTF8.GetBytes(json)), response, RequestAccess.Unchecked(operation),
+                new RequestBody(Encoding.UTF8.GetBytes(json)), response, Rights.Unchecked(operation),
                 CancellationToken.None);
             return (error, Encoding.UTF8.GetString(response.Written.Span));
         }

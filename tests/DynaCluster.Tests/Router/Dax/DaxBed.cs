@@ -2,9 +2,13 @@ using System.Buffers;
 using System.Formats.Cbor;
 using System.IO.Pipelines;
 using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using DynaCluster.Protocol.Security;
 using DynaCluster.Router.Dax;
 using DynaCluster.Router.Http;
 using DynaCluster.Router.Identity;
+using DynaCluster.Tests.Router.Identity;
 using Microsoft.AspNetCore.Http;
 
 namespace DynaCluster.Tests.Router.Dax;
@@ -36,6 +40,14 @@ internal sealed class DaxBed(RouterHost host, Gatekeeper? gate = null)
         """);
 
     public static byte[] Request(DaxMethod method, params object?[] arguments) => Cbor([1, (int)method, .. arguments]);
+
+    public static byte[] Signature(GateBed gate, AccessCredentials key, string service = "dax")
+    {
+        string time = SigV4.TimeOf(gate.Time.GetUtcNow()), scope = $"{time[..8]}/us-east-1/{service}/aws4_request";
+        byte[] text = Encoding.UTF8.GetBytes($"AWS4-HMAC-SHA256\n{time}\n{scope}\nhash");
+        string signature = Convert.ToHexStringLower(HMACSHA256.HashData(SigV4.DeriveKey(key.Secret, scope), text));
+        return Request(DaxMethod.AuthorizeConnection, key.KeyId, signature, text, null, null);
+    }
 
     public static object?[] List(params object?[] values) => values;
 

@@ -1,5 +1,4 @@
 using System.Formats.Cbor;
-using System.Security.Cryptography;
 using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
@@ -186,14 +185,7 @@ public sealed class DaxEndpointTests
         using GateBed gate = new();
         await CreateTableAsync(gate.Router);
         DaxBed bed = new(gate.Router, gate.Gate);
-        byte[] Sign(AccessCredentials key, string service = "dax")
-        {
-            string time = SigV4.TimeOf(gate.Time.GetUtcNow()), scope = $"{time[..8]}/us-east-1/{service}/aws4_request";
-            byte[] text = Encoding.UTF8.GetBytes($"AWS4-HMAC-SHA256\n{time}\n{scope}\nhash");
-            string signature = Convert.ToHexStringLower(HMACSHA256.HashData(SigV4.DeriveKey(key.Secret, scope), text));
-            return Request(DaxMethod.AuthorizeConnection, key.KeyId, signature, text, null, null);
-        }
-
+        byte[] Sign(AccessCredentials key, string service = "dax") => Signature(gate, key, service);
         byte[] endpoints = Request(DaxMethod.Endpoints), signed = Sign(gate.Reader);
         Assert.StartsWith("4 23 31 33 ", ErrorOf(await bed.SendAsync(s_get)));
         Assert.StartsWith("4 23 31 32 ", ErrorOf(await bed.SendAsync(Sign(gate.Reader, "dynamodb"), s_get)));

@@ -44,7 +44,7 @@ public sealed class DaxFuzzTests
         Assert.Equal((0L, 0), (host.Memory.Held, bed.Endpoint.Connections));
     }
 
-    private static byte[][] Requests(long list)
+    internal static byte[][] Requests(long list)
     {
         // After the id: a map with a list, a set of numbers, and a decimal fraction.
         byte[] values =

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
+using DynaCluster.Router.Identity;
 using DynaCluster.Router.Imports;
 using Google.Protobuf;
 
@@ -71,7 +72,8 @@ public sealed class RestoreOperationTests
         Assert.Equal(200, (await bed.RestoreAsync(await bed.BackUpAsync())).Status);
         LoadRow row = new() { Json = ByteString.CopyFromUtf8("""{"k":{"S":"a"}}""") };
         ApiError? error = await new TableLoader(bed.Host.Context).LoadAsync(
-            new LoadRequest { TableName = "new", Job = job, Rows = { row } }, new(), CancellationToken.None);
+            new LoadRequest { TableName = "new", Job = job, Rows = { row } }, new(), Rights.Unchecked("Load"),
+            CancellationToken.None);
         Assert.Equal("ResourceNotFoundException", error?.Type);
     }
 

@@ -1,0 +1,88 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Identity;
+using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Router.Requests;
+
+/// <summary>Asks another region for the policy and tags of its replica of a table.</summary>
+/// <returns>Null if it has no replica, or does not respond.</returns>
+public delegate Task<AccessRecord?> ReplicaPolicySource(RegionDefinition region, string table, CancellationToken token);
+
+/// <summary>Authorizes what a change of a table does to its indexes, its stream and its replicas in other regions. It
+/// examines the change that the catalog will get, so it covers every operation that can make one.</summary>
+internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess access, string name)
+{
+    private static readonly string[] s_toCreateReplica =
+    [
+        "CreateTable", "CreateTableReplica", "BatchWriteItem", "DeleteItem", "GetItem", "PutItem", "Query", "Scan",
+        "UpdateItem",
+    ];
+
+    private readonly TableDefinition _table = context.Catalog.Current.Find(name)?.Definition ?? new() { Name = name };
+
+    private IEnumerable<string> OtherRegions
+        => _table.Global?.Others().Where(static one => one.IsDestination()).Select(static one => one.Region) ?? [];
+
+    /// <summary>Also names the caller in the deletion of a replica, whose region decides again on receipt.</summary>
+    public async Task<ApiError?> AuthorizeAsync(CatalogRequest change, CancellationToken token)
+    {
+        foreach (ReplicaChange replica in change.UpdateTable?.Replicas ?? [])
+        {
+            replica.Requester = replica.Action == ReplicaAction.Delete ? access.DescribeCaller() : null;
+        }
+
+        // The catalog rejects a change that names more regions than there can be.
+        Demand[][] far = await Task.WhenAll(RemoteActionsOf(change).Where(one => one.Region != context.Options.Region)
+            .Distinct().GroupBy(static one => one.Region, static one => one.Action).Take(Limits.RegionsMax + 1)
+            .Select(actions => DemandsInAsync(actions.Key, actions, token)));
+        return access.Authorize(LocalDemandsOf(change).Concat(far.SelectMany(static demands => demands)));
+    }
+
+    private IEnumerable<Demand> LocalDemandsOf(CatalogRequest change)
+    {
+        UpdateTableChange update = change.UpdateTable ?? new();
+        IEnumerable<string> paths = update.UpdateIndexes.Select(static index => index.Name).Append(update.DeleteIndex)
+            .Concat(update.Replicas.SelectMany(static one => one.Replica.Indexes).Select(static index => index.Name))
+            .Concat(change.Capacity?.Scaling?.Edits.Select(static edit => edit.Index) ?? [])
+            .Intersect(_table.GlobalIndexes.Select(static index => index.Name)).Select(static index => $"index/{index}")
+            .Concat(update.Stream is { Enabled: false } && _table.Stream is { } ended ? [$"stream/{ended.Label}"] : []);
+        return paths.Select(path => Demand.Indirect("UpdateTable", $"{name}/{path}"));
+    }
+
+    private IEnumerable<(string Region, string Action)> RemoteActionsOf(CatalogRequest change) =>
+    [
+        .. from replica in change.UpdateTable?.Replicas ?? []
+           from action in replica.Action switch
+           {
+               ReplicaAction.Create => s_toCreateReplica,
+               ReplicaAction.Delete => ReplicaDeletion.Actions,
+               _ => ["UpdateTable"],
+           }
+           select (replica.Replica.Region, action),
+        .. from region in change.UpdateTtl is null ? [] : OtherRegions select (region, "UpdateTimeToLive"),
+        .. from edit in change.Capacity?.Scaling?.Edits ?? []
+           where edit.Replace is not null
+           from region in edit.IsWrite ? OtherRegions : [edit.Region]
+           select (region, "UpdateTable"),
+    ];
+
+    /// <summary>If the region reports no replica, this region's tags stand in for its own.</summary>
+    private async Task<Demand[]> DemandsInAsync(string region, IEnumerable<string> actions, CancellationToken token)
+    {
+        AccessRecord? replica = access.Caller is not null && context.ReplicaPolicies is { } ask
+            && !actions.Contains("CreateTable")
+            && context.Catalog.Current.Regions.FirstOrDefault(one => one.Name == region) is { } known
+            ? await ask(known, name, token)
+            : null;
+        string arn = $"arn:aws:dynamodb:{region}:{context.Options.Account}:table/{name}";
+        return [.. actions.Select(action => new Demand(action, arn)
+        {
+            NeedsNoAllow = !context.Options.IsStrict || action == "UpdateTable",
+            Details = new GivenValues().With(ConditionName.RequestedRegion, region),
+            Remote = replica ?? AccessRules.RulesOf(_table, null),
+        })];
+    }
+}

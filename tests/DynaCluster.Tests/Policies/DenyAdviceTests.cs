@@ -1,0 +1,87 @@
+using DynaCluster.Policies.Documents;
+using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Protocol;
+using DynaCluster.Router.Identity;
+using DynaCluster.Router.Requests;
+using static DynaCluster.Tests.Policies.PolicyBed;
+
+namespace DynaCluster.Tests.Policies;
+
+public sealed class DenyAdviceTests
+{
+    [Theory]
+    [InlineData("ec2:*", "*", "", "no operation")]
+    [InlineData("iam:PassRole", "*", "", "no operation")]
+    [InlineData("dynamodb:WriteDataForReplication", "*", "", "no operation")]
+    [InlineData("dynamodb:GetRecords", Tables + "t", "", "table/*/stream/*")]
+    [InlineData("dynamodb:PutItem", Tables + "t/*", "", "its resources")]
+    [InlineData("dynamodb:ListTables", Tables + "t", "", "its resources")]
+    [InlineData("dynamodb:*", Tables + "t/indexes/*", "", "its resources")]
+    [InlineData("dynacluster:CreateKey", Iam + "user/admin", "", "its resources")]
+    [InlineData("*", "arn:aws-cn:dynamodb:*:*:*", "", "its resources")]
+    [InlineData("dynamodb:Scan", "*", "'ForAnyValue:StringEquals':{'dynamodb:LeadingKeys':'a'}", "LeadingKeys")]
+    [InlineData("dynamodb:*", "*", "'StringEquals':{'dynamodb:Select':'ALL'}", "dynamodb:Select")]
+    [InlineData("s3:PutObject", "*", "'StringEquals':{'s3:x-amz-acl':'a'}", "s3:x-amz-acl")]
+    [InlineData("*", "*", "'Bool':{'aws:ViaAWSService':true}", "ViaAWSService")]
+    [InlineData("dynamodb:GetRecords", Tables + "t*", "", null)]
+    [InlineData("dynamodb:*", Tables + "t?/index/${aws:username}", "", null)]
+    [InlineData("dynamodb:Scan", "*", "'StringNotEquals':{'dynamodb:LeadingKeys':'a'}", null)]
+    [InlineData("iam:*", Iam + "user/admin", "'StringEquals':{'iam:PolicyARN':'a'}", null)]
+    [InlineData("dax:*", "arn:aws:dax:*:*:cache/c", "", null)]
+    public void A_Deny_that_cannot_match_is_reported(string action, string resource, string condition, string? reason)
+    {
+        string policy = Document(Statement("Deny", action, resource, condition.Replace('\'', '"')));
+        string[] warnings = [.. DenyAdvice.Of(PolicyDocument.Parse(policy, PolicyKind.Identity), null)];
+        Assert.Equal(reason is null ? [] : [true], warnings.Select(warning => warning.Contains(reason ?? "")));
+    }
+
+    [Theory]
+    [InlineData("dynamodb:GetRecords", "t", false)]
+    [InlineData("dynamodb:GetItem", "t/stream/1", true)]
+    [InlineData("iam:*", "t", true)]
+    public void A_resource_policy_reaches_only_its_own_resources(string action, string owner, bool warns)
+    {
+        string policy = Document($$"""{"Effect":"Deny","Principal":"*","Action":"{{action}}","Resource":"*"}""");
+        Assert.Equal(warns, DenyAdvice.Of(PolicyDocument.Parse(policy, PolicyKind.Resource), Tables + owner).Any());
+    }
+
+    [Fact]
+    public void The_advice_knows_where_the_action_of_each_operation_is_evaluated() => Assert.All(
+        Rights.All.Values.SelectMany(static permit => permit.Actions, static (row, action) => (row.Scope, action)),
+        static one => Assert.Contains(
+            ActionTargets.ResourcesOf(one.action), shape => shape == "*" == (one.Scope == PermitScope.Cluster)));
+
+    [Fact]
+    public void A_check_shows_the_warnings_and_applies_a_Deny_of_IAM()
+    {
+        AccessBed bed = new();
+        string policy = Document(Statement("Allow", "*"), Statement("Deny", "iam:*"), Statement("Deny", "ec2:*"));
+        bed.Create(AccessBed.Policy("p", policy), AccessBed.User("ann", "p"));
+        CheckAccessResponse check = bed.Check("ann", "dynacluster:CreateKey");
+        Assert.False(check.Allowed);
+        Assert.Contains("ec2:* can never match", Assert.Single(check.Warnings));
+    }
+
+    [Theory]
+    [InlineData("dynamodb:FutureAction", "")]
+    [InlineData("application-autoscaling:*", "'StringEquals':{'application-autoscaling:service-namespace':'dynamodb'}")]
+    public void What_an_older_node_cannot_parse_needs_the_feature_level(string action, string condition)
+    {
+        AccessBed bed = new();
+        AccessRecord policy = AccessBed.Policy("p", Allow(action, "*", condition.Replace('\'', '"')));
+        Assert.Null(bed.Register(1, NodeDefinition.TolerantPoliciesLevel - 1));
+        AccessBed.AssertFails("not every node supports", bed.Apply(AccessAction.Create, policy));
+        Assert.Null(bed.Register(1, NodeDefinition.TolerantPoliciesLevel));
+        bed.Create(policy, AccessBed.User("ann", "p"));
+        CheckAccessResponse check = bed.Check("ann", "application-autoscaling:PutScalingPolicy");
+        Assert.Equal(condition.Length > 0 ? (true, 0) : (false, 1), (check.Allowed, check.Warnings.Count));
+    }
+
+    [Theory]
+    [InlineData("Deny", "Action")]
+    [InlineData("Deny", "NotAction")]
+    [InlineData("Allow", "NotAction")]
+    public void An_unknown_action_is_rejected_anywhere_else(string effect, string element)
+        => Assert.Throws<PolicyException>(() => PolicyDocument.Parse(
+            Document(Statement(effect, "dynamodb:Future").Replace("Action", element)), PolicyKind.Identity));
+}
