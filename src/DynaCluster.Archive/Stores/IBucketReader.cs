@@ -10,7 +10,7 @@ public interface IBucketReader
     /// <returns>Null if the object does not exist.</returns>
     Task<ObjectRange?> ReadAsync(string key, long offset, int length, CancellationToken token);
 
-    /// <returns>Null if the store has no checksum of the whole object.</returns>
+    /// <returns>Null if the store has no checksum of the object that can be verified.</returns>
     Task<ObjectChecksum?> FindChecksumAsync(string key, CancellationToken token);
 }
 

@@ -135,8 +135,14 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
     {
         IReadOnlyList<Job> restores = await session.Admin.ListJobsAsync(JobKind.Restore, null, token);
         Dictionary<string, Job?> existing = [];
-        foreach (string name in cluster.Tables.Select(static lost => lost.Table.Name))
+        foreach ((string name, uint id) in cluster.Tables.Select(static lost => (lost.Table.Name, lost.PresentId)))
         {
+            if (restores.LastOrDefault(job => job.Restore.Target == id) is { } known)
+            {
+                existing[name] = known; // the table's policy may deny DescribeTable
+                continue;
+            }
+
             TargetTable target = new(session.Client, name, session.Progress);
             TableDescription? table;
             while ((table = await target.FindAsync(token)) is { TableStatus: "DELETING" })
@@ -210,6 +216,19 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
 
         TableDefinition table = step.Table;
         report.AddTable(table.Name, job.Items, step.Origin);
+        LostTable lost = cluster.Tables.FirstOrDefault(one => one.Table.Id == table.Id) ?? new() { Table = table };
+        _tableSettings.AddRange(_omitted.Of(lost));
+        table = lost.HasStreamPolicy ? new TableDefinition(table) { Stream = null } : table;
+        try
+        {
+            await new RestoredSettings(session, table).ApplyAsync(job.Restore, lost.StreamTags, token);
+        }
+        catch (Exception e) when (e is DynaException or AdminException)
+        {
+            Fail(table.Name, $"{table.Name} has its items, but not all of its settings: {e.Message}");
+            return false;
+        }
+
         if (RestoredSettings.TtlAttributeOf(table) is { } attribute)
         {
             report.Note($"{table.Name}: TTL uses the attribute {attribute}; "
@@ -218,19 +237,7 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
                     : "expired items will be deleted. They are not counted, because the backup is older."));
         }
 
-        LostTable lost = cluster.Tables.FirstOrDefault(one => one.Table.Id == table.Id) ?? new() { Table = table };
-        _tableSettings.AddRange(_omitted.Of(lost));
-        table = lost.HasStreamPolicy ? new TableDefinition(table) { Stream = null } : table;
-        try
-        {
-            await new RestoredSettings(session, table).ApplyAsync(lost.StreamTags, token);
-            return true;
-        }
-        catch (Exception e) when (e is DynaException or AdminException)
-        {
-            Fail(table.Name, $"{table.Name} has its items, but not all of its settings: {e.Message}");
-            return false;
-        }
+        return true;
     }
 
     private void Fail(string? table, string reason) => report.Add(new LeftOut(LeftOutKind.Failed, table, reason));

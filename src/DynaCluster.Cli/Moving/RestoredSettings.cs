@@ -3,7 +3,7 @@ using DynaCluster.Protocol.Api;
 
 namespace DynaCluster.Cli.Moving;
 
-/// <summary>Gives a restored table the settings of a lost one that a restore leaves out. Idempotent.</summary>
+/// <summary>Gives a restored table the settings of a lost one that the server has not applied. Idempotent.</summary>
 internal sealed class RestoredSettings(BackupSession session, TableDefinition lost)
 {
     private readonly TargetTable _target = new(session.Client, lost.Name, session.Progress);
@@ -21,8 +21,14 @@ internal sealed class RestoredSettings(BackupSession session, TableDefinition lo
     };
 
     /// <summary>TTL comes last, so that the stream reports the items that it deletes.</summary>
-    public async Task ApplyAsync(IReadOnlyList<TableTag> streamTags, CancellationToken token)
+    public async Task ApplyAsync(RestoreJob restore, IReadOnlyList<TableTag> streamTags, CancellationToken token)
     {
+        if (restore.AppliedSettings)
+        {
+            await WaitAsync(restore.Target, token);
+            return;
+        }
+
         await _target.WaitAsync(token);
         TableDescription table = await session.Client.DescribeTableAsync(lost.Name, token);
         foreach (UpdateTableRequest update in UpdatesOf(table))
@@ -59,6 +65,19 @@ internal sealed class RestoredSettings(BackupSession session, TableDefinition lo
             && (await session.Client.DescribeTimeToLiveAsync(lost.Name, token)).TimeToLiveStatus == "DISABLED")
         {
             await session.Client.UpdateTimeToLiveAsync(lost.Name, attribute, enabled: true, token);
+        }
+    }
+
+    /// <summary>Waits until the table is usable and PITR has started. Its policy may deny DescribeTable.</summary>
+    private async Task WaitAsync(uint id, CancellationToken token)
+    {
+        bool IsStarting(TableProtection table)
+            => table is { RecoveryPeriodDays: > 0, Window: null } && table.TableName == lost.Name;
+        while (await session.PollAsync(node => node.ArchiveStatusAsync(token), token) is var status
+            && (status.RestoringTables.Contains(id) || (status.Problem.Length == 0 && status.Tables.Any(IsStarting))))
+        {
+            session.Progress.Show(() => TargetTable.Waiting(lost.Name, lost.GlobalIndexes.Count));
+            await session.PauseAsync(token);
         }
     }
 

@@ -25,6 +25,10 @@ internal sealed class TargetTable(DynaClient client, string name, ProgressLine p
     /// <summary>The text of the progress line while files are read.</summary>
     public Func<string> Status { get; set; } = static () => "";
 
+    public static string Waiting(string table, int indexes) => indexes > 0
+        ? $"{table}: building indexes; `dyna status` shows the progress"
+        : $"{table}: waiting until it is ACTIVE";
+
     public void ShowStatus() => progress.Show(Status);
 
     /// <summary>Null: there is none.</summary>
@@ -133,9 +137,9 @@ internal sealed class TargetTable(DynaClient client, string name, ProgressLine p
 
     public async Task WaitAsync(CancellationToken token)
     {
-        while ((await client.DescribeTableAsync(name, token)).TableStatus != "ACTIVE")
+        while (await client.DescribeTableAsync(name, token) is { TableStatus: not "ACTIVE" } table)
         {
-            progress.Show(() => $"{name}: building indexes; `dyna status` shows the progress");
+            progress.Show(() => Waiting(name, table.GlobalSecondaryIndexes.Count));
             await Task.Delay(s_pause, progress.Time, token);
         }
     }

@@ -45,6 +45,12 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                         .Select(table => Describe(table, journals)),
                 },
                 OpenJobs = { catalog.Jobs.Select(WithoutKeys) },
+                RestoringTables =
+                {
+                    from table in catalog.Tables
+                    where table.Definition is { Restore: not null, Status: TableStatus.Creating }
+                    select table.Definition.Id,
+                },
                 S3Options = { context.S3 is { } s3 ? OptionsOf(s3) : [] },
             };
         },

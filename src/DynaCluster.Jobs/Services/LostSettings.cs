@@ -20,6 +20,7 @@ internal sealed class LostSettings(ArchivedCatalog lost, CatalogSnapshot own)
         {
             source = lost.Tables.FirstOrDefault(table => table.TableUuid == source.TableUuid) ?? source;
             restore.Target = DraftOf(source.AsHere(), name);
+            restore.Job.Restore.Settings = SettingsOf(source);
         }
 
         restore.Target.Encryption?.KmsKey = _move.Arn(restore.Target.Encryption.KmsKey);
@@ -98,7 +99,10 @@ internal sealed class LostSettings(ArchivedCatalog lost, CatalogSnapshot own)
                 .Where(one => !ids.Contains(one.Value) && (lost.Inventory is null || existed.Contains(one.Value)))
                 .Select(static principal => principal.Key));
             table.HasStreamPolicy = FindPolicy(AccessKind.StreamPolicy, stream) is not null;
-            table.StreamTags.Add(inventory.Streams.FirstOrDefault(one => one.Id == stream)?.Tags ?? []);
+            table.StreamTags.Add(StreamTagsOf(table.Table));
+            table.PresentId = own.Find(table.Table.Name)?.Definition is { Status: not TableStatus.Deleting } same
+                ? same.Id
+                : 0;
         }
     }
 
@@ -116,6 +120,20 @@ internal sealed class LostSettings(ArchivedCatalog lost, CatalogSnapshot own)
 
     private AccessRecord? FindPolicy(AccessKind kind, uint id) => lost.ResourcePolicies
         .Where(one => one.Kind == kind && one.Name == AccessRecords.NameOf(id)).Select(_move.Of).FirstOrDefault();
+
+    private TableTag[] StreamTagsOf(TableDefinition table)
+        => [.. lost.Inventory?.Streams.FirstOrDefault(one => one.Id == table.Stream?.Id)?.Tags ?? []];
+
+    /// <summary>A stream that had a policy stays off, because it would be unprotected.</summary>
+    private RestoreSettings SettingsOf(TableDefinition last) => new()
+    {
+        DeletionProtection = last.DeletionProtection,
+        Stream = FindPolicy(AccessKind.StreamPolicy, last.Stream?.Id ?? 0) is null ? last.Stream : null,
+        StreamTags = { StreamTagsOf(last) },
+        TtlAttribute = SharedSettings.ExpiryAttribute(last) ?? "",
+        RecoveryPeriodDays = last.RecoveryPeriodDays,
+        BackupSchedule = last.BackupSchedule is { } schedule ? new(schedule) { LastAtMs = 0 } : null,
+    };
 
     private TableDefinition DraftOf(TableDefinition last, string name)
     {

@@ -98,6 +98,28 @@ public static partial class CatalogChanges
         }
     }
 
+    /// <summary>The catalog applies these itself, because the restored table's policy may deny them to every caller.
+    /// </summary>
+    internal static void ApplySettings(
+        CatalogEdit edit, TableDefinition table, RestoreSettings settings, DateTimeOffset now)
+    {
+        table.DeletionProtection = settings.DeletionProtection;
+        (table.RecoveryPeriodDays, table.BackupSchedule) = (settings.RecoveryPeriodDays, settings.BackupSchedule);
+        if (settings.Stream is not null)
+        {
+            CatalogCounters counters = edit.ReadCounters();
+            StreamDefinition stream = BeginStream(edit, table, settings.Stream.View, counters, now);
+            stream.Tags.Add(settings.StreamTags);
+            edit.Store(stream);
+            edit.Store(counters);
+        }
+
+        if (settings.TtlAttribute.Length > 0)
+        {
+            ChangeTimeToLive(table, settings.TtlAttribute, enabled: true, now);
+        }
+    }
+
     private static bool IsAwaitingImport(TableDefinition table)
         => (table.ImportJob != 0 || table.Restore is not null)
             && (table.Loading || table.GlobalIndexes.Any(static index => index.Status == IndexStatus.Creating));

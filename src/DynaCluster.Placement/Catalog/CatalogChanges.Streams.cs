@@ -53,7 +53,7 @@ public static partial class CatalogChanges
     }
 
     /// <summary>Gives the table a new stream with an id and a label that were never used before.</summary>
-    private static void BeginStream(
+    private static StreamDefinition BeginStream(
         CatalogEdit edit, TableDefinition table, StreamView view, CatalogCounters counters, DateTimeOffset now)
     {
         counters.LastStreamId++;
@@ -83,6 +83,7 @@ public static partial class CatalogChanges
         }
 
         edit.Store(stream);
+        return stream;
     }
 
     private static void EndStream(CatalogEdit edit, TableDefinition table, DateTimeOffset now)

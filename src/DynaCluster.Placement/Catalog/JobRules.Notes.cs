@@ -102,6 +102,11 @@ public sealed partial class JobRules
         if (job.Restore is { } restore && FindTable(restore.TargetName, restore.Target) is { Loading: true } target)
         {
             CatalogChanges.EndLoading(target);
+            if (restore.Settings is { } settings && UseArchive() is null)
+            {
+                CatalogChanges.ApplySettings(edit, target, settings, now);
+                restore.AppliedSettings = true;
+            }
         }
 
         if (job.BaseCopy is { } copy && table?.RecoveryWindow is { } window)
@@ -124,6 +129,7 @@ public sealed partial class JobRules
     {
         (job.Phase, job.EndedAtMs) = (phase, _nowMs);
         job.Parts.Clear();
+        job.Restore?.Settings = null;
         job.Table.Tags.Clear(); // they can be large, and a backup's manifest has them
         Open.Remove(job);
         _state.OpenJobs.Remove(job.Id);

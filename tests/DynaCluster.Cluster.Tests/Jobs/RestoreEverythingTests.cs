@@ -41,6 +41,41 @@ public sealed class RestoreEverythingTests
         Assert.Contains("\"succeeded\": true", await server.DynaAsync($"{restore} --json"));
     }
 
+    [Fact(Explicit = true)]
+    public async Task A_table_gets_its_settings_although_its_policy_denies_them_to_everyone()
+    {
+        using TemporaryFolder archive = new();
+        string[] options = ["--auth", "on", "--archive", archive.Path];
+        await using PolicyServer lost = new() { Options = options }, server = new() { Options = options };
+        await lost.InitializeAsync();
+        await lost.BackUpAsync(await lost.CreateTableAsync("orders", "`DeletionProtectionEnabled`:true,", "a"));
+        await lost.Admin.AllowedAsync(
+            "UpdateTimeToLive", $"{{{Orders},`TimeToLiveSpecification`:{{`Enabled`:true,`AttributeName`:`ends`}}}}");
+        await lost.DynaAsync("backup schedule orders --every 24h --keep 3");
+        string arn = $"`ResourceArn`:`{PolicyServer.ArnOf("orders")}`";
+        await lost.Admin.AllowedAsync("PutResourcePolicy", $"{{{arn},`Policy`:" + PolicyServer.Quoted(
+            PolicyServer.Statement("Deny", "Update* Describe* CreateBackup", "orders", "`Principal`:`*`")) + "}");
+        await lost.CreateTableAsync("unprotected");
+        await server.InitializeAsync();
+        await Eventually.IsSoAsync("the last change is archived", async ()
+            => (await server.DynaAsync("backup list --lost")).Contains("unprotected"));
+        string cluster = (string)JsonNode.Parse(await server.DynaAsync("backup list --lost --json"))![0]!["id"]!;
+
+        for (int run = 0; run < 2; run++)
+        {
+            Assert.Contains("1 of 2", await server.DynaAsync($"backup restore --cluster {cluster} --all", 1));
+        }
+
+        await server.Admin.DeniedAsync("DescribeTable", $"{{{Orders}}}");
+        await server.Admin.AllowedAsync("DeleteResourcePolicy", $"{{{arn}}}");
+        JsonNode table = (await server.Admin.AllowedAsync("DescribeTable", $"{{{Orders}}}"))["Table"]!;
+        Assert.Equal(
+            "ACTIVE true NEW_IMAGE",
+            $"{table["TableStatus"]} {table["DeletionProtectionEnabled"]} {table["StreamSpecification"]![1]}");
+        Assert.Contains("ENABLED", (await server.Admin.HttpAsync("DescribeTimeToLive", $"{{{Orders}}}")).Text);
+        Assert.Contains("orders", await server.DynaAsync("backup status"));
+    }
+
     private static async Task ConfigureAsync(PolicyServer server, PolicyCaller user)
     {
         const string Units = "`ProvisionedThroughput`:{`ReadCapacityUnits`:50,`WriteCapacityUnits`:60}";
