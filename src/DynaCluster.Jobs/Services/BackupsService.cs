@@ -276,9 +276,11 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         ArchiveSelection selection, string? target, SourceCheck? authorize, CancellationToken token)
     {
         Job job = await SelectAsync(selection, token);
-        authorize?.Invoke(job, selection.Timeline.Length == 0 || selection.Timeline == Timeline
+        LostSettings? lost = selection.Timeline.Length == 0 || selection.Timeline == Timeline
             ? null
-            : (await Lost.ReadSettingsAsync(selection.Timeline, token))?.RulesOf(job.Table, target));
+            : await Lost.ReadSettingsAsync(selection.Timeline, token);
+        (AccessRecord? rules, bool isKept) = lost?.RulesOf(job.Table, target) ?? default;
+        authorize?.Invoke(job, rules, isKept);
         return job;
     }
 

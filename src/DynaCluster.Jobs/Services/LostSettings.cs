@@ -33,11 +33,14 @@ internal sealed class LostSettings(ArchivedCatalog lost, CatalogSnapshot own)
 
     /// <summary>The policy and tags that protected a table's items.</summary>
     /// <param name="target">The name under which it is restored, if it is.</param>
-    /// <returns>Null if there are none, or if the restored table gets them.</returns>
-    public AccessRecord? RulesOf(TableDefinition table, string? target) => FindPolicy(AccessKind.DeletedTable, table.Id)
-        ?? (lost.Tables.FirstOrDefault(one => one.Name == table.Name) is { } last && target != table.Name
-            ? AccessRules.RulesOf(last, FindPolicy(AccessKind.TablePolicy, last.Id))
-            : null);
+    /// <returns>The rules or null, and whether the restored table gets them.</returns>
+    public (AccessRecord? Rules, bool IsKept) RulesOf(TableDefinition table, string? target)
+    {
+        AccessRecord? retained = FindPolicy(AccessKind.DeletedTable, table.Id);
+        return retained is null && lost.Tables.FirstOrDefault(one => one.Name == table.Name) is { } last
+            ? (AccessRules.RulesOf(last, FindPolicy(AccessKind.TablePolicy, last.Id)), target == table.Name)
+            : (retained, false);
+    }
 
     /// <summary>A user whose name is taken here is left out, because a new cluster usually has its first
     /// administrator already.</summary>

@@ -15,13 +15,15 @@ internal sealed class CatalogAudit(CatalogView view)
     /// <summary>Null if the node has no audit log.</summary>
     public AuditLog? Log { get; set; }
 
-    public void Note(CatalogRequest request, CatalogResponse response)
+    /// <param name="unmerged">The table before another region's definition was merged into it, if it existed.</param>
+    public void Note(CatalogRequest request, CatalogResponse response, TableDefinition? unmerged)
     {
         if (request.MergeTable?.Theirs is { Global: { } global } table)
         {
             string? region = global.Replicas.FirstOrDefault(one => one.RegionId == global.OwnRegion)?.Region;
             AuditIdentity replicator = new("AWSService") { InvokedBy = $"replication from {region}" };
-            Log?.Add(EventOf(replicator, "dynamodb", "ReplicateSettings", table.Name));
+            string changes = ParametersOf(unmerged ?? new(), response.Table ?? new()).ToJsonString();
+            Log?.Add(EventOf(replicator, "dynamodb", "ReplicateSettings", table.Name) with { Parameters = changes });
         }
         else if (request.Identity is { } change)
         {
@@ -82,6 +84,17 @@ internal sealed class CatalogAudit(CatalogView view)
         ["action"] = change.Action.ToString(),
         ["kind"] = change.Record?.Kind.ToString(),
         ["name"] = change.Record is { Kind: AccessKind.DeletedTable } rules ? rules.TableName : change.Record?.Name,
+    };
+
+    private static JsonObject ParametersOf(TableDefinition before, TableDefinition after) => new()
+    {
+        ["settings"] = new JsonArray([.. SharedSettings.Differences(before, after)]),
+        ["replicas"] = new JsonArray(
+        [
+            .. from replica in after.Global?.Replicas ?? []
+               where before.Global?.Find(replica.RegionId)?.Status != replica.Status
+               select $"{replica.Region}: {replica.Status}",
+        ]),
     };
 
     private AuditEvent EventOf(AuditIdentity identity, string service, string name, string? table)

@@ -60,11 +60,13 @@ internal sealed class CatalogAuthority(
         IReadOnlyList<NodeStatus> answers = request.RemoveNode is { Force: false } ? await AskNodesAsync(token) : [];
         CatalogRule rule = RuleOf(request, answers);
         bool hasChanged = false;
+        TableDefinition? unmerged = null;
         List<CatalogNotice> notices = [];
         CatalogAnswer answer = await DecideAsync(
             (edit, now, random) =>
             {
                 edit.RequestId = request.RequestId;
+                unmerged = request.MergeTable?.Theirs is { } theirs ? edit.FindTable(theirs.Name) : null;
                 Outcome<CatalogResponse> outcome =
                     CatalogChanges.CheckGuard(edit, request.Guard) is { } stale ? stale : rule(edit, now, random);
                 (hasChanged, notices) = (edit.Mutations.Count > 0, edit.Notices);
@@ -81,7 +83,7 @@ internal sealed class CatalogAuthority(
             ?? throw new InvariantBrokenException("an evaluated change has a response");
         if (hasChanged)
         {
-            Audit.Note(request, response);
+            Audit.Note(request, response, unmerged);
             notices.ForEach(Log);
         }
 

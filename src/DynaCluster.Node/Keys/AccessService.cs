@@ -67,7 +67,7 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
             await ChangeAsync(new IdentityChange { Access = new AccessChanges { Changes = { request } } }, context);
         if (response.Refusal.Length == 0 && request.Action is AccessAction.Create or AccessAction.Update)
         {
-            response.Warnings.Add(PolicyWarnings.Of(request.Record, Directory));
+            response.Warnings.Add(new PolicyWarnings(Directory, desk.State.Time).Of(request.Record));
         }
         else if (response.Refusal.Length == 0 && request.Record.Kind == AccessKind.Network)
         {
@@ -100,7 +100,7 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
         ApiError? error = await desk.ImportAsync(request, context.FindOrigin(), context.CancellationToken);
         AccessChangeResponse response = await AnswerAsync(error, context);
         response.Warnings.Add(from record in error is null ? request.Records : []
-                              from warning in PolicyWarnings.Of(record, Directory)
+                              from warning in new PolicyWarnings(Directory, desk.State.Time).Of(record)
                               select $"{AccessRecords.WordOf(record.Kind)} {record.Name}: {warning}");
         return response;
     }

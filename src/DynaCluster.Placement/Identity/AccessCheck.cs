@@ -37,15 +37,23 @@ public static class AccessCheck
             return facts.Error;
         }
 
-        resource = resource.OwnedBy(LikelyOwnerOf(resource, catalog), catalog);
-        CheckAccessResponse response = Explain(new("", principal.Value, directory), action, resource, facts.Value);
+        uint owner = LikelyOwnerOf(resource, catalog);
+        resource = resource.OwnedBy(owner, catalog);
+        AccessResource? table = resource.TableName is { } name ? AccessResource.Find(name, catalog, directory) : null;
+        CheckAccessResponse response =
+            Explain(new("", principal.Value, directory), action, resource, table?.OwnedBy(owner, catalog), facts.Value);
         response.Context.Add(context);
-        response.Warnings.Add(PolicyWarnings.Of(principal.Value, resource, directory));
+        response.Warnings.Add(new PolicyWarnings(directory, state.Time).Of(principal.Value, resource));
+        if (resource.Arn.Split(':') is [_, _, "dynamodb", not "" and var region, ..] && region != directory.Region)
+        {
+            response.Warnings.Add($"The policy and tags in {region} were not evaluated. Repeat the check there.");
+        }
+
         return response;
     }
 
     private static CheckAccessResponse Explain(
-        Caller caller, PolicyAction action, AccessResource resource, RequestFacts facts)
+        Caller caller, PolicyAction action, AccessResource resource, AccessResource? table, RequestFacts facts)
     {
         Principal principal = caller.Principal;
         AccessResource identity = resource.Arn == "*" ? new(caller.Directory.IdentityArn(default, null)) : resource;
@@ -53,6 +61,12 @@ public static class AccessCheck
             .FirstOrDefault(one => !identity.Decide(principal, one, facts).IsAllowed) is { } veto)
         {
             (action, resource) = (veto, identity);
+        }
+
+        PolicyAction scan = PolicyAction.Of("Scan");
+        if (action.CopiesItems && table?.Decide(principal, scan, facts).Verdict == Verdict.ExplicitDeny)
+        {
+            (action, resource) = (scan, table);
         }
 
         Decision decision = resource.Decide(principal, action, facts);

@@ -71,14 +71,16 @@ public sealed record AccessResource(string Arn)
             ? With(InheritedRules.Of(record))
             : this;
 
-    /// <param name="isIndirect">The request does not name the resource, so only a Deny that is aimed at it counts: not
-    /// one with NotResource, and none for the lack of a tag that it inherits.</param>
-    public Decision Decide(Principal principal, PolicyAction action, RequestFacts facts, bool isIndirect = false)
+    /// <summary>A resource that a request does not name is not denied for the lack of a tag that it inherits.</summary>
+    public AccessResource WithInheritedTags()
+        => this with { Tags = new InheritedRules(null, Tags).Over(Inherited.SelectMany(static one => one.Tags)) };
+
+    public Decision Decide(
+        Principal principal, PolicyAction action, RequestFacts facts, IgnoredStatements ignored = default)
     {
         Decision Under(AttachedPolicy? policy, IReadOnlyList<TableTag> tags)
-            => new PolicyEvaluator(principal, action, Arn, policy, isIndirect).Decide(facts.For(action, tags));
-        Decision own = Under(
-            Policy, isIndirect ? new InheritedRules(null, Tags).Over(Inherited.SelectMany(one => one.Tags)) : Tags);
+            => new PolicyEvaluator(principal, action, Arn, policy, ignored).Decide(facts.For(action, tags));
+        Decision own = Under(Policy, Tags);
         return Inherited.Select(rules => Under(rules.Policy, rules.Over(Tags))).Prepend(own)
             .FirstOrDefault(static one => one.Verdict == Verdict.ExplicitDeny, own);
     }

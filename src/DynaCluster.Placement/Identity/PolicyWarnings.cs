@@ -6,22 +6,22 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Placement.Identity;
 
 /// <summary>Finds what is valid in a record's policies, but probably not what their author means.</summary>
-public static class PolicyWarnings
+public sealed class PolicyWarnings(AccessDirectory directory, TimeProvider time)
 {
     /// <param name="record">Its documents must be valid.</param>
-    public static IEnumerable<string> Of(AccessRecord record, AccessDirectory directory)
+    public IEnumerable<string> Of(AccessRecord record)
         => from one in AccessRecordChecks.DocumentsOf(record)
            let owner = one.Kind == PolicyKind.Trust ? directory.IdentityArn(record.Kind, record.Name) : null
-           from warning in Of(PolicyDocument.Parse(one.Text, one.Kind), owner, directory)
+           from warning in Of(PolicyDocument.Parse(one.Text, one.Kind), owner)
            select $"{one.Name}: {warning}";
 
     /// <summary>For all policies that take part in a decision.</summary>
-    public static IEnumerable<string> Of(Principal principal, AccessResource resource, AccessDirectory directory)
+    public IEnumerable<string> Of(Principal principal, AccessResource resource)
         => from one in principal.Policies.Select(static policy => (Policy: (AttachedPolicy?)policy, Arn: (string?)null))
                .Append((Policy: resource.Policy, Arn: resource.Arn))
                .Concat(resource.Inherited.Select(rules => (rules.Policy, Arn: (string?)directory.TableArn("*"))))
            where one.Policy is not null
-           from warning in Of(one.Policy!.Document, one.Arn, directory).Concat(OfPrincipals(one.Policy, directory))
+           from warning in Of(one.Policy!.Document, one.Arn).Concat(OfPrincipals(one.Policy))
            select $"{one.Policy!.Name}: {warning}"; // it is not null
 
     public static IEnumerable<string> OfDeletedNetwork(string name, CatalogSnapshot catalog)
@@ -35,15 +35,16 @@ public static class PolicyWarnings
     }
 
     /// <inheritdoc cref="DenyAdvice.Of" path="/param"/>
-    public static IEnumerable<string> Of(PolicyDocument document, string? owner, AccessDirectory directory)
-        => document.Warnings.Concat(DenyAdvice.Of(document, owner))
+    public IEnumerable<string> Of(PolicyDocument document, string? owner)
+        => document.Warnings
+        .Concat(new DenyAdvice(directory.Region, directory.Account, time.GetUtcNow()).Of(document, owner))
         .Concat(PolicyScope.FindForeign(document, directory.Region, directory.Account).Select(statement
             => $"Statement {statement.Label} names a resource of another region or account. ARNs here begin with "
                 + $"{directory.TableArn("")}. Another region's ARN matches only changes of a replica there."))
         .Concat(PolicyScope.NetworksOf(document).Where(name => directory.Find(AccessKind.Network, name) is null)
             .Select(static name => $"There is no network {name}. Create it with `dyna networks add`."));
 
-    private static IEnumerable<string> OfPrincipals(AttachedPolicy policy, AccessDirectory directory)
+    private IEnumerable<string> OfPrincipals(AttachedPolicy policy)
         => from statement in policy.Document.Statements
            from name in statement.Principals
            let kind = name.Kind == PrincipalKind.User ? AccessKind.User : AccessKind.Role

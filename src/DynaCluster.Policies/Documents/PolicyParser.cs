@@ -50,12 +50,15 @@ internal sealed class PolicyParser(PolicyKind kind)
                 throw id.Fault("The Statement Ids in the policy are not unique");
             }
 
-            _warnings.AddRange(PolicyAdvice.Of(statements[^1], node["NotAction"] is not null)
+            _warnings.AddRange(PolicyAdvice.Of(statements[^1], statements[^1].IsNotAction)
                 .Select(advice => $"Statement {statements[^1].Label}: {advice}"));
         }
 
         return new(statements) { Warnings = _warnings, Level = _level, UnknownActions = _unknownActions };
     }
+
+    public static bool IsComposite(string action) => s_compositeOperations
+        .Any(name => Glob.Of([(action.ToUpperInvariant(), false)]).Matches(name.ToUpperInvariant()));
 
     private static PolicyNode Required(PolicyNode owner, string name)
         => owner[name] ?? throw owner.Fault($"Missing required field {name}");
@@ -134,6 +137,7 @@ internal sealed class PolicyParser(PolicyKind kind)
                 : throw effect.Fault("The effect must be Allow or Deny"),
             Actions = actions,
             Entries = entries,
+            IsNotAction = node["NotAction"] is not null,
             Principals = kind == PolicyKind.Identity ? [] : ParsePrincipals(Required(node, "Principal")),
             Resources = kind == PolicyKind.Trust ? [] : [.. Either(node, "Resource").AsList().Select(ParseResource)],
             IsNotResource = node["NotResource"] is not null,
@@ -167,7 +171,7 @@ internal sealed class PolicyParser(PolicyKind kind)
         {
             _level = Math.Max(_level, found.Min(static action => action.Level));
         }
-        else if (s_compositeOperations.Any(name => pattern.Matches(name.ToUpperInvariant())))
+        else if (IsComposite(text))
         {
             _warnings.Add($"{text} has no effect, as in DynamoDB. Transactions and PartiQL statements need the actions "
                 + $"of their parts, such as dynamodb:PutItem or dynamodb:PartiQLSelect ({node.Position}).");
@@ -193,7 +197,7 @@ internal sealed class PolicyParser(PolicyKind kind)
 
     private ArnPattern ParseResource(PolicyNode node)
     {
-        ArnPattern pattern = new(Compile(node, () => ParseTemplate(node.AsString())));
+        ArnPattern pattern = new(Compile(node, () => ParseTemplate(node.AsString()))) { Text = node.Text };
         if (node.Text.Split(':', 6) is [_, _, "dynamodb", _, _, var path] && path.Split('/')[0] is var type
             && type is not ("table" or "global-table") && !type.AsSpan().ContainsAny("*?$"))
         {

@@ -15,6 +15,8 @@ public sealed class PolicyStatement
     /// <summary>The actions that the statement applies to, with NotAction resolved.</summary>
     public required IReadOnlySet<PolicyAction> Actions { get; init; }
 
+    internal bool IsNotAction { get; init; }
+
     /// <summary>Each value of Action, or NotAction as a whole, with the actions that it stands for.</summary>
     internal (string Text, PolicyAction[] Actions)[] Entries { get; init; } = [];
 

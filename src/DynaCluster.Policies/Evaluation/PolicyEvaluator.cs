@@ -20,10 +20,9 @@ public sealed class PolicyEvaluator
     private readonly Grants _given;
 
     /// <param name="resourcePolicy">The policy of the table or stream, or the trust policy of the role.</param>
-    /// <param name="skipsNotResource">For a resource that the authors of such statements had no reason to list.</param>
     public PolicyEvaluator(
         Principal principal, PolicyAction action, string resource, AttachedPolicy? resourcePolicy,
-        bool skipsNotResource = false)
+        IgnoredStatements ignored = IgnoredStatements.None)
     {
         (_action, _resource) = (action, resource);
         _isTrust = resourcePolicy?.Layer == PolicyLayer.Trust;
@@ -35,7 +34,7 @@ public sealed class PolicyEvaluator
         [
             .. from policy in resourcePolicy is null ? principal.Policies : principal.Policies.Append(resourcePolicy)
                from statement in policy.Document.Statements
-               where statement.Actions.Contains(action) && !(skipsNotResource && statement.IsNotResource)
+               where statement.Actions.Contains(action) && !IsIgnored(statement, ignored)
                let grants = GrantsOf(principal, policy, statement)
                let hasVariables = statement.HasResourceVariables
                where grants != 0 && (hasVariables || statement.Covers(action, resource, s_noContext))
@@ -113,6 +112,13 @@ public sealed class PolicyEvaluator
             }),
         };
     }
+
+    private static bool IsIgnored(PolicyStatement statement, IgnoredStatements ignored)
+        => (ignored.HasFlag(IgnoredStatements.NotAction) && statement.IsNotAction)
+            || (ignored.HasFlag(IgnoredStatements.NotResource) && statement.IsNotResource)
+            || (ignored.HasFlag(IgnoredStatements.OnParameters) && Array.Exists(statement.Conditions, static one
+                => one.Key.IsOfItems || one.Key.Name
+                    is ConditionName.EnclosingOperation or ConditionName.RequestTag or ConditionName.TagKeys));
 
     private readonly record struct Candidate(
         PolicyStatement Statement, PolicyLayer Layer, Grants Grants, bool HasVariables);

@@ -12,6 +12,9 @@ internal sealed class ArnPattern(Template template)
 
     public Template[] Fields { get; } = template.SplitFields(FieldCount);
 
+    /// <summary>The spelling in the policy, if the pattern is a resource.</summary>
+    public string Text { get; init; } = "";
+
     public bool HasVariables => template.HasVariables;
 
     public bool Matches(ReadOnlySpan<char> arn, ConditionContext context)

@@ -95,7 +95,7 @@ internal sealed class Glob
             for (int at = 0; at < segment.Text.Length && positions.Length > 0; at++)
             {
                 (char next, bool isAny) = (segment.Text[at], Array.BinarySearch(segment.AnyAt, at) >= 0);
-                bool isOfName = isAny || char.IsAsciiLetterOrDigit(next) || "_-.:".Contains(next);
+                bool isOfName = isAny || char.IsAsciiLetterOrDigit(next) || "_-.:+=,@".Contains(next);
                 int[] After(int from) => shape[from] == '%' || (shape[from] == '#' && isOfName) ? [from, from + 1]
                     : isAny || shape[from] == next ? [from + 1]
                     : [];

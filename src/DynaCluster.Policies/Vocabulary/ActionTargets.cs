@@ -3,10 +3,11 @@ namespace DynaCluster.Policies.Vocabulary;
 /// <summary>The resources and condition keys with which each action is evaluated. Only warnings depend on it.</summary>
 internal static class ActionTargets
 {
-    /// <summary>Shapes of ARNs, in which # is a name and % is any text.</summary>
-    public const string Table = "arn:aws:dynamodb:#:#:table/#", Stream = Table + "/stream/#", Role = Iam + "role/%";
+    /// <summary>Shapes of ARNs, in which # is a name, % is any text, and ! and @ are the cluster's region and
+    /// account.</summary>
+    public const string Table = "arn:aws:dynamodb:#:#:table/#", Stream = Table + "/stream/#", Role = Iam + "role/#";
 
-    private const string Index = Table + "/index/#", Backup = Table + "/backup/#", Iam = "arn:aws:iam::#:";
+    private const string Index = Table + "/index/#", Backup = Table + "/backup/#", Iam = "arn:aws:iam::@:";
     private const string GlobalTable = "arn:aws:dynamodb::#:global-table/#", AllTables = "arn:aws:dynamodb:#:#:table/*";
 
     /// <returns>The shapes of the resources; none if no operation needs the action.</returns>
@@ -18,13 +19,13 @@ internal static class ActionTargets
         ("dynacluster", "BeginRestore" or "BeginVerify" or "CancelJob" or "ReadArchive") => [Table, Backup, "*"],
         ("dynacluster", "SetSchedule") => [Table, "*"],
         ("application-autoscaling", var name) when !name.StartsWith("Describe", StringComparison.Ordinal)
-            => ["arn:aws:application-autoscaling:#:#:scalable-target/#"],
+            => ["arn:aws:application-autoscaling:!:@:scalable-target/#"],
         ("s3", "ListBucket") => ["arn:aws:s3:::#"],
         ("s3", _) => ["arn:aws:s3:::#/%"],
         ("sts", _) => [Role],
-        ("iam", _) => [Iam + "%"],
+        ("iam", _) => [Iam + "user/#", Iam + "group/#", Role, Iam + "policy/#"],
         ("kinesis", _) => ["arn:#:kinesis:#:#:stream/#"],
-        ("dax", _) => ["arn:aws:dax:#:#:%", Table, Index],
+        ("dax", _) => ["arn:aws:dax:!:@:%", Table, Index],
         _ => ["*"],
     };
 
@@ -89,6 +90,7 @@ internal static class ActionTargets
             or "UntagResource" => [Table, Stream],
         "DeleteBackup" or "DescribeBackup" or "ListBackups" => [Backup],
         "RestoreTableFromBackup" => [Backup, Table],
+        "ExportTableToPointInTime" => [Table, Table + "/export/#"],
         "DescribeExport" => [Table + "/export/#"],
         "DescribeImport" => [Table + "/import/#"],
         _ when name.Contains("GlobalTable", StringComparison.Ordinal) => [Table, GlobalTable],

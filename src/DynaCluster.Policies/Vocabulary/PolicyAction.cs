@@ -38,17 +38,15 @@ public sealed class PolicyAction
         PutScheduledAction RegisterScalableTarget TagResource UntagResource
         """;
 
-    /// <summary>IAM's writes to users, keys, groups, roles, policies and identity providers.</summary>
+    /// <summary>IAM's writes to users, keys, groups, roles and policies.</summary>
     private const string IamNames = """
-        AddClientIDToOpenIDConnectProvider AddUserToGroup AttachGroupPolicy AttachRolePolicy AttachUserPolicy
-        CreateAccessKey CreateGroup CreateOpenIDConnectProvider CreatePolicy CreatePolicyVersion CreateRole CreateUser
-        DeleteAccessKey DeleteGroup DeleteGroupPolicy DeleteOpenIDConnectProvider DeletePolicy DeletePolicyVersion
-        DeleteRole DeleteRolePermissionsBoundary DeleteRolePolicy DeleteUser DeleteUserPermissionsBoundary
-        DeleteUserPolicy DetachGroupPolicy DetachRolePolicy DetachUserPolicy PutGroupPolicy PutRolePermissionsBoundary
-        PutRolePolicy PutUserPermissionsBoundary PutUserPolicy RemoveClientIDFromOpenIDConnectProvider
-        RemoveUserFromGroup SetDefaultPolicyVersion TagOpenIDConnectProvider TagPolicy TagRole TagUser
-        UntagOpenIDConnectProvider UntagPolicy UntagRole UntagUser UpdateAccessKey UpdateAssumeRolePolicy
-        UpdateOpenIDConnectProviderThumbprint UpdateRole UpdateRoleDescription
+        AddUserToGroup AttachGroupPolicy AttachRolePolicy AttachUserPolicy CreateAccessKey CreateGroup CreatePolicy
+        CreatePolicyVersion CreateRole CreateUser DeleteAccessKey DeleteGroup DeleteGroupPolicy DeletePolicy
+        DeletePolicyVersion DeleteRole DeleteRolePermissionsBoundary DeleteRolePolicy DeleteUser
+        DeleteUserPermissionsBoundary DeleteUserPolicy DetachGroupPolicy DetachRolePolicy DetachUserPolicy
+        PutGroupPolicy PutRolePermissionsBoundary PutRolePolicy PutUserPermissionsBoundary PutUserPolicy
+        RemoveUserFromGroup SetDefaultPolicyVersion TagPolicy TagRole TagUser UntagPolicy UntagRole UntagUser
+        UpdateAccessKey UpdateAssumeRolePolicy UpdateRole UpdateRoleDescription
         """;
 
     private static readonly FrozenDictionary<string, PolicyAction> s_byName = new (string Id, string All, uint Level)[]
@@ -81,6 +79,11 @@ public sealed class PolicyAction
     public bool ChangesIdentities => Name is "dynacluster:ChangeAccess" or "dynacluster:CreateKey"
         or "dynacluster:DeleteKey" or "dynacluster:DisableKey" or "dynacluster:EnableKey"
         or "dynacluster:ExportIdentities" or "dynacluster:ImportIdentities" or "dynacluster:RotateKeyring";
+
+    /// <summary>Whether a Deny of Scan on the table denies this action too.</summary>
+    public bool CopiesItems => Name is "dynamodb:RestoreTableFromBackup" or "dynamodb:RestoreTableToPointInTime"
+        or "dynacluster:BeginRestore" or "dynacluster:ReadArchive" or "dynacluster:VerifyTable"
+        or "dynacluster:HotKeys";
 
     public string Service { get; }
 

@@ -28,4 +28,5 @@ public static class CallOrigins
 
 /// <summary>Throws if the caller may not read the backup or the point in time that a job has as its source.</summary>
 /// <param name="archived">The table's last policy and tags in a lost cluster or an earlier timeline, or null.</param>
-public delegate void SourceCheck(Job source, AccessRecord? archived);
+/// <param name="isKept">The job restores the table with that policy and those tags.</param>
+public delegate void SourceCheck(Job source, AccessRecord? archived, bool isKept);

@@ -58,7 +58,7 @@ internal sealed class UpdateTableReplicaAutoScalingOperation(RouterContext conte
            let isLocal = edit.IsWrite || edit.Region == context.Options.Region
            let target = isLocal ? CapacityResource.Find(table, edit.Index)?.Target(edit.IsWrite) : null
            from action in edit.Replace.Policies.Count > 0
-               ? new[] { "RegisterScalableTarget", "PutScalingPolicy" }
+               ? (string[])["RegisterScalableTarget", "PutScalingPolicy"]
                : ["DeregisterScalableTarget", "DeleteScalingPolicy"]
            select Demand.Indirect(
                $"{ScalingOperation.Service}:{action}", new ScalableTargets(context).ArnOf(target),

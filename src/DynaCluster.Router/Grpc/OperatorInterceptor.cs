@@ -53,9 +53,9 @@ public sealed class OperatorInterceptor(RouterContext router) : Interceptor
             }
 
             context.SetOrigin(access.Origin);
-            context.SetSourceCheck((source, archived) =>
+            context.SetSourceCheck((source, archived, isKept) =>
             {
-                if (OperatorAuthorizer.AuthorizeSource(source, archived, access) is { } denied)
+                if (OperatorAuthorizer.AuthorizeSource(source, archived, isKept, access) is { } denied)
                 {
                     throw ErrorStatus.Of(error = denied);
                 }

@@ -27,7 +27,7 @@ internal sealed class OperatorAuthorizer(RouterContext context)
     /// <summary>Applies the Denies on what a call turns out to read from the archive, including those of the DynamoDB
     /// action that does the same. Nobody can change an archived policy, so the root is exempt from it.</summary>
     /// <inheritdoc cref="SourceCheck" path="/param"/>
-    public static ApiError? AuthorizeSource(Job source, AccessRecord? archived, RequestAccess access)
+    public static ApiError? AuthorizeSource(Job source, AccessRecord? archived, bool isKept, RequestAccess access)
     {
         (string resource, string equivalent) = source.Source.Directory.Length > 0
             ? ($"{source.Table.Name}/backup/{source.Source.Directory.Split('/')[^1]}", "RestoreTableFromBackup")
@@ -35,9 +35,15 @@ internal sealed class OperatorAuthorizer(RouterContext context)
         InheritedRules? rules = archived is null || access.Caller?.Principal.Kind == PrincipalKind.Account
             ? null
             : InheritedRules.Of(archived);
+        if (isKept && rules is not null && access.IsScanDenied(source.Table.Name, rules))
+        {
+            rules = null; // an operator may bring back a table that stays unreadable for them
+        }
+
         return access.Authorize(Demand.ToCopy(access.Permit.Actions[0].Name, resource)
             .Union(Demand.ToCopy(equivalent, resource))
-            .Select(one => one with { NeedsNoAllow = true, Owner = source.Table.Id, Inherited = rules }));
+            .Select(static one => Demand.Implied(one.Action.Name, one.Resource))
+            .Select(one => one with { Owner = source.Table.Id, Inherited = rules }));
     }
 
     public async Task<ApiError?> AuthorizeAsync(IMessage request, RequestAccess access, CancellationToken token)
@@ -57,6 +63,7 @@ internal sealed class OperatorAuthorizer(RouterContext context)
             ArchiveSelection selection => await DemandsOfAsync(action, selection, token),
             ScheduleChange or JobId or BeginVerifyRequest when access.Caller is not null
                 => await new JobDemands(_jobs, action).OfAsync(request, token),
+            AccessChange { Record.Kind: AccessKind.Network } => Array.Empty<Demand>(), // IAM has no networks
             _ when own.ChangesIdentities && access.Caller is { } caller
                 => IamDemandsOf(request, caller.Directory).ToArray(),
             _ when access.Permit.Scope != PermitScope.Resource => Array.Empty<Demand>(),

@@ -115,9 +115,10 @@ public static class Rights
         Control("ListImports", s_read, Resources),
         Control("ListStreams", s_read, Resources),
         Control("ListTagsOfResource", s_read, Resources),
-        Control("CreateGlobalTable", s_change, Resources),
-        Control("UpdateGlobalTable", s_change, Resources),
-        Control("CreateTable", s_change, Resources),
+        Control("CreateGlobalTable", s_change, WholeRequest),
+        Control("UpdateGlobalTable", s_change, WholeRequest),
+        Control("CreateTable", s_change, Part<Protocol.Api.CreateTableRequest>(static table
+            => table is { Tags.Count: 0, ResourcePolicy: "" } ? null : table)),
         Control("DeleteTable", s_change, Resources),
         Control("CreateBackup", s_change, WholeRequest),
         Control("DeleteBackup", s_change, WholeRequest),

@@ -53,9 +53,9 @@ internal sealed class JobDemands(JobCatalog jobs, string action)
     private Demand[] OnBackup(Job backup, string equivalent) =>
     [
         .. On(JobArns.Of(backup, jobs.Context.Options), equivalent, backup.Table.Id),
-        Demand.NotDenied(action, backup.Table.Name) with { Owner = backup.Table.Id },
+        Demand.Implied(action, backup.Table.Name) with { Owner = backup.Table.Id },
     ];
 
     private Demand[] On(string resource, string equivalent, uint owner = 0)
-        => [.. new[] { action, equivalent }.Select(one => Demand.NotDenied(one, resource) with { Owner = owner })];
+        => [.. new[] { action, equivalent }.Select(one => Demand.Implied(one, resource) with { Owner = owner })];
 }

@@ -2,6 +2,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
+using DynaCluster.Policies.Evaluation;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
 
@@ -29,27 +30,45 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
     /// <summary>Also names the caller in the deletion of a replica, whose region decides again on receipt.</summary>
     public async Task<ApiError?> AuthorizeAsync(CatalogRequest change, CancellationToken token)
     {
+        access.Request ??= change.UpdateTable?.Clone(); // for the audit log
         foreach (ReplicaChange replica in change.UpdateTable?.Replicas ?? [])
         {
             replica.Requester = replica.Action == ReplicaAction.Delete ? access.DescribeCaller() : null;
         }
 
         // The catalog rejects a change that names more regions than there can be.
-        Demand[][] far = await Task.WhenAll(RemoteActionsOf(change).Where(one => one.Region != context.Options.Region)
-            .Distinct().GroupBy(static one => one.Region, static one => one.Action).Take(Limits.RegionsMax + 1)
-            .Select(actions => DemandsInAsync(actions.Key, actions, token)));
-        return access.Authorize(LocalDemandsOf(change).Concat(far.SelectMany(static demands => demands)));
+        ILookup<string, string> actions =
+            RemoteActionsOf(change).Distinct().ToLookup(static one => one.Region, static one => one.Action);
+        Demand[][] remote = await Task.WhenAll(actions.Select(static one => one.Key)
+            .Union(IsShared(change) ? OtherRegions : []).Except([context.Options.Region]).Take(Limits.RegionsMax + 1)
+            .Select(region => DemandsInAsync(region, actions[region], change, token)));
+        string[] stream = change.UpdateTable?.Stream is { Enabled: false } && _table.Stream is { } ended
+            ? [$"/stream/{ended.Label}"]
+            : [];
+        return access.Authorize(IndexPathsOf(change).Concat(stream)
+            .Select(path => Demand.Indirect("UpdateTable", name + path)).Concat(remote.SelectMany(static one => one)));
     }
 
-    private IEnumerable<Demand> LocalDemandsOf(CatalogRequest change)
+    /// <summary>Whether it changes a setting that all replicas share. A new member of UpdateTable counts as one.
+    /// </summary>
+    private static bool IsShared(CatalogRequest change)
+    {
+        UpdateTableChange rest = new(change.UpdateTable ?? new()) { Name = "", Stream = null };
+        rest.Replicas.Clear();
+        rest.AttributeDefinitions.Clear();
+        rest.ClearDeletionProtection();
+        rest.ClearWarmReadUnits();
+        rest.ClearWarmWriteUnits();
+        return rest.CalculateSize() > 0 || change.Capacity?.Scaling?.Edits.Any(static edit => edit.IsWrite) == true;
+    }
+
+    private IEnumerable<string> IndexPathsOf(CatalogRequest change)
     {
         UpdateTableChange update = change.UpdateTable ?? new();
-        IEnumerable<string> paths = update.UpdateIndexes.Select(static index => index.Name).Append(update.DeleteIndex)
+        return update.UpdateIndexes.Select(static index => index.Name).Append(update.DeleteIndex)
             .Concat(update.Replicas.SelectMany(static one => one.Replica.Indexes).Select(static index => index.Name))
             .Concat(change.Capacity?.Scaling?.Edits.Select(static edit => edit.Index) ?? [])
-            .Intersect(_table.GlobalIndexes.Select(static index => index.Name)).Select(static index => $"index/{index}")
-            .Concat(update.Stream is { Enabled: false } && _table.Stream is { } ended ? [$"stream/{ended.Label}"] : []);
-        return paths.Select(path => Demand.Indirect("UpdateTable", $"{name}/{path}"));
+            .Intersect(_table.GlobalIndexes.Select(static index => index.Name)).Select(static one => $"/index/{one}");
     }
 
     private IEnumerable<(string Region, string Action)> RemoteActionsOf(CatalogRequest change) =>
@@ -70,7 +89,8 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
     ];
 
     /// <summary>If the region reports no replica, this region's tags stand in for its own.</summary>
-    private async Task<Demand[]> DemandsInAsync(string region, IEnumerable<string> actions, CancellationToken token)
+    private async Task<Demand[]> DemandsInAsync(
+        string region, IEnumerable<string> actions, CatalogRequest change, CancellationToken token)
     {
         AccessRecord? replica = access.Caller is not null && context.ReplicaPolicies is { } ask
             && !actions.Contains("CreateTable")
@@ -78,11 +98,17 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
             ? await ask(known, name, token)
             : null;
         string arn = $"arn:aws:dynamodb:{region}:{context.Options.Account}:table/{name}";
-        return [.. actions.Select(action => new Demand(action, arn)
+        IEnumerable<Demand> named = actions.Select(action => new Demand(action, arn)
         {
             NeedsNoAllow = !context.Options.IsStrict || action == "UpdateTable",
+            Ignored = context.Options.IsStrict ? IgnoredStatements.None : IgnoredStatements.OnParameters,
             Details = new GivenValues().With(ConditionName.RequestedRegion, region),
-            Remote = replica ?? AccessRules.RulesOf(_table, null),
-        })];
+        });
+
+        // AWS authorizes shared settings in the request's region only, so only a Deny that is aimed here applies.
+        IEnumerable<Demand> shared = IndexPathsOf(change).Concat(IsShared(change) ? [""] : [])
+            .Select(path => Demand.Indirect("UpdateTable", arn + path, _table.Tags));
+        replica ??= AccessRules.RulesOf(_table, null);
+        return [.. named.Concat(shared).Select(demand => demand with { Remote = replica })];
     }
 }

@@ -1,5 +1,6 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
+using DynaCluster.Policies.Evaluation;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
@@ -24,8 +25,11 @@ public sealed record Demand(PolicyAction Action, string Resource)
     /// <summary>The request needs no Allow for this, but an explicit Deny rejects it.</summary>
     public bool NeedsNoAllow { get; init; }
 
-    /// <summary>The request affects the resource without naming it; see <see cref="AccessResource.Decide"/>.</summary>
-    public bool IsIndirect { get; private init; }
+    /// <summary>It is a side effect of the request, so NotAction applies only if the request's own action is
+    /// denied there too, and the resource counts as having the tags that it inherits.</summary>
+    public bool IsImplied { get; private init; }
+
+    public IgnoredStatements Ignored { get; init; }
 
     /// <summary>The id of the table that a backup or export was made of, which may have been deleted.</summary>
     public uint Owner { get; init; }
@@ -35,11 +39,17 @@ public sealed record Demand(PolicyAction Action, string Resource)
     /// <summary>The policy and tags of a resource in another region.</summary>
     public AccessRecord? Remote { get; init; }
 
-    public static Demand NotDenied(string action, string resource) => new(action, resource) { NeedsNoAllow = true };
+    public static Demand Implied(string action, string resource)
+        => new(action, resource) { NeedsNoAllow = true, IsImplied = true };
 
+    /// <summary>An implied demand on a part of the resource that the request names.</summary>
     /// <param name="tags">The tags that count for a resource which has none of its own.</param>
     public static Demand Indirect(string action, string resource, IReadOnlyList<TableTag>? tags = null)
-        => new(action, resource) { NeedsNoAllow = true, IsIndirect = true, Inherited = new(null, tags ?? []) };
+        => Implied(action, resource) with
+        {
+            Ignored = IgnoredStatements.NotResource,
+            Inherited = new(null, tags ?? []),
+        };
 
     /// <summary>The demands of an operation that creates a table, which may come with tags and a policy.</summary>
     public static IEnumerable<Demand> ToCreate(string action, CreateTableRequest? table)

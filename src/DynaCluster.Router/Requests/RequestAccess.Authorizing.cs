@@ -152,6 +152,12 @@ public sealed partial class RequestAccess
             is { Verdict: Verdict.ExplicitDeny, Layer: PolicyLayer.Resource };
     }
 
+    /// <summary>Whether a Deny would keep the caller from scanning a table that had these rules.</summary>
+    internal bool IsScanDenied(string table, InheritedRules rules) => Caller is { Directory: var directory }
+        && Decide(
+            Demand.Implied("Scan", table) with { Inherited = rules }, new(directory.TableArn(table)), Caller.Principal,
+            directory, isPreliminary: true).Verdict == Verdict.ExplicitDeny;
+
     /// <summary>Describes the caller for another region; null if nobody is authenticated.</summary>
     internal Requester? DescribeCaller() => Caller is null ? null : ReplicaDeletion.Describe(
         Caller.Principal, FactsOf(Caller.Principal, Caller.Directory, [], null, isPreliminary: false));
@@ -279,7 +285,17 @@ public sealed partial class RequestAccess
         }
 
         RequestFacts facts = FactsOf(principal, directory, [], demand.Details, isPreliminary);
-        return resource.With(demand.Inherited).Decide(principal, demand.Action, facts, demand.IsIndirect);
+        resource = resource.With(demand.Inherited);
+        if (!demand.IsImplied)
+        {
+            return resource.Decide(principal, demand.Action, facts, demand.Ignored);
+        }
+
+        resource = resource.WithInheritedTags();
+        Decision direct = resource.Decide(principal, permit.Actions[0], facts, demand.Ignored);
+        return resource.Decide(
+            principal, demand.Action, facts,
+            direct.Verdict == Verdict.ExplicitDeny ? demand.Ignored : demand.Ignored | IgnoredStatements.NotAction);
     }
 
     /// <summary>For a request that names no valid resource: denies it unless one of the actions is allowed somewhere.

@@ -29,7 +29,7 @@ internal static class ResourcePolicyChecks
         }
 
         foreach (string warning in document.Error is null
-            ? PolicyWarnings.Of(document.Value, arn, new AccessDirectory(catalog)).Take(WarningsMax)
+            ? new PolicyWarnings(new AccessDirectory(catalog), context.Time).Of(document.Value, arn).Take(WarningsMax)
             : [])
         {
             context.Log.ResourcePolicyWarning(arn, warning);

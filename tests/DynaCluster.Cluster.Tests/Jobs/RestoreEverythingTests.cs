@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Cluster.Tests.Policies;
 using DynaCluster.Processes;
+using DynaCluster.Protocol;
 
 namespace DynaCluster.Cluster.Tests.Jobs;
 
@@ -10,12 +11,14 @@ public sealed class RestoreEverythingTests
 {
     private const string Scaling = "AnyScaleFrontendService.", Orders = "`TableName`:`orders`";
 
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
     [Fact(Explicit = true)]
     public async Task Settings_from_after_the_backup_return_with_the_same_meaning_in_another_account()
     {
         using TemporaryFolder folder = new();
         string key = Path.Combine(folder.Path, "key"), archive = Path.Combine(folder.Path, "archive");
-        await File.WriteAllTextAsync(key, new string('a', 64), TestContext.Current.CancellationToken);
+        await File.WriteAllTextAsync(key, new string('a', 64), Token);
         string[] options = ["--auth", "on", "--archive", archive, "--master-key", $"file:{key}"];
         await using PolicyServer lost = new() { Options = options };
         await lost.InitializeAsync();
@@ -54,13 +57,19 @@ public sealed class RestoreEverythingTests
         await lost.DynaAsync("backup schedule orders --every 24h --keep 3");
         string arn = $"`ResourceArn`:`{PolicyServer.ArnOf("orders")}`";
         await lost.Admin.AllowedAsync("PutResourcePolicy", $"{{{arn},`Policy`:" + PolicyServer.Quoted(
-            PolicyServer.Statement("Deny", "Update* Describe* CreateBackup", "orders", "`Principal`:`*`")) + "}");
+            PolicyServer.Statement("Deny", "Update* Describe* CreateBackup Restore*", "*", "`Principal`:`*`")) + "}");
         await lost.CreateTableAsync("unprotected");
         await server.InitializeAsync();
         await Eventually.IsSoAsync("the last change is archived", async ()
             => (await server.DynaAsync("backup list --lost")).Contains("unprotected"));
         string cluster = (string)JsonNode.Parse(await server.DynaAsync("backup list --lost --json"))![0]!["id"]!;
+        Job backup = (await lost.Operator.ListJobsAsync(JobKind.Backup, null, Token))[0];
+        string timeline = (await lost.Operator.ArchiveStatusAsync(Token)).Timeline;
+        Assert.True((await server.Admin.GrpcAsync(
+            "BeginRestore", $"{{`source`:{{`timeline`:`{timeline}`,`backup`:{backup.Id}}},`targetName`:`orders`}}"))
+            .IsDenied);
 
+        // The root key is exempt from the archived policy.
         for (int run = 0; run < 2; run++)
         {
             Assert.Contains("1 of 2", await server.DynaAsync($"backup restore --cluster {cluster} --all", 1));

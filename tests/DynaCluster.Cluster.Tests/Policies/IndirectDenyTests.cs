@@ -1,4 +1,5 @@
 using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Protocol;
 using static DynaCluster.Cluster.Tests.Policies.PolicyServer;
 
 namespace DynaCluster.Cluster.Tests.Policies;
@@ -83,6 +84,19 @@ public sealed class IndirectDenyTests(PolicyServer server)
             {`TableName`:`{{table}}`,`StreamSpecification`:{`StreamEnabled`:false},
              `GlobalSecondaryIndexUpdates`:[{`Delete`:{`IndexName`:`by-v`} }]}
             """);
+    }
+
+    [Fact]
+    public async Task Denies_of_other_actions_and_other_teams_leave_an_owner_the_operator_methods()
+    {
+        string table = await server.CreateTableAsync(more: "`Tags`:[{`Key`:`team`,`Value`:`a`}],");
+        JobId backup = JobId.Parse(JobKind.Backup, (await server.BackUpAsync(table)).Split('/')[^1])!;
+        PolicyCaller user = await server.CreateUserAsync(
+            Allow("*", "*"), Deny("dynacluster:*", "*").Replace("`Action`", "`NotAction`"), Deny("iam:*", "*"),
+            Deny("*", ArnOf("*"), "`StringNotEquals`:{`aws:ResourceTag/team`:`a`}"));
+        Assert.True((await user.GrpcAsync("BeginVerify", $"{{`backup`:{backup}}}")).IsOk);
+        Assert.True((await user.GrpcAsync(
+            "ChangeAccess", $"{{`action`:1,`record`:{{`kind`:5,`name`:`{table}`,`ranges`:[`192.0.2.8/30`]}}}}")).IsOk);
     }
 
     [Fact]

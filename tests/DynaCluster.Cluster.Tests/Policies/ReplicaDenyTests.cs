@@ -15,15 +15,15 @@ public sealed class ReplicaDenyTests
         await eu.InitializeAsync();
         await us.DynaAsync($"region add eu-west-1 --endpoints {new Uri(eu.Process.Grpc).Authority}");
         await eu.DynaAsync("users create ann");
-        PolicyCaller ann =
-            await us.CreateUserWithAsync(new() { Name = "ann" }, Policy(Allow("dynamodb:*", ArnOf("*"))));
+        PolicyCaller ann = await us.CreateUserWithAsync(new() { Name = "ann" }, Policy(
+            Allow("dynamodb:*", ArnOf("*")), Deny("CreateTable", "*", "`Null`:{`aws:RequestTag/team`:`true`}")));
         foreach (string table in (string[])["kept", "gone"])
         {
             await ann.AllowedAsync("UpdateTable", Replica("Create", await us.CreateTableAsync(table, keys: "a")));
             await eu.WaitForTableAsync(table);
             await us.WaitForTableAsync(table);
             string guard = $"{{`ResourceArn`:`{There}{table}`,`Tags`:[{{`Key`:`k`,`Value`:`v`}}],`Policy`:" + Quoted(
-                Statement("Deny", "DeleteTable UpdateTimeToLive", "*", $"`Principal`:{{`AWS`:`{ann.Arn}`}}")) + "}";
+                Statement("Deny", "DeleteTable Update*", "*", $"`Principal`:{{`AWS`:`{ann.Arn}`}}")) + "}";
             await eu.Admin.AllowedAsync("TagResource", guard);
             await eu.Admin.AllowedAsync("PutResourcePolicy", guard);
         }
@@ -37,6 +37,16 @@ public sealed class ReplicaDenyTests
             await (await us.CreateUserAsync(Allow("*", "*"), Deny("*", "*", $"`StringEquals`:{{{condition}}}")))
                 .DeniedAsync("UpdateTable", Replica("Delete", "kept"));
         }
+
+        const string Shared = "{`TableName`:`kept`,`OnDemandThroughput`:{`MaxWriteRequestUnits`:9}}";
+        await ann.DeniedAsync("UpdateTable", Shared);
+        await ann.AllowedAsync("UpdateTable", "{`TableName`:`kept`,`DeletionProtectionEnabled`:false}");
+        PolicyCaller confined = await us.CreateUserAsync(
+            Allow("*", "*"), Deny("*", "*", "`StringNotEquals`:{`aws:RequestedRegion`:`us-east-1`}"));
+        await confined.AllowedAsync("UpdateTable", Shared);
+        await Eventually.IsSoAsync("the replica's region audits the setting", () => Task.FromResult(Directory
+            .EnumerateFiles(eu.At("data/audit")).Any(file => File.ReadAllText(file).Contains("[\"capacity\"]"))));
+        await us.WaitForTableAsync("kept");
 
         eu.Process.Kill();
         await eu.Process.WaitForExitAsync(TimeSpan.FromSeconds(30));

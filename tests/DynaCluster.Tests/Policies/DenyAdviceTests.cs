@@ -9,11 +9,14 @@ namespace DynaCluster.Tests.Policies;
 
 public sealed class DenyAdviceTests
 {
+    private static readonly DenyAdvice s_advice =
+        new("us-east-1", Iam.Split(':')[4], DateTimeOffset.FromUnixTimeSeconds(1_800_000_000));
+
     [Theory]
     [InlineData("ec2:*", "*", "", "no operation")]
     [InlineData("iam:PassRole", "*", "", "no operation")]
     [InlineData("dynamodb:WriteDataForReplication", "*", "", "no operation")]
-    [InlineData("dynamodb:GetRecords", Tables + "t", "", "table/*/stream/*")]
+    [InlineData("dynamodb:GetRecords", Tables + "t", "", "table/NAME/stream/NAME")]
     [InlineData("dynamodb:PutItem", Tables + "t/*", "", "its resources")]
     [InlineData("dynamodb:ListTables", Tables + "t", "", "its resources")]
     [InlineData("dynamodb:*", Tables + "t/indexes/*", "", "its resources")]
@@ -23,6 +26,12 @@ public sealed class DenyAdviceTests
     [InlineData("dynamodb:*", "*", "'StringEquals':{'dynamodb:Select':'ALL'}", "dynamodb:Select")]
     [InlineData("s3:PutObject", "*", "'StringEquals':{'s3:x-amz-acl':'a'}", "s3:x-amz-acl")]
     [InlineData("*", "*", "'Bool':{'aws:ViaAWSService':true}", "ViaAWSService")]
+    [InlineData("sts:AssumeRole", Iam + "role/path/x", "", "role/NAME")]
+    [InlineData("iam:*", Iam + "users/admin", "", "user/NAME")]
+    [InlineData("dax:*", "arn:aws:dax:*:999999999999:cache/c", "", "its resources")]
+    [InlineData("*", "*", "'DateLessThan':{'aws:CurrentTime':'2020-01-01T00:00:00Z'}", "CurrentTime")]
+    [InlineData("*", "*", "'StringEquals':{'aws:PrincipalAccount':'999999999999'}", "PrincipalAccount")]
+    [InlineData("*", "*", "'DateLessThan':{'aws:CurrentTime':'2040-01-01T00:00:00Z'}", null)]
     [InlineData("dynamodb:GetRecords", Tables + "t*", "", null)]
     [InlineData("dynamodb:*", Tables + "t?/index/${aws:username}", "", null)]
     [InlineData("dynamodb:Scan", "*", "'StringNotEquals':{'dynamodb:LeadingKeys':'a'}", null)]
@@ -31,7 +40,7 @@ public sealed class DenyAdviceTests
     public void A_Deny_that_cannot_match_is_reported(string action, string resource, string condition, string? reason)
     {
         string policy = Document(Statement("Deny", action, resource, condition.Replace('\'', '"')));
-        string[] warnings = [.. DenyAdvice.Of(PolicyDocument.Parse(policy, PolicyKind.Identity), null)];
+        string[] warnings = [.. s_advice.Of(PolicyDocument.Parse(policy, PolicyKind.Identity), null)];
         Assert.Equal(reason is null ? [] : [true], warnings.Select(warning => warning.Contains(reason ?? "")));
     }
 
@@ -42,8 +51,14 @@ public sealed class DenyAdviceTests
     public void A_resource_policy_reaches_only_its_own_resources(string action, string owner, bool warns)
     {
         string policy = Document($$"""{"Effect":"Deny","Principal":"*","Action":"{{action}}","Resource":"*"}""");
-        Assert.Equal(warns, DenyAdvice.Of(PolicyDocument.Parse(policy, PolicyKind.Resource), Tables + owner).Any());
+        Assert.Equal(warns, s_advice.Of(PolicyDocument.Parse(policy, PolicyKind.Resource), Tables + owner).Any());
     }
+
+    [Fact]
+    public void A_misspelled_resource_is_reported_beside_a_valid_one() => Assert.Contains("t/indexes", Assert.Single(
+        s_advice.Of(PolicyDocument.Parse(
+            Document($$"""{"Effect":"Deny","Action":"*","Resource":["{{Tables}}t","{{Tables}}t/indexes/*"]}"""),
+            PolicyKind.Identity), null)));
 
     [Fact]
     public void The_advice_knows_where_the_action_of_each_operation_is_evaluated() => Assert.All(
