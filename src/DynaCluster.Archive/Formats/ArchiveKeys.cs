@@ -85,7 +85,8 @@ public sealed class ArchiveKeys(IObjectStore store, MasterKeys master)
             ?? await ReadAnyAsync(cluster, (await ListAsync(cluster, token)).Where(one => one.Key == file.KeyId), token)
             ?? throw (wrapper == 0 || master.Ids.Contains(wrapper)
                 ? ArchiveDamagedException.Damaged(path)
-                : new ArchiveDamagedException(master.Missing(wrapper, $"The archive file {path}")));
+                : new ArchiveDamagedException(master.Missing(wrapper, $"The archive file {path}")
+                    + $" If that key has been retired, copy {cluster}/keys back into the archive."));
     }
 
     /// <summary>The data keys that the first master key does not unwrap, each with its value if another one does.

@@ -154,7 +154,7 @@ internal sealed class RestorePlan
                 ? "the first copy for its point-in-time recovery was unfinished"
                 : "it had no point-in-time recovery");
             Omitted.Add(Missing(table, $"was not restored: {reason}"
-                + $", and it has no backup{(requestedMs == 0 ? "" : " up to that time")}."));
+                + $", and it has no readable backup{(requestedMs == 0 ? "" : " up to that time")}."));
         }
     }
 }

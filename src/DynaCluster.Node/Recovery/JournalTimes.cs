@@ -8,8 +8,11 @@ public sealed record JournalTimes
 
     public TimeSpan IdleMarkerInterval => 5 * MarkerInterval;
 
-    /// <summary>While disk space is low, changes that have waited this long for the archive are given up.</summary>
-    public TimeSpan ArchiveGrace => MarkerInterval / 6;
+    /// <summary>While disk space is low, changes that have waited this long for the archive are discarded.</summary>
+    public TimeSpan ArchiveGrace => MarkerInterval / 6 > ArchiveGraceMin ? MarkerInterval / 6 : ArchiveGraceMin;
+
+    /// <summary>Even a healthy archive needs some time for the first upload after a start.</summary>
+    public TimeSpan ArchiveGraceMin { get; init; } = TimeSpan.FromSeconds(10);
 
     public TimeSpan PollInterval => MarkerInterval / 60;
 }
