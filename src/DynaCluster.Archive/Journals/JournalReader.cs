@@ -92,7 +92,8 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
         if (!AllowsInexact && header.Inexact.FirstOrDefault(one => one.Low < time && time <= one.High) is { } inexact)
         {
             throw new ArchiveDamagedException(ApiErrors.InexactRecoveryTime(
-                false, HybridTime.Milliseconds(inexact.Low), HybridTime.Milliseconds(inexact.High) + 1).Message);
+                false, HybridTime.Milliseconds(inexact.Low), HybridTime.Milliseconds(inexact.High) + 1).Message
+                + " These times come from one journal file, and other files may reject them too.");
         }
 
         Recording? ended = header.Ended.FirstOrDefault(

@@ -22,7 +22,7 @@ internal static class BackupNames
 
         Job[] named = [.. backups.Where(job => job.Backup.Name == text)];
         Job[] usable = [.. named.Where(static job => job.IsActive || job.Phase == JobPhase.Completed)];
-        return (usable.Length > 0 ? usable : named) switch
+        return (usable.Length > 0 ? usable : [.. named.TakeLast(1)]) switch
         {
             [var one] => one,
             [] => throw new CliException($"There is no backup {text}. `{listing}` shows the backups."),

@@ -313,7 +313,15 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         TableDefinition table = deleted ?? live
             ?? throw new ApiException(ApiErrors.BackupTableNotFound(selection.TableName));
         Outcome<long> time = RecoveryFacts.CheckTime(table, selection.TimeMs, context.Time.GetUtcNow(), false);
-        return time.Error is { } error ? throw new ApiException(error) : new Job
+        ApiError? error = time.Error;
+        if (error is null && selection is { TimeMs: > 0, AllowsInexact: false })
+        {
+            // A journal file knows only a part of an inexact interval, so it could not name exact times.
+            error = (await JournalStatus.ReadAsync(context.Partitions, catalog.Recovery, token))
+                .CheckExact(time.Value, isExport: false);
+        }
+
+        return error is not null ? throw new ApiException(error) : new Job
         {
             Table = table,
             Time = HybridTime.Of(time.Value),

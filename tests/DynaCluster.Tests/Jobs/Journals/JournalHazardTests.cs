@@ -1,3 +1,4 @@
+using System.Globalization;
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Reading;
 using DynaCluster.Model.Errors;
@@ -92,6 +93,15 @@ public sealed class JournalHazardTests
             Assert.Contains("nearest exact times", (await Assert.ThrowsAsync<ArchiveDamagedException>(
                 () => bed.Client.ReadAsOfAsync(point))).Message);
             Assert.Single(await bed.Client.ReadAsOfAsync(point with { AllowsInexact = true }));
+
+            Task<JobsResponse> RestoreAsync(long timeMs) => bed.Service.BeginRestoreAsync(
+                new() { Source = new() { TableName = RecoveryBed.Name, TimeMs = timeMs }, TargetName = "exact" },
+                null, null, default);
+            string refusal = (await RestoreAsync(HybridTime.Milliseconds(between) + 1)).Refusal;
+            DateTimeOffset offered =
+                DateTimeOffset.Parse(refusal.Split(" and ")[1].Split(". ")[0], CultureInfo.InvariantCulture);
+            Job restore = Assert.Single((await RestoreAsync(offered.ToUnixTimeMilliseconds())).Jobs);
+            Assert.Equal(2, (await bed.Client.ReadRestoredAsync(new JobResponse { Job = restore })).Count);
         });
 
     [Fact]
