@@ -1,3 +1,4 @@
+using DynaCluster.Client.Admin;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 
@@ -74,8 +75,13 @@ internal sealed class RestoredSettings(BackupSession session, TableDefinition lo
         bool IsStarting(TableProtection table)
             => table is { RecoveryPeriodDays: > 0, Window: null } && table.TableName == lost.Name;
         while (await session.PollAsync(node => node.ArchiveStatusAsync(token), token) is var status
-            && (status.RestoringTables.Contains(id) || (status.Problem.Length == 0 && status.Tables.Any(IsStarting))))
+            && (status.RestoringTables.Contains(id) || status.Tables.Any(IsStarting)))
         {
+            if (status.Problem.Length > 0 && !status.RestoringTables.Contains(id))
+            {
+                throw new AdminException($"Point-in-time recovery has not started. {status.Problem}");
+            }
+
             session.Progress.Show(() => TargetTable.Waiting(lost.Name, lost.GlobalIndexes.Count));
             await session.PauseAsync(token);
         }

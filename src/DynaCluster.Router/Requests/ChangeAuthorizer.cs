@@ -88,7 +88,7 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
            select (region, "UpdateTable"),
     ];
 
-    /// <summary>If the region reports no replica, this region's tags stand in for its own.</summary>
+    /// <summary>If the region reports no replica, the local table's tags are used.</summary>
     private async Task<Demand[]> DemandsInAsync(
         string region, IEnumerable<string> actions, CatalogRequest change, CancellationToken token)
     {
