@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using DynaCluster.Protocol;
-using DynaCluster.Routing.Links;
 using DynaCluster.Telemetry.Traces;
 
 namespace DynaCluster.Routing;
@@ -14,8 +13,10 @@ namespace DynaCluster.Routing;
 /// node. Thread-safe.
 /// </summary>
 /// <param name="table">Returns the latest routing table; called for each request.</param>
+/// <param name="link">Returns the channel to another node; null if no such node is known.</param>
 /// <param name="own">This node's local groups; null if it has none.</param>
-public sealed class ClusterPartitions(Func<RoutingTable> table, NodeLinks links, IPartitionChannel? own)
+public sealed class ClusterPartitions(
+    Func<RoutingTable> table, Func<ulong, IPartitionChannel?> link, IPartitionChannel? own)
     : IPartitionChannel
 {
     /// <summary>Nodes that one attempt asks: the one that is thought to lead, and whom it names.</summary>
@@ -186,7 +187,7 @@ public sealed class ClusterPartitions(Func<RoutingTable> table, NodeLinks links,
         return nodes.Length > 0 ? nodes[(nodes.IndexOf(node) + 1) % nodes.Length] : 0;
     }
 
-    private IPartitionChannel? Find(ulong node, RoutingTable now) => node == now.Self ? own : links.Find(node);
+    private IPartitionChannel? Find(ulong node, RoutingTable now) => node == now.Self ? own : link(node);
 
     /// <param name="Node">The node to send requests to.</param>
     /// <param name="Heard">The leader according to the local replica when this was recorded.</param>

@@ -194,13 +194,7 @@ public sealed class ClusterWatch(IReadOnlyList<NodeSetup> places, ChannelTls? tl
         try
         {
             TransferResponse answer = await _clients[leader].TransferLeadershipAsync(
-                new TransferRequest
-                {
-                    ClusterId = ClusterClient.NameOf(Cluster),
-                    Group = group,
-                    Replica = replica.Replica,
-                },
-                token);
+                Cluster, group, replica.Replica, token);
             return answer.Transferred ? null : answer.Reason;
         }
         catch (IOException lost)

@@ -13,7 +13,7 @@ public static class LogCatchUp
     /// <summary>Fetches once from the node that is thought to lead.</summary>
     /// <returns>What to do next, and how many committed entries were missing before.</returns>
     public static async Task<(CatchUpOutcome Outcome, long Lag)> StepAsync(
-        GroupLog log, SnapshotClient leader, CancellationToken token)
+        GroupLog log, ILogSource leader, CancellationToken token)
     {
         LogResponse response;
         LogPosition place = log.Last;
@@ -41,7 +41,7 @@ public static class LogCatchUp
     /// begin with the first entry.</summary>
     /// <returns>The members with <see cref="CatchUpOutcome.Advanced"/> only.</returns>
     public static async Task<(CatchUpOutcome Outcome, Membership? Founding)> FindFoundingAsync(
-        SnapshotClient leader, uint group, ulong asker, CancellationToken token)
+        ILogSource leader, uint group, ulong asker, CancellationToken token)
     {
         try
         {

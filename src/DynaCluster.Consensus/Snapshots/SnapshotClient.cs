@@ -12,7 +12,7 @@ using Microsoft.Win32.SafeHandles;
 namespace DynaCluster.Consensus.Snapshots;
 
 /// <summary>Copies a group from one other node.</summary>
-public sealed class SnapshotClient : IDisposable
+public sealed class SnapshotClient : ILogSource, IDisposable
 {
     private readonly GrpcChannel _channel;
     private readonly ByteString _cluster;
@@ -87,7 +87,7 @@ public sealed class SnapshotClient : IDisposable
 
     /// <summary>Committed entries behind a place.</summary>
     /// <exception cref="IOException">The other node was not reached, or did not answer.</exception>
-    internal Task<LogResponse> FetchLogAsync(uint group, ulong asker, LogPosition place, CancellationToken token)
+    public Task<LogResponse> FetchLogAsync(uint group, ulong asker, LogPosition place, CancellationToken token)
         => FetchLogAsync(group, asker, place, isMembersOnly: false, token);
 
     private async Task<LogResponse> FetchLogAsync(

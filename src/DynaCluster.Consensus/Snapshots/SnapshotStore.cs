@@ -35,7 +35,6 @@ public sealed class SnapshotStore : IDisposable
             Directory.Delete(folder, recursive: true); // of a process that ended: nobody can ask for it any more
         }
 
-        Directory.CreateDirectory(folder);
         _expiry = time.CreateTimer(_ => Expire(), null, Limits.SnapshotIdleDuration, Limits.SnapshotIdleDuration / 4);
     }
 
@@ -129,6 +128,7 @@ public sealed class SnapshotStore : IDisposable
 
         try
         {
+            Directory.CreateDirectory(_folder);
             offer.Origin.Checkpoint(folder);
             return fresh.Manifest();
         }
@@ -172,7 +172,7 @@ public sealed class SnapshotStore : IDisposable
 
     /// <summary>Committed entries behind a place, if this node leads the group. Who votes there any replica
     /// knows.</summary>
-    internal LogResponse FetchLog(LogRequest request)
+    public LogResponse FetchLog(LogRequest request)
     {
         SnapshotOrigin? origin;
         lock (_gate)

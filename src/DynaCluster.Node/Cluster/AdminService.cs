@@ -140,16 +140,10 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
         }
 
         NodeReport leader = status.Nodes.First(node => node.Definition.Id == group.LeaderNode);
-        TransferRequest transfer = new()
-        {
-            ClusterId = ClusterClient.NameOf(parts.Identity.Cluster),
-            Group = request.Group,
-            Replica = target.Replica,
-        };
         try
         {
             TransferResponse response = await parts.Clients.To(leader.Definition.NodeAddress)
-                .TransferLeadershipAsync(transfer, token);
+                .TransferLeadershipAsync(parts.Identity.Cluster, request.Group, target.Replica, token);
             return response.Transferred
                 ? ""
                 : $"node {group.LeaderNode} did not transfer the leadership: {response.Reason}";

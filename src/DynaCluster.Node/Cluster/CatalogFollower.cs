@@ -1,22 +1,25 @@
 using DynaCluster.Model;
-using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
-using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Cluster;
 
 /// <summary>Where <see cref="CatalogFollower"/> fetches the catalog from, and where it stores its copy.</summary>
+/// <param name="Node">This node's id.</param>
 /// <param name="Seeds">Nodes (host:port) to contact while no catalog is known.</param>
+/// <param name="Peer">Returns the node at an address.</param>
 /// <param name="HasOwn">Whether the node has an up-to-date catalog replica, and so needs no copy. A replica that is no
 /// longer a voter receives no updates, not even the one that removes it from its node.</param>
 internal sealed record CatalogSource(
-    NodeIdentity Identity, string Folder, IReadOnlyList<string> Seeds, ClusterClients Clients, Func<bool> HasOwn)
+    Guid Cluster, ulong Node, IReadOnlyList<string> Seeds, Func<string, IClusterPeer> Peer, Func<bool> HasOwn)
 {
-    public NodeKeys Keys { get; init; } = NodeKeys.None;
+    /// <summary>Returns the saved copy, or null if there is no usable one.</summary>
+    public required Func<CatalogCopy?> Load { get; init; }
+
+    public required Action<CatalogCopy> Save { get; init; }
 }
 
 /// <summary>
@@ -28,29 +31,15 @@ internal sealed class CatalogFollower(
     CatalogView view, CatalogSource source, TimeProvider time, ILogger events, Action<Exception> failed)
     : BackgroundTask(failed)
 {
-    public const string FileName = "catalog.copy";
-
     private readonly Outage _outage = new(time);
     private int _next;
 
-    private string FilePath => Path.Combine(source.Folder, FileName);
-
-    /// <summary>What was heard last, if anything: it is only a beginning.</summary>
-    public void Recall()
+    /// <summary>Starts from the saved copy, if there is one. It may be outdated.</summary>
+    public void LoadSaved()
     {
-        if (!File.Exists(FilePath))
+        if (source.Load() is { } copy)
         {
-            return;
-        }
-
-        try
-        {
-            CatalogCopy copy = CatalogCopy.Parser.ParseFrom(source.Keys.ReadFile(FilePath));
             view.Advance(CatalogCopies.Apply(copy, CatalogSnapshot.Empty));
-        }
-        catch (Exception e) when (e is InvalidProtocolBufferException or MasterKeyException)
-        {
-            // A torn copy is worth nothing, and a new one comes.
         }
     }
 
@@ -82,13 +71,7 @@ internal sealed class CatalogFollower(
     {
         CatalogSnapshot before = CatalogSnapshot.Empty;
         bool isSaved = false;
-        CatalogWatchRequest request = new()
-        {
-            ClusterId = ClusterClient.NameOf(source.Identity.Cluster),
-            Revision = 0,
-            AcceptsKeptStreams = true,
-        };
-        await foreach (CatalogCopy copy in source.Clients.To(address).WatchCatalogAsync(request, Stopping))
+        await foreach (CatalogCopy copy in source.Peer(address).WatchCatalogAsync(source.Cluster, Stopping))
         {
             _outage.End();
             isSaved &= SamePlaces(copy, before);
@@ -98,7 +81,7 @@ internal sealed class CatalogFollower(
             if (view.Advance(before) && !isSaved)
             {
                 isSaved = true;
-                source.Keys.WriteFile(FilePath, CatalogCopies.Of(before, null).ToByteArray());
+                source.Save(CatalogCopies.Of(before, null));
             }
 
             if (source.HasOwn())
@@ -123,7 +106,7 @@ internal sealed class CatalogFollower(
         if (known.Placements.TryGetValue(0, out GroupPlacement? placement))
         {
             addresses.AddRange(placement.Replicas
-                .Where(replica => replica.Node != source.Identity.Node)
+                .Where(replica => replica.Node != source.Node)
                 .Select(replica => known.Nodes[replica.Node].NodeAddress));
         }
 

@@ -8,7 +8,7 @@ using Grpc.Net.Client;
 namespace DynaCluster.Node.Cluster;
 
 /// <summary>Client for querying one other node about itself and its cluster. Thread-safe.</summary>
-public sealed class ClusterClient : IDisposable
+public sealed class ClusterClient : IClusterPeer, IDisposable
 {
     private readonly GrpcChannel _channel;
     private readonly Protocol.Cluster.ClusterClient _node;
@@ -37,7 +37,6 @@ public sealed class ClusterClient : IDisposable
     /// <summary>How a cluster is named in requests.</summary>
     public static ByteString NameOf(Guid cluster) => ByteString.CopyFrom(cluster.ToByteArray(bigEndian: true));
 
-    /// <exception cref="IOException">It was not reached, or did not answer in time.</exception>
     public Task<HelloResponse> HelloAsync(CancellationToken token)
         => AskAsync(_node.HelloAsync, new HelloRequest(), Limits.ClusterAnswerDuration, token);
 
@@ -60,9 +59,12 @@ public sealed class ClusterClient : IDisposable
         _node.EncryptionAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, Limits.ClusterAnswerDuration,
         token);
 
-    /// <inheritdoc cref="HelloAsync"/>
-    public Task<TransferResponse> TransferLeadershipAsync(TransferRequest request, CancellationToken token)
-        => AskAsync(_node.TransferLeadershipAsync, request, Limits.ClusterJoinDuration, token);
+    public Task<TransferResponse> TransferLeadershipAsync(
+        Guid cluster, uint group, ulong replica, CancellationToken token)
+        => AskAsync(
+            _node.TransferLeadershipAsync,
+            new TransferRequest { ClusterId = NameOf(cluster), Group = group, Replica = replica },
+            Limits.ClusterJoinDuration, token);
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<DigestResponse> DigestAsync(DigestRequest request, CancellationToken token)
@@ -76,6 +78,9 @@ public sealed class ClusterClient : IDisposable
     /// <inheritdoc cref="HelloAsync" path="/exception"/>
     public Task<SealingKeys> ExchangeKeyringAsync(SealingKeys own, CancellationToken token) => AskAsync(
         new NodeAccess.NodeAccessClient(_channel).ExchangeKeyringAsync, own, Limits.AccessAnswerDuration, token);
+
+    public IAsyncEnumerable<CatalogCopy> WatchCatalogAsync(Guid cluster, CancellationToken token)
+        => WatchCatalogAsync(new CatalogWatchRequest { ClusterId = NameOf(cluster), AcceptsKeptStreams = true }, token);
 
     /// <summary>Copies of the catalog as it changes, until the caller or the connection ends it.</summary>
     /// <exception cref="IOException">The connection ended.</exception>

@@ -64,21 +64,25 @@ public sealed class ClusterNode : IAsyncDisposable
         _links = new NodeLinks(
             Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls);
         _disk = DiskNode.Open(settings, DiskParts(), logging, fatal);
-        _meter = new NodeMeter(_disk, settings, _heard);
-        _directory = new NodeDirectory(Identity.Node, _disk.Links.Directory, _links);
+        _meter = new NodeMeter(_disk, settings);
+        _directory = new NodeDirectory(Identity.Node, _disk.Links.Directory, _links.SetAsync);
         _replicas = new PlacementFollower(
-            _catalog, _directory, new ReplicaReconciler(Identity, Host, _events), settings.Time, Fail);
+            _catalog, _directory, new ReplicaReconciler(Identity.Cluster, Identity.Node, Host, _events), settings.Time,
+            Fail);
+        CatalogCopyFile copy = new(settings.Folder, settings.Keys);
         _follower = new CatalogFollower(
             _catalog,
-            new CatalogSource(Identity, settings.Folder, settings.Entry.Seeds, _clients, () => Host.IsCatalogFresh)
+            new CatalogSource(
+                Identity.Cluster, Identity.Node, settings.Entry.Seeds, _clients.To, () => Host.IsCatalogFresh)
             {
-                Keys = settings.Keys,
+                Load = copy.Load,
+                Save = copy.Save,
             },
             settings.Time,
             _events,
             Fail);
         _placement = new PlacementDriver(
-            new PlacementParts(Identity, _clients, () => Host.LeadsCatalog, Fail)
+            new PlacementParts(Identity.Cluster, Identity.Node, _clients.To, () => Host.LeadsCatalog, Fail)
             {
                 Settings = settings.Elasticity,
                 OwnStatus = ReportStatus,
@@ -90,7 +94,7 @@ public sealed class ClusterNode : IAsyncDisposable
             HeldBy = settings.HoldsLevel ? _catalog : null,
         };
         _fitness = new FitnessMonitor(
-            new FitnessMonitorParts(Identity, _clients, settings.Groups.ClockOffsetMax, Host.HandOverAsync, Fail)
+            new FitnessMonitorParts(Identity, _clients.To, settings.Groups.ClockOffsetMax, Host.HandOverAsync, Fail)
             {
                 IsDiskNearlyFull = () => _disk.IsNearlyFull,
                 Heard = _heard.Note,
@@ -191,7 +195,7 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <param name="more">Further services of the node port.</param>
     public async Task StartAsync(CancellationToken token, params NodePortService[] more)
     {
-        _follower.Recall();
+        _follower.LoadSaved();
         await _directory.FollowAsync(_catalog.Current);
         _held ??= TakePort(_settings);
         LastPort.Save(_settings.Folder, _held.Port);
@@ -357,7 +361,7 @@ public sealed class ClusterNode : IAsyncDisposable
             : isNearlyFull,
         IsOtherDiskLow = members => _fitness?.Disks.IsLowOnAnyOf(members) == true,
         Voters = shelf => new CatalogVoterPlan(_catalog, shelf),
-        ReachCluster = own => _cluster = new ClusterPartitions(() => Table, _links, own)
+        ReachCluster = own => _cluster = new ClusterPartitions(() => Table, _links.Find, own)
         {
             Learn = _catalog.Learn,
             Heard = group => _disk?.Host.LeaderOf(group) ?? 0, // null only while composing
@@ -403,8 +407,8 @@ public sealed class ClusterNode : IAsyncDisposable
 
     private NodeStatus ReportStatus()
     {
-        NodeStatus status =
-            NodeStatuses.Of(Identity, Host, _fitness, _readiness, _settings.Time.GetElapsedTime(_begun));
+        NodeStatus status = NodeStatuses.Of(Identity.Node, Host, _fitness, _readiness, _heard);
+        status.UptimeMs = (long)_settings.Time.GetElapsedTime(_begun).TotalMilliseconds;
         status.DaxAddress = Dax.OwnAddress;
         return _meter.Complete(status);
     }

@@ -1,5 +1,4 @@
 using DynaCluster.Consensus;
-using DynaCluster.Model;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -99,26 +98,12 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
 
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(
             context.CancellationToken, lifetime.ApplicationStopping);
-        CatalogSnapshot? sent = null;
+        CatalogFeed feed = new(parts.View, parts.HasCatalog, parts.IsCatalogFresh, parts.Time);
         try
         {
-            while (parts.HasCatalog())
+            await foreach (CatalogCopy copy in feed.ReadAsync(request.AcceptsKeptStreams, ending.Token))
             {
-                Task replaced = parts.View.Replaced;
-                CatalogSnapshot now = parts.View.Stored;
-                if (now.Map is not null && !ReferenceEquals(now, sent))
-                {
-                    await copies.WriteAsync(CatalogCopies.Of(now, sent, request.AcceptsKeptStreams), ending.Token);
-                    sent = now;
-                }
-
-                if (!parts.IsCatalogFresh())
-                {
-                    return; // it may be cut off: whoever watches asks another one, which may know more
-                }
-
-                await Task.WhenAny(replaced, Task.Delay(Limits.CatalogSourceLook, parts.Time, ending.Token));
-                ending.Token.ThrowIfCancellationRequested();
+                await copies.WriteAsync(copy, ending.Token);
             }
         }
         catch (OperationCanceledException)

@@ -17,7 +17,7 @@ internal sealed class DiskEncryption(
 
     private string[] SmallFiles =>
     [
-        Path.Combine(settings.Folder, NodeKeys.FileName), Path.Combine(settings.Folder, CatalogFollower.FileName),
+        Path.Combine(settings.Folder, NodeKeys.FileName), Path.Combine(settings.Folder, CatalogCopyFile.FileName),
         .. settings.KeyringFile is { } keyring ? [keyring] : Array.Empty<string>(),
     ];
 

@@ -35,7 +35,7 @@ public sealed class DiskNode : IAsyncDisposable
     private readonly RocksResources _resources;
     private readonly SegmentLogStore _store;
     private readonly NodeLogThread _logThread;
-    private readonly ReplicaSupply _supply;
+    private readonly DiskReplicaSupply _supply;
     private readonly DiskReserve _reserve;
     private readonly ReadPool _reads;
     private readonly long _heldAtStart;
@@ -73,7 +73,7 @@ public sealed class DiskNode : IAsyncDisposable
             PausesFollower = parts.PausesFollower,
             Events = logging.CreateLogger("DynaCluster.Consensus"),
         };
-        _supply = new ReplicaSupply(cluster, Links.Directory, log, replicas, settings.Time)
+        _supply = new DiskReplicaSupply(cluster, Links.Directory, log, replicas, settings.Time)
         {
             Tls = settings.Tls,
             AvailableBytes = () => IsNearlyFull ? _reserve.FreeBytes / 2 : RoomBytes + (_reserve.ReserveBytes / 2),

@@ -125,7 +125,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         long begin = time.GetTimestamp();
         try
         {
-            HelloResponse hello = await parts.Clients.To(node.NodeAddress).HelloAsync(Stopping);
+            HelloResponse hello = await parts.Peer(node.NodeAddress).HelloAsync(Stopping);
             if (hello.ClusterId != _cluster || hello.Node != node.Id)
             {
                 return default;
@@ -149,8 +149,8 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
 /// <param name="HandOverAsync">Transfers this node's leaderships to other nodes that accept them.</param>
 /// <param name="Failed">Called if the monitor ends with an exception.</param>
 internal sealed record FitnessMonitorParts(
-    NodeIdentity Identity, ClusterClients Clients, TimeSpan OffsetMax, Func<CancellationToken, Task> HandOverAsync,
-    Action<Exception> Failed)
+    NodeIdentity Identity, Func<string, IClusterPeer> Peer, TimeSpan OffsetMax,
+    Func<CancellationToken, Task> HandOverAsync, Action<Exception> Failed)
 {
     /// <summary>This node's own disk.</summary>
     public required Func<bool> IsDiskNearlyFull { get; init; }

@@ -35,7 +35,7 @@ internal sealed class NodeAnnouncer(
 
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync();
+        await _stop.CancelOnContextAsync();
         await _running;
         _stop.Dispose();
     }

@@ -3,7 +3,6 @@ using DynaCluster.Model;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
-using DynaCluster.Routing.Links;
 
 namespace DynaCluster.Node.Cluster;
 
@@ -12,7 +11,9 @@ namespace DynaCluster.Node.Cluster;
 /// connections and request routing.
 /// </summary>
 /// <param name="self">This node's id.</param>
-internal sealed class NodeDirectory(ulong self, PeerDirectory peers, NodeLinks links)
+/// <param name="setLinks">Receives the addresses of the nodes that requests can be sent to, by node id.</param>
+internal sealed class NodeDirectory(
+    ulong self, PeerDirectory peers, Func<IReadOnlyDictionary<ulong, string>, Task> setLinks)
 {
     private readonly Dictionary<ulong, NodeAddress> _replicas = [];
     private volatile RoutingTable _table = RoutingTable.Empty;
@@ -29,7 +30,7 @@ internal sealed class NodeDirectory(ulong self, PeerDirectory peers, NodeLinks l
             .Select(replica => replica.Node)];
 
         // A removed node may lead until others have taken its replicas.
-        await links.SetAsync(catalog.Nodes.Values
+        await setLinks(catalog.Nodes.Values
             .Where(node => node.Id != self && (node.State == NodeState.Active || needed.Contains(node.Id)))
             .ToDictionary(node => node.Id, node => node.NodeAddress));
     }

@@ -5,8 +5,8 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Cluster;
 
-/// <summary>Adds sizes, loads and unreachable nodes to this node's status report. Thread-safe.</summary>
-internal sealed class NodeMeter(DiskNode disk, DiskNodeSettings settings, LastHeard heard)
+/// <summary>Adds the use of disk, memory and processors to this node's status report. Thread-safe.</summary>
+internal sealed class NodeMeter(DiskNode disk, DiskNodeSettings settings)
 {
     private const string MachineFile = "/proc/stat";
 
@@ -17,11 +17,6 @@ internal sealed class NodeMeter(DiskNode disk, DiskNodeSettings settings, LastHe
 
     public NodeStatus Complete(NodeStatus status)
     {
-        foreach (ReplicaState replica in status.Replicas)
-        {
-            replica.Load = disk.Host.MeasureLoad(replica.Group);
-        }
-
         ReplicaLoad[] loads = [.. status.Replicas.Select(static one => one.Load).OfType<ReplicaLoad>()];
         (double processors, double requests) = (_process.PerSecond(), loads.Sum(static one => one.RequestsPerSecond));
         foreach (ReplicaLoad load in loads)
@@ -41,11 +36,6 @@ internal sealed class NodeMeter(DiskNode disk, DiskNodeSettings settings, LastHe
             Cpu = Math.Min(1, Math.Max(machine, processors / Environment.ProcessorCount)),
             GroupsMax = (uint)Math.Min(settings.MemoryBytes / Limits.MemoryPerGroupBytes, Limits.DataGroupsMax + 1),
         };
-        status.UnrecordedSplits.Add(disk.Host.Catalog.UnrecordedSplits);
-        status.UnreachableMs.Add(disk.Host.Catalog.Current.Nodes.Values
-            .Where(node => node.TakesReplicas && node.Id != status.Node
-                && heard.SilenceOf(node.Id) > 2 * Limits.FitnessLookPause)
-            .ToDictionary(static node => node.Id, node => (long)heard.SilenceOf(node.Id).TotalMilliseconds));
         return status;
     }
 

@@ -1,19 +1,19 @@
+using DynaCluster.Model;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Cluster;
 
-/// <summary>Builds a node's status report about its replicas.</summary>
+/// <summary>Builds a node's status report about its replicas and the nodes that it cannot reach.</summary>
 internal static class NodeStatuses
 {
     public static NodeStatus Of(
-        NodeIdentity identity, NodeHost host, FitnessMonitor fitness, ReadinessMonitor readiness, TimeSpan uptime)
+        ulong self, NodeHost host, FitnessMonitor fitness, ReadinessMonitor readiness, LastHeard heard)
     {
         NodeStatus status = new()
         {
-            Node = identity.Node,
+            Node = self,
             CatalogRevision = host.Catalog.Current.Revision,
-            UptimeMs = (long)uptime.TotalMilliseconds,
             ClockAheadUs = (long)fitness.Clock.Ahead.TotalMicroseconds,
             ClockOff = fitness.Clock.IsOff,
             DiskNearlyFull = fitness.IsDiskNearlyFull,
@@ -21,6 +21,16 @@ internal static class NodeStatuses
             NotReady = !readiness.IsReady || fitness.IsNodeStopping,
         };
         status.Replicas.Add(host.Replicas.Select(Of));
+        foreach (ReplicaState replica in status.Replicas)
+        {
+            replica.Load = host.MeasureLoad(replica.Group);
+        }
+
+        status.UnrecordedSplits.Add(host.Catalog.UnrecordedSplits);
+        status.UnreachableMs.Add(host.Catalog.Current.Nodes.Values
+            .Where(node => node.TakesReplicas && node.Id != self
+                && heard.SilenceOf(node.Id) > 2 * Limits.FitnessLookPause)
+            .ToDictionary(static node => node.Id, node => (long)heard.SilenceOf(node.Id).TotalMilliseconds));
         return status;
     }
 

@@ -86,7 +86,7 @@ internal sealed class PlacementDriver(
             if (view.Current.Placements[place.Group].Epoch == place.Epoch)
             {
                 // The change is decided, and this node's copy of the catalog is about to show it.
-                await Task.WhenAny(replaced, Task.Delay(Limits.PlacementPause, time, Stopping));
+                await Task.WhenAny(replaced, Task.Delay(Limits.PlacementPause, time, Stopping).OnContext());
                 Stopping.ThrowIfCancellationRequested();
             }
         }
@@ -104,9 +104,9 @@ internal sealed class PlacementDriver(
     {
         try
         {
-            NodeStatus status = node.Id == parts.Identity.Node
+            NodeStatus status = node.Id == parts.Node
                 ? parts.OwnStatus()
-                : await parts.Clients.To(node.NodeAddress).StatusAsync(parts.Identity.Cluster, Stopping);
+                : await parts.Peer(node.NodeAddress).StatusAsync(parts.Cluster, Stopping);
             return status.Node == node.Id ? status : null;
         }
         catch (IOException)
@@ -174,16 +174,10 @@ internal sealed class PlacementDriver(
         _moved[move.Group] = time.GetTimestamp();
         ulong replica = statuses.Where(status => status.Node == move.To).SelectMany(status => status.Replicas)
             .First(state => state.Group == move.Group).Replica;
-        TransferRequest request = new()
-        {
-            ClusterId = ClusterClient.NameOf(parts.Identity.Cluster),
-            Group = move.Group,
-            Replica = replica,
-        };
         try
         {
-            TransferResponse response = await parts.Clients.To(catalog.Nodes[move.From].NodeAddress)
-                .TransferLeadershipAsync(request, Stopping);
+            TransferResponse response = await parts.Peer(catalog.Nodes[move.From].NodeAddress)
+                .TransferLeadershipAsync(parts.Cluster, move.Group, replica, Stopping);
             events.LeaderMoved(
                 move.Group, move.From, move.To, response.Transferred ? "done" : response.Reason);
         }
@@ -201,10 +195,12 @@ internal sealed class PlacementDriver(
 }
 
 /// <summary>Dependencies of <see cref="PlacementDriver"/>.</summary>
+/// <param name="Node">This node's id.</param>
+/// <param name="Peer">Returns the node at an address.</param>
 /// <param name="IsLed">Whether this node leads the catalog.</param>
 /// <param name="Failed">Called if the driver ends with an exception.</param>
 internal sealed record PlacementParts(
-    NodeIdentity Identity, ClusterClients Clients, Func<bool> IsLed, Action<Exception> Failed)
+    Guid Cluster, ulong Node, Func<string, IClusterPeer> Peer, Func<bool> IsLed, Action<Exception> Failed)
 {
     public required ElasticitySettings Settings { get; init; }
 

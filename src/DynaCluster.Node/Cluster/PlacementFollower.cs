@@ -21,6 +21,6 @@ internal sealed class PlacementFollower(
             await replicas.FollowAsync(now, Stopping);
         }
 
-        await Task.WhenAny(replaced, Task.Delay(Limits.PlacementPause, time, Stopping));
+        await Task.WhenAny(replaced, Task.Delay(Limits.PlacementPause, time, Stopping).OnContext());
     }
 }

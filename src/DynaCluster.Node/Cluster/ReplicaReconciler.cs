@@ -11,7 +11,7 @@ namespace DynaCluster.Node.Cluster;
 /// Opens the replicas that the catalog places on this node and retires those that it no longer places here. Each step
 /// depends only on the current state.
 /// </summary>
-internal sealed class ReplicaReconciler(NodeIdentity identity, NodeHost host, ILogger events)
+internal sealed class ReplicaReconciler(Guid cluster, ulong node, NodeHost host, ILogger events)
 {
     /// <summary>The node has begun, and does not stop yet.</summary>
     public bool MayChange => host.IsStarted;
@@ -58,12 +58,12 @@ internal sealed class ReplicaReconciler(NodeIdentity identity, NodeHost host, IL
         foreach (GroupPlacement placement in catalog.Placements.Values)
         {
             // A replica that leaves stays until the group has settled; a new one on the same node is the wanted one.
-            PlacedReplica? own = placement.Replicas.Where(replica => replica.Node == identity.Node)
+            PlacedReplica? own = placement.Replicas.Where(replica => replica.Node == node)
                 .OrderBy(replica => replica.Leaving).FirstOrDefault();
             if (own is not null)
             {
                 wanted[placement.Group] = new ReplicaPlacement(
-                    new ReplicaIdentity(identity.Cluster, placement.Group, own.Replica))
+                    new ReplicaIdentity(cluster, placement.Group, own.Replica))
                 {
                     IsSplitFounder = catalog.Cluster.Splits.FirstOrDefault(split => split.Child == placement.Group)
                         ?.Founders.Any(founder => founder.Replica == own.Replica) == true,

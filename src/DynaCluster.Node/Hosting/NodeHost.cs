@@ -190,7 +190,7 @@ public sealed class NodeHost : IAsyncDisposable
     /// <returns>Null unless this call has opened the replica's state.</returns>
     private async Task<GroupReplica?> OpenAsync(ReplicaPlacement placement, bool isChild, CancellationToken token)
     {
-        await _changing.WaitAsync(token);
+        await _changing.WaitAsync(CancellationToken.None); // with a token, the wait would leave the simulator's thread
         try
         {
             ReplicaIdentity identity = placement.Identity;
@@ -310,6 +310,7 @@ public sealed class NodeHost : IAsyncDisposable
 
         _stopped = true;
         await _changing.WaitAsync(); // and nothing changes any more
+        _changing.Release();
         ShutGates();
         foreach (BackgroundTask duty in _duties.Reverse())
         {

@@ -41,7 +41,7 @@ public sealed partial class HostNode : IAsyncDisposable
     private readonly HostPlaces _places;
     private readonly SnapshotStore _shelf;
     private readonly ReplicaFolders _folders;
-    private readonly ReplicaSupply _supply;
+    private readonly DiskReplicaSupply _supply;
     private readonly NodeHost _host;
     private NodePort? _port;
     private HostPort? _clients;
@@ -60,7 +60,7 @@ public sealed partial class HostNode : IAsyncDisposable
             new TransferThrottle(options.SnapshotBytesPerSecond, TimeProvider.System));
         _folders = new ReplicaFolders(
             Path.Combine(options.Folder, "groups"), _log, _resources, TimeProvider.System);
-        _supply = new ReplicaSupply(s_cluster, _links.Directory, _log, _folders, TimeProvider.System);
+        _supply = new DiskReplicaSupply(s_cluster, _links.Directory, _log, _folders, TimeProvider.System);
         _host = Compose();
     }
 

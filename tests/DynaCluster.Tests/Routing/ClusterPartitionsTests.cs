@@ -22,7 +22,8 @@ public sealed class ClusterPartitionsTests : IAsyncLifetime
     private ulong[] _nodes = [1, 2];
 
     private ClusterPartitions Cluster => field ??= new ClusterPartitions(
-        () => new RoutingTable(new Dictionary<uint, ulong[]> { [5] = _nodes, [0] = _nodes }, self: 1), _links, _own)
+        () => new RoutingTable(new Dictionary<uint, ulong[]> { [5] = _nodes, [0] = _nodes }, self: 1), _links.Find,
+        _own)
     {
         Heard = _ => _heard,
     };

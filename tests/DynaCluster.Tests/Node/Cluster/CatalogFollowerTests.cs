@@ -1,3 +1,4 @@
+using DynaCluster.Model.Encryption;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Placement.Catalog;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -96,7 +97,7 @@ public sealed class CatalogFollowerTests : IAsyncLifetime
     private long Recalled()
     {
         _view = new CatalogView();
-        Follower([]).Recall();
+        Follower([]).LoadSaved();
         return _view.Current.Revision;
     }
 
@@ -109,9 +110,11 @@ public sealed class CatalogFollowerTests : IAsyncLifetime
 
     private CatalogFollower Follower(ServedMember[] sources) => new(
         _view,
-        new CatalogSource(
-            new NodeIdentity(ServedMember.Cluster, 9, Guid.Empty, 1), _folder,
-            [.. sources.Select(source => source.Address)], _clients, HasOwn),
+        new CatalogSource(ServedMember.Cluster, 9, [.. sources.Select(source => source.Address)], _clients.To, HasOwn)
+        {
+            Load = new CatalogCopyFile(_folder, NodeKeys.None).Load,
+            Save = new CatalogCopyFile(_folder, NodeKeys.None).Save,
+        },
         TimeProvider.System,
         NullLogger.Instance,
         static fault => Assert.Fail(fault.ToString()));

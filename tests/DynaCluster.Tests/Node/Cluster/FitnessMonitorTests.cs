@@ -104,7 +104,7 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
 
     private FitnessMonitor Watch() => new(
         new FitnessMonitorParts(
-            new NodeIdentity(ServedMember.Cluster, 3, Guid.Empty, 1), _clients, Limits.ClockOffsetMax,
+            new NodeIdentity(ServedMember.Cluster, 3, Guid.Empty, 1), _clients.To, Limits.ClockOffsetMax,
             _ =>
             {
                 _handedOver.TrySetResult();

@@ -13,7 +13,7 @@ public sealed class NodeDirectoryTests : IAsyncDisposable
     private readonly PeerDirectory _peers = new();
     private readonly NodeDirectory _directory;
 
-    public NodeDirectoryTests() => _directory = new NodeDirectory(2, _peers, _links);
+    public NodeDirectoryTests() => _directory = new NodeDirectory(2, _peers, _links.SetAsync);
 
     public ValueTask DisposeAsync() => _links.DisposeAsync();
 

@@ -162,8 +162,7 @@ public sealed class PlacementDriverTests : IAsyncLifetime
 
     private PlacementDriver NewDriver(Func<bool> isLed, TimeProvider time) => new(
         new PlacementParts(
-            new NodeIdentity(ServedMember.Cluster, 1, Guid.Empty, 1), _clients, isLed,
-            static fault => Assert.Fail(fault.ToString()))
+            ServedMember.Cluster, 1, _clients.To, isLed, static fault => Assert.Fail(fault.ToString()))
         {
             Settings = new(),
             OwnStatus = () => Member.Status,

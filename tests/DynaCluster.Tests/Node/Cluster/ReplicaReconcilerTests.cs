@@ -113,8 +113,7 @@ public sealed class ReplicaReconcilerTests
                     Failed = static fault => Assert.Fail(fault.ToString()),
                 });
             await host.StartAsync(CancellationToken.None);
-            ReplicaReconciler reconciler = new(
-                new NodeIdentity(ServedMember.Cluster, 1, Guid.Empty, 1), host, NullLogger.Instance);
+            ReplicaReconciler reconciler = new(ServedMember.Cluster, 1, host, NullLogger.Instance);
             await scenario(host, catalog => reconciler.FollowAsync(catalog, CancellationToken.None));
             await host.DisposeAsync();
         });

@@ -1,0 +1,39 @@
+using System.Runtime.CompilerServices;
+using DynaCluster.Model;
+using DynaCluster.Model.Flows;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Node.Cluster;
+
+/// <summary>Produces the copies of the catalog that another node's <see cref="CatalogFollower"/> receives.</summary>
+/// <param name="hasReplica">Whether this node has an open replica of the catalog.</param>
+/// <param name="isFresh">Whether that replica leads, or has recently heard from the leader.</param>
+internal sealed class CatalogFeed(CatalogView view, Func<bool> hasReplica, Func<bool> isFresh, TimeProvider time)
+{
+    /// <summary>Returns a whole copy, and then one for each change. It ends when the replica is closed or may be cut
+    /// off from its leader, so that the follower moves to a node that may know more.</summary>
+    public async IAsyncEnumerable<CatalogCopy> ReadAsync(
+        bool acceptsKeptStreams, [EnumeratorCancellation] CancellationToken token)
+    {
+        CatalogSnapshot? sent = null;
+        while (hasReplica())
+        {
+            Task replaced = view.Replaced;
+            CatalogSnapshot now = view.Stored;
+            if (now.Map is not null && !ReferenceEquals(now, sent))
+            {
+                yield return CatalogCopies.Of(now, sent, acceptsKeptStreams);
+                sent = now;
+            }
+
+            if (!isFresh())
+            {
+                yield break;
+            }
+
+            await Task.WhenAny(replaced, Task.Delay(Limits.CatalogSourceLook, time, token).OnContext());
+            token.ThrowIfCancellationRequested();
+        }
+    }
+}

@@ -1,0 +1,22 @@
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Node.Cluster;
+
+/// <summary>The calls that a node's background tasks make to one other node: over gRPC in production, and over the
+/// simulated network in the simulator.</summary>
+public interface IClusterPeer
+{
+    /// <exception cref="IOException">The node was unreachable, or did not respond in time.</exception>
+    Task<HelloResponse> HelloAsync(CancellationToken token);
+
+    /// <inheritdoc cref="HelloAsync"/>
+    Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token);
+
+    /// <summary>Requests that the node transfer a group's leadership to another replica.</summary>
+    /// <inheritdoc cref="HelloAsync" path="/exception"/>
+    Task<TransferResponse> TransferLeadershipAsync(Guid cluster, uint group, ulong replica, CancellationToken token);
+
+    /// <summary>Returns a whole copy of the catalog, and then one for each change.</summary>
+    /// <exception cref="IOException">The connection ended.</exception>
+    IAsyncEnumerable<CatalogCopy> WatchCatalogAsync(Guid cluster, CancellationToken token);
+}
