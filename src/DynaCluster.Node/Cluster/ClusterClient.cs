@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Node.Control;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
 using Google.Protobuf;

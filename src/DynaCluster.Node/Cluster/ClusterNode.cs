@@ -6,6 +6,7 @@ using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Node.Control;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Telemetry;

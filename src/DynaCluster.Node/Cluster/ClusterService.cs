@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Node.Control;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;

@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Node.Control;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;

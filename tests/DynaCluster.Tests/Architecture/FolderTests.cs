@@ -36,7 +36,7 @@ public sealed class FolderTests
         ["DynaCluster.Node"] =
         [
             "Telemetry", "Sequencing", "Items", "Recovery", "Transactions", "Streams", "Indexes", "Expiry", "Regions",
-            "Kinesis", "Splitting", "Groups", "Hosting", "Cluster", "Keys", Root,
+            "Kinesis", "Splitting", "Groups", "Hosting", "Control", "Cluster", "Keys", Root,
         ],
         ["DynaCluster.Router"] =
         [

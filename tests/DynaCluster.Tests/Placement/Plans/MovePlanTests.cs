@@ -1,5 +1,5 @@
 using DynaCluster.Model.Errors;
-using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Control;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;

@@ -7,7 +7,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using Microsoft.Extensions.Logging;
 
-namespace DynaCluster.Node.Cluster;
+namespace DynaCluster.Node.Control;
 
 /// <summary>
 /// Moves replicas and leaders to their desired nodes, one step at a time. Runs on the catalog's leader. Each step is

@@ -5,7 +5,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using Microsoft.Extensions.Logging;
 
-namespace DynaCluster.Node.Cluster;
+namespace DynaCluster.Node.Control;
 
 /// <summary>
 /// Opens the replicas that the catalog places on this node and retires those that it no longer places here. Each step

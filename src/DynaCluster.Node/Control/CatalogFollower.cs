@@ -5,7 +5,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using Microsoft.Extensions.Logging;
 
-namespace DynaCluster.Node.Cluster;
+namespace DynaCluster.Node.Control;
 
 /// <summary>Where <see cref="CatalogFollower"/> fetches the catalog from, and where it stores its copy.</summary>
 /// <param name="Node">This node's id.</param>

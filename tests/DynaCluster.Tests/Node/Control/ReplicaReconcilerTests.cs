@@ -1,13 +1,14 @@
-using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Control;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
+using DynaCluster.Tests.Node.Cluster;
 using DynaCluster.Tests.Node.Sequencing;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace DynaCluster.Tests.Node.Cluster;
+namespace DynaCluster.Tests.Node.Control;
 
 /// <summary>Replicas come to node 1 and go from it as the catalog places them.</summary>
 public sealed class ReplicaReconcilerTests

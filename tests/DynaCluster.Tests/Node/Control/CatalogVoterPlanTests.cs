@@ -1,7 +1,8 @@
-using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Control;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Tests.Node.Cluster;
 
-namespace DynaCluster.Tests.Node.Cluster;
+namespace DynaCluster.Tests.Node.Control;
 
 /// <summary>Who is to vote by a copy of the catalog that may be old.</summary>
 public sealed class CatalogVoterPlanTests

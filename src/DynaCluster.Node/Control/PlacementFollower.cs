@@ -2,7 +2,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Placement.Catalog;
 
-namespace DynaCluster.Node.Cluster;
+namespace DynaCluster.Node.Control;
 
 /// <summary>
 /// Applies the catalog to this node: first the other nodes' addresses, then the set of local replicas.

@@ -7,7 +7,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using Microsoft.Extensions.Logging;
 
-namespace DynaCluster.Node.Cluster;
+namespace DynaCluster.Node.Control;
 
 /// <summary>Begins the cluster's own tasks, and advances all running ones. It lives for one leadership of the catalog,
 /// and <see cref="PlacementDriver"/> calls it between its moves.</summary>

@@ -1,6 +1,6 @@
 using DynaCluster.Protocol;
 
-namespace DynaCluster.Node.Cluster;
+namespace DynaCluster.Node.Control;
 
 /// <summary>The calls that a node's background tasks make to one other node: over gRPC in production, and over the
 /// simulated network in the simulator.</summary>

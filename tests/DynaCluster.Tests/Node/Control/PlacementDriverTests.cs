@@ -1,11 +1,13 @@
 using DynaCluster.Model;
 using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Control;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Worlds;
+using DynaCluster.Tests.Node.Cluster;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace DynaCluster.Tests.Node.Cluster;
+namespace DynaCluster.Tests.Node.Control;
 
 /// <summary>What the node that leads the catalog asks of it, by what one node on a real port says of itself.</summary>
 public sealed class PlacementDriverTests : IAsyncLifetime

@@ -4,7 +4,7 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 
-namespace DynaCluster.Node.Cluster;
+namespace DynaCluster.Node.Control;
 
 /// <summary>Produces the copies of the catalog that another node's <see cref="CatalogFollower"/> receives.</summary>
 /// <param name="hasReplica">Whether this node has an open replica of the catalog.</param>

@@ -4,7 +4,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 
-namespace DynaCluster.Node.Cluster;
+namespace DynaCluster.Node.Control;
 
 /// <summary>
 /// The locations of nodes and replicas according to the node's copy of the catalog, kept up to date for Raft

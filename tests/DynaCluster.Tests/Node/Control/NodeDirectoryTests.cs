@@ -1,10 +1,11 @@
 using DynaCluster.Consensus.Links;
-using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Control;
 using DynaCluster.Protocol;
 using DynaCluster.Routing.Links;
+using DynaCluster.Tests.Node.Cluster;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace DynaCluster.Tests.Node.Cluster;
+namespace DynaCluster.Tests.Node.Control;
 
 /// <summary>Where nodes and replicas are, as node 2 sees it.</summary>
 public sealed class NodeDirectoryTests : IAsyncDisposable

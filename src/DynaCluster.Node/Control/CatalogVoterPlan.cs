@@ -4,7 +4,7 @@ using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 
-namespace DynaCluster.Node.Cluster;
+namespace DynaCluster.Node.Control;
 
 /// <summary>The desired voters according to the catalog: all placed replicas that are not leaving.</summary>
 internal sealed class CatalogVoterPlan(CatalogView catalog, SnapshotStore shelf) : VoterPlan

@@ -1,9 +1,11 @@
 using DynaCluster.Model.Encryption;
 using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Control;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Tests.Node.Cluster;
 using Microsoft.Extensions.Logging.Abstractions;
 
-namespace DynaCluster.Tests.Node.Cluster;
+namespace DynaCluster.Tests.Node.Control;
 
 /// <summary>The copy of the catalog of a node that has no replica of it, watched at nodes that have.</summary>
 public sealed class CatalogFollowerTests : IAsyncLifetime
