@@ -8,7 +8,7 @@ namespace DynaCluster.Replication;
 /// </summary>
 public interface IRegionChannel
 {
-    /// <exception cref="RegionUnreachableException">No replicator of the region answered in time.</exception>
+    /// <exception cref="RegionUnreachableException">No replicator of the region responded in time.</exception>
     ValueTask<DeliveryResponse> DeliverAsync(DeliveryRequest request, CancellationToken token);
 
     /// <inheritdoc cref="DeliverAsync" path="/exception"/>

@@ -15,16 +15,18 @@ public sealed record ReplicatorParts
     /// <summary>The node's copy of the catalog.</summary>
     public required CatalogView Catalog { get; init; }
 
-    /// <summary>The way to the leaders of all groups of this region.</summary>
+    /// <summary>The channel to the leaders of all groups of this region.</summary>
     public required IPartitionChannel Partitions { get; init; }
 
-    /// <summary>Changes the catalog.</summary>
+    /// <summary>The client that refreshes and changes the catalog.</summary>
     public required PartitionClient Client { get; init; }
 
-    /// <summary>The node that is thought to lead a group; 0: not known.</summary>
+    /// <summary>Returns the id of the node that is believed to lead a group; 0 if it is unknown.</summary>
     public required Func<uint, ulong> LeaderOf { get; init; }
 
-    /// <summary>Opens the way to another region. It is disposed if it can be.</summary>
+    /// <summary>
+    /// Opens a channel to another region. The replicator disposes of the channel if it is disposable.
+    /// </summary>
     public required Func<RegionDefinition, IRegionChannel> Connect { get; init; }
 
     /// <summary>Counts the units of the writes that arrive from other regions; null if nothing is counted.</summary>
@@ -32,12 +34,12 @@ public sealed record ReplicatorParts
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Used under a lock of its own.</summary>
+    /// <summary>The source of randomness. Lock this instance while using it.</summary>
     public required Random Random { get; init; }
 
     public required ILogger Log { get; init; }
 
-    /// <summary>Chance for one flow.</summary>
+    /// <summary>Creates a random number generator for the exclusive use of one async task.</summary>
     internal Random NewRandom()
     {
         lock (Random)

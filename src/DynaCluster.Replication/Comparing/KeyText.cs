@@ -12,14 +12,14 @@ namespace DynaCluster.Replication.Comparing;
 /// <summary>Formats storage keys as human-readable DynamoDB JSON.</summary>
 internal static class KeyText
 {
-    /// <param name="key">Storage key behind the table.</param>
+    /// <param name="key">The storage key without the table id.</param>
     public static string Of(TableSchema table, ReadOnlySpan<byte> key)
     {
         (byte[] partition, byte[] sort) = KeyCodec.Read(key);
         ArrayBufferWriter<byte> buffer = new();
         using (Utf8JsonWriter writer = new(buffer, new JsonWriterOptions
         {
-            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // printed to a terminal, not into a page
+            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // printed to a terminal, not into HTML
         }))
         {
             writer.WriteStartObject();

@@ -14,17 +14,17 @@ internal sealed class RangeComparison(DigestRange own, DigestRange other)
 {
     private const int FirstSlices = 64;
 
-    /// <summary>Null: only items count.</summary>
+    /// <summary>Tombstones later than this time are compared too. If null, only items are compared.</summary>
     public ulong? TombstonesAbove { get; init; }
 
-    /// <summary>What was compared so far, on this side.</summary>
+    /// <summary>The number of local item versions that have been compared so far.</summary>
     public ulong Versions { get; private set; }
 
     public ulong Digest { get; private set; }
 
     public ulong OtherDigest { get; private set; }
 
-    /// <summary>Ascending; neighbours are one.</summary>
+    /// <summary>Returns the ranges that differ, in ascending order. Adjacent ranges are merged.</summary>
     public async Task<List<HashRange>> FindAsync(HashRange range, CancellationToken token)
     {
         List<HashRange> differing = [];
@@ -44,7 +44,7 @@ internal sealed class RangeComparison(DigestRange own, DigestRange other)
         }
     }
 
-    /// <returns>The versions in it, on the side that has more.</returns>
+    /// <returns>The number of versions in the slice, on the side that has more.</returns>
     private async Task<ulong> CompareAsync(HashRange slice, List<HashRange> differing, CancellationToken token)
     {
         RangeDigestRequest request = new()
@@ -57,7 +57,7 @@ internal sealed class RangeComparison(DigestRange own, DigestRange other)
         };
         RangeDigestResponse[] sides = await Task.WhenAll(own(request, token), other(request, token));
         (RangeDigestResponse here, RangeDigestResponse there) = (sides[0], sides[1]);
-        ulong width = ((slice.High - slice.Low) >> Limits.ComparedPartsLog2) + 1; // as the groups divide it
+        ulong width = ((slice.High - slice.Low) >> Limits.ComparedPartsLog2) + 1; // must match the groups' part size
         (ulong versions, ulong others) = (0, 0);
         for (int part = 0; part < here.Digests.Count; part++)
         {

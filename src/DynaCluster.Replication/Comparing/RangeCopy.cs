@@ -16,10 +16,12 @@ internal sealed class RangeCopy(long begun, IEnumerable<HashRange> differing)
 
     public long Begun => begun;
 
-    /// <summary>Behind this hash nothing is to be copied now; null: nothing at all is left.</summary>
+    /// <summary>The last hash of the range that is being copied; null if no ranges remain.</summary>
     public ulong? HighHash => _left.TryPeek(out HashRange range) ? range.High : null;
 
-    /// <summary>How far the copying may be said to be when the region has everything up to a place.</summary>
+    /// <summary>
+    /// Takes the checkpoint that the destination has reached, and advances it past the ranges that need no copying.
+    /// </summary>
     public ShippingPlace Pass(ShippingPlace place)
     {
         while (_left.TryPeek(out HashRange done) && done.High != ulong.MaxValue
@@ -44,7 +46,7 @@ internal sealed class RangeCopy(long begun, IEnumerable<HashRange> differing)
 
     private static bool IsBehind(ByteString key, ulong hash) => key.Span.SequenceCompareTo(EdgeOf(hash)) >= 0;
 
-    /// <summary>What all keys of a hash begin with, behind the table.</summary>
+    /// <summary>The prefix, after the table id, of all keys with this hash.</summary>
     private static byte[] EdgeOf(ulong hash)
     {
         byte[] edge = new byte[sizeof(ulong)];

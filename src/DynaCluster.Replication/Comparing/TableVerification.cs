@@ -20,9 +20,9 @@ internal sealed class TableVerification(
         (request, token) => ranges.DigestAsync(table.Schema.Id, request, token),
         (request, token) => link.DigestAsync(table.Definition.Global.Id, request, token));
 
-    /// <param name="limit">Keys that are to be named.</param>
-    /// <exception cref="RegionUnreachableException">The other region does not answer.</exception>
-    /// <exception cref="TimeoutException">A group of this region does not answer.</exception>
+    /// <param name="limit">The maximum number of differing keys to list.</param>
+    /// <exception cref="RegionUnreachableException">The other region does not respond.</exception>
+    /// <exception cref="TimeoutException">A group of this region does not respond.</exception>
     public async Task<VerifyTableResponse> RunAsync(int limit, CancellationToken token)
     {
         List<HashRange> differing = await _comparison.FindAsync(HashRange.All, token);
@@ -61,7 +61,7 @@ internal sealed class TableVerification(
         return found;
     }
 
-    /// <summary>Goes through both sides in the order of keys.</summary>
+    /// <summary>Reads the versions of both regions in key order, and records the keys that differ.</summary>
     private async Task ListAsync(HashRange range, Dictionary<ByteString, Difference> found, CancellationToken token)
     {
         await using IAsyncEnumerator<VersionedItem> here = WalkAsync(
@@ -81,7 +81,7 @@ internal sealed class TableVerification(
             VersionedItem? other = order >= 0 ? there.Current : null;
             if (Version.Of(own) != Version.Of(other))
             {
-                found.Add((own ?? other)!.Key, new Difference(Version.Of(own), Version.Of(other))); // one is there
+                found.Add((own ?? other)!.Key, new Difference(Version.Of(own), Version.Of(other))); // one is set
             }
 
             isHere = order <= 0 ? await here.MoveNextAsync() : isHere;

@@ -6,10 +6,12 @@ namespace DynaCluster.Replication.Links;
 public static class EndpointOrder
 {
     /// <summary>
-    /// Those that an operator has given come first, and again behind each other one: a region's own names for its nodes
-    /// may lead nowhere from here, and a load balancer that failed once must not wait until all of them have timed out.
+    /// Endpoints that an operator configured come first, and are repeated between the advertised ones. The addresses
+    /// that a region advertises may be unreachable from here, and the retry of a load balancer that failed once must
+    /// not wait until all of them have timed out.
     /// </summary>
-    /// <param name="node">Who asks, so that many nodes spread.</param>
+    /// <param name="node">The id of the calling node. It rotates the order, so that nodes spread over the
+    /// endpoints.</param>
     public static IReadOnlyList<string> Of(RegionDefinition region, ulong node)
     {
         string[] given = Turn([.. region.GivenEndpoints], node);

@@ -12,7 +12,7 @@ internal static class MessageCompression
 {
     private static readonly WriteOptions s_asItIs = new(WriteFlags.NoCompress);
 
-    /// <summary>Null: compressed as the channel says.</summary>
+    /// <summary>The write options for a message; null selects the channel's compression.</summary>
     public static WriteOptions? Of(IMessage message)
         => message.CalculateSize() < Limits.RegionCompressedBytesMin ? s_asItIs : null;
 }

@@ -8,8 +8,10 @@ namespace DynaCluster.Replication.Links;
 /// <summary>This region as it presents itself to others.</summary>
 internal static class OwnRegion
 {
-    /// <summary>Its endpoints are the gRPC doors of all its replicators.</summary>
-    /// <param name="trust">Null: without its authorities.</param>
+    /// <summary>
+    /// Builds this region's definition. Its endpoints are the gRPC addresses of the active replicators.
+    /// </summary>
+    /// <param name="trust">Supplies this region's CA certificates. If null, the definition omits them.</param>
     public static RegionDefinition Of(CatalogSnapshot catalog, RegionTrust? trust = null)
     {
         RegionDefinition own = new()

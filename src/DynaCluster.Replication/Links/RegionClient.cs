@@ -13,7 +13,7 @@ namespace DynaCluster.Replication.Links;
 /// </summary>
 public sealed class RegionClient : IRegionChannel, IDisposable
 {
-    /// <summary>Says how long requests are compressed; answers are as the other end wants it.</summary>
+    /// <summary>Selects gzip for large requests. The other region decides how to compress its responses.</summary>
     private static readonly Metadata s_headers = new() { { "grpc-internal-encoding-request", "gzip" } };
 
     private readonly Dictionary<string, GrpcChannel> _channels;
@@ -22,8 +22,8 @@ public sealed class RegionClient : IRegionChannel, IDisposable
     private readonly TimeProvider _time;
     private int _answered;
 
-    /// <param name="endpoints">host:port of the gRPC doors of its replicators, at least one, in the order in which they
-    /// are tried; one may come several times.</param>
+    /// <param name="endpoints">The gRPC addresses (host:port) of the region's replicators, in the order in which they
+    /// are tried. There must be at least one, and an address may be repeated.</param>
     public RegionClient(IEnumerable<string> endpoints, TimeProvider time, ChannelTls? tls = null)
     {
         _endpoints = [.. endpoints];
@@ -32,8 +32,8 @@ public sealed class RegionClient : IRegionChannel, IDisposable
         _time = time;
     }
 
-    /// <summary>Says who this region is, or only asks who the other one is.</summary>
-    /// <exception cref="RegionUnreachableException">Nobody answered in time.</exception>
+    /// <summary>Introduces this region, or only requests the other region's definition.</summary>
+    /// <exception cref="RegionUnreachableException">No replicator responded in time.</exception>
     public ValueTask<RegionHelloResponse> HelloAsync(RegionHello request, CancellationToken token)
         => AskAsync(
             static (region, asked, options) => region.HelloAsync(asked, options), request,
@@ -96,7 +96,7 @@ public sealed class RegionClient : IRegionChannel, IDisposable
             Tls = tls,
         });
 
-    /// <summary>Everything may be repeated: when one replicator fails, the next one is asked the same.</summary>
+    /// <summary>Sends a request, and retries it on the next endpoint if one fails. All calls are idempotent.</summary>
     private async ValueTask<TResponse> AskAsync<TRequest, TResponse>(
         Func<Regions.RegionsClient, TRequest, CallOptions, AsyncUnaryCall<TResponse>> call, TRequest request,
         TimeSpan patience, CancellationToken token)
@@ -106,7 +106,10 @@ public sealed class RegionClient : IRegionChannel, IDisposable
         using CancellationTokenSource late = new(patience, _time);
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
         int first = Volatile.Read(ref _answered);
-        string preferred = ""; // what became of the first endpoint says more than the last, which may lead anywhere
+
+        // The first endpoint's error is reported too. It is more useful than that of the last endpoint, whose address
+        // may not be valid from here.
+        string preferred = "";
         for (int tried = 1; ; tried++)
         {
             int at = (first + tried - 1) % _clients.Length;
@@ -131,7 +134,7 @@ public sealed class RegionClient : IRegionChannel, IDisposable
             }
             catch (RpcException e)
             {
-                // The next one may answer.
+                // Continue with the next endpoint.
                 preferred = at == 0 ? $"{_endpoints[0]}: {ReasonOf(e, late, patience)}; " : preferred;
             }
             catch (ObjectDisposedException e)

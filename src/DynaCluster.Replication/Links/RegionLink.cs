@@ -12,7 +12,7 @@ namespace DynaCluster.Replication.Links;
 /// <param name="definition">The region's catalog definition. It is shared and must not be modified.</param>
 internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionChannel channel)
 {
-    /// <summary>Why it cannot be reached before it answered for the first time.</summary>
+    /// <summary>The problem that is reported until the first call to the region has ended.</summary>
     private const string NotAskedYet = "the region has not been contacted yet";
 
     private volatile LinkHealth _health = new(NotAskedYet, TimeSpan.Zero, 0);
@@ -27,21 +27,21 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
 
     public IRegionChannel Channel => channel;
 
-    /// <summary>What may be on its way there.</summary>
+    /// <summary>Limits the number of shipments in flight to the region.</summary>
     public ShippingTurns Turns { get; } = new(Model.Limits.ShipmentsInFlightMax);
 
     public LinkHealth Health => _health;
 
-    /// <summary>What it said last of the tables that it has, by their global ids.</summary>
+    /// <summary>The region's latest report on each of its tables, by global table id.</summary>
     public ImmutableDictionary<ByteString, GlobalTableNews> News => _news;
 
     public void Hear(IEnumerable<GlobalTableNews> tables) => _news = tables
         .Where(static news => news.Definition?.Global is not null)
         .ToImmutableDictionary(static news => news.Definition.Global.Id);
 
-    /// <summary>It answered.</summary>
-    /// <param name="clockOffset">Of its clock to this one's, in milliseconds.</param>
-    /// <returns>False: it did before, too.</returns>
+    /// <summary>Records that the region responded.</summary>
+    /// <param name="clockOffset">The offset of the region's clock from the local clock, in milliseconds.</param>
+    /// <returns>True if the region was unreachable until now.</returns>
     public bool Reach(TimeSpan roundTrip, long clockOffset)
     {
         bool wasReachable = _health.IsReachable;
@@ -59,12 +59,12 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
         }
     }
 
-    /// <summary>Completes when the region answers.</summary>
+    /// <summary>Completes when the region is reachable.</summary>
     public Task ReachedAsync(CancellationToken token)
         => Volatile.Read(ref _reached).Task.OnContext().WaitAsync(token);
 
-    /// <summary>What the region has of a part of a table.</summary>
-    /// <exception cref="RegionUnreachableException">It did not answer, or refuses.</exception>
+    /// <summary>Requests the region's digests for a hash range of a table.</summary>
+    /// <exception cref="RegionUnreachableException">The region did not respond, or rejected the request.</exception>
     public async Task<RangeDigestResponse> DigestAsync(
         ByteString table, RangeDigestRequest range, CancellationToken token)
     {

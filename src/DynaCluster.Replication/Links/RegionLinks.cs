@@ -14,13 +14,16 @@ internal sealed class RegionLinks(Func<RegionDefinition, IRegionChannel> connect
     private volatile ImmutableSortedDictionary<uint, RegionLink> _links =
         ImmutableSortedDictionary<uint, RegionLink>.Empty;
 
-    /// <summary>Ascending by id.</summary>
+    /// <summary>All links, in ascending order of region id.</summary>
     public IEnumerable<RegionLink> All => _links.Values;
 
-    /// <summary>Null: the region was not introduced.</summary>
+    /// <summary>Returns the link to a region; null if the region is not registered here.</summary>
     public RegionLink? Find(uint region) => _links.GetValueOrDefault(region);
 
-    /// <summary>A region whose endpoints have changed gets a new link.</summary>
+    /// <summary>
+    /// Updates the links to match the catalog. A region gets a new link if its definition, such as its endpoints, has
+    /// changed.
+    /// </summary>
     public void Follow(CatalogSnapshot catalog)
     {
         uint own = RegionId.Of(catalog.Cluster.Region);

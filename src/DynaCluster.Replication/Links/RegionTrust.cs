@@ -17,13 +17,13 @@ public sealed record RegionTrust(NodeCertificates? Own, bool AllowsClearText)
 {
     public static RegionTrust None { get; } = new(null, AllowsClearText: true);
 
-    /// <summary>Whether this node refuses users without credentials.</summary>
+    /// <summary>Whether this node requires users to authenticate.</summary>
     public Func<bool> AsksForCredentials { get; init; } = static () => false;
 
     internal IEnumerable<ByteString> OwnAuthorities
         => Own?.Current.Authorities.Certificates.Select(static one => ByteString.CopyFrom(one.RawData)) ?? [];
 
-    /// <summary>Null: clear text.</summary>
+    /// <summary>The TLS settings for a connection to a region; null for plaintext.</summary>
     public ChannelTls? TlsTo(RegionDefinition region) => Own is null ? null : new ChannelTls
     {
         Own = Own,
@@ -32,11 +32,12 @@ public sealed record RegionTrust(NodeCertificates? Own, bool AllowsClearText)
         FallsBack = AllowsClearText,
     };
 
-    /// <summary>Whether a region is taken at its word.</summary>
+    /// <summary>Whether a calling region is accepted without a trusted certificate.</summary>
     internal bool TakesUncertified(bool isLoopback)
         => AllowsClearText && (isLoopback || Own is { AllowsClearText: true } || !AsksForCredentials());
 
-    /// <param name="region">Null: it is not known.</param>
+    /// <param name="region">The region whose CAs are trusted in addition to this region's; null if it is
+    /// unknown.</param>
     internal Authorities AuthoritiesOf(RegionDefinition? region) => new(
         (Own?.Current.Authorities.Certificates ?? []).Concat(region?.Authorities.SelectMany(Load) ?? []));
 
@@ -48,7 +49,7 @@ public sealed record RegionTrust(NodeCertificates? Own, bool AllowsClearText)
         }
         catch (CryptographicException)
         {
-            return []; // it has issued nothing
+            return []; // an unreadable CA certificate validates nothing
         }
     }
 }

@@ -11,7 +11,7 @@ internal sealed class ShippingTurns(int most)
     private readonly LinkedList<TaskCompletionSource> _waiting = new();
     private int _free = most;
 
-    /// <summary>Completes when it is the caller's turn, which ends with the disposal of what is returned.</summary>
+    /// <summary>Waits for a free slot. Dispose of the result to release the slot.</summary>
     public async Task<Turn> TakeAsync(CancellationToken token)
     {
         LinkedListNode<TaskCompletionSource> own;
@@ -38,7 +38,9 @@ internal sealed class ShippingTurns(int most)
         }
     }
 
-    /// <summary>Who does not wait any more may have been called in the same moment.</summary>
+    /// <summary>
+    /// Removes a cancelled waiter. If it was granted a slot at the same moment, that slot is released.
+    /// </summary>
     private void Leave(LinkedListNode<TaskCompletionSource> own)
     {
         lock (_gate)

@@ -12,9 +12,9 @@ namespace DynaCluster.Replication.Receiving;
 /// </summary>
 internal sealed class RegionRanges(ReplicatorParts parts)
 {
-    /// <summary>The sums of all groups, added up.</summary>
-    /// <param name="range">Its table is not looked at.</param>
-    /// <exception cref="TimeoutException">A group did not answer in time.</exception>
+    /// <summary>Returns the digests of a range, summed over all groups that own a part of it.</summary>
+    /// <param name="range">The range to read. Its table field is ignored.</param>
+    /// <exception cref="TimeoutException">A group did not respond in time.</exception>
     public async Task<RangeDigestResponse> DigestAsync(uint table, RangeDigestRequest range, CancellationToken token)
     {
         RangeDigestRequest asked = new(range) { Table = table };
@@ -40,7 +40,7 @@ internal sealed class RegionRanges(ReplicatorParts parts)
         return sum;
     }
 
-    /// <summary>Of one group alone.</summary>
+    /// <summary>Returns the digests of a range in a single group.</summary>
     /// <inheritdoc cref="DigestAsync(uint, RangeDigestRequest, CancellationToken)"/>
     public async Task<RangeDigestResponse> DigestAsync(
         uint table, uint group, RangeDigestRequest range, CancellationToken token)
@@ -50,7 +50,9 @@ internal sealed class RegionRanges(ReplicatorParts parts)
         return (await AskAsync(new ReplicationRequest { Group = group, Digest = asked }, token)).Digest;
     }
 
-    /// <summary>The groups one after the other, which is the order of keys.</summary>
+    /// <summary>
+    /// Lists the item versions in a range. The groups are read in ring order, which is also key order.
+    /// </summary>
     /// <inheritdoc cref="DigestAsync(uint, RangeDigestRequest, CancellationToken)" path="/exception"/>
     public async Task<VersionsResponse> ListAsync(uint table, VersionsRequest range, CancellationToken token)
     {
@@ -90,7 +92,7 @@ internal sealed class RegionRanges(ReplicatorParts parts)
 
     private IEnumerable<(uint Group, ulong Epoch)> GroupsIn(ulong low, ulong high)
     {
-        PartitionMap map = parts.Catalog.Current.Map!; // the table is there, and so is the cluster
+        PartitionMap map = parts.Catalog.Current.Map!; // the table exists, so the cluster has a map
         for (int position = map.PositionOf(low); position < map.Count && map.At(position).Low <= high; position++)
         {
             yield return map.OwnerOf(map.At(position).Low);

@@ -15,7 +15,9 @@ namespace DynaCluster.Replication.Receiving;
 /// </summary>
 internal sealed class RegionReceiver(ReplicatorParts parts)
 {
-    /// <summary>Answers when everything is on disks, or when it takes too long.</summary>
+    /// <summary>
+    /// Applies a delivery. Returns when all its changes are durable, it is rejected, or it times out.
+    /// </summary>
     public async Task<DeliveryResponse> TakeAsync(DeliveryRequest delivery, CancellationToken token)
     {
         using CancellationTokenSource late = new(Limits.DeliveryDuration, parts.Time);
@@ -33,7 +35,7 @@ internal sealed class RegionReceiver(ReplicatorParts parts)
                 }
 
                 left = await GiveAsync(
-                    catalog.GlobalTables[delivery.Table], catalog.Map!, left, ending.Token); // there are tables
+                    catalog.GlobalTables[delivery.Table], catalog.Map!, left, ending.Token); // tables imply a map
                 if (left.Count == 0)
                 {
                     return new DeliveryResponse { Verdict = DeliveryVerdict.Taken };
@@ -50,7 +52,7 @@ internal sealed class RegionReceiver(ReplicatorParts parts)
         }
     }
 
-    /// <returns>Null: it may be taken.</returns>
+    /// <returns>The rejection; null if the delivery may be applied.</returns>
     private static DeliveryResponse? Refuse(CatalogSnapshot catalog, DeliveryRequest delivery)
     {
         if (!catalog.GlobalTables.TryGetValue(delivery.Table, out TableEntry? table)
@@ -63,7 +65,7 @@ internal sealed class RegionReceiver(ReplicatorParts parts)
             };
         }
 
-        // What a region wrote before it was deleted from the table may be older than tombstones that are gone by now.
+        // Reject writes from before the sender was removed from the table: they may be older than purged tombstones.
         return table.Definition.Global.Find(delivery.Region) is { } sender && sender.IsDestination()
             && sender.Version == delivery.Membership
                 ? null
@@ -73,7 +75,7 @@ internal sealed class RegionReceiver(ReplicatorParts parts)
     private static DeliveryResponse Later(string reason)
         => new() { Verdict = DeliveryVerdict.Later, Reason = reason };
 
-    /// <returns>What was not taken.</returns>
+    /// <returns>The changes that their groups did not accept.</returns>
     private async Task<IReadOnlyList<VersionedItem>> GiveAsync(
         TableEntry table, PartitionMap map, IReadOnlyList<VersionedItem> changes, CancellationToken token)
     {

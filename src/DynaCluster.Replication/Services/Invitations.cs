@@ -15,8 +15,8 @@ internal static class Invitations
 
     public static string Format(InvitationToken token) => Base64Url.EncodeToString(token.ToByteArray());
 
-    /// <summary>Blanks and line ends in it do not count.</summary>
-    /// <returns>Null: it is none, or only a part of one.</returns>
+    /// <summary>Parses a token, ignoring spaces and line breaks.</summary>
+    /// <returns>Null if the text is not a token, or is truncated.</returns>
     public static InvitationToken? Parse(string text)
     {
         try
@@ -30,7 +30,7 @@ internal static class Invitations
         }
     }
 
-    /// <summary>What the catalog keeps of a secret; empty for none.</summary>
+    /// <summary>The hash that the catalog stores instead of a secret; empty if the secret is empty.</summary>
     public static ByteString HashOf(ByteString secret)
         => secret.IsEmpty ? secret : ByteString.CopyFrom(SHA256.HashData(secret.Span));
 }

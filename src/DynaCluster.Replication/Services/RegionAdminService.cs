@@ -66,7 +66,9 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
         }
     }
 
-    /// <summary>Regions that have a table of this one by the doing of a third, and that were not introduced here.
+    /// <summary>
+    /// Reports the regions that are not registered here, but have a replica of one of this region's tables because a
+    /// third region added it.
     /// </summary>
     private IEnumerable<RegionReport> Strangers(CatalogSnapshot catalog)
         => catalog.GlobalTables.Values
@@ -113,7 +115,7 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
         {
             Table = table,
             Group = lane.Group,
-            State = new(state) { Place = new(state.Place) { CopiedTo = ByteString.Empty } }, // the key of an item
+            State = new(state) { Place = new(state.Place) { CopiedTo = ByteString.Empty } }, // omit an item's key
             LagMs = parts.Survey.LagOf(state),
         };
         report.LagHistoryMs.Add(parts.Survey.LagsOf(lane));

@@ -15,22 +15,23 @@ namespace DynaCluster.Replication.Services;
 /// </summary>
 internal sealed class RegionCallers(ReplicatorParts parts, RegionTrust trust)
 {
-    /// <param name="said">Id of the region that the message is of.</param>
-    /// <returns>Whether a certificate proves it; false: none is asked for.</returns>
-    /// <exception cref="RpcException">It is not let in.</exception>
+    /// <param name="said">The id of the region that the message claims to be from.</param>
+    /// <returns>True if a certificate proves the claim; false if the caller has no trusted certificate and none is
+    /// required.</returns>
+    /// <exception cref="RpcException">The caller is denied access.</exception>
     public bool Admit(HttpContext call, uint said)
         => Admit(call) is { } region && (RegionId.Of(region) == said
             ? true
             : throw Deny(call, $"the certificate belongs to {region} and is not valid for another region"));
 
-    /// <summary>Takes from an introduction what its sender may not say.</summary>
-    /// <returns>Why it is refused; null: what is left of it may be done.</returns>
-    /// <exception cref="RpcException">It is not let in.</exception>
+    /// <summary>Authenticates a hello message, and removes the parts that its sender may not assert.</summary>
+    /// <returns>The reason for rejecting the message; null if the rest of it may be processed.</returns>
+    /// <exception cref="RpcException">The caller is denied access.</exception>
     public string? Admit(HttpContext call, RegionHello hello)
     {
         if (!hello.Invitation.IsEmpty)
         {
-            // The catalog judges the secret.
+            // The catalog validates the secret.
             return hello is { Leaves: false, Region: { } invited } && call.Connection.ClientCertificate is { } shown
                 && NodeUri.RegionOf(shown) == invited.Name && IsIssued(shown, invited)
                 ? null
@@ -59,14 +60,17 @@ internal sealed class RegionCallers(ReplicatorParts parts, RegionTrust trust)
         return sharesAuthority ? null : $"{region.Name} has a different CA and needs its own invitation";
     }
 
-    /// <returns>Null: it has no certificate that counts, and none is asked for.</returns>
+    /// <returns>The caller's region; null if the caller has no trusted certificate and none is required.</returns>
     private string? Admit(HttpContext call)
         => Certified(call) ?? (trust.TakesUncertified(Loopback.Is(call.Connection.RemoteIpAddress))
             ? null
             : throw Deny(call, $"{parts.Catalog.Current.Cluster.Region} has no trusted certificate for this region. "
                 + "Run `dyna region invite` there, then `dyna region add NAME --invite TOKEN` here"));
 
-    /// <summary>A chain is built once for a connection, and again when authorities have changed.</summary>
+    /// <summary>
+    /// Returns the region that the caller's certificate proves, or null. The certificate chain is validated once per
+    /// connection, and again when the CAs change.
+    /// </summary>
     private string? Certified(HttpContext call)
     {
         if (trust.Own?.Current is not { } own || call.Connection.ClientCertificate is not { } shown
@@ -77,7 +81,7 @@ internal sealed class RegionCallers(ReplicatorParts parts, RegionTrust trust)
         }
 
         Proof proof = new(own, Find(name));
-        lock (connection) // its calls run side by side
+        lock (connection) // calls on one connection run concurrently
         {
             if (!proof.Equals(connection.TryGetValue(typeof(Proof), out object? known) ? known : null)
                 && !IsIssued(shown, proof.Region))
@@ -96,7 +100,9 @@ internal sealed class RegionCallers(ReplicatorParts parts, RegionTrust trust)
     private RegionDefinition? Find(string name)
         => parts.Catalog.Current.Regions.FirstOrDefault(one => one.Name == name);
 
-    /// <summary>Its next connection may show a newer certificate.</summary>
+    /// <summary>
+    /// Rejects a call and closes its connection, because the caller's next connection may present a newer certificate.
+    /// </summary>
     private static RpcException Deny(HttpContext call, string reason)
     {
         call.Connection.RequestClose();

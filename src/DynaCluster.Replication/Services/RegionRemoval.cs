@@ -54,7 +54,10 @@ internal sealed class RegionRemoval(ReplicatorParts parts, RegionTrust trust)
         => parts.Catalog.Current.Regions.FirstOrDefault(one => one.ClusterId == cluster) is { } region
             && (await TryHelloAsync(region, new RegionHello(), token))?.Region?.ClusterId == cluster;
 
-    /// <summary>A region that cannot be asked does not prevent the removal, because it may be lost too.</summary>
+    /// <summary>
+    /// Checks that no region can reach the lost one. A region that does not respond does not prevent the removal,
+    /// because it may be lost too.
+    /// </summary>
     private async Task<RemoveRegionResponse> CheckLostAsync(
         CatalogSnapshot catalog, RegionDefinition lost, CancellationToken token)
     {

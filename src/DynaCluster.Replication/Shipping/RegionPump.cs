@@ -14,10 +14,13 @@ namespace DynaCluster.Replication.Shipping;
 /// </summary>
 internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, GroupSurvey survey)
 {
-    /// <summary>Neglected lanes that this node has taken for a while, and since when.</summary>
+    /// <summary>
+    /// The lanes that this node has temporarily taken over because no node was shipping them, with the time of the
+    /// takeover.
+    /// </summary>
     private readonly Dictionary<LaneKey, long> _relieved = [];
 
-    /// <summary>The lanes that are to run now, each with the way that it takes.</summary>
+    /// <summary>Returns the lanes that should run on this node now, each with the link to its destination.</summary>
     public IReadOnlyList<(LaneKey Lane, RegionLink Link)> Choose()
     {
         foreach (LaneKey lane in _relieved.Keys
@@ -47,7 +50,7 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
         return chosen;
     }
 
-    /// <summary>What other regions have not got from groups that this node ships for.</summary>
+    /// <summary>The changes that other regions have not received, for the groups that this node reports on.</summary>
     public IEnumerable<PendingChanges> Pending()
     {
         CatalogSnapshot catalog = parts.Catalog.Current;
@@ -57,11 +60,14 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
                group one.State by (one.Lane.Table, link.Definition.Name) into pending
                where catalog.Find(pending.Key.Table) is not null
                select new PendingChanges(
-                   catalog.Find(pending.Key.Table)!.Schema.Name, pending.Key.Name, // it was found
+                   catalog.Find(pending.Key.Table)!.Schema.Name, pending.Key.Name, // the filter above found it
                    pending.Sum(static state => state.PendingRecords), pending.Max(survey.LagOf));
     }
 
-    /// <summary>One node speaks of each group: its leader's, or the first replicator if that is none.</summary>
+    /// <summary>
+    /// Whether this node reports a group's metrics. Only one node does: the leader's, or the replicator with the lowest
+    /// id if the leader's node is not a replicator.
+    /// </summary>
     private bool IsReporter(CatalogSnapshot catalog, uint group)
         => IsNear(catalog, group) && (parts.LeaderOf(group) == parts.Node
             || catalog.Nodes.Values.Where(static node => node is { State: NodeState.Active, Replicator: true })
@@ -74,7 +80,10 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
             || (leader != 0 && catalog.Nodes.GetValueOrDefault(leader) is not { Replicator: true });
     }
 
-    /// <summary>Whoever should ship may be cut off from the other region, which this node is not.</summary>
+    /// <summary>
+    /// Whether this node takes over a lane that no node is shipping. The responsible node may be cut off from the other
+    /// region while this node can still reach it.
+    /// </summary>
     private bool Relieves(LaneKey lane, RegionLink link)
     {
         if (_relieved.ContainsKey(lane))

@@ -20,13 +20,16 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
     private readonly Backoff _backoff = new(
         parts.Role.NewRandom(), Limits.ShipmentDelayFirst, Limits.ShipmentDelayMax);
 
-    /// <summary>What the region has for certain; null: as far as the group knows.</summary>
+    /// <summary>The checkpoint that the destination has confirmed; if null, the group uses its own.</summary>
     private ShippingPlace? _confirmed;
 
-    /// <summary>When the shipment was asked for that is to be delivered now.</summary>
+    /// <summary>The timestamp at which the current shipment was requested from the group.</summary>
     private long _asked;
 
-    /// <summary>Of a region that was away for too long; null: it gets everything that it has not got.</summary>
+    /// <summary>
+    /// The ranges to copy to a region that was unavailable for too long. If null, the region is sent everything after
+    /// its checkpoint.
+    /// </summary>
     private RangeCopy? _copy;
 
     /// <summary>Runs until it is cancelled.</summary>
@@ -52,7 +55,10 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
         }
     }
 
-    /// <summary>Many lanes wait at once: each takes little, and its turn when there is something.</summary>
+    /// <summary>
+    /// Waits for changes and ships them. Many lanes wait at once, so each requests only a small shipment, and takes a
+    /// slot only when it has that shipment.
+    /// </summary>
     private async Task<LaneStep> WaitAsync(CancellationToken token)
     {
         TimeSpan wait = _confirmed is { Copied: true } ? Limits.ShipmentWait : Limits.ShipmentWaitBeforeCopy;
@@ -74,13 +80,13 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
         return shipment is null ? step : await PassOnAsync(shipment, token);
     }
 
-    /// <returns>A shipment, or how the step ends.</returns>
+    /// <returns>The shipment; or null, with the result of the step.</returns>
     private async Task<(LaneStep Step, ShipmentResponse? Shipment)> AskAsync(
         int bytes, TimeSpan wait, CancellationToken token)
     {
         if (FindTable() is not { } table)
         {
-            return (LaneStep.Elsewhere, null); // it is being deleted, and this lane with it
+            return (LaneStep.Elsewhere, null); // the table is being deleted, and this lane with it
         }
 
         TableMerge accord = parts.Gossip.AccordOf(table);
@@ -118,7 +124,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
 
         if (parts.Role.Time.GetElapsedTime(_asked) > Limits.ShipmentAgeMax)
         {
-            return LaneStep.Failed; // this process stood still meanwhile
+            return LaneStep.Failed; // the process stalled, so the shipment is too old to deliver
         }
 
         try
@@ -170,7 +176,10 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
         return said.Verdict;
     }
 
-    /// <summary>The changes that the region lacks are gone: what it has is compared with what is here.</summary>
+    /// <summary>
+    /// Finds the hash ranges in which the destination differs from this group. This is needed when the changes that the
+    /// destination lacks have been discarded.
+    /// </summary>
     private async Task<List<HashRange>> CompareAsync(TableEntry table, CancellationToken token)
     {
         (ulong low, ulong high) = parts.Role.Catalog.Current.Map?.Find(lane.Group) ?? (0, ulong.MaxValue);
@@ -195,15 +204,15 @@ internal enum LaneStep
     /// <summary>There was nothing to ship.</summary>
     Idle,
 
-    /// <summary>Something was shipped: more may come, and goes together.</summary>
+    /// <summary>Changes were shipped. The lane pauses briefly, so that further changes are batched.</summary>
     Shipped,
 
-    /// <summary>Much was shipped: there is more.</summary>
+    /// <summary>A large shipment was sent, so more changes are probably waiting.</summary>
     ShippedFull,
 
-    /// <summary>Another node ships it, or nobody has to (yet, or any more).</summary>
+    /// <summary>Another node ships this lane, or the lane is not needed yet or any more.</summary>
     Elsewhere,
 
-    /// <summary>The group or the region did not take part.</summary>
+    /// <summary>The group or the destination region did not respond, or rejected the request.</summary>
     Failed,
 }

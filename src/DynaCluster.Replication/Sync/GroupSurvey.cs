@@ -21,7 +21,9 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     /// <summary>By table. The dictionary is replaced, never changed.</summary>
     private volatile Dictionary<uint, ExpiryDrain> _drains = [];
 
-    /// <summary>Asks every group. What one that does not answer said before stays: it can only have become more.
+    /// <summary>
+    /// Polls every group. If a group does not respond, its previous report is kept, which is safe because progress only
+    /// increases.
     /// </summary>
     public async Task LookAsync(CancellationToken token)
     {
@@ -45,8 +47,10 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     /// <summary>Whether deletes under an earlier TTL setting may still be on their way to other regions.</summary>
     public bool MaySendExpiries(TableDefinition table) => table.Ttl is not null && DrainOf(table)?.IsDone != true;
 
-    /// <summary>What this region ships of a table, to tell the others. A destination is among it as soon as every group
-    /// knows of its present membership.</summary>
+    /// <summary>
+    /// This region's replication progress for a table, to report to the other regions. A destination is included as
+    /// soon as every group knows its current membership.
+    /// </summary>
     public IEnumerable<DestinationNews> DestinationsOf(TableEntry table)
     {
         ImmutableDictionary<uint, ILookup<uint, ShippingState>> groups = _groups;
@@ -74,21 +78,23 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
                };
     }
 
-    /// <summary>Null: the group did not speak of it.</summary>
+    /// <summary>Returns the state of a lane; null if its group has not reported it.</summary>
     public ShippingState? Find(LaneKey lane)
         => _groups.GetValueOrDefault(lane.Group)?[lane.Table].FirstOrDefault(state => state.Region == lane.Region);
 
-    /// <summary>All that goes to a region.</summary>
+    /// <summary>Returns all lanes to a region, with their states.</summary>
     public IEnumerable<(LaneKey Lane, ShippingState State)> To(uint region)
         => from said in _groups
            from state in said.Value.SelectMany(static table => table)
            where state.Region == region
            select (new LaneKey(state.Table, said.Key, region), state);
 
-    /// <summary>In milliseconds, one value for each of the last seconds, the newest last.</summary>
+    /// <summary>The recent lag of a lane in milliseconds, with one value per second and the newest last.</summary>
     public IReadOnlyList<long> LagsOf(LaneKey lane) => _lags.Of(lane);
 
-    /// <summary>Age of the oldest change that the region has not confirmed, in milliseconds; 0: it has all.</summary>
+    /// <summary>
+    /// The age in milliseconds of the oldest change that the region has not confirmed; 0 if there is none.
+    /// </summary>
     public long LagOf(ShippingState state) => state.OldestAtMs == 0
         ? 0
         : Math.Max(0, parts.Time.GetUtcNow().ToUnixTimeMilliseconds() - state.OldestAtMs);

@@ -8,8 +8,9 @@ internal sealed class LagHistory
     private readonly Lock _gate = new();
     private readonly Dictionary<LaneKey, Track> _tracks = [];
 
-    /// <param name="second">Since any time; never less than before.</param>
-    /// <param name="lags">In milliseconds, of all lanes that there are.</param>
+    /// <param name="second">Monotonic time in seconds, from any origin.</param>
+    /// <param name="lags">The lag of every existing lane, in milliseconds. The history of other lanes is
+    /// removed.</param>
     public void Note(long second, IReadOnlyDictionary<LaneKey, long> lags)
     {
         lock (_gate)

@@ -30,9 +30,11 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
             request.Tables.Add(gossip.ComposeFor(link));
             await ExchangeAsync(request, token);
 
-            // Changes that come together are told together.
+            // Pause briefly, so that changes that occur close together are sent in one exchange.
             await Task.Delay(Limits.RegionSyncPauseMin * Jitter(), parts.Time, token);
-            if (!RegionNews.IsAnyCreating(parts.Catalog.Current)) // its making waits for what regions tell
+
+            // Skip the longer pause while a replica is being created, because its creation waits for these exchanges.
+            if (!RegionNews.IsAnyCreating(parts.Catalog.Current))
             {
                 TimeSpan rest = TimeSpan.FromSeconds(
                     (double)request.CalculateSize() / Limits.RegionSyncBytesPerSecond);
@@ -72,7 +74,9 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         }
 
         await gossip.MergeAsync(link.News.Values, token);
-        response.Region?.Authorities.Clear(); // those count only in a request, whose certificate was looked at
+
+        // CAs are trusted only in a request, where the sender's certificate has been checked.
+        response.Region?.Authorities.Clear();
         await gossip.LearnAsync(link, response.Region, token);
     }
 

@@ -14,7 +14,7 @@ internal sealed class ReplicationMetrics : IDisposable
     private readonly Meter _meter = new(MeterName);
     private readonly Histogram<double> _latency;
 
-    /// <param name="pending">Read when the metrics are.</param>
+    /// <param name="pending">Called each time the metrics are collected.</param>
     public ReplicationMetrics(Func<IEnumerable<PendingChanges>> pending)
     {
         _latency = _meter.Histogram(MetricList.RegionLatency);
@@ -24,7 +24,7 @@ internal sealed class ReplicationMetrics : IDisposable
             .Select(static one => Instruments.Of(one.LagMs / 1000.0, one.Table, one.Region)));
     }
 
-    /// <param name="milliseconds">Of the oldest change that was delivered.</param>
+    /// <param name="milliseconds">The replication latency of the oldest change that was delivered.</param>
     public void Delivered(string table, string region, long milliseconds)
     {
         if (_latency.Enabled)

@@ -13,22 +13,25 @@ namespace DynaCluster.Router.Http;
 /// <summary>Reads a request body into one contiguous buffer.</summary>
 internal static class BodyReader
 {
-    /// <returns>Null: it was read. Else its rest was not: it is larger than <see cref="Limits.RequestBodyBytesMax"/>
-    /// (<see cref="ApiErrors.BodyTooLarge"/>), there is no memory for it, or it is not compressed as it says.</returns>
-    /// <exception cref="OperationCanceledException">It takes longer than <see cref="Limits.HttpBodyDuration"/>.
-    /// </exception>
+    /// <returns>Null if the whole body was read. Otherwise, the reason why reading stopped: the body exceeds
+    /// <see cref="Limits.RequestBodyBytesMax"/> (<see cref="ApiErrors.BodyTooLarge"/>), there is no memory for it, or
+    /// it does not match its declared compression.</returns>
+    /// <exception cref="OperationCanceledException">Reading takes longer than
+    /// <see cref="Limits.HttpBodyDuration"/>.</exception>
     public static ValueTask<ApiError?> ReadAsync(HttpRequest request, Exchange exchange, bool isSigned)
         => !ContentCoding.IsCompressed(request) ? ReadAsync(request, request.BodyReader, exchange)
             : isSigned ? ReadHashingAsync(request, exchange)
             : ReadAsync(request, ContentCoding.Decode(request, request.Body), exchange);
 
-    /// <summary>Whether reading it takes no more memory than any request has.</summary>
+    /// <summary>Whether the body is known to fit in the buffer that every request has.</summary>
     public static bool IsSmall(HttpRequest request)
         => (request.ContentLength is { } length
             ? length <= Limits.KeptBufferBytesMax
             : request.Headers.TransferEncoding.Count == 0) && !ContentCoding.IsCompressed(request);
 
-    /// <summary>What is signed is the body as it is sent.</summary>
+    /// <summary>
+    /// Reads a compressed body and hashes its compressed bytes, because the signature covers the body as it was sent.
+    /// </summary>
     private static async ValueTask<ApiError?> ReadHashingAsync(HttpRequest request, Exchange exchange)
     {
         using SHA256 hash = SHA256.Create();
@@ -40,7 +43,7 @@ internal static class BodyReader
 
         if (await sent.ReadAsync(new byte[1], exchange.Begin(Limits.HttpBodyDuration)) > 0)
         {
-            return ApiErrors.MalformedJson; // something follows what was compressed
+            return ApiErrors.MalformedJson; // data follows the end of the compressed stream
         }
 
         exchange.Body.SentHash = Encoding.ASCII.GetBytes(Convert.ToHexStringLower(hash.Hash!)); // the stream has ended
@@ -61,7 +64,7 @@ internal static class BodyReader
             return ApiErrors.LargeBodies;
         }
 
-        // Only those that may hold much are worth a timer.
+        // Only a body that may hold a lot of memory is worth the cost of a timer.
         CancellationToken token = request.ContentLength <= Limits.KeptBufferBytesMax
             ? CancellationToken.None
             : exchange.Begin(Limits.HttpBodyDuration);
@@ -93,7 +96,7 @@ internal static class BodyReader
             }
             finally
             {
-                reader.AdvanceTo(bytes.End); // an error is answered only if the server can read on
+                reader.AdvanceTo(bytes.End); // the server can send an error only if it can continue reading
             }
 
             if (result.IsCompleted)
@@ -103,11 +106,13 @@ internal static class BodyReader
         }
     }
 
-    /// <summary>Lets the rest of a body go by, so that its sender gets to read the answer: most read nothing before
-    /// they have sent everything.</summary>
+    /// <summary>
+    /// Discards the rest of a body so that the client receives the response. Most clients read nothing until they have
+    /// sent the whole request.
+    /// </summary>
     public static async ValueTask SkipAsync(HttpRequest request, CancellationToken token)
     {
-        bool isSent = request.Headers.Expect.Count == 0; // else it comes only when it is asked for
+        bool isSent = request.Headers.Expect.Count == 0; // with Expect, the client sends the body only on request
         PipeReader reader = request.BodyReader;
         for (long skipped = 0; isSent && skipped <= Limits.RequestBodyBytesMax;)
         {

@@ -15,19 +15,22 @@ internal static class ContentCoding
     private const string GZip = "gzip";
     private const string Deflate = "deflate";
 
-    /// <summary>Below this a compressed answer is hardly shorter.</summary>
+    /// <summary>Compression saves almost nothing on smaller responses.</summary>
     private const int CompressedBytesMin = 1024;
 
-    /// <summary>A body in an unknown coding stays as it is, and is then no JSON.</summary>
+    /// <summary>A body with an unknown encoding is not decoded, and then fails to parse as JSON.</summary>
     public static bool IsCompressed(HttpRequest request) => CodingOf(request) is GZip or Deflate;
 
-    /// <summary>The body as its sender had it before compression.</summary>
+    /// <summary>Returns a reader of the decompressed body.</summary>
     public static PipeReader Decode(HttpRequest request, Stream sent) => PipeReader.Create(CodingOf(request) == GZip
         ? new GZipStream(sent, CompressionMode.Decompress)
         : new ZLibStream(sent, CompressionMode.Decompress));
 
-    /// <summary>Large answers are not compressed: it would take as much memory again.</summary>
-    /// <returns>The answer's body; with its coding in the headers if it was compressed.</returns>
+    /// <summary>
+    /// Compresses a response if the client accepts gzip. Large responses are not compressed, because that would double
+    /// their memory.
+    /// </summary>
+    /// <returns>The body to send. If it was compressed, the Content-Encoding header has been set.</returns>
     public static ReadOnlyMemory<byte> Encode(HttpContext context, ReadOnlyMemory<byte> body)
     {
         if (body.Length is < CompressedBytesMin or > Limits.KeptBufferBytesMax

@@ -34,14 +34,14 @@ public sealed partial class DynamoEndpoint
         response.StatusCode = status;
         response.ContentLength = body.Length;
         response.Headers["x-amz-crc32"] = Crc32.HashToUInt32(body.Span).ToString(CultureInfo.InvariantCulture);
-        exchange.Body.Reset(Limits.KeptBufferBytesMax); // a slow reader holds its answer only
+        exchange.Body.Reset(Limits.KeptBufferBytesMax); // a slow client holds only its response's memory
         if (writer.Capacity <= Limits.KeptBufferBytesMax)
         {
             await response.BodyWriter.WriteAsync(body);
             return;
         }
 
-        // The server copies what it is given: a large answer goes in pieces, each when the last one is on its way.
+        // Kestrel copies what is written, so send a large response in chunks, each after the previous one is flushed.
         CancellationToken token = exchange.Begin(Limits.HttpBodyDuration);
         for (int sent = 0; sent < body.Length; sent += Limits.KeptBufferBytesMax)
         {
@@ -78,23 +78,27 @@ public sealed partial class DynamoEndpoint
             ? PlainAsync(context, StatusCodes.Status200OK, $"healthy: dynamodb.{_options.Region}.amazonaws.com ")
             : PlainAsync(context, StatusCodes.Status404NotFound, "<UnknownOperationException/>\n");
 
-    /// <summary>A page that may not call learns nothing: the browser keeps even this answer from it.</summary>
+    /// <summary>
+    /// Rejects a request from a web page whose origin is not allowed. The page learns nothing, because without CORS
+    /// headers the browser hides even this response from it.
+    /// </summary>
     private Task RefusePageAsync(HttpContext context, StringValues origin)
     {
         _failures.AddPage(PageOrigins.Normalize(origin[0]));
         return TurnAwayAsync(context, ApiErrors.PageRefused);
     }
 
-    /// <summary>Answers a request that is not looked at.</summary>
+    /// <summary>Rejects a request without inspecting it.</summary>
     public async Task TurnAwayAsync(HttpContext context, ApiError error)
     {
-        context.Response.Headers.Connection = "close"; // its body is not read
+        context.Response.Headers.Connection = "close"; // the request's body is not read
         context.Response.ContentType = AmzJsonType;
         using Exchange exchange = _exchanges.Get();
         await AnswerAsync(context, exchange, error);
     }
 
-    // A page that may call, as with the service. True when this was the question before the call.
+    // Adds the CORS headers for an allowed origin, as DynamoDB does. Returns true if the request is a preflight
+    // request, which needs no further handling.
     private static bool AnswerOrigin(HttpContext context)
     {
         IHeaderDictionary asked = context.Request.Headers;

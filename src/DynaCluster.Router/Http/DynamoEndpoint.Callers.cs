@@ -23,13 +23,16 @@ public sealed partial class DynamoEndpoint
     private Outcome<RequestAccess> Admit(HttpContext context, Permit permit, in SignatureClaim? claim, RequestBody body)
         => Gate?.Admit(context, permit, claim, body) ?? new RequestAccess(permit, context);
 
-    /// <summary>A presigned one. A page whose own name leads here sends no Origin with a GET, but that name.</summary>
+    /// <summary>
+    /// Whether this is a presigned STS request. Unless authentication is on, the host must be localhost or an IP
+    /// address: after DNS rebinding, a web page's GET has no Origin header, but has the page's name as its host.
+    /// </summary>
     private bool IsStsQuery(HttpRequest request)
         => HttpMethods.IsGet(request.Method) && request.Query["Version"] == StsAnswer.Version
             && (Gate?.Mode == AuthMode.On || request.Host.Host == "localhost"
                 || IPAddress.TryParse(request.Host.Host, out _));
 
-    /// <returns>Null: the request is not for the Security Token Service.</returns>
+    /// <returns>The request's parameters; null if it is not for the Security Token Service.</returns>
     private static IQueryCollection? FindStsFields(HttpRequest request, RequestBody body)
     {
         IQueryCollection fields = HttpMethods.IsPost(request.Method)

@@ -54,7 +54,7 @@ public sealed partial class DynamoEndpoint
             new Exchange.Policy(context.Time, context.Memory), Limits.KeptExchangesMax);
     }
 
-    /// <summary>Null: nobody is asked who they are.</summary>
+    /// <summary>Authenticates callers; null if there is no authentication.</summary>
     public Gatekeeper? Gate { get; init; }
 
     public async Task HandleAsync(HttpContext context)
@@ -62,10 +62,10 @@ public sealed partial class DynamoEndpoint
         IHeaderDictionary headers = context.Response.Headers;
         string requestId = _requestIds.Next();
         headers["x-amzn-RequestId"] = requestId;
-        headers.Server = "Server"; // as the service says
+        headers.Server = "Server"; // the value that DynamoDB sends
         if (context.Request.Headers.Origin is { Count: > 0 } origin)
         {
-            // A page has no credentials that its browser would add by itself.
+            // With authentication on, every origin is allowed, because a browser never adds these credentials itself.
             if (Gate?.Mode != AuthMode.On && !_options.Origins.Allow(origin))
             {
                 await RefusePageAsync(context, origin);
@@ -99,7 +99,7 @@ public sealed partial class DynamoEndpoint
         }
         catch (Exception gone) when (gone is OperationCanceledException or IOException)
         {
-            context.Abort(); // the caller left, or sends too slowly
+            context.Abort(); // the client disconnected, or is sending too slowly
         }
         catch (Exception failure)
         {
@@ -165,10 +165,10 @@ public sealed partial class DynamoEndpoint
         await AnswerAsync(context, exchange, await ExecuteAsync(context, exchange, claim));
     }
 
-    /// <summary>Refuses a request whose body was not read.</summary>
+    /// <summary>Rejects a request whose body was not read completely.</summary>
     private static async ValueTask AnswerUnreadAsync(HttpContext context, Exchange exchange, ApiError error)
     {
-        context.Response.Headers.Connection = "close"; // for those of whom more comes than is let go by
+        context.Response.Headers.Connection = "close"; // the body may be longer than SkipAsync discards
         if (error.Status == StatusCodes.Status413PayloadTooLarge)
         {
             await PlainAsync(context, error.Status, "");
@@ -187,14 +187,15 @@ public sealed partial class DynamoEndpoint
     {
         if (error is not null)
         {
-            exchange.Response.MustAnswer = true; // it is short, but for an item that failed a condition
+            // Errors bypass the memory limit. They are short, unless they include the item that failed a condition.
+            exchange.Response.MustAnswer = true;
             ErrorBody.Write(error, exchange.Response);
         }
 
         return SendAsync(context, error?.Status ?? StatusCodes.Status200OK, exchange);
     }
 
-    /// <param name="claim">Null: no signature is looked at.</param>
+    /// <param name="claim">The request's signature; null if signatures are not checked.</param>
     private ValueTask<ApiError?> ExecuteAsync(HttpContext context, Exchange exchange, in SignatureClaim? claim)
     {
         DynamoOperation? operation = _operations.Find(TargetOf(context.Request));
@@ -229,7 +230,7 @@ public sealed partial class DynamoEndpoint
             new HttpCall(operation, exchange), access.Value, exchange.Begin(_options.RequestDeadline));
     }
 
-    /// <summary>Presigners move it into the query, all of which is signed.</summary>
+    /// <summary>Returns X-Amz-Target. A presigned request has it in the query string, all of which is signed.</summary>
     private static string TargetOf(HttpRequest request)
         => (string?)request.Headers[SigV4Verifier.TargetName] ?? request.Query[SigV4Verifier.TargetName].ToString();
 

@@ -23,13 +23,15 @@ internal sealed class Exchange : IDisposable
 
     public ResponseWriter Response { get; }
 
-    /// <summary>For one part of the request: cancelled at its deadline only. A caller that hangs up changes nothing:
-    /// the work is decided anyway.</summary>
+    /// <summary>
+    /// Starts the deadline for one phase of the request. Only the deadline cancels the token. A client that disconnects
+    /// does not, because the operation's outcome is decided without it.
+    /// </summary>
     public CancellationToken Begin(TimeSpan deadline)
     {
         if (_deadline.IsCancellationRequested)
         {
-            Renew(); // the part before it has just missed its own
+            Renew(); // the previous phase has just missed its deadline
         }
 
         _deadline.CancelAfter(deadline);

@@ -47,10 +47,12 @@ public sealed class OperationTable
             .Concat(StreamOperations.All(context)).Concat(GlobalTableOperations.All(context))
             .Concat(ScalingOperation.All(context)), operators);
 
-    /// <summary>Null: the service knows no such operation.</summary>
+    /// <summary>Returns the operation for a target; null if there is none.</summary>
     public DynamoOperation? Find(string target) => _byTarget.GetValueOrDefault(target);
 
-    /// <summary>For other doors: the operation itself, which must be served.</summary>
+    /// <summary>
+    /// Returns an operation by its type, for callers such as the gRPC and DAX APIs. The operation must be in the table.
+    /// </summary>
     internal TOperation Served<TOperation>()
         where TOperation : DynamoOperation
         => (TOperation)_byType[typeof(TOperation)];
@@ -58,7 +60,7 @@ public sealed class OperationTable
     /// <summary>The operation that returns messages of this type; null if the method has a codec of its own.</summary>
     internal DynamoOperation? Find(Type response) => _byResponse.GetValueOrDefault(response);
 
-    /// <summary>The error for a target without an operation here.</summary>
+    /// <summary>The error for a target that has no operation.</summary>
     public static ApiError ErrorOf(string target) => target.Split('.', 2) is ["DynamoDB_20120810", var name]
         && name is "StartBulkPutItems" or "DescribeBulkOperation" or "ListBulkOperations" or "CancelBulkOperation"
             ? ApiErrors.OperationNotSupported(name)

@@ -72,7 +72,7 @@ public sealed class OperatorBridge : ServiceBinderBase
                 request = JsonParser.Default.Parse(
                     body.Length == 0 ? "{}" : Encoding.UTF8.GetString(body.Span), described.InputType);
             }
-            catch (IOException wrong) // of its JSON, or of its fields
+            catch (IOException wrong) // malformed JSON or invalid fields
             {
                 return ApiErrors.MalformedJson with { Message = wrong.Message };
             }

@@ -10,7 +10,7 @@ public sealed class RequestIds(Random random)
 
     private const string Alphabet = "0123456789ABCDEFGHIJKLMNOPQRSTUV";
     private const int CharacterBits = 5;
-    private const int WordCharacters = 13; // the last one has the four bits that are left
+    private const int WordCharacters = 13; // the last character encodes the remaining four bits
     private const int Words = Length / WordCharacters;
     private const ulong Step = 0x9E3779B97F4A7C15;
 

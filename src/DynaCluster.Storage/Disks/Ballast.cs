@@ -7,12 +7,12 @@ public sealed class Ballast(string path, long bytes) : IDisposable
 {
     private const int ChunkBytes = 1024 * 1024;
 
-    /// <summary>Bytes that it holds when it is taken.</summary>
+    /// <summary>The size of the file while it exists, in bytes.</summary>
     public long Bytes { get; } = bytes;
 
     public long HeldBytes { get; private set; }
 
-    /// <summary>Takes the room, or nothing when it is not there.</summary>
+    /// <summary>Creates the file. If the disk lacks the space, nothing is reserved.</summary>
     public void Take()
     {
         if (HeldBytes == Bytes)
@@ -36,7 +36,7 @@ public sealed class Ballast(string path, long bytes) : IDisposable
         }
     }
 
-    /// <summary>Gives the room back, if the disk lets it.</summary>
+    /// <summary>Deletes the file to release its space, unless the disk reports an error.</summary>
     public void GiveUp()
     {
         try
@@ -46,16 +46,16 @@ public sealed class Ballast(string path, long bytes) : IDisposable
         }
         catch (IOException)
         {
-            // It stays held and is tried again with the next sample.
+            // The space stays reserved. The deletion is retried at the next check of free space.
         }
     }
 
     public void Dispose()
     {
-        // The file stays: the next start finds its room held.
+        // The file is kept, so that its space is already reserved at the next start.
     }
 
-    /// <summary>Written, not only sized: a file with a hole holds no room.</summary>
+    /// <summary>Writes real bytes instead of setting the length, because a sparse file reserves no space.</summary>
     private void Fill(SafeFileHandle file)
     {
         byte[] chunk = new byte[ChunkBytes];

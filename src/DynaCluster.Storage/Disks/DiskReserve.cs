@@ -7,11 +7,13 @@ namespace DynaCluster.Storage.Disks;
 /// </summary>
 public sealed class DiskReserve : IDisposable
 {
-    /// <summary>Room that has to come back above the reserve before growing writes are taken again: an
-    /// eighth.</summary>
+    /// <summary>Writes that add data are accepted again when free space exceeds the reserve by an eighth.</summary>
     private const int ReturnShare = 8;
 
-    /// <summary>Faster than disks are filled: between two looks no more than the reserve can be gone.</summary>
+    /// <summary>
+    /// An upper bound on how fast a disk fills. It sets the sampling interval, so that no more than the reserve can be
+    /// used up between two samples.
+    /// </summary>
     private const double FillBytesPerSecondMax = 1024 * 1024 * 1024;
 
     private static readonly TimeSpan s_intervalMin = TimeSpan.FromMilliseconds(10);
@@ -29,9 +31,11 @@ public sealed class DiskReserve : IDisposable
     private TimeSpan _interval;
     private volatile bool _growingWritesRefused;
 
-    /// <param name="probe">The disk's space right now. May throw IOException: then the last answer stands.</param>
-    /// <param name="reserveBytes">Null: what <see cref="DiskShares"/> says of the most room that there was.</param>
-    /// <param name="ballast">Null: none. It is taken at once when there is room.</param>
+    /// <param name="probe">Measures the disk's current space. If it throws IOException, the last sample stays in
+    /// use.</param>
+    /// <param name="reserveBytes">If null, <see cref="DiskShares"/> derives the reserve from the largest capacity that
+    /// has been sampled.</param>
+    /// <param name="ballast">The ballast file, or null for none. It is created immediately if there is space.</param>
     public DiskReserve(Func<DiskSpace> probe, long? reserveBytes, Ballast? ballast, TimeProvider time)
     {
         _probe = probe;
@@ -41,7 +45,7 @@ public sealed class DiskReserve : IDisposable
         Sample();
     }
 
-    /// <summary>Writes that make the data larger have to be refused now, retryably.</summary>
+    /// <summary>Whether writes that add data must currently be rejected with a retryable error.</summary>
     public bool GrowingWritesRefused
     {
         get
@@ -62,7 +66,7 @@ public sealed class DiskReserve : IDisposable
         }
     }
 
-    /// <summary>As last sampled.</summary>
+    /// <summary>The disk space at the last sample.</summary>
     public DiskSpace Space
     {
         get
@@ -74,7 +78,10 @@ public sealed class DiskReserve : IDisposable
         }
     }
 
-    /// <summary>What is compared with the reserve, as last sampled. It never waits for the disk.</summary>
+    /// <summary>
+    /// The free space at the last sample, including the ballast, which is compared with the reserve. Reading it never
+    /// waits for the disk.
+    /// </summary>
     public long FreeBytes => Math.Max(0, Interlocked.Read(ref _free));
 
     public long ReserveBytes => _reserveBytes ?? new DiskShares(Interlocked.Read(ref _room)).ReserveBytes;
@@ -90,7 +97,7 @@ public sealed class DiskReserve : IDisposable
         }
         catch (IOException)
         {
-            // The state stays as it was: a disk that cannot be asked is neither full nor free.
+            // Keep the last sample, because a failed probe does not show whether the disk is full.
         }
 
         Interlocked.Exchange(ref _sampledAt, _time.GetTimestamp());
@@ -100,7 +107,7 @@ public sealed class DiskReserve : IDisposable
             : TimeSpan.FromSeconds(Math.Clamp(
                 reserve / FillBytesPerSecondMax, s_intervalMin.TotalSeconds, s_intervalMax.TotalSeconds));
 
-        // What the ballast holds counts as free: it is room that deletes and flushes can have.
+        // The ballast counts as free space, because it can be released for deletes and flushes.
         long free = _space.Available + (_ballast?.HeldBytes ?? 0);
         Interlocked.Exchange(ref _free, free);
         _growingWritesRefused = _growingWritesRefused ? free < reserve + (reserve / ReturnShare) : free < reserve;

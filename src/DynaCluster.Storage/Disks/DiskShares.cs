@@ -15,14 +15,17 @@ public sealed record DiskShares(long Room)
     private const long Step = Mebibyte / 2;
     private const long BallastBytesMax = 64 * Mebibyte;
 
-    /// <summary>Of a disk that is large enough for everything.</summary>
+    /// <summary>The shares of a disk that is large enough for every component.</summary>
     public static DiskShares Ample { get; } = new(long.MaxValue);
 
-    /// <summary>Kept free for deletes, flushes and compactions. These take the same room on every large disk; a small
-    /// one gives a quarter, and the parts below take less of it.</summary>
+    /// <summary>
+    /// The space that is kept free for deletes, flushes and compactions: 5% of the disk, but at least 1 GiB, because
+    /// these need the same space on every large disk. A small disk reserves a quarter, and the shares below shrink to
+    /// fit.
+    /// </summary>
     public long ReserveBytes => Math.Max(Room / 20, Math.Min(Room / 4, ReserveBytesLeast));
 
-    /// <summary>A file of the log. About ten of them exist.</summary>
+    /// <summary>The size of one log segment. About ten segments exist.</summary>
     public int LogSegmentBytes => (int)Math.Max(Share(Limits.LogSegmentBytes), Mebibyte);
 
     /// <summary>The most that one of the 16 files of the audit log may take.</summary>
@@ -31,7 +34,10 @@ public sealed record DiskShares(long Room)
     /// <summary>The space that all running compactions together may take.</summary>
     public long CompactionSpace => Room / 8;
 
-    /// <summary>Small flushes also keep the log short, which holds everything that is not flushed.</summary>
+    /// <summary>
+    /// The flush limits for this disk. Small flushes also keep the log short, because the log retains everything that
+    /// is not flushed.
+    /// </summary>
     public FlushLimits Flushing
     {
         get
@@ -45,11 +51,13 @@ public sealed record DiskShares(long Room)
         }
     }
 
-    /// <summary>The ballast is part of the reserve, and a small part: the rest has to be free when it is given
-    /// up.</summary>
+    /// <summary>
+    /// The size of the ballast. It is only a small part of the reserve, because the rest of the reserve must be free
+    /// when the ballast is released.
+    /// </summary>
     public static long BallastBytes(long reserve) => Math.Min(reserve / 4, BallastBytesMax);
 
-    /// <summary>Of what a part takes on a large disk.</summary>
+    /// <summary>Scales the bytes that a component uses on a large disk down to this disk.</summary>
     public long Share(long bytes)
     {
         double part = Math.Min(1, Room / (double)RoomForAll);

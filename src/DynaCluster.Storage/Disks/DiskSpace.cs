@@ -5,10 +5,10 @@ namespace DynaCluster.Storage.Disks;
 /// </summary>
 public readonly record struct DiskSpace(long Total, long Available)
 {
-    /// <summary>What the data folder has of it.</summary>
+    /// <summary>The bytes that the data directory occupies.</summary>
     public long Held { get; init; }
 
-    /// <summary>What the data can have, while everything else on the disk stays as it is.</summary>
+    /// <summary>The bytes that the data may occupy in total, if nothing else on the disk changes.</summary>
     public long Room => Math.Min(Total, Available + Held);
 
     public static DiskSpace Of(string folder)
@@ -17,7 +17,7 @@ public readonly record struct DiskSpace(long Total, long Available)
         return new DiskSpace(drive.TotalSize, drive.AvailableFreeSpace);
     }
 
-    /// <summary>Of all files in the folder; it reads their names, so ask it once.</summary>
+    /// <summary>The total size of all files in a directory. It lists every file, so call it only once.</summary>
     public static long MeasureHeld(string folder)
         => new DirectoryInfo(folder)
             .EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 })

@@ -12,10 +12,12 @@ public sealed record FlushLimits
     /// <summary>How long a write may stay unflushed.</summary>
     public TimeSpan AgeMax { get; init; } = TimeSpan.FromMinutes(10);
 
-    /// <summary>The same while the disk is nearly full: the room of deleted items comes back only behind a
-    /// flush.</summary>
+    /// <summary>
+    /// Replaces <see cref="AgeMax"/> while the disk is nearly full, because the space of deleted items is reclaimed
+    /// only after a flush.
+    /// </summary>
     public TimeSpan ScarceAgeMax { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>How often sizes and ages are looked at.</summary>
+    /// <summary>How often sizes and ages are checked.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromMilliseconds(200);
 }

@@ -1,8 +1,8 @@
 namespace DynaCluster.Storage.Disks;
 
 /// <summary>
-/// Limits the reads that build a large result at once. The reads of one table enter in order and never take all
-/// places, and only the first waiting read of each table competes for a free one. Thread-safe.
+/// Limits how many reads build a large result at once. The reads of one table enter in order and never take all slots,
+/// and only the first waiting read of each table competes for a free one. Thread-safe.
 /// </summary>
 internal sealed class LargeReadGate(int places)
 {
@@ -11,7 +11,7 @@ internal sealed class LargeReadGate(int places)
     private readonly int _tablePlaces = Math.Max(1, places * 3 / 4);
     private int _taken;
 
-    /// <summary>Blocks the calling thread until it has a place.</summary>
+    /// <summary>Blocks the calling thread until it has a slot.</summary>
     public void Enter(uint table)
     {
         lock (_gate)
@@ -29,7 +29,7 @@ internal sealed class LargeReadGate(int places)
 
             line.Entered++;
             _taken++;
-            Monitor.PulseAll(_gate); // the table's next read may find a place too
+            Monitor.PulseAll(_gate); // the table's next read may find a free slot too
         }
     }
 

@@ -17,7 +17,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
     /// <summary>A page of 1 MB takes about 4 MB while it is built, so large reads take an eighth of the heap.</summary>
     private const long HeapBytesPerLargeRead = 32 * 1024 * 1024;
 
-    /// <summary>The read that this thread is running, until it has a place for a large result.</summary>
+    /// <summary>The read that this thread is running, until that read gets a slot for a large result.</summary>
     [ThreadStatic]
     private static (LargeReadGate Gate, uint Table)? s_smallRead;
 
@@ -26,10 +26,10 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
     private readonly Lock _lock = new();
     private readonly Dictionary<uint, TableReads> _tables = [];
 
-    /// <summary>The tables that have a waiting read and may start it, in turn.</summary>
+    /// <summary>The tables that have a waiting read and may start it, in round-robin order.</summary>
     private readonly Queue<TableReads> _ready = new();
 
-    /// <summary>The last one is woken first, so that the others can end.</summary>
+    /// <summary>The idle workers. The last one is woken first, so that the others can time out and exit.</summary>
     private readonly List<Worker> _idle = [];
 
     private readonly int _tableThreadsMax = Math.Max(1, threadsMax * 3 / 4);
@@ -176,7 +176,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
             }
         }
 
-        worker.Sleep(Timeout.InfiniteTimeSpan); // takes the signal, which would otherwise end its next sleep
+        worker.Sleep(Timeout.InfiniteTimeSpan); // consumes the signal, which would otherwise end its next sleep
         return false;
     }
 

@@ -19,14 +19,14 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
     private readonly nint _options = CreateOptions();
     private List<DeletedRange> _flushed = [];
 
-    /// <summary>How many are written and not known to be flushed.</summary>
+    /// <summary>The number of range deletions that are written but not known to be flushed.</summary>
     public int Written => _written.Count;
 
     /// <summary>Called by the writer, after the write that deletes the range.</summary>
     public void Add(DeletedRange range) => _written.Enqueue(range);
 
-    /// <summary>Called by whoever flushes, one at a time.</summary>
-    /// <param name="flushed">How many of the written ones, oldest first, are flushed now.</param>
+    /// <summary>Compacts flushed ranges if that is worthwhile. Called after a flush, never concurrently.</summary>
+    /// <param name="flushed">How many of the written range deletions, oldest first, are now flushed.</param>
     public void Reclaim(int flushed)
     {
         for (; flushed > 0 && _written.TryDequeue(out DeletedRange range); flushed--)
@@ -56,7 +56,7 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
 
     public void Dispose() => RocksNative.rocksdb_compactoptions_destroy(_options);
 
-    /// <summary>Trims of one log follow each other: together they are one range.</summary>
+    /// <summary>Merges adjacent and overlapping ranges, such as the consecutive trims of one change log.</summary>
     private static List<DeletedRange> Merged(List<DeletedRange> ranges)
     {
         ranges.Sort(static (one, other) => one.Family != other.Family
@@ -79,11 +79,14 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
         return merged;
     }
 
-    /// <summary>A compaction writes about as much as the upper level holds, and no more than the family.</summary>
+    /// <summary>
+    /// Whether the dead bytes justify a compaction, which writes about as much as the base level holds, but no more
+    /// than the column family's size.
+    /// </summary>
     private bool IsWorthIt(ColumnFamily family, long dead)
         => dead >= Math.Min(engine.FileBytes(family) / 2, baseLevelBytes);
 
-    /// <summary>What lies in the files in it, live or not.</summary>
+    /// <summary>Estimates the bytes that the range occupies in SST files, whether live or deleted.</summary>
     public long SizeOf(DeletedRange range)
     {
         range = Stored(range);
@@ -127,7 +130,7 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
                 low,
                 (nuint)range.Low.Length,
                 high,
-                (nuint)range.High.Length); // included, which merges a little more and deletes nothing
+                (nuint)range.High.Length); // inclusive, which compacts a little more but deletes nothing
         }
     }
 

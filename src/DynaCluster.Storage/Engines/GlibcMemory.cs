@@ -15,10 +15,10 @@ internal static partial class GlibcMemory
     private const int ArenaMax = -8;
 
     private const int KeptBlockBytesMax = 4 * 1024 * 1024;
-    private const int KeptBytesMax = 128 * 1024 * 1024; // what write buffers take at most
+    private const int KeptBytesMax = 128 * 1024 * 1024; // the maximum size of all write buffers
     private const int Arenas = 4;
 
-    /// <summary>Once, before the first store is opened.</summary>
+    /// <summary>Call this once, before the first store is opened.</summary>
     public static void KeepWriteBuffers()
     {
         if (!OperatingSystem.IsLinux())
@@ -34,7 +34,7 @@ internal static partial class GlibcMemory
         }
         catch (EntryPointNotFoundException)
         {
-            // Not glibc: its allocator has no such settings.
+            // The C library is not glibc, and its allocator has no such settings.
         }
     }
 

@@ -5,8 +5,10 @@ public enum ColumnFamily : byte
 {
     Items = 1,
 
-    /// <summary>Also entries of global indexes, expiry entries and tombstones. Stores know it by this name, and none of
-    /// them would open under another.</summary>
+    /// <summary>
+    /// Holds LSI entries, and also GSI entries, expiry entries and tombstones. Do not rename it: stores record the
+    /// family under this name and would no longer open.
+    /// </summary>
     LocalIndex = 2,
     Meta = 3,
     Changes = 4,
@@ -32,18 +34,20 @@ public interface IStorageEngine : IDisposable
     /// <summary>An empty batch for this engine.</summary>
     StorageBatch CreateBatch();
 
-    /// <summary>Applies all mutations at once or, after a crash, none. Not durable before a flush.</summary>
+    /// <summary>Applies all mutations atomically, even across a crash. They are not durable until a flush.</summary>
     void Write(StorageBatch batch);
 
-    /// <summary>An ordered view at one moment over [low, high) of a family; an empty bound is none. With
-    /// <paramref name="reverse"/> it walks down from the last key below high.</summary>
+    /// <summary>
+    /// Opens a cursor over a snapshot of [low, high) in a column family; an empty bound means unbounded. With
+    /// <paramref name="reverse"/>, the cursor descends from the last key below high.
+    /// </summary>
     IStorageCursor OpenCursor(
         ColumnFamily family, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, bool reverse, CursorUse use = default);
 
-    /// <summary>Makes everything written so far durable; returns when it is.</summary>
+    /// <summary>Blocks until everything written so far is durable.</summary>
     void Flush();
 
-    /// <summary>The value of a key as a crash right now would leave it (only what is flushed), or null.</summary>
+    /// <summary>The flushed value of a key, which is the one that would survive a crash now, or null.</summary>
     byte[]? GetFlushed(ColumnFamily family, ReadOnlySpan<byte> key);
 
     /// <summary>Bytes written and not flushed yet.</summary>
@@ -52,25 +56,25 @@ public interface IStorageEngine : IDisposable
     /// <summary>How far flushes and compactions are behind.</summary>
     CompactionDebt MeasureDebt();
 
-    /// <summary>The generation of the store's data keys; 0 if it is plain.</summary>
+    /// <summary>The generation of the store's data keys; 0 if the store is not encrypted.</summary>
     uint KeyGeneration => 0;
 
-    /// <summary>About how large an encrypted copy would be, in which nothing is compressed.</summary>
+    /// <summary>Estimates the size of an encrypted copy, in which nothing is compressed.</summary>
     long EstimateEncryptedBytes() => 0;
 
     /// <summary>The size of a family's files.</summary>
     long FileBytes(ColumnFamily family) => 0;
 
-    /// <summary>About how much of those files is in [low, high), including deleted keys.</summary>
+    /// <summary>Estimates the bytes of a family's files that are in [low, high), including deleted keys.</summary>
     long EstimateBytes(ColumnFamily family, byte[] low, byte[] high) => 0;
 
     /// <summary>Frees the space of a family's deleted keys in one pass. It blocks.</summary>
-    /// <param name="closing">Ends this and all later passes.</param>
+    /// <param name="closing">Cancels this compaction and all later calls of this method.</param>
     void Compact(ColumnFamily family, CancellationToken closing)
     {
     }
 
-    /// <summary>A consistent copy by hard links into a folder that must not exist.</summary>
+    /// <summary>Creates a consistent copy, using hard links, in a directory that must not exist yet.</summary>
     void Checkpoint(string folder);
 }
 
@@ -85,9 +89,9 @@ public interface IStorageCursor : IDisposable
 }
 
 /// <summary>How a cursor will be used, which decides about readahead and caching.</summary>
-/// <param name="ExpectedBytes">How much it will probably read; 0 if little or unknown.</param>
-/// <param name="IsScan">It reads data that is unlikely to be read again soon, which must not displace other data from
-/// the cache.</param>
+/// <param name="ExpectedBytes">How many bytes the cursor will probably read; 0 if few or unknown.</param>
+/// <param name="IsScan">Whether the cursor reads data that is unlikely to be read again soon, which must not displace
+/// other data from the cache.</param>
 public readonly record struct CursorUse(int ExpectedBytes, bool IsScan)
 {
     private const long TypicalRecordBytes = 1024;

@@ -38,7 +38,7 @@ internal sealed class MemoryCursor : IStorageCursor
 
     public void Dispose()
     {
-        // Holds only a reference to its moment.
+        // The cursor holds only a reference to its snapshot.
     }
 
     private static int FirstAtOrAbove(ImmutableSortedSet<MemoryRow> rows, ReadOnlySpan<byte> key)

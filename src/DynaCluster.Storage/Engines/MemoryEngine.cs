@@ -26,7 +26,7 @@ public sealed class MemoryEngine : IStorageEngine
         _flushed = moment;
     }
 
-    /// <summary>Of everything written: equal for equal content, however it came about.</summary>
+    /// <summary>A digest of everything written. It depends only on the content, not on the order of writes.</summary>
     public ulong Digest => _written.Digest;
 
     public long UnflushedBytes => Interlocked.Read(ref _unflushedBytes);
@@ -40,10 +40,10 @@ public sealed class MemoryEngine : IStorageEngine
     /// <summary>Lets a test see how each cursor is opened.</summary>
     public Action<ColumnFamily, CursorUse>? CursorOpened { get; set; }
 
-    /// <summary>An engine with what is flushed of this one, as a process that starts after a crash finds it.</summary>
+    /// <summary>Returns an engine with only the flushed state, as a process would find it after a crash.</summary>
     public MemoryEngine Crash() => new(_flushed);
 
-    /// <summary>An engine with everything that is written of this one, as a fetched checkpoint has it.</summary>
+    /// <summary>Returns an engine with all written state, as a fetched checkpoint would contain it.</summary>
     public MemoryEngine Copy() => new(_written);
 
     public byte[]? Get(ColumnFamily family, ReadOnlySpan<byte> key)
@@ -155,7 +155,7 @@ internal sealed class MemoryMoment(ImmutableArray<ImmutableSortedSet<MemoryRow>>
 
 internal readonly record struct MemoryRow(byte[] Key, byte[] Value);
 
-/// <summary>Rows by key, as memcmp orders them.</summary>
+/// <summary>Orders rows by key, as memcmp does.</summary>
 internal sealed class MemoryRowOrder : IComparer<MemoryRow>
 {
     public static MemoryRowOrder Instance { get; } = new();

@@ -9,7 +9,9 @@ public enum MutationKind : byte
     Delete = 2,
     DeleteRange = 3,
 
-    /// <summary>A change record. Its key is the table alone; its place in the change log follows from the entry's
-    /// index when it is applied.</summary>
+    /// <summary>
+    /// A change record. Its key is only the table id; its offset in the change log is derived from the entry's index
+    /// when the entry is applied.
+    /// </summary>
     PutChange = 4,
 }

@@ -13,7 +13,7 @@ public sealed class PooledValue : IDisposable
     public PooledValue(ReadOnlySpan<byte> value)
         : this(value.Length) => value.CopyTo(_array);
 
-    /// <summary>The engine then fills <see cref="Content"/>.</summary>
+    /// <summary>Creates an uninitialized value, whose <see cref="Content"/> the engine then fills.</summary>
     internal PooledValue(int length) => (_array, Length) = (ArrayPool<byte>.Shared.Rent(length), length);
 
     internal Span<byte> Content => _array.AsSpan(0, Length);

@@ -9,7 +9,7 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
 
     public RocksEngine Engine => engine;
 
-    /// <summary>0 when it is disposed of.</summary>
+    /// <summary>The native batch; 0 after disposal.</summary>
     public nint Handle { get; private set; } = RocksNative.rocksdb_writebatch_create();
 
     public IReadOnlyList<DeletedRange> DeletedRanges => _deletedRanges;

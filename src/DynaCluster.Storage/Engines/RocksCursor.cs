@@ -94,7 +94,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
             return true;
         }
 
-        // Throws what the store met: an unreadable block must not look like the end of the range.
+        // Report the iterator's error, because an unreadable block must not look like the end of the range.
         _ended = true;
         nint error = 0;
         RocksNative.rocksdb_iter_get_error(_iterator, &error);
@@ -134,7 +134,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
             return;
         }
 
-        // A scan may fill a cache that has room, so that repeated scans of a small table stay fast.
+        // A scan may fill a cache that has free capacity, so that repeated scans of a small table stay fast.
         if (use.IsScan && !_engine.Resources.HasCacheRoomFor(use.ExpectedBytes))
         {
             RocksNative.rocksdb_readoptions_set_fill_cache(_options, 0);
@@ -147,7 +147,10 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         }
     }
 
-    /// <summary>The iterator, which stands on an entry: elsewhere RocksDB would read what is not there.</summary>
+    /// <summary>
+    /// Returns the iterator after checking that it is positioned on an entry. Otherwise RocksDB would read invalid
+    /// memory.
+    /// </summary>
     private nint Entry()
     {
         ObjectDisposedException.ThrowIf(_iterator == 0, this);
@@ -157,7 +160,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
 
     private void Begin()
     {
-        // The bounds of the read options are where both ends lie.
+        // These seeks respect the bounds in the read options.
         if (_reverse)
         {
             RocksNative.rocksdb_iter_seek_to_last(_iterator);

@@ -55,18 +55,18 @@ public sealed unsafe class RocksEngine : IStorageEngine
 
     public uint KeyGeneration => Cipher?.Key.Generation ?? 0;
 
-    /// <summary>Null if the store is plain.</summary>
+    /// <summary>Null if the store is not encrypted.</summary>
     internal StoreCipher? Cipher { get; }
 
     internal nint Handle { get; }
 
     internal RocksResources Resources { get; }
 
-    /// <summary>Opens a group's folder, or makes it when there is none.</summary>
+    /// <summary>Opens a group's directory, or creates it if it does not exist.</summary>
     /// <param name="compacts">False for a store that is closed again at once. Closing waits for the threads of running
     /// compactions, which have the lowest priority.</param>
-    /// <exception cref="FolderRefusedException">Newer, damaged, in use, or another's; the message says what to
-    /// do.</exception>
+    /// <exception cref="FolderRefusedException">The directory is too new, damaged, in use, or belongs to another
+    /// replica. The message says what to do.</exception>
     /// <exception cref="MasterKeyException">The store needs another master key.</exception>
     public static RocksEngine Open(
         RocksResources resources, string folder, GroupIdentity identity, bool compacts = true)
@@ -75,7 +75,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         string state = GroupFolder.StateFolder(folder);
         if (create && Directory.Exists(state))
         {
-            // A creation that did not finish: nothing was ever written to it.
+            // An earlier creation did not finish, so no data was ever written to this store.
             Directory.Delete(state, recursive: true);
         }
 
@@ -88,8 +88,10 @@ public sealed unsafe class RocksEngine : IStorageEngine
         return engine;
     }
 
-    /// <summary>Makes a copy of another replica's folder, not opened yet, that of this identity.</summary>
-    /// <exception cref="FolderRefusedException">It holds no whole state.</exception>
+    /// <summary>
+    /// Assigns this identity to a directory that was copied from another replica and is not open yet.
+    /// </summary>
+    /// <exception cref="FolderRefusedException">The directory contains no complete state.</exception>
     public static void Adopt(string folder, GroupIdentity identity) => GroupFolder.Adopt(folder, identity);
 
     public byte[]? Get(ColumnFamily family, ReadOnlySpan<byte> key)
@@ -218,15 +220,17 @@ public sealed unsafe class RocksEngine : IStorageEngine
         _deletedRanges.Reclaim(deletedRanges);
     }
 
-    /// <summary>The copy is a group's folder of the same identity; whoever gives it to another replica makes it
-    /// new.</summary>
+    /// <summary>
+    /// Creates a group directory with this replica's identity. Another replica must call <see cref="Adopt"/> before it
+    /// opens the copy.
+    /// </summary>
     public void Checkpoint(string folder)
     {
         Invariant.That(!Directory.Exists(folder));
         Invariant.That(GroupFolder.Prepare(folder, _identity));
         Cipher?.Key.Save(folder, Resources.Keys);
 
-        // Always flush first, for without a WAL nothing else holds the newest writes.
+        // Always flush first, because without a WAL the newest writes are in no file.
         _store.Checkpoint(GroupFolder.StateFolder(folder), logBytes: 0);
         GroupFolder.Finish(folder, _identity);
     }
@@ -250,7 +254,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         Cipher?.Dispose();
     }
 
-    /// <summary>A property of RocksDB over a family, for metrics; 0 when it has none of that name.</summary>
+    /// <summary>Reads a RocksDB property of a column family, for metrics; 0 if the property does not exist.</summary>
     public long Property(ColumnFamily family, string name)
         => long.TryParse(_store.Property(Family(family), name), out long value) ? value : 0;
 
@@ -340,7 +344,9 @@ public sealed unsafe class RocksEngine : IStorageEngine
         }
     }
 
-    /// <summary>The store's own memory of a value, held until it is destroyed; 0: there is none.</summary>
+    /// <summary>
+    /// Returns a handle that pins the value in RocksDB's memory until the handle is destroyed; 0 if no value is found.
+    /// </summary>
     private nint Pin(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> storedKey)
     {
         CachedReads? cached = CachedReads.Current;

@@ -10,7 +10,7 @@ internal static class RocksLibrary
 
     private static int s_isRegistered;
 
-    /// <summary>Before the first call of <see cref="RocksNative"/>.</summary>
+    /// <summary>Call this before the first use of <see cref="RocksNative"/>.</summary>
     public static void Register()
     {
         if (Interlocked.Exchange(ref s_isRegistered, 1) == 0)
@@ -19,7 +19,7 @@ internal static class RocksLibrary
         }
     }
 
-    /// <returns>0: as usual, with the usual exception where it is not found.</returns>
+    /// <returns>The library's handle, or 0 to use the default lookup, which throws if it finds no library.</returns>
     private static nint Resolve(string name, Assembly assembly, DllImportSearchPath? places)
         => name == RocksNative.Library
             && (NativeLibrary.TryLoad(name, assembly, places, out nint library)

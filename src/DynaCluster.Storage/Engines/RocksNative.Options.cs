@@ -129,7 +129,7 @@ internal static unsafe partial class RocksNative
     [LibraryImport(Library)]
     public static partial void rocksdb_block_based_options_set_format_version(nint table, int value);
 
-    /// <summary>The table then owns the policy.</summary>
+    /// <summary>The table options take ownership of the policy.</summary>
     [LibraryImport(Library)]
     public static partial void rocksdb_block_based_options_set_filter_policy(nint table, nint policy);
 
@@ -201,7 +201,7 @@ internal static unsafe partial class RocksNative
     [LibraryImport(Library)]
     public static partial void rocksdb_readoptions_set_read_tier(nint options, int value);
 
-    /// <summary>The bound's bytes must live as long as the options do; so with the upper one.</summary>
+    /// <summary>The bound's bytes must live as long as the options do. The same applies to the upper bound.</summary>
     [LibraryImport(Library)]
     public static partial void rocksdb_readoptions_set_iterate_lower_bound(nint options, byte* key, nuint length);
 

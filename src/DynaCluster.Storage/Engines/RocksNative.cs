@@ -22,8 +22,8 @@ internal static unsafe partial class RocksNative
     /// <summary>The read tier that uses only what is flushed.</summary>
     public const int PersistedTier = 2;
 
-    /// <summary>Throws what a function left in its last argument; 0: nothing.</summary>
-    /// <exception cref="RocksException">With RocksDB's own words.</exception>
+    /// <summary>Throws the error that a function returned in its last argument; 0 means no error.</summary>
+    /// <exception cref="RocksException">The message is RocksDB's own.</exception>
     public static void Check(nint error)
     {
         if (error != 0)
@@ -181,7 +181,7 @@ internal static unsafe partial class RocksNative
 
     private static void Throw(nint error)
     {
-        string text = Marshal.PtrToStringUTF8(error)!; // it is not 0
+        string text = Marshal.PtrToStringUTF8(error)!; // the pointer is not null
         rocksdb_free(error);
         throw new RocksException(text);
     }

@@ -10,9 +10,10 @@ namespace DynaCluster.Storage.Engines;
 /// </summary>
 public sealed class RocksResources : IDisposable
 {
-    /// <param name="cacheBytes">Uncompressed blocks, indexes and filters of all groups.</param>
-    /// <param name="writeBufferBytes">Unflushed writes of all groups: what the flusher keeps to. RocksDB itself begins
-    /// to flush, the writer's own store then, only at twice that.</param>
+    /// <param name="cacheBytes">The size of the cache for the uncompressed blocks, indexes and filters of all
+    /// groups.</param>
+    /// <param name="writeBufferBytes">The limit that the flusher enforces on the unflushed writes of all groups.
+    /// RocksDB itself flushes only at twice that size, and then flushes the store that is being written to.</param>
     public RocksResources(long cacheBytes, long writeBufferBytes, NodeKeys? keys = null)
     {
         Keys = keys ?? NodeKeys.None;
@@ -37,7 +38,7 @@ public sealed class RocksResources : IDisposable
 
     public long WriteBufferBytes { get; }
 
-    /// <summary>Of the disk that the stores lie on.</summary>
+    /// <summary>The shares of the disk that holds the stores.</summary>
     public DiskShares Disk { get; init; } = DiskShares.Ample;
 
     internal long BaseLevelBytes => Disk.Share(RocksTuning.BaseLevelBytes);
@@ -50,7 +51,9 @@ public sealed class RocksResources : IDisposable
     /// than processors.</summary>
     internal int BackgroundJobs { get; } = Math.Clamp(Environment.ProcessorCount, 4, 16);
 
-    /// <summary>What one compaction may merge. Each running compaction needs that space a second time.</summary>
+    /// <summary>
+    /// The most bytes that one compaction may merge. A running compaction needs as much free space again.
+    /// </summary>
     internal long CompactionBytesMax => Math.Min(Disk.CompactionSpace / BackgroundJobs, 800 * 1024 * 1024);
 
     public long CacheUsedBytes => (long)RocksNative.rocksdb_cache_get_usage(Cache);
@@ -67,12 +70,14 @@ public sealed class RocksResources : IDisposable
     /// <param name="bytes"><see cref="int.MaxValue"/> if there is no limit.</param>
     internal bool HasCacheRoomFor(int bytes) => bytes < int.MaxValue && CacheUsedBytes + bytes <= CacheBytes * 0.9;
 
-    /// <summary>Requests then take a processor from a compaction at once. If compactions fall behind, writes are slowed
-    /// down. Flushes keep their priority, because snapshots and the truncation of the log wait for them.</summary>
+    /// <summary>
+    /// Lets requests preempt compactions immediately. If compactions fall behind, writes are slowed down. Flushes keep
+    /// their priority, because snapshots and the truncation of the log wait for them.
+    /// </summary>
     private static void LowerCompactionPriority()
     {
         nint environment = RocksNative.rocksdb_create_default_env();
         RocksNative.rocksdb_env_lower_thread_pool_cpu_priority(environment);
-        RocksNative.rocksdb_env_destroy(environment); // only the handle
+        RocksNative.rocksdb_env_destroy(environment); // destroys only the handle, not the shared environment
     }
 }

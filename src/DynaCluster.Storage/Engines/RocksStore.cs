@@ -5,7 +5,7 @@ namespace DynaCluster.Storage.Engines;
 /// <summary>An open RocksDB with its column families.</summary>
 internal sealed unsafe class RocksStore : IDisposable
 {
-    /// <summary>RocksDB wants it to be there; nothing is written to it.</summary>
+    /// <summary>RocksDB requires this column family. Nothing is written to it.</summary>
     private const string DefaultFamily = "default";
 
     private readonly nint[] _families;
@@ -18,11 +18,12 @@ internal sealed unsafe class RocksStore : IDisposable
 
     public nint Handle { get; }
 
-    /// <summary>As many as were named, in their order.</summary>
+    /// <summary>The handles of the column families that were passed to <see cref="Open"/>, in the same order.</summary>
     public ReadOnlySpan<nint> Families => _families.AsSpan(1);
 
-    /// <param name="options">Copied, and destroyed here, as those of the families are.</param>
-    /// <exception cref="RocksException">Damaged, in use, refused.</exception>
+    /// <param name="options">RocksDB copies these options and those of the families; this method destroys both.</param>
+    /// <exception cref="RocksException">The store is damaged or in use, or cannot be opened for another
+    /// reason.</exception>
     public static RocksStore Open(string folder, nint options, IReadOnlyList<(string Name, nint Options)> families)
     {
         (string Name, nint Options)[] all = [(DefaultFamily, RocksNative.rocksdb_options_create()), .. families];
@@ -44,8 +45,9 @@ internal sealed unsafe class RocksStore : IDisposable
         return new RocksStore(store, handles);
     }
 
-    /// <summary>Hard links to its files and a copy of the rest.</summary>
-    /// <param name="logBytes">Of a write-ahead log that may stay unflushed; 0: flushes first.</param>
+    /// <summary>Creates a checkpoint: hard links to the store's SST files, and copies of its other files.</summary>
+    /// <param name="logBytes">The size of the write-ahead log from which RocksDB flushes first; with 0, it always
+    /// flushes.</param>
     public void Checkpoint(string folder, ulong logBytes)
     {
         nint error = 0;
@@ -58,7 +60,7 @@ internal sealed unsafe class RocksStore : IDisposable
         RocksNative.Check(error);
     }
 
-    /// <summary>Looks keys up for the effect on the cache. Errors are left to the reads that follow.</summary>
+    /// <summary>Looks up keys only to load them into the cache. Errors are left to the reads that follow.</summary>
     public void MultiGet(nint options, nint family, IReadOnlyList<byte[]> keys)
     {
         byte[] joined = [.. keys.SelectMany(static key => key)];
@@ -82,7 +84,7 @@ internal sealed unsafe class RocksStore : IDisposable
         Array.ForEach(errors, RocksNative.rocksdb_free);
     }
 
-    /// <returns>Null: there is no such property.</returns>
+    /// <returns>Null if the property does not exist.</returns>
     public string? Property(nint family, string name)
     {
         nint key = Marshal.StringToCoTaskMemUTF8(name);

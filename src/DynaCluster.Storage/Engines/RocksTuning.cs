@@ -5,7 +5,7 @@ namespace DynaCluster.Storage.Engines;
 /// <summary>The RocksDB settings of a group's store. Settings that affect durability come first.</summary>
 internal static class RocksTuning
 {
-    /// <summary>Of the upper level of sorted files, on a large disk.</summary>
+    /// <summary>The size of the base level (the level into which level 0 is compacted) on a large disk.</summary>
     public const long BaseLevelBytes = 256 * 1024 * 1024;
 
     /// <summary>Parts of one compaction that run in parallel, so that it keeps up on a disk with slow reads.</summary>
@@ -32,8 +32,11 @@ internal static class RocksTuning
     private const int FormatVersion = 6;
     private const long FileBytes = 32 * 1024 * 1024;
 
-    /// <summary>Flushes that gather before they are merged downwards. Measured with 800 MB of new 1 KB values per group
-    /// and flushes of 32 MB, device bytes per user byte: 3.5 at 4 files, 3.0 at 8; overwrites of 25 MB: 0.8.</summary>
+    /// <summary>
+    /// The number of flushed files that triggers a compaction of level 0. With 800 MB of new 1 KB values per group and
+    /// flushes of 32 MB, the measured write amplification (device bytes per user byte) was 3.5 at 4 files and 3.0 at 8.
+    /// With overwrites of 25 MB, it was 0.8.
+    /// </summary>
     private const int Level0FilesBeforeCompaction = 8;
     private const int Level0FilesBeforePressure = 16;
     private const int Level0FilesBeforeSlowdown = 32;
@@ -44,22 +47,26 @@ internal static class RocksTuning
     private const double DebtBytesBeforePressure = 8L << 30;
     private const double DebtBytesAtFullPressure = 48L << 30;
 
-    /// <summary>A file of which this part are deletions is merged downwards at once.</summary>
+    /// <summary>A file in which this fraction of the entries are deletions is compacted immediately.</summary>
     private const double DeletedPartBeforeCompaction = 0.75;
 
-    /// <summary>RocksDB looks for a deleted file's blocks in the cache while about one in so many is found.</summary>
+    /// <summary>
+    /// RocksDB keeps evicting a deleted file's blocks from the cache as long as about one in this many lookups finds a
+    /// block.
+    /// </summary>
     private const uint UncacheAggressiveness = 300;
 
     private const int NoCompression = 0;
     private const int Lz4 = 4;
     private const int Warnings = 2;
 
-    /// <returns>For rocksdb_options_destroy, or for RocksStore.Open, which does that.</returns>
+    /// <returns>Options that the caller must destroy (rocksdb_options_destroy) or pass to RocksStore.Open, which
+    /// destroys them.</returns>
     public static nint Store(RocksResources resources, bool create)
     {
         nint options = rocksdb_options_create();
 
-        // All families are flushed as one: a crash leaves the state of one moment (there is no WAL).
+        // There is no WAL, so all families are flushed atomically to leave a consistent state after a crash.
         rocksdb_options_set_atomic_flush(options, 1);
         rocksdb_options_set_create_if_missing(options, create ? (byte)1 : (byte)0);
         rocksdb_options_set_create_missing_column_families(options, create ? (byte)1 : (byte)0);
@@ -107,12 +114,12 @@ internal static class RocksTuning
         // Otherwise the blocks of compacted files fill the cache, and new blocks cost page faults until it is full.
         rocksdb_options_set_uncache_aggressiveness(options, UncacheAggressiveness);
 
-        // A compaction needs the room of what it merges a second time: smaller steps on a small disk.
+        // A compaction needs as much free space as it merges, so a small disk gets smaller compactions.
         rocksdb_options_set_target_file_size_base(options, (ulong)resources.Disk.Share(FileBytes));
         rocksdb_options_set_max_bytes_for_level_base(options, (ulong)resources.BaseLevelBytes);
         rocksdb_options_set_max_compaction_bytes(options, (ulong)resources.CompactionBytesMax);
 
-        // Else the room of deleted items comes back only when enough others are written.
+        // Otherwise the space of deleted items is reclaimed only after enough other items have been written.
         if (family == ColumnFamily.Items)
         {
             rocksdb_options_add_compact_on_deletion_collector_factory_del_ratio(

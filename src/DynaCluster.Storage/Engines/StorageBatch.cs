@@ -11,7 +11,7 @@ public abstract class StorageBatch : IDisposable
 
     public int Count { get; private set; }
 
-    /// <summary>The writer frees the space of the deleted ranges itself, so that no flush waits for it.</summary>
+    /// <summary>If true, the writer compacts the deleted ranges itself, so that no flush waits for that.</summary>
     public bool DefersCompaction { get; set; }
 
     public void Put(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)

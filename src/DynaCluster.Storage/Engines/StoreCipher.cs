@@ -29,7 +29,7 @@ internal sealed unsafe class StoreCipher : IDisposable
         _values = new GcmCipher(key.ForValues);
         _families = [.. Enum.GetValues<ColumnFamily>().Select(family => _keys.Associate([(byte)family]))];
 
-        // RocksDB refuses a store under a comparator of another name, so a wrong key never gets to order anything.
+        // RocksDB does not open a store whose comparator has another name, so a wrong key is never used for sorting.
         _name = Marshal.StringToCoTaskMemUTF8($"dynacluster.aes-siv.{MasterKeys.Format(key.Id)}");
         _self = new GCHandle<StoreCipher>(this);
         Comparator = RocksNative.rocksdb_comparator_create(
@@ -40,8 +40,8 @@ internal sealed unsafe class StoreCipher : IDisposable
 
     public nint Comparator { get; }
 
-    /// <summary>The key as RocksDB has it.</summary>
-    /// <param name="cipher">Null for a plain store.</param>
+    /// <summary>Returns the key as RocksDB stores it.</summary>
+    /// <param name="cipher">Null if the store is not encrypted.</param>
     public static ReadOnlySpan<byte> Stored(StoreCipher? cipher, ColumnFamily family, ReadOnlySpan<byte> key)
         => cipher is null ? key : cipher.EncryptKey(family, key);
 

@@ -20,10 +20,13 @@ internal static class EntryFormat
     /// <summary>The format that this build writes.</summary>
     public const byte Format = 1;
 
-    /// <summary>The newest reader that this build is: it reads every entry whose minimum reader is not above.</summary>
+    /// <summary>This build's reader version. It can read every entry whose minimum reader is not higher.</summary>
     public const byte Reader = 7;
 
-    /// <summary>Of the schema of a table that is loading: an older program would take it for a finished one.</summary>
+    /// <summary>
+    /// The minimum reader for the schema of a table with a bulk import in progress. An older version would treat the
+    /// table as complete.
+    /// </summary>
     public const byte LoadingReader = 3;
 
     public const int KindAt = 0;
@@ -39,9 +42,11 @@ internal static class EntryFormat
     public const int TableVersionBytes = 8;
     public const int VarintBytesMax = 5;
 
-    /// <summary>The oldest reader that understands what this build writes of a kind, unless what is in the entry needs
-    /// a newer one (<see cref="Records.RecordKinds.ReaderNeeded"/>). It follows from the content alone and not from the
-    /// writer: during a rolling upgrade older replicas apply the same entries.</summary>
+    /// <summary>
+    /// The minimum reader for an entry of this kind, unless the entry's records need a newer one
+    /// (<see cref="Records.RecordKinds.ReaderNeeded"/>). It depends only on the content and not on the writer's
+    /// version, because older replicas apply the same entries during a rolling upgrade.
+    /// </summary>
     public static byte ReaderNeeded(EntryKind kind) => kind switch
     {
         EntryKind.Barrier or EntryKind.Effects or EntryKind.SchemaChange or EntryKind.DropTable => 1,

@@ -6,21 +6,30 @@ namespace DynaCluster.Storage.Entries;
 /// </summary>
 public enum EntryKind : byte
 {
-    /// <summary>Begins a leader epoch: its own log index is the epoch and the predecessor of the first
-    /// effects.</summary>
+    /// <summary>
+    /// Begins a leader epoch. The barrier's log index is the epoch, and is the predecessor of the epoch's first effects
+    /// entry.
+    /// </summary>
     Barrier = 1,
 
-    /// <summary>Decided writes, accepted only in the order in which they were evaluated (the chain guard).</summary>
+    /// <summary>
+    /// Evaluated writes. These entries form a chain: each names its predecessor, and is accepted only in the order in
+    /// which it was evaluated (the chain guard).
+    /// </summary>
     Effects = 2,
 
-    /// <summary>Teaches the group a table or a newer version of its schema. Not part of the chain.</summary>
+    /// <summary>Adds a table to the group, or updates its schema to a newer version. Not part of the chain.</summary>
     SchemaChange = 3,
 
-    /// <summary>Ends a table for good: its keys go, its id stays refused. Not part of the chain.</summary>
+    /// <summary>
+    /// Drops a table permanently: its keys are deleted and its id is rejected from then on. Not part of the chain.
+    /// </summary>
     DropTable = 4,
 
-    /// <summary>Narrows the group's range. It is accepted only at the log index that it names, so neither effects nor
-    /// a change of voters can come between the state that it was made for and itself.</summary>
+    /// <summary>
+    /// Narrows the group's range. It is accepted only at the log index that it names, so neither effects nor a change
+    /// of voters can come between the state from which it was computed and the entry.
+    /// </summary>
     Split = 5,
 }
 

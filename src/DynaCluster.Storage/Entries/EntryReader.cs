@@ -48,11 +48,11 @@ public ref struct EntryReader
 
     public EntryHeader Header { get; }
 
-    /// <summary>Number of tables that effects name.</summary>
+    /// <summary>The number of tables that an effects entry lists; 0 for other kinds.</summary>
     public readonly int TableCount
         => Kind == EntryKind.Effects ? (_payload.Length - _mutationsEnd) / EntryFormat.TableVersionBytes : 0;
 
-    /// <summary>Of a schema change its table and version, of a dropped table its id.</summary>
+    /// <summary>The table and version of a schema change, or the id of a dropped table.</summary>
     public readonly TableVersion Table => Kind switch
     {
         EntryKind.SchemaChange => TableAt(0),
@@ -64,7 +64,7 @@ public ref struct EntryReader
         ? _payload[(_mutationsEnd + EntryFormat.TableVersionBytes)..]
         : default;
 
-    /// <summary>Only for a split.</summary>
+    /// <summary>Valid only for a split entry.</summary>
     public readonly SplitTail Split => new(_payload[_mutationsEnd..]);
 
     public static bool IsSplit(in LogEntry entry)

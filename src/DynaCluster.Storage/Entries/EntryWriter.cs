@@ -15,7 +15,7 @@ public sealed class EntryWriter : IDisposable
 {
     private const int InitialBytes = 16 * 1024;
 
-    /// <summary>A buffer above this is given back after the entry that needed it.</summary>
+    /// <summary>A larger buffer is returned to the pool after the entry that needed it.</summary>
     private const int KeptBytesMax = 4 * 1024 * 1024;
 
     private readonly List<TableVersion> _tables = [];
@@ -27,7 +27,7 @@ public sealed class EntryWriter : IDisposable
     private byte _readerNeeded;
     private bool _readsState;
 
-    /// <summary>Bytes of the entry as it stands, without what its end adds per table.</summary>
+    /// <summary>The entry's current length in bytes, without the tail that <see cref="Finish"/> appends.</summary>
     public int Length => _length;
 
     public int MutationCount { get; private set; }
@@ -36,7 +36,8 @@ public sealed class EntryWriter : IDisposable
 
     public void BeginEffects() => Begin(EntryKind.Effects);
 
-    /// <param name="schema">Opaque here: what the group hands out again by <c>PartitionState.FindTable</c>.</param>
+    /// <param name="schema">Opaque bytes, which <c>PartitionState.FindTable</c> returns after the entry is
+    /// applied.</param>
     public void BeginSchemaChange(TableVersion table, ReadOnlySpan<byte> schema)
     {
         Begin(EntryKind.SchemaChange);
@@ -66,8 +67,10 @@ public sealed class EntryWriter : IDisposable
         DeleteRange(ColumnFamily.Meta, lowRecord, highRecord);
     }
 
-    /// <summary>Says under which schema version effects on a table are evaluated; once or often, always the
-    /// same.</summary>
+    /// <summary>
+    /// Records the schema version under which a table's effects were evaluated. It may be called repeatedly for a
+    /// table, but always with the same version.
+    /// </summary>
     public void NameTable(TableVersion table)
     {
         Invariant.That(_kind == EntryKind.Effects);
@@ -83,10 +86,10 @@ public sealed class EntryWriter : IDisposable
         _tables.Add(table);
     }
 
-    /// <summary>Something in the entry asks for this reader or a newer one.</summary>
+    /// <summary>Raises the entry's minimum reader to at least this version.</summary>
     public void NeedReader(byte reader) => _readerNeeded = Math.Max(_readerNeeded, reader);
 
-    /// <summary>The entry is the schema of a table that is loading.</summary>
+    /// <summary>Sets the minimum reader for the schema of a table with a bulk import in progress.</summary>
     public void NeedReaderOfLoads() => NeedReader(EntryFormat.LoadingReader);
 
     public void Put(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
@@ -103,8 +106,10 @@ public sealed class EntryWriter : IDisposable
         _length += value.Length;
     }
 
-    /// <summary>Adds a change record of a table; if its flags say so, right behind the put of the item that it
-    /// is about.</summary>
+    /// <summary>
+    /// Adds a change record of a table. If its flags refer to an item's image, it must directly follow the mutation of
+    /// that item.
+    /// </summary>
     public void PutChange(uint table, ReadOnlySpan<byte> record)
     {
         Span<byte> key = stackalloc byte[sizeof(uint)];
@@ -125,8 +130,9 @@ public sealed class EntryWriter : IDisposable
         _length += high.Length;
     }
 
-    /// <summary>The whole entry in an array that belongs to the caller. The writer is free for the next
-    /// Begin.</summary>
+    /// <summary>
+    /// Returns the complete entry in an array that the caller owns. The writer can then begin the next entry.
+    /// </summary>
     public byte[] Finish(in EntryHeader header)
     {
         Invariant.That(_kind != 0);
@@ -208,7 +214,8 @@ public sealed class EntryWriter : IDisposable
         }
     }
 
-    /// <param name="following">Length of what follows the key and its room; -1: nothing follows.</param>
+    /// <param name="following">The length of the value that the caller writes after the key, for which space is
+    /// reserved; -1 if there is no value.</param>
     private void Append(MutationKind kind, ColumnFamily family, ReadOnlySpan<byte> key, int following)
     {
         Invariant.That(_kind is not (0 or EntryKind.Barrier));

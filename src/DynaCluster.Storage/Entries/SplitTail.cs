@@ -27,7 +27,7 @@ public readonly ref struct SplitTail(ReadOnlySpan<byte> bytes)
     public ReadOnlySpan<byte> ChildEntry
         => _bytes.Slice(ChildAt, BinaryPrimitives.ReadInt32LittleEndian(_bytes[ChildLengthAt..]));
 
-    /// <summary>Opaque here: what a node needs to create the child's replica.</summary>
+    /// <summary>The data that a node needs to create the child's replica. It is opaque to this project.</summary>
     public ReadOnlySpan<byte> Description => _bytes[(ChildAt + ChildEntry.Length)..];
 
     public static byte[] Encode(

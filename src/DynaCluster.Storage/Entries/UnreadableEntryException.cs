@@ -23,7 +23,7 @@ public sealed class UnreadableEntryException : Exception
 
     public byte MinimumReader { get; }
 
-    /// <summary>Log index; 0 where only the bytes are known.</summary>
+    /// <summary>The entry's log index; 0 if only its bytes are known.</summary>
     public long Index { get; }
 
     internal UnreadableEntryException At(long index, uint group) => new(Kind, Format, MinimumReader, index, group);

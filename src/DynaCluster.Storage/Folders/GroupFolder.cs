@@ -16,10 +16,10 @@ internal static class GroupFolder
 {
     private const int Reader = 2;
 
-    /// <summary>The format and the oldest reader of a plain store, which older versions can still open.</summary>
+    /// <summary>The format and minimum reader of an unencrypted store, which older versions can still open.</summary>
     private const int PlainFormat = 1;
 
-    /// <summary>The same of a store with data keys.</summary>
+    /// <summary>The format and minimum reader of an encrypted store.</summary>
     private const int Format = 2;
 
     private const string FileName = "dynacluster.group";
@@ -28,9 +28,12 @@ internal static class GroupFolder
 
     public static string StateFolder(string folder) => Path.Combine(folder, "state");
 
-    /// <summary>Prepares the folder for opening: makes it when there is none, else checks that it is ours.</summary>
-    /// <returns>Whether the state is to be created.</returns>
-    /// <exception cref="FolderRefusedException">Newer, damaged, or another's.</exception>
+    /// <summary>
+    /// Creates the directory if it does not exist, and otherwise checks that it belongs to this replica.
+    /// </summary>
+    /// <returns>True if the caller must create the state.</returns>
+    /// <exception cref="FolderRefusedException">The directory is too new, damaged, or belongs to another
+    /// replica.</exception>
     public static bool Prepare(string folder, GroupIdentity identity)
     {
         Invariant.That(identity.Cluster.Length > 0 && !identity.Cluster.Any(char.IsWhiteSpace));
@@ -68,8 +71,8 @@ internal static class GroupFolder
         return false;
     }
 
-    /// <summary>Makes a copy of another replica's folder this one's, durably.</summary>
-    /// <exception cref="FolderRefusedException">It holds no whole state.</exception>
+    /// <summary>Durably assigns this identity to a directory that was copied from another replica.</summary>
+    /// <exception cref="FolderRefusedException">The directory contains no complete state.</exception>
     public static void Adopt(string folder, GroupIdentity identity)
     {
         if (!File.Exists(Path.Combine(StateFolder(folder), "CURRENT")))
@@ -80,7 +83,7 @@ internal static class GroupFolder
         DurableFile.Replace(Path.Combine(folder, FileName), Encode(folder, identity, Ready));
     }
 
-    /// <summary>Says durably that the state exists.</summary>
+    /// <summary>Durably marks the directory as ready, which means that the state exists.</summary>
     public static void Finish(string folder, GroupIdentity identity)
     {
         DurableFile.SyncFolder(StateFolder(folder));

@@ -4,6 +4,6 @@ namespace DynaCluster.Storage.Folders;
 /// Identifies the replica whose state a directory holds. All three values are written when the directory is created and
 /// checked when it is opened.
 /// </summary>
-/// <param name="Cluster">The cluster's id: one word.</param>
-/// <param name="Replica">Catalog-issued, never reused.</param>
+/// <param name="Cluster">The cluster's id, which contains no whitespace.</param>
+/// <param name="Replica">The replica's id, which the catalog issues and never reuses.</param>
 public sealed record GroupIdentity(string Cluster, uint Group, ulong Replica);

@@ -6,7 +6,7 @@ using DynaCluster.Model.Files;
 namespace DynaCluster.Storage.Folders;
 
 /// <summary>
-/// The data keys of one encrypted store. They lie wrapped in the group's directory, and travel with its snapshots, as
+/// The data keys of one encrypted store. They are stored wrapped in the group's directory and in its snapshots, as
 /// <c>generation u32, little-endian | AES-SIV key 64 | AES-GCM key 32</c>.
 /// </summary>
 public sealed class StoreKey
@@ -25,7 +25,7 @@ public sealed class StoreKey
 
     internal byte[] ForValues => _bytes[^GcmCipher.KeyBytes..];
 
-    /// <returns>Null if the directory's store is plain.</returns>
+    /// <returns>Null if the directory's store is not encrypted.</returns>
     /// <exception cref="MasterKeyException">The file cannot be decrypted.</exception>
     public static StoreKey? Find(string folder, MasterKeys master)
     {
@@ -33,7 +33,7 @@ public sealed class StoreKey
         return File.Exists(path) ? new StoreKey(master.Unwrap(File.ReadAllBytes(path), path)) : null;
     }
 
-    /// <summary>Gives the directory of a new store random keys, unless the node is plain.</summary>
+    /// <summary>Generates and saves random keys for a new store; null if the node does not encrypt.</summary>
     internal static StoreKey? Create(string folder, NodeKeys keys)
     {
         if (keys.CurrentGeneration() is not (> 0 and var generation))

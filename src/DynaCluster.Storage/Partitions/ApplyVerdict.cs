@@ -3,13 +3,17 @@ namespace DynaCluster.Storage.Partitions;
 /// <summary>The outcome of applying an entry, which is the same on every replica.</summary>
 public enum ApplyVerdict
 {
-    /// <summary>Its effects are in the state.</summary>
+    /// <summary>The entry's effects are in the state.</summary>
     Accepted = 1,
 
-    /// <summary>Not the entry that the state's (epoch, last effect) asks for: nothing of it happened.</summary>
+    /// <summary>
+    /// The entry had no effect, because its epoch or predecessor does not match the state, or because it is a split
+    /// that names another index.
+    /// </summary>
     SkippedChain = 2,
 
-    /// <summary>Evaluated under another schema than the group's, or on a dropped table: nothing of it
-    /// happened.</summary>
+    /// <summary>
+    /// The entry had no effect, because its schema version does not fit the group's, or because its table is dropped.
+    /// </summary>
     SkippedSchema = 3,
 }

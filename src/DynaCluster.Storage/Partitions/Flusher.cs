@@ -21,8 +21,10 @@ public sealed class Flusher : IAsyncDisposable
     private Task _loop = Task.CompletedTask;
     private volatile bool _stopping;
 
-    /// <param name="scheduler">Runs the flushes, which block: the default in production, the simulator's in it.</param>
-    /// <param name="failed">A flush failed: the process has to end, for the disk may have forgotten writes.</param>
+    /// <param name="scheduler">Runs the flushes, which block. Production uses the default scheduler, and the simulator
+    /// uses its own.</param>
+    /// <param name="failed">Called when a flush fails. The process must exit, because the disk may have lost
+    /// writes.</param>
     public Flusher(FlushLimits limits, TimeProvider time, TaskScheduler scheduler, Action<Exception> failed)
     {
         _limits = limits;
@@ -31,7 +33,7 @@ public sealed class Flusher : IAsyncDisposable
         _failed = failed;
     }
 
-    /// <summary>The disk is nearly full.</summary>
+    /// <summary>Returns whether the disk is nearly full.</summary>
     public Func<bool> IsRoomScarce { get; init; } = static () => false;
 
     public void Add(PartitionState state)
@@ -45,8 +47,10 @@ public sealed class Flusher : IAsyncDisposable
         state.FlushAsked = Wake;
     }
 
-    /// <summary>After this returns no new flush of the state begins; one that runs is waited for by its own
-    /// lock.</summary>
+    /// <summary>
+    /// Stops choosing this state for flushes. A flush may still be running or about to start; the state's own lock
+    /// orders it with the state's disposal.
+    /// </summary>
     public void Remove(PartitionState state)
     {
         state.FlushAsked = null;

@@ -14,8 +14,10 @@ public sealed record GroupMeta
     private const byte Format = 1;
     private const byte Reader = 7;
 
-    /// <summary>The oldest reader that understands what is written, if no entry has asked for a newer one: older
-    /// replicas fetch copies of the state.</summary>
+    /// <summary>
+    /// The minimum reader of the state, unless an entry has required a newer one. It matters because older replicas
+    /// fetch copies of the state.
+    /// </summary>
     private const byte ReaderNeeded = 1;
 
     private const int BytesMin = 2 + (6 * sizeof(long));
@@ -32,18 +34,20 @@ public sealed record GroupMeta
     /// <summary>Leader epoch: the log index of the last applied barrier; 0: none.</summary>
     public long Epoch { get; init; }
 
-    /// <summary>Log index of the last accepted effects, or of the barrier when none followed it.</summary>
+    /// <summary>Log index of the last accepted effects entry or split, or of the barrier if none followed it.</summary>
     public long LastEffectIndex { get; init; }
 
-    /// <summary>Highest stamp that may move the group's clock.</summary>
+    /// <summary>The highest version timestamp that may advance the group's clock.</summary>
     public ulong HighestStamp { get; init; }
 
     public ulong HighestCommittedAt { get; init; }
 
-    /// <summary>The newest reader that any applied entry has asked for: the log that says so is cut some day.</summary>
+    /// <summary>
+    /// The highest minimum reader of any applied entry. The state records it because the log is eventually trimmed.
+    /// </summary>
     public byte NeededReader { get; init; } = ReaderNeeded;
 
-    /// <summary>Which of the ranges that the group has had it owns: its log changes it, and nothing else.</summary>
+    /// <summary>The version of the hash range that the group owns. Only the group's own log changes it.</summary>
     public ulong RangeEpoch { get; init; } = PartitionMap.FoundingEpoch;
 
     /// <summary>The bounds of the range, both inclusive. Until its first split, a group does not know them, and relies
@@ -111,7 +115,7 @@ public sealed record GroupMeta
             HighestStamp = BinaryPrimitives.ReadUInt64LittleEndian(rest[32..]),
             HighestCommittedAt = BinaryPrimitives.ReadUInt64LittleEndian(rest[40..]),
 
-            // States of 0.1 before this member was added are of groups that were never split.
+            // A state that version 0.1 wrote before this field existed belongs to a group that was never split.
             RangeEpoch = rest.Length > 48
                 ? BinaryPrimitives.ReadUInt64LittleEndian(rest[48..])
                 : PartitionMap.FoundingEpoch,

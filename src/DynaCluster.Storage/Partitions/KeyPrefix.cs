@@ -5,7 +5,7 @@ using DynaCluster.Storage.Records;
 
 namespace DynaCluster.Storage.Partitions;
 
-/// <summary>What the keys of one kind of record have in common in one table or index.</summary>
+/// <summary>The common key prefix of one kind of record in one table or index.</summary>
 public sealed record KeyPrefix(RecordKind Kind, byte[] Bytes)
 {
     private static readonly RecordKind[] s_kinds = Enum.GetValues<RecordKind>();
@@ -23,7 +23,7 @@ public sealed record KeyPrefix(RecordKind Kind, byte[] Bytes)
         ];
     }
 
-    /// <summary>The same within a range. The first one may begin before the range.</summary>
+    /// <summary>Finds the prefixes within a range. The first prefix may begin before the range.</summary>
     public static IEnumerable<KeyPrefix> Find(PartitionState state, StateRange range)
     {
         while (FirstKey(state, range) is { } key)

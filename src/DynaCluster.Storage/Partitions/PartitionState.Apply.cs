@@ -14,14 +14,15 @@ namespace DynaCluster.Storage.Partitions;
 public sealed partial class PartitionState
 {
     /// <summary>
-    /// Applies entries as one atomic write (two, around an awaited moment), with the state's own record in it. It reads
-    /// nothing but the entries and what it already knows, and decides nothing but whether an entry is the one that the
-    /// chain asks for.
+    /// Applies entries together with the updated <see cref="GroupMeta"/> as one atomic write. The write is split after
+    /// an index at which a snapshot is awaited, and before an entry that copies old images from the state. Apart from
+    /// those images, it reads only the entries and its in-memory metadata. Its only decision is whether an entry
+    /// matches the state's epoch, predecessor and schema versions.
     /// </summary>
-    /// <param name="entries">Contiguous, the first at AppliedIndex + 1.</param>
-    /// <param name="verdicts">One for each entry; valid when the call returns.</param>
-    /// <exception cref="UnreadableEntryException">A newer version wrote an entry. Everything in front of it is applied;
-    /// the group has to stop.</exception>
+    /// <param name="entries">Contiguous entries, starting at AppliedIndex + 1.</param>
+    /// <param name="verdicts">Receives one verdict for each entry.</param>
+    /// <exception cref="UnreadableEntryException">A newer version wrote an entry. All earlier entries are applied, and
+    /// the group must stop.</exception>
     public void Apply(ReadOnlySpan<LogEntry> entries, Span<ApplyVerdict> verdicts)
     {
         Invariant.That(verdicts.Length >= entries.Length);
@@ -98,7 +99,8 @@ public sealed partial class PartitionState
         bool dropped = tables.Dropped.Count > _tables.Dropped.Count;
         foreach ((uint table, ChangeOffset place) in _changed)
         {
-            _newestChanges[table] = place; // before the applied index: who sees that has seen this
+            // Set before the applied index, so that a reader who sees the new index also sees this offset.
+            _newestChanges[table] = place;
         }
 
         Recent.Cover(meta.AppliedIndex);
@@ -113,7 +115,7 @@ public sealed partial class PartitionState
         Interlocked.CompareExchange(ref _unflushedSince, Math.Max(_time.GetTimestamp(), 1), 0);
         if (dropped)
         {
-            RequestFlush(); // the room of a dropped table comes back with it
+            RequestFlush(); // the flush reclaims the space of the dropped table
         }
     }
 
@@ -185,7 +187,10 @@ public sealed partial class PartitionState
         return ApplyVerdict.Accepted;
     }
 
-    /// <summary>The one decision of applying; it follows from the entry and the group's state alone.</summary>
+    /// <summary>
+    /// Decides whether an entry is accepted. This is the only decision in applying, and it depends only on the entry
+    /// and the group's state.
+    /// </summary>
     private static ApplyVerdict Judge(ref readonly EntryReader reader, GroupMeta meta, GroupTables tables)
     {
         switch (reader.Kind)
@@ -285,8 +290,10 @@ public sealed partial class PartitionState
         }
     }
 
-    /// <summary>Stores a change record with its place, its time and, where it is the item put before, the new
-    /// image.</summary>
+    /// <summary>
+    /// Stores a change record at its offset, and adds its commit time and the images that the entry omits: the old
+    /// image from the state, and the new image from the preceding put.
+    /// </summary>
     private void AddChange(
         ref readonly EntryReader reader, ChangeOffset place, ReadOnlySpan<byte> putBefore, ReadOnlySpan<byte> itemKey)
     {

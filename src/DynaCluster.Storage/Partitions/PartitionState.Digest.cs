@@ -12,11 +12,11 @@ public sealed partial class PartitionState
     private TaskCompletionSource<StateMoment>? _momentTaken;
 
     /// <summary>
-    /// A view of the whole state at one applied index: right now when the index is applied already (or 0), else as soon
-    /// as exactly that index is applied. The caller disposes of it. One waits at a time: another one ends the waiting
-    /// of the one before.
+    /// Takes a snapshot of the whole state. If the index is 0 or already applied, the snapshot is taken immediately;
+    /// otherwise, when exactly that index is applied. The caller disposes of the snapshot. Only one caller can wait at
+    /// a time: a new wait cancels the previous one.
     /// </summary>
-    /// <param name="token">Withdraws the wait. A caller that merely stopped waiting would leak the view.</param>
+    /// <param name="token">Cancels the wait. A caller that merely stopped waiting would leak the snapshot.</param>
     public async Task<StateMoment> TakeMomentAsync(long index, CancellationToken token)
     {
         TaskCompletionSource<StateMoment> taken = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -35,7 +35,7 @@ public sealed partial class PartitionState
         return await taken.Task;
     }
 
-    /// <summary>Forward cursors over two parts of the state at one moment.</summary>
+    /// <summary>Opens forward cursors over two ranges of the state, both at the same applied index.</summary>
     public (IStorageCursor First, IStorageCursor Second) OpenCursors(StateRange first, StateRange second)
     {
         lock (_moment)
@@ -60,14 +60,16 @@ public sealed partial class PartitionState
         AppliedIndex,
         [.. Enum.GetValues<ColumnFamily>().Select(family => (family, Scan(new StateRange(family, [], []))))]);
 
-    /// <summary>How many of the entries may be applied at once, so that an awaited moment is met exactly.</summary>
+    /// <summary>
+    /// Returns how many entries may be applied in one write without passing the index at which a snapshot is awaited.
+    /// </summary>
     private int RunLength(long first, int count)
     {
         long index = Volatile.Read(ref _momentIndex);
         return index >= first && index < first + count - 1 ? (int)(index - first) + 1 : count;
     }
 
-    /// <summary>Writes, and gives those who wait for this very index what they wait for.</summary>
+    /// <summary>Writes the batch, and takes the snapshot if a caller is waiting for this index.</summary>
     private void WriteAndTakeMoment(GroupMeta meta, GroupTables tables)
     {
         lock (_moment)
@@ -103,8 +105,10 @@ public sealed class StateMoment : IDisposable
 
     public long AppliedIndex { get; }
 
-    /// <summary>Everything that all replicas agree on at this index; it does not depend on files or formats of the
-    /// engine.</summary>
+    /// <summary>
+    /// Hashes all records, which are equal on all replicas at this index. The digest does not depend on the engine's
+    /// files or formats.
+    /// </summary>
     public StateDigest Digest(CancellationToken token)
     {
         XxHash3 hash = new();

@@ -44,8 +44,7 @@ public sealed partial class PartitionState : IDisposable
 
     public uint Group { get; }
 
-    /// <summary>Everything that is known of the state at its applied index; replaced after the write that it tells
-    /// of.</summary>
+    /// <summary>The state's metadata at its applied index. It is replaced after the write that it describes.</summary>
     public GroupMeta Meta => _meta;
 
     /// <summary>Like the range epoch in <see cref="Meta"/>, but set before a split deletes keys. A read is complete if
@@ -54,22 +53,25 @@ public sealed partial class PartitionState : IDisposable
 
     public GroupTables Tables => _tables;
 
-    /// <summary>What caches need to know of the latest entries.</summary>
+    /// <summary>The change tags of the latest entries, which caches use for invalidation.</summary>
     public RecentTags Recent { get; }
 
     public long AppliedIndex => _meta.AppliedIndex;
 
     public long AppliedTerm => _meta.AppliedTerm;
 
-    /// <summary>Index up to which the state is on stable storage: what a crash right now would leave.</summary>
+    /// <summary>The index up to which the state is on stable storage and would survive a crash.</summary>
     public long FlushedIndex => Interlocked.Read(ref _flushedIndex);
 
     public long UnflushedBytes => _engine.UnflushedBytes;
 
-    /// <summary>Somebody needs this group's state on disk soon: the log is pinned by it, or memory is short.</summary>
+    /// <summary>
+    /// Whether a flush has been requested, for example because the unflushed state prevents trimming the log, or
+    /// because memory is short.
+    /// </summary>
     public bool FlushRequested => _flushRequested;
 
-    /// <summary>Called when a flush is asked for; the flusher that serves this state sets it.</summary>
+    /// <summary>Called when a flush is requested. The flusher that serves this state sets it.</summary>
     internal Action? FlushAsked { get; set; }
 
     /// <summary>How long the oldest unflushed write has waited; zero when all is flushed.</summary>
@@ -122,32 +124,36 @@ public sealed partial class PartitionState : IDisposable
 
     public bool IsDropped(uint table) => _tables.Dropped.Contains(table);
 
-    /// <summary>Called by the applying flow, for each table of which change records were applied.</summary>
+    /// <summary>Called by the apply task for each table that has newly applied change records.</summary>
     public Action<uint>? Changed { get; set; }
 
-    /// <summary>Called while an entry is applied, for each record of the catalog that it puts or deletes (null).
+    /// <summary>
+    /// Called while an entry is applied, for each catalog record that it puts or deletes. The value is null for a
+    /// delete.
     /// </summary>
     public Action<ReadOnlySpan<byte>, byte[]?>? CatalogChanged { get; set; }
 
-    /// <summary>Where the newest change record of a table is that was applied, or is about to be, since the state was
-    /// opened; null: there is none.</summary>
+    /// <summary>
+    /// The offset of a table's newest change record that was applied, or is about to be, since the state was opened;
+    /// null if there is none.
+    /// </summary>
     public ChangeOffset? NewestChangeOf(uint table)
         => _newestChanges.TryGetValue(table, out ChangeOffset newest) ? newest : null;
 
-    /// <summary>The newest applied membership of the group, or null: the log's own bytes and their index.</summary>
+    /// <summary>The index and payload of the latest applied membership entry; null if there is none.</summary>
     public (long Index, ReadOnlyMemory<byte> Payload)? Membership
         => _engine.Get(ColumnFamily.Meta, MetaKeys.Membership) is { } stored
             ? (BinaryPrimitives.ReadInt64LittleEndian(stored), stored.AsMemory(sizeof(long)))
             : null;
 
-    /// <summary>Asks for a flush soon; returns at once.</summary>
+    /// <summary>Requests a background flush and returns immediately.</summary>
     public void RequestFlush()
     {
         _flushRequested = true;
         FlushAsked?.Invoke();
     }
 
-    /// <summary>Makes what is applied durable, and returns when it is.</summary>
+    /// <summary>Blocks until all applied entries are durable in the state.</summary>
     public void Flush()
     {
         lock (_flushing)
@@ -167,7 +173,9 @@ public sealed partial class PartitionState : IDisposable
         }
     }
 
-    /// <summary>A consistent copy of the state by hard links into a folder that must not exist.</summary>
+    /// <summary>
+    /// Creates a consistent copy of the state, using hard links, in a directory that must not exist yet.
+    /// </summary>
     public void Checkpoint(string folder) => _engine.Checkpoint(folder);
 
     public void Dispose()

@@ -58,7 +58,9 @@ public sealed class RecentTags(long applied, int capacity)
         }
     }
 
-    /// <summary>For an entry that may change what any read shows.</summary>
+    /// <summary>
+    /// Discards the history up to this index. Called for an entry that may change the result of any read.
+    /// </summary>
     public void Clear(long index)
     {
         lock (_lock)

@@ -19,8 +19,8 @@ public static class ExpiryKeys
     private const int SecondsAt = GenerationAt + sizeof(uint);
     private const int ItemAt = SecondsAt + sizeof(ulong);
 
-    /// <summary>The key of an item's entry; null: it has no time of expiry, or there is no item.</summary>
-    /// <param name="storageKey">Of the item.</param>
+    /// <summary>The key of an item's expiry entry; null if there is no item, or it has no expiry time.</summary>
+    /// <param name="storageKey">The storage key of the item.</param>
     public static byte[]? KeyOf(TableSchema table, MapView item, ReadOnlySpan<byte> storageKey)
         => table.Ttl is { } ttl && TryReadSeconds(ttl, item, out long seconds)
             ? Key(table.Id, ttl.Generation, seconds, storageKey)
@@ -37,13 +37,13 @@ public static class ExpiryKeys
         return key;
     }
 
-    /// <summary>The first key at or above a time.</summary>
+    /// <summary>The lower bound of the entries that expire at or after a time.</summary>
     public static byte[] Edge(uint table, uint generation, long seconds) => Key(table, generation, seconds, []);
 
-    /// <summary>The first key of a generation: above it are this one and later ones.</summary>
+    /// <summary>The lower bound of the entries of this and later generations.</summary>
     public static byte[] GenerationEdge(uint table, uint generation) => Edge(table, generation, 0)[..SecondsAt];
 
-    /// <summary>The first key behind all entries of the table.</summary>
+    /// <summary>The exclusive upper bound of the table's expiry entries.</summary>
     public static byte[] End(uint table)
     {
         byte[] end = new byte[GenerationAt];
@@ -63,8 +63,8 @@ public static class ExpiryKeys
     /// <summary>The storage key of the item.</summary>
     public static ReadOnlySpan<byte> ItemOf(ReadOnlySpan<byte> key) => key[ItemAt..];
 
-    /// <summary>Reads the time of expiry of an item.</summary>
-    /// <returns>False: it has none.</returns>
+    /// <summary>Reads the expiry time of an item.</summary>
+    /// <returns>False if the item has no expiry time.</returns>
     public static bool TryReadSeconds(TtlSchema ttl, MapView item, out long seconds)
     {
         seconds = 0;

@@ -15,10 +15,12 @@ public static class MetaKeys
 
     public static ReadOnlySpan<byte> Membership => [unchecked((byte)RecordKind.Membership)];
 
-    /// <summary>The edges of all records of a kind that shares no mark.</summary>
+    /// <summary>The key range of all records of a kind that has no shared mark.</summary>
     public static (byte[] Low, byte[] High) All(RecordKind kind) => ([kind.Mark()], [(byte)(kind.Mark() + 1)]);
 
-    /// <summary>The edges of all records that go when a table is dropped.</summary>
+    /// <summary>
+    /// The key range of the records with the shared mark, which are deleted when the table is dropped.
+    /// </summary>
     internal static (byte[] Low, byte[] High) OfTable(uint table)
     {
         byte[] low = [RecordKind.TableTotals.SharedMark(), 0, 0, 0, 0];
@@ -28,7 +30,8 @@ public static class MetaKeys
         return (low, high);
     }
 
-    /// <param name="more">What tells the table's records of this kind apart; empty: there is one.</param>
+    /// <param name="more">A suffix that distinguishes the table's records of this kind; empty if there is only
+    /// one.</param>
     public static byte[] Of(RecordKind kind, uint table, ReadOnlySpan<byte> more = default)
     {
         byte shared = kind.SharedMark();
@@ -41,10 +44,10 @@ public static class MetaKeys
         return key;
     }
 
-    /// <summary>What the shards of a table begin with.</summary>
+    /// <summary>The key prefix of all shards of a table.</summary>
     public static byte[] Shards(uint table) => Of(RecordKind.Shard, table);
 
-    /// <summary>What the shards of one stream begin with.</summary>
+    /// <summary>The key prefix of all shards of one stream.</summary>
     public static byte[] Shards(uint table, uint stream)
     {
         Span<byte> more = stackalloc byte[sizeof(uint)];
@@ -52,7 +55,7 @@ public static class MetaKeys
         return Of(RecordKind.Shard, table, more);
     }
 
-    /// <param name="start">Log index from which on changes are the shard's.</param>
+    /// <param name="start">The first log index whose changes belong to the shard.</param>
     public static byte[] Shard(uint table, uint stream, long start)
     {
         Span<byte> more = stackalloc byte[sizeof(uint) + sizeof(long)];
@@ -61,7 +64,7 @@ public static class MetaKeys
         return Of(RecordKind.Shard, table, more);
     }
 
-    /// <summary>Of any key with a table.</summary>
+    /// <summary>Reads the table id from any key that has one.</summary>
     public static uint TableOf(ReadOnlySpan<byte> key)
     {
         Invariant.That(key.Length >= 1 + sizeof(uint));

@@ -15,12 +15,14 @@ public enum RecordKind : uint
 
     ExpiryEntry = 0x02_00_00,
 
-    /// <summary>The first of them: 01 to 05 are the ids of a table's indexes.</summary>
+    /// <summary>The mark of the first LSI. Marks 01 to 05 are the ids of a table's LSIs.</summary>
     LocalIndexEntry = 0x02_00_01,
     Tombstone = 0x02_00_FE,
     TombstoneTurn = 0x02_00_FF,
 
-    /// <summary>Below the id of the index, which begins with 80 or more; no table's id does.</summary>
+    /// <summary>
+    /// Keys begin with the GSI's id, whose first byte is 0x80 or higher, unlike that of any table id.
+    /// </summary>
     GlobalIndexEntry = 0x02_80_00,
 
     GroupState = 0x03_00_01,
@@ -38,7 +40,7 @@ public enum RecordKind : uint
     Split = 0x03_00_0E,
     OrphanSweep = 0x03_00_0F,
 
-    /// <summary>This and all others with the mark 04 go with their table or global index.</summary>
+    /// <summary>This and all other kinds with the shared mark 04 are deleted with their table or GSI.</summary>
     TableTotals = 0x03_04_01,
     ItemCollection = 0x03_04_02,
     IndexWatermark = 0x03_04_03,
@@ -49,7 +51,7 @@ public enum RecordKind : uint
 
     Change = 0x04_00_00,
 
-    /// <summary>Its keys are the catalog's own: one register of them is enough.</summary>
+    /// <summary>One kind covers all catalog records, because the catalog defines its own keys.</summary>
     Catalog = 0x05_00_00,
 }
 
@@ -83,15 +85,15 @@ public static class RecordKinds
 
     public static ColumnFamily Family(this RecordKind kind) => (ColumnFamily)((uint)kind >> 16);
 
-    /// <summary>What the keys of the kind have of their own; where, its key class says.</summary>
+    /// <summary>The kind's own marker byte. The class that builds the kind's keys defines its position.</summary>
     public static byte Mark(this RecordKind kind) => unchecked((byte)kind);
 
-    /// <summary>What they share with other kinds; 0: nothing.</summary>
+    /// <summary>The marker byte that the kind shares with other kinds; 0 if there is none.</summary>
     public static byte SharedMark(this RecordKind kind) => unchecked((byte)((uint)kind >> 8));
 
     /// <summary>
-    /// Whether the next write sees a value that is in the log and not applied yet. Evaluation reads no other kind.
-    /// What only readers and background work look at is not there, nor what the group's own record keeping writes.
+    /// Whether the next write sees a value that is in the log but not yet applied. Evaluation reads no other kinds. The
+    /// overlay excludes records that only reads and background tasks use, and the group's own bookkeeping.
     /// </summary>
     public static bool IsOnOverlay(this RecordKind kind) => kind
         is RecordKind.Item or RecordKind.GlobalIndexEntry or RecordKind.Tombstone or RecordKind.Catalog
@@ -100,8 +102,10 @@ public static class RecordKinds
         or RecordKind.PreparedTransaction or RecordKind.DecidedTransaction
         or RecordKind.JournalState or RecordKind.KinesisCheckpoint;
 
-    /// <summary>The oldest reader that may apply an entry with a record of the kind: an older one would write over what
-    /// transactions hold.</summary>
+    /// <summary>
+    /// The minimum reader for an entry with a record of this kind. For example, an older version would overwrite items
+    /// that transactions have locked.
+    /// </summary>
     public static byte ReaderNeeded(this RecordKind kind) => kind switch
     {
         RecordKind.PreparedTransaction => 2,
@@ -110,7 +114,8 @@ public static class RecordKinds
         _ => 1,
     };
 
-    /// <summary>The same for one record. An older reader would ignore the policies among the catalog's records.
+    /// <summary>
+    /// The minimum reader for one record. An older version would ignore the policies among the catalog's records.
     /// </summary>
     public static byte ReaderNeeded(this RecordKind kind, ReadOnlySpan<byte> key)
         => kind == RecordKind.Catalog && key[0] == AccessRecordMark ? (byte)5 : kind.ReaderNeeded();
@@ -131,15 +136,15 @@ public static class RecordKinds
         _ => throw new InvariantBrokenException("every kind of record has a split rule"),
     };
 
-    /// <summary>Whether background work is told of each record that was put, as soon as it is applied.</summary>
+    /// <summary>Whether background tasks are notified of each put of this kind as soon as it is applied.</summary>
     public static bool IsWatched(this RecordKind kind) => kind == RecordKind.ExpiryEntry;
 
-    /// <summary>Whether the entry that drops a table (a global index) deletes its records of this kind.</summary>
+    /// <summary>Whether the entry that drops a table or a GSI deletes its records of this kind.</summary>
     public static bool GoesWithTable(this RecordKind kind)
         => kind == RecordKind.Schema || kind.Family() is ColumnFamily.Items or ColumnFamily.LocalIndex
             || kind.SharedMark() == RecordKind.TableTotals.SharedMark();
 
-    /// <summary>Whether a key of the family lies where records of the kind do.</summary>
+    /// <summary>Whether a key from the kind's column family belongs to this kind.</summary>
     public static bool Holds(this RecordKind kind, ReadOnlySpan<byte> key) => kind.Family() switch
     {
         ColumnFamily.LocalIndex when key[0] >= RecordKind.GlobalIndexEntry.SharedMark()

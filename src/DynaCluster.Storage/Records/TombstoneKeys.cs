@@ -28,14 +28,14 @@ public static class TombstoneKeys
         return key;
     }
 
-    /// <summary>Where all tombstones of a table begin whose items lie at or behind a place.</summary>
-    /// <param name="rest">Storage key of an item behind its table, or the begin of one; empty: all.</param>
+    /// <summary>The lower bound of a table's tombstones for the items at or after a key.</summary>
+    /// <param name="rest">An item's storage key without the table id, or a prefix of it; empty for all items.</param>
     public static byte[] Edge(uint table, ReadOnlySpan<byte> rest) => Key(table, RecordKind.Tombstone, rest);
 
-    /// <summary>Behind all tombstones of a table; its turns begin here.</summary>
+    /// <summary>The exclusive upper bound of a table's tombstones, where its by-time keys (turns) begin.</summary>
     public static byte[] End(uint table) => Key(table, RecordKind.TombstoneTurn, []);
 
-    /// <param name="since">Hybrid time.</param>
+    /// <param name="since">The hybrid logical clock time at which retention began.</param>
     /// <param name="itemKey">Storage key of the item.</param>
     public static byte[] TurnOf(ulong since, ReadOnlySpan<byte> itemKey)
     {
@@ -47,7 +47,7 @@ public static class TombstoneKeys
         return key;
     }
 
-    /// <summary>The first turn at or behind a time.</summary>
+    /// <summary>The lower bound of the by-time keys (turns) at or after a time.</summary>
     public static byte[] TurnEdge(uint table, ulong since)
     {
         byte[] key = new byte[TurnItemAt];
@@ -57,7 +57,7 @@ public static class TombstoneKeys
         return key;
     }
 
-    /// <summary>The key of the tombstone whose turn it is.</summary>
+    /// <summary>Converts a by-time key (turn) to the key of its tombstone.</summary>
     public static byte[] OfTurn(ReadOnlySpan<byte> turn)
     {
         byte[] key = new byte[turn.Length - sizeof(ulong)];
@@ -67,7 +67,7 @@ public static class TombstoneKeys
         return key;
     }
 
-    /// <summary>Of a tombstone's key: the storage key of the item behind its table.</summary>
+    /// <summary>Extracts the item's storage key, without the table id, from a tombstone's key.</summary>
     public static ReadOnlySpan<byte> RestOf(ReadOnlySpan<byte> key) => key[RestAt..];
 
     /// <summary>The table of any storage key.</summary>
