@@ -56,16 +56,16 @@ internal sealed class RangeComparison(DigestRange own, DigestRange other)
             TombstonesAbove = TombstonesAbove ?? 0,
         };
         RangeDigestResponse[] sides = await Task.WhenAll(own(request, token), other(request, token));
-        (RangeDigestResponse here, RangeDigestResponse there) = (sides[0], sides[1]);
+        (RangeDigestResponse local, RangeDigestResponse remote) = (sides[0], sides[1]);
         ulong width = ((slice.High - slice.Low) >> Limits.ComparedPartsLog2) + 1; // must match the groups' part size
         (ulong versions, ulong others) = (0, 0);
-        for (int part = 0; part < here.Digests.Count; part++)
+        for (int part = 0; part < local.Digests.Count; part++)
         {
-            versions += here.Versions[part];
-            others += there.Versions[part];
-            Digest = unchecked(Digest + here.Digests[part]);
-            OtherDigest = unchecked(OtherDigest + there.Digests[part]);
-            if (here.Digests[part] != there.Digests[part] || here.Versions[part] != there.Versions[part])
+            versions += local.Versions[part];
+            others += remote.Versions[part];
+            Digest = unchecked(Digest + local.Digests[part]);
+            OtherDigest = unchecked(OtherDigest + remote.Digests[part]);
+            if (local.Digests[part] != remote.Digests[part] || local.Versions[part] != remote.Versions[part])
             {
                 ulong low = slice.Low + ((ulong)part * width);
                 Add(differing, new HashRange(low, slice.High - low < width ? slice.High : low + width - 1));

@@ -12,42 +12,42 @@ namespace DynaCluster.Replication.Comparing;
 /// <param name="differing">The ranges that differ, in ascending order.</param>
 internal sealed class RangeCopy(long begun, IEnumerable<HashRange> differing)
 {
-    private readonly Queue<HashRange> _left = new(differing);
+    private readonly Queue<HashRange> _remaining = new(differing);
 
     public long Begun => begun;
 
     /// <summary>The last hash of the range that is being copied; null if no ranges remain.</summary>
-    public ulong? HighHash => _left.TryPeek(out HashRange range) ? range.High : null;
+    public ulong? HighHash => _remaining.TryPeek(out HashRange range) ? range.High : null;
 
     /// <summary>
     /// Takes the checkpoint that the destination has reached, and advances it past the ranges that need no copying.
     /// </summary>
     public ShippingPlace Pass(ShippingPlace place)
     {
-        while (_left.TryPeek(out HashRange done) && done.High != ulong.MaxValue
-            && IsBehind(place.CopiedTo, done.High + 1))
+        while (_remaining.TryPeek(out HashRange done) && done.High != ulong.MaxValue
+            && IsAtOrAfter(place.CopiedTo, done.High + 1))
         {
-            _left.Dequeue();
+            _remaining.Dequeue();
         }
 
-        ShippingPlace passed = place.Clone();
-        if (!_left.TryPeek(out HashRange next))
+        ShippingPlace advanced = place.Clone();
+        if (!_remaining.TryPeek(out HashRange next))
         {
-            passed.Copied = true;
-            passed.CopiedTo = ByteString.Empty;
+            advanced.Copied = true;
+            advanced.CopiedTo = ByteString.Empty;
         }
-        else if (!IsBehind(place.CopiedTo, next.Low))
+        else if (!IsAtOrAfter(place.CopiedTo, next.Low))
         {
-            passed.CopiedTo = ByteString.CopyFrom(EdgeOf(next.Low));
+            advanced.CopiedTo = ByteString.CopyFrom(KeyPrefixOf(next.Low));
         }
 
-        return passed;
+        return advanced;
     }
 
-    private static bool IsBehind(ByteString key, ulong hash) => key.Span.SequenceCompareTo(EdgeOf(hash)) >= 0;
+    private static bool IsAtOrAfter(ByteString key, ulong hash) => key.Span.SequenceCompareTo(KeyPrefixOf(hash)) >= 0;
 
     /// <summary>The prefix, after the table id, of all keys with this hash.</summary>
-    private static byte[] EdgeOf(ulong hash)
+    private static byte[] KeyPrefixOf(ulong hash)
     {
         byte[] edge = new byte[sizeof(ulong)];
         BinaryPrimitives.WriteUInt64BigEndian(edge, hash);

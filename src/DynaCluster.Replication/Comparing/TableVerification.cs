@@ -33,12 +33,12 @@ internal sealed class TableVerification(
             OtherDigest = _comparison.OtherDigest,
         };
         Dictionary<ByteString, Difference> found = await ListAsync(differing, token);
-        for (int looks = 1; looks < Limits.ComparisonLooksMax && found.Count > 0; looks++)
+        for (int checks = 1; checks < Limits.ComparisonLooksMax && found.Count > 0; checks++)
         {
             await Task.Delay(Limits.ComparisonPause, parts.Time, token);
-            Dictionary<ByteString, Difference> again = await ListAsync(differing, token);
+            Dictionary<ByteString, Difference> rechecked = await ListAsync(differing, token);
             int before = found.Count;
-            found = found.Where(one => again.GetValueOrDefault(one.Key) == one.Value).ToDictionary();
+            found = found.Where(one => rechecked.GetValueOrDefault(one.Key) == one.Value).ToDictionary();
             if (found.Count == before)
             {
                 break;
@@ -46,7 +46,7 @@ internal sealed class TableVerification(
         }
 
         response.Differing = (ulong)found.Count;
-        response.Keys.Add(found.Take(limit).Select(one => Name(one.Key, one.Value)));
+        response.Keys.Add(found.Take(limit).Select(one => Describe(one.Key, one.Value)));
         return response;
     }
 
@@ -64,28 +64,28 @@ internal sealed class TableVerification(
     /// <summary>Reads the versions of both regions in key order, and records the keys that differ.</summary>
     private async Task ListAsync(HashRange range, Dictionary<ByteString, Difference> found, CancellationToken token)
     {
-        await using IAsyncEnumerator<VersionedItem> here = WalkAsync(
-            (request, asking) => ranges.ListAsync(table.Schema.Id, request, asking), range, token)
+        await using IAsyncEnumerator<VersionedItem> local = WalkAsync(
+            (request, callToken) => ranges.ListAsync(table.Schema.Id, request, callToken), range, token)
             .GetAsyncEnumerator(token);
-        await using IAsyncEnumerator<VersionedItem> there = WalkAsync(
-            (request, asking) => link.ListAsync(table.Definition.Global.Id, request, asking), range, token)
+        await using IAsyncEnumerator<VersionedItem> remote = WalkAsync(
+            (request, callToken) => link.ListAsync(table.Definition.Global.Id, request, callToken), range, token)
             .GetAsyncEnumerator(token);
-        bool isHere = await here.MoveNextAsync();
-        bool isThere = await there.MoveNextAsync();
-        while ((isHere || isThere) && found.Count < Limits.DifferencesMax)
+        bool hasLocal = await local.MoveNextAsync();
+        bool hasRemote = await remote.MoveNextAsync();
+        while ((hasLocal || hasRemote) && found.Count < Limits.DifferencesMax)
         {
-            int order = !isHere ? 1
-                : !isThere ? -1
-                : here.Current.Key.Span.SequenceCompareTo(there.Current.Key.Span);
-            VersionedItem? own = order <= 0 ? here.Current : null;
-            VersionedItem? other = order >= 0 ? there.Current : null;
+            int order = !hasLocal ? 1
+                : !hasRemote ? -1
+                : local.Current.Key.Span.SequenceCompareTo(remote.Current.Key.Span);
+            VersionedItem? own = order <= 0 ? local.Current : null;
+            VersionedItem? other = order >= 0 ? remote.Current : null;
             if (Version.Of(own) != Version.Of(other))
             {
                 found.Add((own ?? other)!.Key, new Difference(Version.Of(own), Version.Of(other))); // one is set
             }
 
-            isHere = order <= 0 ? await here.MoveNextAsync() : isHere;
-            isThere = order >= 0 ? await there.MoveNextAsync() : isThere;
+            hasLocal = order <= 0 ? await local.MoveNextAsync() : hasLocal;
+            hasRemote = order >= 0 ? await remote.MoveNextAsync() : hasRemote;
         }
     }
 
@@ -100,30 +100,30 @@ internal sealed class TableVerification(
             HighHash = range.High,
             Limit = Limits.VersionsListedMax,
         };
-        bool isMore = true;
-        while (isMore)
+        bool hasMore = true;
+        while (hasMore)
         {
-            VersionsResponse some = await list(request, token);
-            foreach (VersionedItem version in some.Versions)
+            VersionsResponse page = await list(request, token);
+            foreach (VersionedItem version in page.Versions)
             {
                 yield return version;
             }
 
-            isMore = some.More && some.Versions.Count > 0;
-            request.After = isMore ? some.Versions[^1].Key : request.After;
+            hasMore = page.More && page.Versions.Count > 0;
+            request.After = hasMore ? page.Versions[^1].Key : request.After;
         }
     }
 
-    private KeyDifference Name(ByteString key, Difference difference) => new()
+    private KeyDifference Describe(ByteString key, Difference difference) => new()
     {
         Key = KeyText.Of(table.Schema, key.Span),
         OwnMs = HybridTime.Milliseconds(difference.Own.Time),
-        OwnRegion = NameOf(difference.Own.Region),
+        OwnRegion = RegionNameOf(difference.Own.Region),
         OtherMs = HybridTime.Milliseconds(difference.Other.Time),
-        OtherRegion = NameOf(difference.Other.Region),
+        OtherRegion = RegionNameOf(difference.Other.Region),
     };
 
-    private string NameOf(uint region)
+    private string RegionNameOf(uint region)
         => table.Definition.Global.Find(region)?.Region ?? "";
 
     /// <summary>The version of one key on each side; default means that the side has none.</summary>

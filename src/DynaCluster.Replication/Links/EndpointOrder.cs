@@ -14,13 +14,14 @@ public static class EndpointOrder
     /// endpoints.</param>
     public static IReadOnlyList<string> Of(RegionDefinition region, ulong node)
     {
-        string[] given = Turn([.. region.GivenEndpoints], node);
-        string[] others = Turn([.. region.Endpoints.Except(given)], node);
-        return given.Length == 0
-            ? others
-            : [.. given, .. others.SelectMany((other, i) => new[] { other, given[i % given.Length] }).SkipLast(1)];
+        string[] configured = Rotate([.. region.GivenEndpoints], node);
+        string[] advertised = Rotate([.. region.Endpoints.Except(configured)], node);
+        return configured.Length == 0
+            ? advertised
+            : [.. configured, .. advertised
+                .SelectMany((other, i) => new[] { other, configured[i % configured.Length] }).SkipLast(1)];
     }
 
-    private static string[] Turn(string[] endpoints, ulong by)
-        => [.. endpoints.Select((_, i) => endpoints[(by + (ulong)i) % (ulong)endpoints.Length])];
+    private static string[] Rotate(string[] endpoints, ulong offset)
+        => [.. endpoints.Select((_, i) => endpoints[(offset + (ulong)i) % (ulong)endpoints.Length])];
 }

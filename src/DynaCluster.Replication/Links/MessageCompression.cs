@@ -10,9 +10,9 @@ namespace DynaCluster.Replication.Links;
 /// </summary>
 internal static class MessageCompression
 {
-    private static readonly WriteOptions s_asItIs = new(WriteFlags.NoCompress);
+    private static readonly WriteOptions s_uncompressed = new(WriteFlags.NoCompress);
 
     /// <summary>The write options for a message; null selects the channel's compression.</summary>
     public static WriteOptions? Of(IMessage message)
-        => message.CalculateSize() < Limits.RegionCompressedBytesMin ? s_asItIs : null;
+        => message.CalculateSize() < Limits.RegionCompressedBytesMin ? s_uncompressed : null;
 }

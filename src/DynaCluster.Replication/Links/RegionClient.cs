@@ -20,7 +20,7 @@ public sealed class RegionClient : IRegionChannel, IDisposable
     private readonly Regions.RegionsClient[] _clients;
     private readonly string[] _endpoints;
     private readonly TimeProvider _time;
-    private int _answered;
+    private int _currentEndpoint;
 
     /// <param name="endpoints">The gRPC addresses (host:port) of the region's replicators, in the order in which they
     /// are tried. There must be at least one, and an address may be repeated.</param>
@@ -35,38 +35,38 @@ public sealed class RegionClient : IRegionChannel, IDisposable
     /// <summary>Introduces this region, or only requests the other region's definition.</summary>
     /// <exception cref="RegionUnreachableException">No replicator responded in time.</exception>
     public ValueTask<RegionHelloResponse> HelloAsync(RegionHello request, CancellationToken token)
-        => AskAsync(
-            static (region, asked, options) => region.HelloAsync(asked, options), request,
+        => CallAsync(
+            static (region, message, options) => region.HelloAsync(message, options), request,
             Limits.RegionAnswerDuration * (request.ProbedCluster.Length > 0 ? 2 : 1), // a probe makes a second call
             token);
 
     public ValueTask<DeliveryResponse> DeliverAsync(DeliveryRequest request, CancellationToken token)
-        => AskAsync(
-            static (region, asked, options) => region.DeliverAsync(asked, options), request,
+        => CallAsync(
+            static (region, message, options) => region.DeliverAsync(message, options), request,
             Limits.DeliveryAnswerDuration, token);
 
     public ValueTask<SyncResponse> SyncAsync(SyncRequest request, CancellationToken token)
-        => AskAsync(
-            static (region, asked, options) => region.SyncAsync(asked, options), request, Limits.RegionAnswerDuration,
-            token);
+        => CallAsync(
+            static (region, message, options) => region.SyncAsync(message, options), request,
+            Limits.RegionAnswerDuration, token);
 
     public ValueTask<RegionDigestResponse> DigestAsync(RegionDigestRequest request, CancellationToken token)
-        => AskAsync(
-            static (region, asked, options) => region.DigestAsync(asked, options), request, Limits.RegionReadDuration,
-            token);
+        => CallAsync(
+            static (region, message, options) => region.DigestAsync(message, options), request,
+            Limits.RegionReadDuration, token);
 
     public ValueTask<RegionVersionsResponse> ListVersionsAsync(RegionVersionsRequest request, CancellationToken token)
-        => AskAsync(
-            static (region, asked, options) => region.VersionsAsync(asked, options), request, Limits.RegionReadDuration,
-            token);
+        => CallAsync(
+            static (region, message, options) => region.VersionsAsync(message, options), request,
+            Limits.RegionReadDuration, token);
 
     /// <returns>The policy and tags of the region's replica; null if it has none, or does not respond.</returns>
     public async Task<AccessRecord?> FindReplicaPolicyAsync(ReplicaPolicyRequest request, CancellationToken token)
     {
         try
         {
-            return (await AskAsync(
-                static (region, asked, options) => region.ReplicaPolicyAsync(asked, options), request,
+            return (await CallAsync(
+                static (region, message, options) => region.ReplicaPolicyAsync(message, options), request,
                 Limits.RegionAnswerDuration / 2, token)).Replica; // a client is waiting
         }
         catch (RegionUnreachableException)
@@ -97,45 +97,45 @@ public sealed class RegionClient : IRegionChannel, IDisposable
         });
 
     /// <summary>Sends a request, and retries it on the next endpoint if one fails. All calls are idempotent.</summary>
-    private async ValueTask<TResponse> AskAsync<TRequest, TResponse>(
+    private async ValueTask<TResponse> CallAsync<TRequest, TResponse>(
         Func<Regions.RegionsClient, TRequest, CallOptions, AsyncUnaryCall<TResponse>> call, TRequest request,
-        TimeSpan patience, CancellationToken token)
+        TimeSpan timeout, CancellationToken token)
         where TRequest : IMessage
     {
         WriteOptions? compression = MessageCompression.Of(request);
-        using CancellationTokenSource late = new(patience, _time);
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
-        int first = Volatile.Read(ref _answered);
+        using CancellationTokenSource deadline = new(timeout, _time);
+        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, token);
+        int first = Volatile.Read(ref _currentEndpoint);
 
         // The first endpoint's error is reported too. It is more useful than that of the last endpoint, whose address
         // may not be valid from here.
-        string preferred = "";
+        string firstError = "";
         for (int tried = 1; ; tried++)
         {
             int at = (first + tried - 1) % _clients.Length;
             try
             {
                 TResponse response = await call(
-                    _clients[at], request, new CallOptions(s_headers, null, ending.Token, compression));
-                Volatile.Write(ref _answered, at);
+                    _clients[at], request, new CallOptions(s_headers, null, linked.Token, compression));
+                Volatile.Write(ref _currentEndpoint, at);
                 return response;
             }
             catch (RpcException) when (token.IsCancellationRequested)
             {
                 throw new OperationCanceledException(token);
             }
-            catch (RpcException e) when (tried == _clients.Length || late.IsCancellationRequested
+            catch (RpcException e) when (tried == _clients.Length || deadline.IsCancellationRequested
                 || e.StatusCode == StatusCode.PermissionDenied)
             {
-                Volatile.Write(ref _answered, (at + 1) % _clients.Length);
+                Volatile.Write(ref _currentEndpoint, (at + 1) % _clients.Length);
                 throw new RegionUnreachableException(
-                    $"{(_endpoints[at] == _endpoints[0] ? "" : preferred)}{_endpoints[at]}: "
-                        + ReasonOf(e, late, patience), e);
+                    $"{(_endpoints[at] == _endpoints[0] ? "" : firstError)}{_endpoints[at]}: "
+                        + ReasonOf(e, deadline, timeout), e);
             }
             catch (RpcException e)
             {
                 // Continue with the next endpoint.
-                preferred = at == 0 ? $"{_endpoints[0]}: {ReasonOf(e, late, patience)}; " : preferred;
+                firstError = at == 0 ? $"{_endpoints[0]}: {ReasonOf(e, deadline, timeout)}; " : firstError;
             }
             catch (ObjectDisposedException e)
             {
@@ -144,8 +144,8 @@ public sealed class RegionClient : IRegionChannel, IDisposable
         }
     }
 
-    private static string ReasonOf(RpcException failure, CancellationTokenSource late, TimeSpan patience)
-        => late.IsCancellationRequested ? $"no response within {patience.TotalSeconds} s"
+    private static string ReasonOf(RpcException failure, CancellationTokenSource deadline, TimeSpan timeout)
+        => deadline.IsCancellationRequested ? $"no response within {timeout.TotalSeconds} s"
             : GrpcChannels.FindTlsFault(failure.Status.DebugException) is { } fault
                 ? $"{fault}; if that region has a different CA, run `dyna region invite` there and add it with the "
                     + "invitation"

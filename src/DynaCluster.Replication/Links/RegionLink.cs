@@ -13,9 +13,9 @@ namespace DynaCluster.Replication.Links;
 internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionChannel channel)
 {
     /// <summary>The problem that is reported until the first call to the region has ended.</summary>
-    private const string NotAskedYet = "the region has not been contacted yet";
+    private const string NotContactedYet = "the region has not been contacted yet";
 
-    private volatile LinkHealth _health = new(NotAskedYet, TimeSpan.Zero, 0);
+    private volatile LinkHealth _health = new(NotContactedYet, TimeSpan.Zero, 0);
     private volatile ImmutableDictionary<ByteString, GlobalTableNews> _news =
         ImmutableDictionary<ByteString, GlobalTableNews>.Empty;
 

@@ -33,9 +33,9 @@ internal sealed class RegionLinks(Func<RegionDefinition, IRegionChannel> connect
             region => before.GetValueOrDefault(region.Id) is { } known && known.Definition.Equals(region)
                 ? known
                 : new RegionLink(own, region, connect(region)));
-        foreach (RegionLink gone in before.Values.Except(_links.Values))
+        foreach (RegionLink obsolete in before.Values.Except(_links.Values))
         {
-            (gone.Channel as IDisposable)?.Dispose();
+            (obsolete.Channel as IDisposable)?.Dispose();
         }
     }
 

@@ -14,7 +14,7 @@ internal sealed class ShippingTurns(int most)
     /// <summary>Waits for a free slot. Dispose of the result to release the slot.</summary>
     public async Task<Turn> TakeAsync(CancellationToken token)
     {
-        LinkedListNode<TaskCompletionSource> own;
+        LinkedListNode<TaskCompletionSource> waiter;
         lock (_gate)
         {
             if (_free > 0)
@@ -23,17 +23,17 @@ internal sealed class ShippingTurns(int most)
                 return new Turn(this);
             }
 
-            own = _waiting.AddLast(new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+            waiter = _waiting.AddLast(new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         }
 
         try
         {
-            await own.Value.Task.OnContext().WaitAsync(token);
+            await waiter.Value.Task.OnContext().WaitAsync(token);
             return new Turn(this);
         }
         catch (OperationCanceledException)
         {
-            Leave(own);
+            CancelWait(waiter);
             throw;
         }
     }
@@ -41,21 +41,21 @@ internal sealed class ShippingTurns(int most)
     /// <summary>
     /// Removes a cancelled waiter. If it was granted a slot at the same moment, that slot is released.
     /// </summary>
-    private void Leave(LinkedListNode<TaskCompletionSource> own)
+    private void CancelWait(LinkedListNode<TaskCompletionSource> waiter)
     {
         lock (_gate)
         {
-            if (own.List is not null)
+            if (waiter.List is not null)
             {
-                _waiting.Remove(own);
+                _waiting.Remove(waiter);
                 return;
             }
         }
 
-        End();
+        Release();
     }
 
-    private void End()
+    private void Release()
     {
         TaskCompletionSource? next;
         lock (_gate)
@@ -75,6 +75,6 @@ internal sealed class ShippingTurns(int most)
 
     internal readonly struct Turn(ShippingTurns turns) : IDisposable
     {
-        public void Dispose() => turns.End();
+        public void Dispose() => turns.Release();
     }
 }

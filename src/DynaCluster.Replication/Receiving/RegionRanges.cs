@@ -17,10 +17,10 @@ internal sealed class RegionRanges(ReplicatorParts parts)
     /// <exception cref="TimeoutException">A group did not respond in time.</exception>
     public async Task<RangeDigestResponse> DigestAsync(uint table, RangeDigestRequest range, CancellationToken token)
     {
-        RangeDigestRequest asked = new(range) { Table = table };
-        ReplicationResponse[] answers = await Task.WhenAll(GroupsIn(range.LowHash, range.HighHash)
-            .Select(one => AskAsync(new() { Group = one.Group, RangeEpoch = one.Epoch, Digest = asked }, token)));
-        if (answers.Any(static one => one.Error is not null))
+        RangeDigestRequest request = new(range) { Table = table };
+        ReplicationResponse[] responses = await Task.WhenAll(GroupsIn(range.LowHash, range.HighHash).Select(
+            one => CallGroupAsync(new() { Group = one.Group, RangeEpoch = one.Epoch, Digest = request }, token)));
+        if (responses.Any(static one => one.Error is not null))
         {
             return await DigestAsync(table, range, token);
         }
@@ -28,7 +28,7 @@ internal sealed class RegionRanges(ReplicatorParts parts)
         RangeDigestResponse sum = new();
         sum.Digests.Add(new ulong[1 << (int)range.PartsLog2]);
         sum.Versions.Add(new ulong[1 << (int)range.PartsLog2]);
-        foreach (RangeDigestResponse one in answers.Select(static answer => answer.Digest))
+        foreach (RangeDigestResponse one in responses.Select(static response => response.Digest))
         {
             for (int part = 0; part < sum.Digests.Count; part++)
             {
@@ -45,9 +45,9 @@ internal sealed class RegionRanges(ReplicatorParts parts)
     public async Task<RangeDigestResponse> DigestAsync(
         uint table, uint group, RangeDigestRequest range, CancellationToken token)
     {
-        RangeDigestRequest asked = range.Clone();
-        asked.Table = table;
-        return (await AskAsync(new ReplicationRequest { Group = group, Digest = asked }, token)).Digest;
+        RangeDigestRequest request = range.Clone();
+        request.Table = table;
+        return (await CallGroupAsync(new ReplicationRequest { Group = group, Digest = request }, token)).Digest;
     }
 
     /// <summary>
@@ -56,35 +56,35 @@ internal sealed class RegionRanges(ReplicatorParts parts)
     /// <inheritdoc cref="DigestAsync(uint, RangeDigestRequest, CancellationToken)" path="/exception"/>
     public async Task<VersionsResponse> ListAsync(uint table, VersionsRequest range, CancellationToken token)
     {
-        VersionsRequest asked = range.Clone();
-        asked.Table = table;
-        asked.Limit = Math.Clamp(range.Limit, 1, Limits.VersionsListedMax);
+        VersionsRequest request = range.Clone();
+        request.Table = table;
+        request.Limit = Math.Clamp(range.Limit, 1, Limits.VersionsListedMax);
         VersionsResponse all = new();
         ulong first = range.After.Length >= sizeof(ulong)
             ? Math.Max(range.LowHash, BinaryPrimitives.ReadUInt64BigEndian(range.After.Span))
             : range.LowHash;
         foreach ((uint group, ulong epoch) in GroupsIn(first, range.HighHash))
         {
-            if (asked.Limit == 0)
+            if (request.Limit == 0)
             {
                 all.More = true;
                 break;
             }
 
-            if (await AskAsync(new() { Group = group, RangeEpoch = epoch, Versions = asked }, token)
-                is not { Error: null, Versions: var some })
+            if (await CallGroupAsync(new() { Group = group, RangeEpoch = epoch, Versions = request }, token)
+                is not { Error: null, Versions: var page })
             {
                 return await ListAsync(table, range, token);
             }
 
-            all.Versions.Add(some.Versions);
-            all.More = some.More;
-            if (some.More)
+            all.Versions.Add(page.Versions);
+            all.More = page.More;
+            if (page.More)
             {
                 break;
             }
 
-            asked.Limit -= (uint)some.Versions.Count;
+            request.Limit -= (uint)page.Versions.Count;
         }
 
         return all;
@@ -100,23 +100,23 @@ internal sealed class RegionRanges(ReplicatorParts parts)
     }
 
     /// <returns>An error only if the group has split since the request's epoch, and the map shows it.</returns>
-    private async Task<ReplicationResponse> AskAsync(ReplicationRequest request, CancellationToken token)
+    private async Task<ReplicationResponse> CallGroupAsync(ReplicationRequest request, CancellationToken token)
     {
-        using CancellationTokenSource late = new(Limits.RegionReadDuration, parts.Time);
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
+        using CancellationTokenSource timeout = new(Limits.RegionReadDuration, parts.Time);
+        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         Backoff backoff = new(parts.NewRandom(), Limits.RoutingDelayFirst, Limits.RoutingDelayMax);
         try
         {
             while (true)
             {
-                ReplicationResponse response = await parts.Partitions.AskAsync(request, ending.Token);
+                ReplicationResponse response = await parts.Partitions.AskAsync(request, linked.Token);
                 if (response.Error is null || (request.RangeEpoch != 0
                     && parts.Catalog.Current.Map?.EpochOf(request.Group) > request.RangeEpoch))
                 {
                     return response;
                 }
 
-                await Task.Delay(backoff.Next(), parts.Time, ending.Token);
+                await Task.Delay(backoff.Next(), parts.Time, linked.Token);
             }
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)

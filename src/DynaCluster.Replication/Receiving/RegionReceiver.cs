@@ -20,40 +20,40 @@ internal sealed class RegionReceiver(ReplicatorParts parts)
     /// </summary>
     public async Task<DeliveryResponse> TakeAsync(DeliveryRequest delivery, CancellationToken token)
     {
-        using CancellationTokenSource late = new(Limits.DeliveryDuration, parts.Time);
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
+        using CancellationTokenSource timeout = new(Limits.DeliveryDuration, parts.Time);
+        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         Backoff backoff = new(parts.NewRandom(), Limits.RoutingDelayFirst, Limits.RoutingDelayMax);
-        IReadOnlyList<VersionedItem> left = delivery.Changes;
+        IReadOnlyList<VersionedItem> remaining = delivery.Changes;
         try
         {
             while (true)
             {
                 CatalogSnapshot catalog = parts.Catalog.Current;
-                if (Refuse(catalog, delivery) is { } refusal)
+                if (FindRejection(catalog, delivery) is { } rejection)
                 {
-                    return refusal;
+                    return rejection;
                 }
 
-                left = await GiveAsync(
-                    catalog.GlobalTables[delivery.Table], catalog.Map!, left, ending.Token); // tables imply a map
-                if (left.Count == 0)
+                remaining = await SendToGroupsAsync(
+                    catalog.GlobalTables[delivery.Table], catalog.Map!, remaining, linked.Token); // tables imply a map
+                if (remaining.Count == 0)
                 {
                     return new DeliveryResponse { Verdict = DeliveryVerdict.Taken };
                 }
 
                 // The group may know a newer schema or range than this node.
-                await parts.Client.RefreshCatalogAsync(ending.Token);
-                await Task.Delay(backoff.Next(), parts.Time, ending.Token);
+                await parts.Client.RefreshCatalogAsync(linked.Token);
+                await Task.Delay(backoff.Next(), parts.Time, linked.Token);
             }
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
-            return Later($"{left.Count} of {delivery.Changes.Count} changes were not applied in time");
+            return Later($"{remaining.Count} of {delivery.Changes.Count} changes were not applied in time");
         }
     }
 
     /// <returns>The rejection; null if the delivery may be applied.</returns>
-    private static DeliveryResponse? Refuse(CatalogSnapshot catalog, DeliveryRequest delivery)
+    private static DeliveryResponse? FindRejection(CatalogSnapshot catalog, DeliveryRequest delivery)
     {
         if (!catalog.GlobalTables.TryGetValue(delivery.Table, out TableEntry? table)
             || table.Definition.Status == TableStatus.Deleting)
@@ -76,24 +76,24 @@ internal sealed class RegionReceiver(ReplicatorParts parts)
         => new() { Verdict = DeliveryVerdict.Later, Reason = reason };
 
     /// <returns>The changes that their groups did not accept.</returns>
-    private async Task<IReadOnlyList<VersionedItem>> GiveAsync(
+    private async Task<IReadOnlyList<VersionedItem>> SendToGroupsAsync(
         TableEntry table, PartitionMap map, IReadOnlyList<VersionedItem> changes, CancellationToken token)
     {
         ReplicationRequest[] batches = [.. changes
             .GroupBy(change => map.GroupOf(BinaryPrimitives.ReadUInt64BigEndian(change.Key.Span)))
             .Select(group => BatchOf(table, map, group))];
-        ReplicationResponse[] answers = await Task.WhenAll(
+        ReplicationResponse[] responses = await Task.WhenAll(
             batches.Select(batch => parts.Partitions.AskAsync(batch, token).AsTask()));
         if (table.Definition.Status != TableStatus.Creating && parts.Meters?.Of(table.Schema) is { } meter)
         {
             // The first copy is free. Later changes are charged but not throttled: their region has accepted them.
-            foreach ((uint index, long units) in answers.SelectMany(static one => one.Batch?.WriteUnits ?? []))
+            foreach ((uint index, long units) in responses.SelectMany(static one => one.Batch?.WriteUnits ?? []))
             {
                 meter.Charge(MeteredOperation.Replication, index, isWrite: true, units);
             }
         }
 
-        return [.. batches.Zip(answers)
+        return [.. batches.Zip(responses)
             .Where(static one => one.Second.Error is not null)
             .SelectMany(static one => one.First.Batch.Changes)];
     }

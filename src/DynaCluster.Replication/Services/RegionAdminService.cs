@@ -35,7 +35,7 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
         CatalogSnapshot catalog = parts.Role.Catalog.Current;
         RegionStatusResponse response = new() { Own = OwnRegion.Of(catalog) };
         response.Regions.Add(parts.Links.All.Select(link => ReportOf(catalog, link))
-            .Concat(Strangers(catalog))
+            .Concat(UnregisteredRegions(catalog))
             .OrderBy(static region => region.Definition.Name, StringComparer.Ordinal));
         return response;
     }
@@ -70,7 +70,7 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
     /// Reports the regions that are not registered here, but have a replica of one of this region's tables because a
     /// third region added it.
     /// </summary>
-    private IEnumerable<RegionReport> Strangers(CatalogSnapshot catalog)
+    private IEnumerable<RegionReport> UnregisteredRegions(CatalogSnapshot catalog)
         => catalog.GlobalTables.Values
             .SelectMany(static table => table.Definition.Global.Others().Where(GlobalTables.IsDestination))
             .Where(replica => parts.Links.Find(replica.RegionId) is null)

@@ -32,8 +32,8 @@ internal sealed class RegionCallers(ReplicatorParts parts, RegionTrust trust)
         if (!hello.Invitation.IsEmpty)
         {
             // The catalog validates the secret.
-            return hello is { Leaves: false, Region: { } invited } && call.Connection.ClientCertificate is { } shown
-                && NodeUri.RegionOf(shown) == invited.Name && IsIssued(shown, invited)
+            return hello is { Leaves: false, Region: { } invited } && call.Connection.ClientCertificate is { } presented
+                && NodeUri.RegionOf(presented) == invited.Name && IsTrusted(presented, invited)
                 ? null
                 : throw Deny(call, "an invitation is valid only with the certificate of the region that presents it");
         }
@@ -62,7 +62,7 @@ internal sealed class RegionCallers(ReplicatorParts parts, RegionTrust trust)
 
     /// <returns>The caller's region; null if the caller has no trusted certificate and none is required.</returns>
     private string? Admit(HttpContext call)
-        => Certified(call) ?? (trust.TakesUncertified(Loopback.Is(call.Connection.RemoteIpAddress))
+        => FindCertifiedRegion(call) ?? (trust.TakesUncertified(Loopback.Is(call.Connection.RemoteIpAddress))
             ? null
             : throw Deny(call, $"{parts.Catalog.Current.Cluster.Region} has no trusted certificate for this region. "
                 + "Run `dyna region invite` there, then `dyna region add NAME --invite TOKEN` here"));
@@ -71,31 +71,31 @@ internal sealed class RegionCallers(ReplicatorParts parts, RegionTrust trust)
     /// Returns the region that the caller's certificate proves, or null. The certificate chain is validated once per
     /// connection, and again when the CAs change.
     /// </summary>
-    private string? Certified(HttpContext call)
+    private string? FindCertifiedRegion(HttpContext call)
     {
-        if (trust.Own?.Current is not { } own || call.Connection.ClientCertificate is not { } shown
-            || NodeUri.RegionOf(shown) is not { } name
+        if (trust.Own?.Current is not { } own || call.Connection.ClientCertificate is not { } presented
+            || NodeUri.RegionOf(presented) is not { } name
             || call.Features.Get<IConnectionItemsFeature>()?.Items is not { } connection)
         {
             return null;
         }
 
-        Proof proof = new(own, Find(name));
+        Validation validation = new(own, Find(name));
         lock (connection) // calls on one connection run concurrently
         {
-            if (!proof.Equals(connection.TryGetValue(typeof(Proof), out object? known) ? known : null)
-                && !IsIssued(shown, proof.Region))
+            if (!validation.Equals(connection.TryGetValue(typeof(Validation), out object? known) ? known : null)
+                && !IsTrusted(presented, validation.Region))
             {
                 return null;
             }
 
-            connection[typeof(Proof)] = proof;
+            connection[typeof(Validation)] = validation;
             return name;
         }
     }
 
-    private bool IsIssued(X509Certificate2 shown, RegionDefinition? region)
-        => trust.AuthoritiesOf(region).Issued(shown, parts.Time.GetUtcNow(), PresentedChains.Of(shown));
+    private bool IsTrusted(X509Certificate2 presented, RegionDefinition? region)
+        => trust.AuthoritiesOf(region).Issued(presented, parts.Time.GetUtcNow(), PresentedChains.Of(presented));
 
     private RegionDefinition? Find(string name)
         => parts.Catalog.Current.Regions.FirstOrDefault(one => one.Name == name);
@@ -109,5 +109,5 @@ internal sealed class RegionCallers(ReplicatorParts parts, RegionTrust trust)
         return new RpcException(new Status(StatusCode.PermissionDenied, reason));
     }
 
-    private sealed record Proof(CertificatePair Own, RegionDefinition? Region);
+    private sealed record Validation(CertificatePair Own, RegionDefinition? Region);
 }

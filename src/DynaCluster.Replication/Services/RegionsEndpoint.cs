@@ -12,14 +12,14 @@ internal sealed class RegionsEndpoint(RegionsServiceParts parts) : Regions.Regio
     private readonly RegionCallers _callers = new(parts.Role, parts.Gossip.Trust);
 
     public override Task<RegionHelloResponse> Hello(RegionHello request, ServerCallContext context)
-        => _callers.Admit(context.GetHttpContext(), request) is { } refusal
-            ? Task.FromResult(new RegionHelloResponse { Refusal = refusal })
-            : AnswerAsync(_service.HelloAsync(request, context.CancellationToken), context);
+        => _callers.Admit(context.GetHttpContext(), request) is { } rejection
+            ? Task.FromResult(new RegionHelloResponse { Refusal = rejection })
+            : RespondAsync(_service.HelloAsync(request, context.CancellationToken), context);
 
     public override Task<DeliveryResponse> Deliver(DeliveryRequest request, ServerCallContext context)
     {
         _callers.Admit(context.GetHttpContext(), request.Region);
-        return AnswerAsync(_service.DeliverAsync(request, context.CancellationToken), context);
+        return RespondAsync(_service.DeliverAsync(request, context.CancellationToken), context);
     }
 
     public override Task<SyncResponse> Sync(SyncRequest request, ServerCallContext context)
@@ -30,32 +30,32 @@ internal sealed class RegionsEndpoint(RegionsServiceParts parts) : Regions.Regio
             request.Region.Authorities.Clear();
         }
 
-        return AnswerAsync(_service.SyncAsync(request, context.CancellationToken), context);
+        return RespondAsync(_service.SyncAsync(request, context.CancellationToken), context);
     }
 
     public override Task<RegionDigestResponse> Digest(RegionDigestRequest request, ServerCallContext context)
     {
         _callers.Admit(context.GetHttpContext(), request.Region);
-        return AnswerAsync(_service.DigestAsync(request, context.CancellationToken), context);
+        return RespondAsync(_service.DigestAsync(request, context.CancellationToken), context);
     }
 
     public override Task<RegionVersionsResponse> Versions(RegionVersionsRequest request, ServerCallContext context)
     {
         _callers.Admit(context.GetHttpContext(), request.Region);
-        return AnswerAsync(_service.ListAsync(request, context.CancellationToken), context);
+        return RespondAsync(_service.ListAsync(request, context.CancellationToken), context);
     }
 
     public override Task<ReplicaPolicyResponse> ReplicaPolicy(ReplicaPolicyRequest request, ServerCallContext context)
     {
         _callers.Admit(context.GetHttpContext(), request.Region);
-        return AnswerAsync(_service.PolicyAsync(request, context.CancellationToken), context);
+        return RespondAsync(_service.PolicyAsync(request, context.CancellationToken), context);
     }
 
-    private static async Task<TAnswer> AnswerAsync<TAnswer>(Task<TAnswer> answering, ServerCallContext context)
-        where TAnswer : IMessage
+    private static async Task<TResponse> RespondAsync<TResponse>(Task<TResponse> pending, ServerCallContext context)
+        where TResponse : IMessage
     {
-        TAnswer answer = await answering;
-        context.WriteOptions = MessageCompression.Of(answer);
-        return answer;
+        TResponse response = await pending;
+        context.WriteOptions = MessageCompression.Of(response);
+        return response;
     }
 }

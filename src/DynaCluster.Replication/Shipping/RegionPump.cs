@@ -18,20 +18,20 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
     /// The lanes that this node has temporarily taken over because no node was shipping them, with the time of the
     /// takeover.
     /// </summary>
-    private readonly Dictionary<LaneKey, long> _relieved = [];
+    private readonly Dictionary<LaneKey, long> _takenOver = [];
 
     /// <summary>Returns the lanes that should run on this node now, each with the link to its destination.</summary>
     public IReadOnlyList<(LaneKey Lane, RegionLink Link)> Choose()
     {
-        foreach (LaneKey lane in _relieved.Keys
-            .Where(lane => parts.Time.GetElapsedTime(_relieved[lane]) > Limits.ShipmentRelief).ToArray())
+        foreach (LaneKey lane in _takenOver.Keys
+            .Where(lane => parts.Time.GetElapsedTime(_takenOver[lane]) > Limits.ShipmentRelief).ToArray())
         {
-            _relieved.Remove(lane);
+            _takenOver.Remove(lane);
         }
 
         CatalogSnapshot catalog = parts.Catalog.Current;
-        HashSet<uint> near = [.. catalog.Cluster.Groups.Select(static range => range.Group)
-            .Where(group => IsNear(catalog, group))];
+        HashSet<uint> ownGroups = [.. catalog.Cluster.Groups.Select(static range => range.Group)
+            .Where(group => IsResponsibleFor(catalog, group))];
         List<(LaneKey Lane, RegionLink Link)> chosen = [];
         foreach (TableEntry table in catalog.GlobalTables.Values.OrderBy(static table => table.Schema.Id))
         {
@@ -41,7 +41,7 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
                 {
                     chosen.AddRange(catalog.Cluster.Groups
                         .Select(range => new LaneKey(table.Schema.Id, range.Group, region))
-                        .Where(lane => near.Contains(lane.Group) || Relieves(lane, link))
+                        .Where(lane => ownGroups.Contains(lane.Group) || TakesOver(lane, link))
                         .Select(lane => (lane, link)));
                 }
             }
@@ -69,11 +69,11 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
     /// id if the leader's node is not a replicator.
     /// </summary>
     private bool IsReporter(CatalogSnapshot catalog, uint group)
-        => IsNear(catalog, group) && (parts.LeaderOf(group) == parts.Node
+        => IsResponsibleFor(catalog, group) && (parts.LeaderOf(group) == parts.Node
             || catalog.Nodes.Values.Where(static node => node is { State: NodeState.Active, Replicator: true })
                 .Min(static node => node.Id) == parts.Node);
 
-    private bool IsNear(CatalogSnapshot catalog, uint group)
+    private bool IsResponsibleFor(CatalogSnapshot catalog, uint group)
     {
         ulong leader = parts.LeaderOf(group);
         return leader == parts.Node
@@ -84,9 +84,9 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
     /// Whether this node takes over a lane that no node is shipping. The responsible node may be cut off from the other
     /// region while this node can still reach it.
     /// </summary>
-    private bool Relieves(LaneKey lane, RegionLink link)
+    private bool TakesOver(LaneKey lane, RegionLink link)
     {
-        if (_relieved.ContainsKey(lane))
+        if (_takenOver.ContainsKey(lane))
         {
             return true;
         }
@@ -97,7 +97,7 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
             return false;
         }
 
-        _relieved.Add(lane, parts.Time.GetTimestamp());
+        _takenOver.Add(lane, parts.Time.GetTimestamp());
         return true;
     }
 }

@@ -24,7 +24,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
     private ShippingPlace? _confirmed;
 
     /// <summary>The timestamp at which the current shipment was requested from the group.</summary>
-    private long _asked;
+    private long _fetchedAt;
 
     /// <summary>
     /// The ranges to copy to a region that was unavailable for too long. If null, the region is sent everything after
@@ -39,7 +39,9 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
         while (true)
         {
             await link.ReachedAsync(token);
-            step = step is LaneStep.Shipped or LaneStep.ShippedFull ? await ShipAsync(token) : await WaitAsync(token);
+            step = step is LaneStep.Shipped or LaneStep.ShippedFull
+                ? await ShipAsync(token)
+                : await WaitAndShipAsync(token);
             if (step is LaneStep.Failed or LaneStep.Elsewhere)
             {
                 await Task.Delay(
@@ -59,29 +61,29 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
     /// Waits for changes and ships them. Many lanes wait at once, so each requests only a small shipment, and takes a
     /// slot only when it has that shipment.
     /// </summary>
-    private async Task<LaneStep> WaitAsync(CancellationToken token)
+    private async Task<LaneStep> WaitAndShipAsync(CancellationToken token)
     {
         TimeSpan wait = _confirmed is { Copied: true } ? Limits.ShipmentWait : Limits.ShipmentWaitBeforeCopy;
-        (LaneStep step, ShipmentResponse? shipment) = await AskAsync(Limits.ShipmentFirstBytesMax, wait, token);
+        (LaneStep step, ShipmentResponse? shipment) = await FetchAsync(Limits.ShipmentFirstBytesMax, wait, token);
         if (shipment is null)
         {
             return step;
         }
 
-        using ShippingTurns.Turn turn = await link.Turns.TakeAsync(token);
-        return await PassOnAsync(shipment, token);
+        using ShippingTurns.Turn slot = await link.Turns.TakeAsync(token);
+        return await ForwardAsync(shipment, token);
     }
 
     private async Task<LaneStep> ShipAsync(CancellationToken token)
     {
-        using ShippingTurns.Turn turn = await link.Turns.TakeAsync(token);
-        (LaneStep step, ShipmentResponse? shipment) = await AskAsync(
+        using ShippingTurns.Turn slot = await link.Turns.TakeAsync(token);
+        (LaneStep step, ShipmentResponse? shipment) = await FetchAsync(
             Limits.ShipmentBytesMax, TimeSpan.Zero, token);
-        return shipment is null ? step : await PassOnAsync(shipment, token);
+        return shipment is null ? step : await ForwardAsync(shipment, token);
     }
 
     /// <returns>The shipment; or null, with the result of the step.</returns>
-    private async Task<(LaneStep Step, ShipmentResponse? Shipment)> AskAsync(
+    private async Task<(LaneStep Step, ShipmentResponse? Shipment)> FetchAsync(
         int bytes, TimeSpan wait, CancellationToken token)
     {
         if (FindTable() is not { } table)
@@ -89,7 +91,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             return (LaneStep.Elsewhere, null); // the table is being deleted, and this lane with it
         }
 
-        TableMerge accord = parts.Gossip.AccordOf(table);
+        TableMerge merge = parts.Gossip.AccordOf(table);
         ShipmentRequest request = new()
         {
             Table = lane.Table,
@@ -98,8 +100,8 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             Confirmed = _confirmed,
             MaxBytes = (uint)bytes,
             WaitMs = (uint)wait.TotalMilliseconds,
-            PurgeHorizon = accord.PurgeHorizon(),
-            MayCopy = accord.MayCopyTo(lane.Region),
+            PurgeHorizon = merge.PurgeHorizon(),
+            MayCopy = merge.MayCopyTo(lane.Region),
             Near = parts.Role.LeaderOf(lane.Group) == parts.Role.Node,
         };
         if (_copy?.HighHash is { } high)
@@ -107,7 +109,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             request.CopyHighHash = high;
         }
 
-        _asked = parts.Role.Time.GetTimestamp();
+        _fetchedAt = parts.Role.Time.GetTimestamp();
         ReplicationResponse response = await parts.Role.Partitions.AskAsync(
             new ReplicationRequest { Group = lane.Group, Shipment = request }, token);
         return response is not { Error: null, Shipment: { } shipment } ? (LaneStep.Failed, null)
@@ -115,14 +117,14 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             : (LaneStep.Shipped, shipment);
     }
 
-    private async Task<LaneStep> PassOnAsync(ShipmentResponse shipment, CancellationToken token)
+    private async Task<LaneStep> ForwardAsync(ShipmentResponse shipment, CancellationToken token)
     {
         if (FindTable() is not { } table)
         {
             return LaneStep.Elsewhere;
         }
 
-        if (parts.Role.Time.GetElapsedTime(_asked) > Limits.ShipmentAgeMax)
+        if (parts.Role.Time.GetElapsedTime(_fetchedAt) > Limits.ShipmentAgeMax)
         {
             return LaneStep.Failed; // the process stalled, so the shipment is too old to deliver
         }
@@ -166,14 +168,14 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             Membership = global.Own()?.Version ?? 0,
         };
         delivery.Changes.Add(shipment.Changes);
-        DeliveryResponse said = await link.Channel.DeliverAsync(delivery, token);
-        if (said.Verdict == DeliveryVerdict.Taken && shipment.OldestAtMs > 0)
+        DeliveryResponse response = await link.Channel.DeliverAsync(delivery, token);
+        if (response.Verdict == DeliveryVerdict.Taken && shipment.OldestAtMs > 0)
         {
             long now = parts.Role.Time.GetUtcNow().ToUnixTimeMilliseconds();
             parts.Metrics.Delivered(table.Schema.Name, link.Definition.Name, Math.Max(0, now - shipment.OldestAtMs));
         }
 
-        return said.Verdict;
+        return response.Verdict;
     }
 
     /// <summary>
@@ -184,8 +186,8 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
     {
         (ulong low, ulong high) = parts.Role.Catalog.Current.Map?.Find(lane.Group) ?? (0, ulong.MaxValue);
         RangeComparison comparison = new(
-            (request, asking) => parts.Ranges.DigestAsync(lane.Table, lane.Group, request, asking),
-            async (request, asking) => await link.DigestAsync(table.Definition.Global.Id, request, asking))
+            (request, callToken) => parts.Ranges.DigestAsync(lane.Table, lane.Group, request, callToken),
+            async (request, callToken) => await link.DigestAsync(table.Definition.Global.Id, request, callToken))
         {
             TombstonesAbove = parts.Gossip.AccordOf(table).PurgeHorizon(),
         };

@@ -29,18 +29,18 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     {
         CatalogSnapshot catalog = parts.Catalog.Current;
         (uint Group, ulong Epoch)[] groups = [.. catalog.Map?.Owners ?? []];
-        ShippingStatusResponse?[] answers =
-            await Task.WhenAll(groups.Select(one => AskAsync(one.Group, one.Epoch, token)));
+        ShippingStatusResponse?[] responses =
+            await Task.WhenAll(groups.Select(one => FetchStatusAsync(one.Group, one.Epoch, token)));
         ImmutableDictionary<uint, ILookup<uint, ShippingState>> before = _groups;
-        _groups = groups.Select(static one => one.Group).Zip(answers)
+        _groups = groups.Select(static one => one.Group).Zip(responses)
             .Where(one => one.Second is not null || before.ContainsKey(one.First))
             .ToImmutableDictionary(
                 static one => one.First,
                 one => one.Second?.States.ToLookup(static state => state.Table) ?? before[one.First]);
-        NoteLags();
-        if (answers.All(static answer => answer is not null))
+        RecordLags();
+        if (responses.All(static response => response is not null))
         {
-            NoteDrains(catalog);
+            UpdateDrains(catalog);
         }
     }
 
@@ -84,10 +84,10 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
 
     /// <summary>Returns all lanes to a region, with their states.</summary>
     public IEnumerable<(LaneKey Lane, ShippingState State)> To(uint region)
-        => from said in _groups
-           from state in said.Value.SelectMany(static table => table)
+        => from report in _groups
+           from state in report.Value.SelectMany(static table => table)
            where state.Region == region
-           select (new LaneKey(state.Table, said.Key, region), state);
+           select (new LaneKey(state.Table, report.Key, region), state);
 
     /// <summary>The recent lag of a lane in milliseconds, with one value per second and the newest last.</summary>
     public IReadOnlyList<long> LagsOf(LaneKey lane) => _lags.Of(lane);
@@ -102,7 +102,7 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     private ExpiryDrain? DrainOf(TableDefinition table)
         => _drains.GetValueOrDefault(table.Id) is { } drain && drain.Ttl.Equals(table.Ttl) ? drain : null;
 
-    private void NoteDrains(CatalogSnapshot catalog)
+    private void UpdateDrains(CatalogSnapshot catalog)
     {
         _drains = catalog.GlobalTables.Values.Select(static table => table.Definition)
             .Where(static table => table.Ttl is not null && ExpiryDrain.IsApplied(table))
@@ -113,7 +113,7 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
         }
     }
 
-    private void NoteLags()
+    private void RecordLags()
     {
         Dictionary<LaneKey, long> lags = [];
         foreach ((uint group, ILookup<uint, ShippingState> tables) in _groups)
@@ -127,14 +127,14 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
         _lags.Note(parts.Time.GetTimestamp() / parts.Time.TimestampFrequency, lags);
     }
 
-    private async Task<ShippingStatusResponse?> AskAsync(uint group, ulong epoch, CancellationToken token)
+    private async Task<ShippingStatusResponse?> FetchStatusAsync(uint group, ulong epoch, CancellationToken token)
     {
-        using CancellationTokenSource late = new(Limits.RegionAnswerDuration, parts.Time);
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
+        using CancellationTokenSource timeout = new(Limits.RegionAnswerDuration, parts.Time);
+        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         try
         {
             ReplicationResponse response = await parts.Partitions.AskAsync(
-                new ReplicationRequest { Group = group, RangeEpoch = epoch, Status = new() }, ending.Token);
+                new ReplicationRequest { Group = group, RangeEpoch = epoch, Status = new() }, linked.Token);
             return response.Error is null ? response.Status : null;
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)

@@ -6,7 +6,7 @@ namespace DynaCluster.Replication.Sync;
 internal sealed class LagHistory
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<LaneKey, Track> _tracks = [];
+    private readonly Dictionary<LaneKey, LaneHistory> _histories = [];
 
     /// <param name="second">Monotonic time in seconds, from any origin.</param>
     /// <param name="lags">The lag of every existing lane, in milliseconds. The history of other lanes is
@@ -15,19 +15,19 @@ internal sealed class LagHistory
     {
         lock (_gate)
         {
-            foreach (LaneKey gone in _tracks.Keys.Where(key => !lags.ContainsKey(key)).ToArray())
+            foreach (LaneKey removed in _histories.Keys.Where(key => !lags.ContainsKey(key)).ToArray())
             {
-                _tracks.Remove(gone);
+                _histories.Remove(removed);
             }
 
             foreach ((LaneKey key, long lag) in lags)
             {
-                if (!_tracks.TryGetValue(key, out Track? track))
+                if (!_histories.TryGetValue(key, out LaneHistory? history))
                 {
-                    _tracks.Add(key, track = new Track(second));
+                    _histories.Add(key, history = new LaneHistory(second));
                 }
 
-                track.Note(second, lag);
+                history.Note(second, lag);
             }
         }
     }
@@ -37,7 +37,7 @@ internal sealed class LagHistory
     {
         lock (_gate)
         {
-            return _tracks.TryGetValue(key, out Track? track) ? track.Read() : [];
+            return _histories.TryGetValue(key, out LaneHistory? history) ? history.Read() : [];
         }
     }
 
@@ -45,7 +45,7 @@ internal sealed class LagHistory
     /// A ring buffer with one value per second. A second with no sample repeats the previous value; a second with
     /// several samples keeps the highest.
     /// </summary>
-    private sealed class Track(long first)
+    private sealed class LaneHistory(long first)
     {
         private readonly uint[] _lags = new uint[Limits.LagHistorySeconds];
         private readonly long _first = first;

@@ -36,17 +36,17 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
             // Skip the longer pause while a replica is being created, because its creation waits for these exchanges.
             if (!RegionNews.IsAnyCreating(parts.Catalog.Current))
             {
-                TimeSpan rest = TimeSpan.FromSeconds(
+                TimeSpan pause = TimeSpan.FromSeconds(
                     (double)request.CalculateSize() / Limits.RegionSyncBytesPerSecond);
-                rest = rest > Limits.RegionSyncPause ? rest : Limits.RegionSyncPause;
-                await Task.WhenAny(replaced, Task.Delay(rest * Jitter(), parts.Time, token).OnContext());
+                pause = pause > Limits.RegionSyncPause ? pause : Limits.RegionSyncPause;
+                await Task.WhenAny(replaced, Task.Delay(pause * Jitter(), parts.Time, token).OnContext());
             }
         }
     }
 
     private async Task ExchangeAsync(SyncRequest request, CancellationToken token)
     {
-        long begun = parts.Time.GetTimestamp();
+        long startedAt = parts.Time.GetTimestamp();
         SyncResponse response;
         try
         {
@@ -65,10 +65,10 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         }
 
         _outage.End();
-        TimeSpan roundTrip = parts.Time.GetElapsedTime(begun);
-        long answeredAt = (parts.Time.GetUtcNow() - (roundTrip / 2)).ToUnixTimeMilliseconds();
+        TimeSpan roundTrip = parts.Time.GetElapsedTime(startedAt);
+        long respondedAt = (parts.Time.GetUtcNow() - (roundTrip / 2)).ToUnixTimeMilliseconds();
         gossip.Hear(link, response.Tables);
-        if (link.Reach(roundTrip, response.ClockMs - answeredAt))
+        if (link.Reach(roundTrip, response.ClockMs - respondedAt))
         {
             parts.Log.RegionReached(link.Definition.Name, roundTrip.TotalMilliseconds);
         }

@@ -90,9 +90,9 @@ internal static class BodyReader
 
                 body.Append(bytes);
             }
-            catch (ApiException refused)
+            catch (ApiException rejection)
             {
-                return refused.Error;
+                return rejection.Error;
             }
             finally
             {
@@ -112,13 +112,13 @@ internal static class BodyReader
     /// </summary>
     public static async ValueTask SkipAsync(HttpRequest request, CancellationToken token)
     {
-        bool isSent = request.Headers.Expect.Count == 0; // with Expect, the client sends the body only on request
+        bool hasMore = request.Headers.Expect.Count == 0; // with Expect, the client sends the body only on request
         PipeReader reader = request.BodyReader;
-        for (long skipped = 0; isSent && skipped <= Limits.RequestBodyBytesMax;)
+        for (long skipped = 0; hasMore && skipped <= Limits.RequestBodyBytesMax;)
         {
             ReadResult result = await reader.ReadAsync(token);
             skipped += result.Buffer.Length;
-            isSent = !result.IsCompleted;
+            hasMore = !result.IsCompleted;
             reader.AdvanceTo(result.Buffer.End);
         }
     }

@@ -14,7 +14,7 @@ namespace DynaCluster.Router.Http;
 /// <summary>Sends responses with their checksum, including the few that do not come from an operation.</summary>
 public sealed partial class DynamoEndpoint
 {
-    private const string OriginAgeSeconds = "172800";
+    private const string PreflightMaxAgeSeconds = "172800";
 
     private const string ExposedHeaders =
         "x-amzn-RequestId,x-amzn-ErrorType,x-amz-request-id,x-amz-id-2,x-amzn-ErrorMessage,Date";
@@ -50,7 +50,7 @@ public sealed partial class DynamoEndpoint
         }
     }
 
-    private static async Task PlainAsync(HttpContext context, int status, string text)
+    private static async Task SendTextAsync(HttpContext context, int status, string text)
     {
         if (context.Response.HasStarted)
         {
@@ -72,17 +72,17 @@ public sealed partial class DynamoEndpoint
     private static bool IsHealthPath(string? path)
         => path.AsSpan().TrimEnd('/') is "" or "/ping" or "/healthz" or "/health" or "/healthcheck" or "/livez";
 
-    private Task AnswerOtherMethodAsync(HttpContext context)
+    private Task HandleOtherMethodAsync(HttpContext context)
         => (HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method))
             && IsHealthPath(context.Request.Path.Value)
-            ? PlainAsync(context, StatusCodes.Status200OK, $"healthy: dynamodb.{_options.Region}.amazonaws.com ")
-            : PlainAsync(context, StatusCodes.Status404NotFound, "<UnknownOperationException/>\n");
+            ? SendTextAsync(context, StatusCodes.Status200OK, $"healthy: dynamodb.{_options.Region}.amazonaws.com ")
+            : SendTextAsync(context, StatusCodes.Status404NotFound, "<UnknownOperationException/>\n");
 
     /// <summary>
     /// Rejects a request from a web page whose origin is not allowed. The page learns nothing, because without CORS
     /// headers the browser hides even this response from it.
     /// </summary>
-    private Task RefusePageAsync(HttpContext context, StringValues origin)
+    private Task RejectOriginAsync(HttpContext context, StringValues origin)
     {
         _failures.AddPage(PageOrigins.Normalize(origin[0]));
         return TurnAwayAsync(context, ApiErrors.PageRefused);
@@ -94,25 +94,25 @@ public sealed partial class DynamoEndpoint
         context.Response.Headers.Connection = "close"; // the request's body is not read
         context.Response.ContentType = AmzJsonType;
         using Exchange exchange = _exchanges.Get();
-        await AnswerAsync(context, exchange, error);
+        await RespondAsync(context, exchange, error);
     }
 
     // Adds the CORS headers for an allowed origin, as DynamoDB does. Returns true if the request is a preflight
     // request, which needs no further handling.
-    private static bool AnswerOrigin(HttpContext context)
+    private static bool HandleCors(HttpContext context)
     {
-        IHeaderDictionary asked = context.Request.Headers;
-        IHeaderDictionary answer = context.Response.Headers;
-        answer.AccessControlAllowOrigin = "*";
+        IHeaderDictionary requestHeaders = context.Request.Headers;
+        IHeaderDictionary responseHeaders = context.Response.Headers;
+        responseHeaders.AccessControlAllowOrigin = "*";
         if (!HttpMethods.IsOptions(context.Request.Method))
         {
-            answer.AccessControlExposeHeaders = ExposedHeaders;
+            responseHeaders.AccessControlExposeHeaders = ExposedHeaders;
             return false;
         }
 
-        Echo(asked.AccessControlRequestHeaders, value => answer.AccessControlAllowHeaders = value);
-        Echo(asked.AccessControlRequestMethod, value => answer.AccessControlAllowMethods = value);
-        answer.AccessControlMaxAge = OriginAgeSeconds;
+        Echo(requestHeaders.AccessControlRequestHeaders, value => responseHeaders.AccessControlAllowHeaders = value);
+        Echo(requestHeaders.AccessControlRequestMethod, value => responseHeaders.AccessControlAllowMethods = value);
+        responseHeaders.AccessControlMaxAge = PreflightMaxAgeSeconds;
         context.Response.ContentLength = 0;
         return true;
     }

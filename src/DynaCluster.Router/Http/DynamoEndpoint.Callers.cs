@@ -43,7 +43,7 @@ public sealed partial class DynamoEndpoint
         return fields["Version"] == StsAnswer.Version ? fields : null;
     }
 
-    private Task AnswerStsAsync(HttpContext context, IQueryCollection fields, RequestBody body)
+    private Task HandleStsAsync(HttpContext context, IQueryCollection fields, RequestBody body)
     {
         Permit? known = Rights.Find(Rights.StsPrefix + fields["Action"]);
         Permit permit = known ?? Permit.Unlisted("Unknown") with
@@ -55,7 +55,7 @@ public sealed partial class DynamoEndpoint
         SignatureClaim? claim =
             Gate is { Mode: not AuthMode.Off } ? Gate.InspectSts(context.Request) : default(SignatureClaim?);
         Outcome<RequestAccess> access = Admit(context, permit, claim, body);
-        Outcome<string> result = access.Error is { } refusal ? refusal
+        Outcome<string> result = access.Error is { } rejection ? rejection
             : known is null ? ApiErrors.StsActionUnknown
             : _tokens.Run(fields, access.Value);
         if (access.Error is null)
@@ -69,6 +69,6 @@ public sealed partial class DynamoEndpoint
             : StsAnswer.Of(permit.Operation, result.Value, id);
         context.Response.ContentType = "text/xml";
         context.Response.Headers.CacheControl = "no-store";
-        return PlainAsync(context, status, xml);
+        return SendTextAsync(context, status, xml);
     }
 }

@@ -37,12 +37,12 @@ public sealed partial class DynamoEndpoint
         {
             (int status, string xml) = StsAnswer.Of(error, response.Headers["x-amzn-RequestId"].ToString());
             response.ContentType = "text/xml";
-            await PlainAsync(context, status, xml);
+            await SendTextAsync(context, status, xml);
         }
         else if (error is not null)
         {
             response.ContentType = MediaType(request.ContentType) ?? OtherServicesType;
-            await AnswerAsync(context, exchange, error);
+            await RespondAsync(context, exchange, error);
         }
 
         if (!isSmall && response.StatusCode != StatusCodes.Status200OK)

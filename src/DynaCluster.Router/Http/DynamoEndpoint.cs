@@ -68,11 +68,11 @@ public sealed partial class DynamoEndpoint
             // With authentication on, every origin is allowed, because a browser never adds these credentials itself.
             if (Gate?.Mode != AuthMode.On && !_options.Origins.Allow(origin))
             {
-                await RefusePageAsync(context, origin);
+                await RejectOriginAsync(context, origin);
                 return;
             }
 
-            if (AnswerOrigin(context))
+            if (HandleCors(context))
             {
                 return;
             }
@@ -80,7 +80,7 @@ public sealed partial class DynamoEndpoint
 
         if (!HttpMethods.IsPost(context.Request.Method) && !IsStsQuery(context.Request))
         {
-            await AnswerOtherMethodAsync(context);
+            await HandleOtherMethodAsync(context);
             return;
         }
 
@@ -90,21 +90,21 @@ public sealed partial class DynamoEndpoint
         {
             await (Forwarder?.FindTarget(context) is { } region
                 ? ForwardAsync(context, exchange, Forwarder, region)
-                : AnswerPostAsync(context, exchange));
+                : HandlePostAsync(context, exchange));
             reusable = true;
         }
-        catch (BadHttpRequestException broken)
+        catch (BadHttpRequestException badRequest)
         {
-            await PlainAsync(context, broken.StatusCode, "");
+            await SendTextAsync(context, badRequest.StatusCode, "");
         }
-        catch (Exception gone) when (gone is OperationCanceledException or IOException)
+        catch (Exception aborted) when (aborted is OperationCanceledException or IOException)
         {
             context.Abort(); // the client disconnected, or is sending too slowly
         }
         catch (Exception failure)
         {
             _failures.Add("An HTTP request", failure);
-            await PlainAsync(context, StatusCodes.Status500InternalServerError, "");
+            await SendTextAsync(context, StatusCodes.Status500InternalServerError, "");
         }
         finally
         {
@@ -120,7 +120,7 @@ public sealed partial class DynamoEndpoint
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-    private async ValueTask AnswerPostAsync(HttpContext context, Exchange exchange)
+    private async ValueTask HandlePostAsync(HttpContext context, Exchange exchange)
     {
         HttpRequest request = context.Request;
         string? type = MediaType(request.ContentType)
@@ -130,60 +130,60 @@ public sealed partial class DynamoEndpoint
                 : null);
         AuthMode mode = Gate?.Mode ?? AuthMode.Off;
         SignatureClaim? claim = mode == AuthMode.Off ? null : Gate?.Inspect(request, TargetOf(request));
-        ApiError? unread = mode == AuthMode.On && claim?.Error is { } stranger && !BodyReader.IsSmall(request)
+        ApiError? bodyError = mode == AuthMode.On && claim?.Error is { } signatureError && !BodyReader.IsSmall(request)
             ? request.ContentLength > Limits.RequestBodyBytesMax
                 ? ApiErrors.BodyTooLarge
-                : Gate?.Refuse(context, PermitOf(_operations.Find(TargetOf(request))), stranger)
+                : Gate?.Refuse(context, PermitOf(_operations.Find(TargetOf(request))), signatureError)
             : await BodyReader.ReadAsync(request, exchange, isSigned: claim is not null);
-        if (unread is not null)
+        if (bodyError is not null)
         {
-            await AnswerUnreadAsync(context, exchange, unread);
+            await RejectUnreadAsync(context, exchange, bodyError);
             return;
         }
 
         if ((type is null || !HttpMethods.IsPost(request.Method))
             && FindStsFields(request, exchange.Body) is { } fields)
         {
-            await AnswerStsAsync(context, fields, exchange.Body);
+            await HandleStsAsync(context, fields, exchange.Body);
             return;
         }
 
         if (type is null && FindOtherService(request) is { } service)
         {
             context.Response.ContentType = OtherServicesType;
-            await AnswerAsync(context, exchange, ApiErrors.ServiceNotSupported(service));
+            await RespondAsync(context, exchange, ApiErrors.ServiceNotSupported(service));
             return;
         }
 
         if (type is null && exchange.Body.Length > 0)
         {
-            await PlainAsync(context, StatusCodes.Status404NotFound, "<UnknownOperationException/>\n");
+            await SendTextAsync(context, StatusCodes.Status404NotFound, "<UnknownOperationException/>\n");
             return;
         }
 
         context.Response.ContentType = type ?? AmzJsonType;
-        await AnswerAsync(context, exchange, await ExecuteAsync(context, exchange, claim));
+        await RespondAsync(context, exchange, await ExecuteAsync(context, exchange, claim));
     }
 
     /// <summary>Rejects a request whose body was not read completely.</summary>
-    private static async ValueTask AnswerUnreadAsync(HttpContext context, Exchange exchange, ApiError error)
+    private static async ValueTask RejectUnreadAsync(HttpContext context, Exchange exchange, ApiError error)
     {
         context.Response.Headers.Connection = "close"; // the body may be longer than SkipAsync discards
         if (error.Status == StatusCodes.Status413PayloadTooLarge)
         {
-            await PlainAsync(context, error.Status, "");
+            await SendTextAsync(context, error.Status, "");
         }
         else
         {
             context.Response.ContentType = AmzJsonType;
-            await AnswerAsync(context, exchange, error);
+            await RespondAsync(context, exchange, error);
         }
 
         await context.Response.BodyWriter.FlushAsync();
         await BodyReader.SkipAsync(context.Request, exchange.Begin(Limits.HttpBodyDuration));
     }
 
-    private static ValueTask AnswerAsync(HttpContext context, Exchange exchange, ApiError? error)
+    private static ValueTask RespondAsync(HttpContext context, Exchange exchange, ApiError? error)
     {
         if (error is not null)
         {

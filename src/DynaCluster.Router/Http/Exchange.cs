@@ -31,7 +31,7 @@ internal sealed class Exchange : IDisposable
     {
         if (_deadline.IsCancellationRequested)
         {
-            Renew(); // the previous phase has just missed its deadline
+            ResetDeadline(); // the previous phase has just missed its deadline
         }
 
         _deadline.CancelAfter(deadline);
@@ -49,10 +49,10 @@ internal sealed class Exchange : IDisposable
     {
         Body.Reset(Limits.KeptBufferBytesMax);
         Response.Reset(Limits.KeptBufferBytesMax);
-        Renew();
+        ResetDeadline();
     }
 
-    private void Renew()
+    private void ResetDeadline()
     {
         if (!_deadline.TryReset())
         {

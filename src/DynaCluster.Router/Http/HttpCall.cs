@@ -19,7 +19,7 @@ internal readonly struct HttpCall(DynamoOperation operation, Exchange exchange) 
     public ApiError? RefusalOf(Exception failure) => failure switch
     {
         // The JSON after the point where parsing stopped may be malformed, and that error takes precedence.
-        ApiException refused => JsonText.IsWellFormed(exchange.Body.Span) ? refused.Error : ApiErrors.MalformedJson,
+        ApiException rejected => JsonText.IsWellFormed(exchange.Body.Span) ? rejected.Error : ApiErrors.MalformedJson,
         JsonException => ApiErrors.MalformedJson,
         InvalidOperationException { Source: "System.Text.Json.Rethrowable" } // half of a surrogate pair
             => ApiErrors.MalformedJson,

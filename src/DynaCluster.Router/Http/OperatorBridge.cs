@@ -52,7 +52,7 @@ public sealed class OperatorBridge : ServiceBinderBase
     }
 
     private sealed class BridgedMethod(
-        string method, OperatorAuthorizer authorizer, Func<IMessage, ServerCallContext, Task<IMessage>> answer)
+        string method, OperatorAuthorizer authorizer, Func<IMessage, ServerCallContext, Task<IMessage>> invoke)
         : DynamoOperation(Rights.OperatorPrefix + method)
     {
         public override async ValueTask<ApiError?> ExecuteAsync(
@@ -63,18 +63,18 @@ public sealed class OperatorBridge : ServiceBinderBase
                 return ApiErrors.BodyTooLarge;
             }
 
-            MethodDescriptor described = Admin.Descriptor.FindMethodByName(method)
+            MethodDescriptor descriptor = Admin.Descriptor.FindMethodByName(method)
                 ?? RegionAdmin.Descriptor.FindMethodByName(method) ?? Backups.Descriptor.FindMethodByName(method)
                 ?? CapacityAdmin.Descriptor.FindMethodByName(method) ?? Access.Descriptor.FindMethodByName(method);
             IMessage request;
             try
             {
                 request = JsonParser.Default.Parse(
-                    body.Length == 0 ? "{}" : Encoding.UTF8.GetString(body.Span), described.InputType);
+                    body.Length == 0 ? "{}" : Encoding.UTF8.GetString(body.Span), descriptor.InputType);
             }
-            catch (IOException wrong) // malformed JSON or invalid fields
+            catch (IOException invalid) // malformed JSON or invalid fields
             {
-                return ApiErrors.MalformedJson with { Message = wrong.Message };
+                return ApiErrors.MalformedJson with { Message = invalid.Message };
             }
 
             if (await authorizer.AuthorizeAsync(request, access, token) is { } denial)
@@ -85,7 +85,7 @@ public sealed class OperatorBridge : ServiceBinderBase
             JsonFormatter formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));
             BridgedCall call = new(Name, token);
             call.SetOrigin(access.Origin);
-            IMessage result = await answer(request, call);
+            IMessage result = await invoke(request, call);
             access.RefusalInResponse = OperatorAuthorizer.RefusalOf(result);
             response.Json.WriteRawValue(formatter.Format(result), skipInputValidation: true);
             return null;

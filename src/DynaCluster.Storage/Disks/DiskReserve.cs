@@ -8,7 +8,7 @@ namespace DynaCluster.Storage.Disks;
 public sealed class DiskReserve : IDisposable
 {
     /// <summary>Writes that add data are accepted again when free space exceeds the reserve by an eighth.</summary>
-    private const int ReturnShare = 8;
+    private const int HysteresisDivisor = 8;
 
     /// <summary>
     /// An upper bound on how fast a disk fills. It sets the sampling interval, so that no more than the reserve can be
@@ -25,8 +25,8 @@ public sealed class DiskReserve : IDisposable
     private readonly TimeProvider _time;
     private readonly Lock _sampling = new();
     private DiskSpace _space;
-    private long _room;
-    private long _free;
+    private long _capacityBytes;
+    private long _freeBytes;
     private long _sampledAt;
     private TimeSpan _interval;
     private volatile bool _growingWritesRefused;
@@ -82,9 +82,9 @@ public sealed class DiskReserve : IDisposable
     /// The free space at the last sample, including the ballast, which is compared with the reserve. Reading it never
     /// waits for the disk.
     /// </summary>
-    public long FreeBytes => Math.Max(0, Interlocked.Read(ref _free));
+    public long FreeBytes => Math.Max(0, Interlocked.Read(ref _freeBytes));
 
-    public long ReserveBytes => _reserveBytes ?? new DiskShares(Interlocked.Read(ref _room)).ReserveBytes;
+    public long ReserveBytes => _reserveBytes ?? new DiskShares(Interlocked.Read(ref _capacityBytes)).ReserveBytes;
 
     public void Dispose() => _ballast?.Dispose();
 
@@ -93,7 +93,7 @@ public sealed class DiskReserve : IDisposable
         try
         {
             _space = _probe();
-            Interlocked.Exchange(ref _room, Math.Max(_room, _space.Room));
+            Interlocked.Exchange(ref _capacityBytes, Math.Max(_capacityBytes, _space.Room));
         }
         catch (IOException)
         {
@@ -109,8 +109,8 @@ public sealed class DiskReserve : IDisposable
 
         // The ballast counts as free space, because it can be released for deletes and flushes.
         long free = _space.Available + (_ballast?.HeldBytes ?? 0);
-        Interlocked.Exchange(ref _free, free);
-        _growingWritesRefused = _growingWritesRefused ? free < reserve + (reserve / ReturnShare) : free < reserve;
+        Interlocked.Exchange(ref _freeBytes, free);
+        _growingWritesRefused = _growingWritesRefused ? free < reserve + (reserve / HysteresisDivisor) : free < reserve;
         if (_ballast is null)
         {
             return;

@@ -10,9 +10,9 @@ namespace DynaCluster.Storage.Disks;
 public sealed record DiskShares(long Room)
 {
     private const long Mebibyte = 1024 * 1024;
-    private const long ReserveBytesLeast = 1024 * Mebibyte;
-    private const long RoomForAll = 8 * ReserveBytesLeast;
-    private const long Step = Mebibyte / 2;
+    private const long LargeDiskReserveBytesMin = 1024 * Mebibyte;
+    private const long LargeDiskBytes = 8 * LargeDiskReserveBytesMin;
+    private const long StepBytes = Mebibyte / 2;
     private const long BallastBytesMax = 64 * Mebibyte;
 
     /// <summary>The shares of a disk that is large enough for every component.</summary>
@@ -23,13 +23,13 @@ public sealed record DiskShares(long Room)
     /// these need the same space on every large disk. A small disk reserves a quarter, and the shares below shrink to
     /// fit.
     /// </summary>
-    public long ReserveBytes => Math.Max(Room / 20, Math.Min(Room / 4, ReserveBytesLeast));
+    public long ReserveBytes => Math.Max(Room / 20, Math.Min(Room / 4, LargeDiskReserveBytesMin));
 
     /// <summary>The size of one log segment. About ten segments exist.</summary>
     public int LogSegmentBytes => (int)Math.Max(Share(Limits.LogSegmentBytes), Mebibyte);
 
     /// <summary>The most that one of the 16 files of the audit log may take.</summary>
-    public long AuditFileBytes => Math.Max(Room / 512, Step / 4);
+    public long AuditFileBytes => Math.Max(Room / 512, StepBytes / 4);
 
     /// <summary>The space that all running compactions together may take.</summary>
     public long CompactionSpace => Room / 8;
@@ -60,7 +60,7 @@ public sealed record DiskShares(long Room)
     /// <summary>Scales the bytes that a component uses on a large disk down to this disk.</summary>
     public long Share(long bytes)
     {
-        double part = Math.Min(1, Room / (double)RoomForAll);
-        return Math.Max((long)(bytes * part) / Step, 1) * Step;
+        double fraction = Math.Min(1, Room / (double)LargeDiskBytes);
+        return Math.Max((long)(bytes * fraction) / StepBytes, 1) * StepBytes;
     }
 }

@@ -4,31 +4,31 @@ namespace DynaCluster.Storage.Disks;
 /// Limits how many reads build a large result at once. The reads of one table enter in order and never take all slots,
 /// and only the first waiting read of each table competes for a free one. Thread-safe.
 /// </summary>
-internal sealed class LargeReadGate(int places)
+internal sealed class LargeReadGate(int slots)
 {
     private readonly object _gate = new();
-    private readonly Dictionary<uint, Line> _tables = [];
-    private readonly int _tablePlaces = Math.Max(1, places * 3 / 4);
-    private int _taken;
+    private readonly Dictionary<uint, TableQueue> _tables = [];
+    private readonly int _tableSlotsMax = Math.Max(1, slots * 3 / 4);
+    private int _slotsInUse;
 
     /// <summary>Blocks the calling thread until it has a slot.</summary>
     public void Enter(uint table)
     {
         lock (_gate)
         {
-            if (!_tables.TryGetValue(table, out Line? line))
+            if (!_tables.TryGetValue(table, out TableQueue? queue))
             {
-                _tables.Add(table, line = new Line());
+                _tables.Add(table, queue = new TableQueue());
             }
 
-            long ticket = line.Arrived++;
-            while (ticket != line.Entered || line.Entered - line.Left >= _tablePlaces || _taken >= places)
+            long ticket = queue.Arrived++;
+            while (ticket != queue.Entered || queue.Entered - queue.Left >= _tableSlotsMax || _slotsInUse >= slots)
             {
                 Monitor.Wait(_gate);
             }
 
-            line.Entered++;
-            _taken++;
+            queue.Entered++;
+            _slotsInUse++;
             Monitor.PulseAll(_gate); // the table's next read may find a free slot too
         }
     }
@@ -37,9 +37,9 @@ internal sealed class LargeReadGate(int places)
     {
         lock (_gate)
         {
-            _taken--;
-            Line line = _tables[table];
-            if (++line.Left == line.Arrived)
+            _slotsInUse--;
+            TableQueue queue = _tables[table];
+            if (++queue.Left == queue.Arrived)
             {
                 _tables.Remove(table);
             }
@@ -48,7 +48,7 @@ internal sealed class LargeReadGate(int places)
         }
     }
 
-    private sealed class Line
+    private sealed class TableQueue
     {
         public long Arrived { get; set; }
 

@@ -33,7 +33,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
     private readonly List<Worker> _idle = [];
 
     private readonly int _tableThreadsMax = Math.Max(1, threadsMax * 3 / 4);
-    private readonly LargeReadGate _large = new(largeReadsMax);
+    private readonly LargeReadGate _largeReadGate = new(largeReadsMax);
     private int _threads;
 
     public int Running { get; private set; }
@@ -68,7 +68,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
     {
         Read<T> work = new(this, table, read);
         Worker? woken = null;
-        bool starts = false;
+        bool startsThread = false;
         lock (_lock)
         {
             if (!_tables.TryGetValue(table, out TableReads? reads))
@@ -78,7 +78,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
 
             reads.Queue.Enqueue(work.Run);
             Waiting++;
-            Offer(reads);
+            EnqueueIfReady(reads);
             bool needsThread = reads.Running + reads.Queue.Count <= _tableThreadsMax;
             if (needsThread && _idle.Count > 0)
             {
@@ -87,12 +87,12 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
             }
             else if (needsThread && _threads < threadsMax)
             {
-                (starts, _threads) = (true, _threads + 1);
+                (startsThread, _threads) = (true, _threads + 1);
             }
         }
 
         woken?.Wake();
-        if (starts)
+        if (startsThread)
         {
             new Thread(Work, StackBytes) { IsBackground = true, Name = "disk read" }.UnsafeStart();
         }
@@ -102,7 +102,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
 
     private T Run<T>(uint table, Func<T> read)
     {
-        s_smallRead = (_large, table);
+        s_smallRead = (_largeReadGate, table);
         try
         {
             return read();
@@ -111,7 +111,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
         {
             if (s_smallRead is null)
             {
-                _large.Exit(table);
+                _largeReadGate.Exit(table);
             }
 
             s_smallRead = null;
@@ -144,7 +144,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
             {
                 last.Running--;
                 Running--;
-                Offer(last);
+                EnqueueIfReady(last);
                 if (last is { Running: 0, Queue.Count: 0 })
                 {
                     _tables.Remove(last.Table);
@@ -159,7 +159,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
 
             Action read = last.Queue.Dequeue();
             (last.IsReady, last.Running, Running, Waiting) = (false, last.Running + 1, Running + 1, Waiting - 1);
-            Offer(last);
+            EnqueueIfReady(last);
             return read;
         }
     }
@@ -180,7 +180,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
         return false;
     }
 
-    private void Offer(TableReads reads)
+    private void EnqueueIfReady(TableReads reads)
     {
         if (!reads.IsReady && reads.Queue.Count > 0 && reads.Running < _tableThreadsMax)
         {

@@ -10,7 +10,7 @@ namespace DynaCluster.Storage.Engines;
 public sealed class CachedReads : IDisposable
 {
     [ThreadStatic]
-    private static CachedReads? s_ofThread;
+    private static CachedReads? s_threadScope;
 
     private bool _isOpen;
     private bool _throws;
@@ -26,13 +26,13 @@ public sealed class CachedReads : IDisposable
     public IReadOnlyList<StoredKey> MissedKeys => _missedKeys ?? (IReadOnlyList<StoredKey>)[];
 
     /// <summary>The open scope of this thread; null if reads may wait for the disk.</summary>
-    internal static CachedReads? Current => s_ofThread is { _isOpen: true } open ? open : null;
+    internal static CachedReads? Current => s_threadScope is { _isOpen: true } open ? open : null;
 
     /// <param name="throws">The first miss throws <see cref="CacheMissException"/>, for callers that must not continue
     /// with a wrong value.</param>
     public static CachedReads Begin(bool throws = false)
     {
-        CachedReads scope = s_ofThread ??= new CachedReads();
+        CachedReads scope = s_threadScope ??= new CachedReads();
         Invariant.That(!scope._isOpen);
         (scope._isOpen, scope._throws, scope.HasMissed, scope._missedKeys) = (true, throws, false, null);
         return scope;

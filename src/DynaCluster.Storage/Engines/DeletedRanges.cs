@@ -35,10 +35,10 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
         }
 
         List<DeletedRange> waiting = [];
-        foreach (IGrouping<ColumnFamily, DeletedRange> ranges in Merged(_flushed).GroupBy(range => range.Family))
+        foreach (IGrouping<ColumnFamily, DeletedRange> ranges in Merge(_flushed).GroupBy(range => range.Family))
         {
             DeletedRange[] dead = [.. ranges.Where(range => SizeOf(range) > 0)];
-            if (IsWorthIt(ranges.Key, dead.Sum(SizeOf)))
+            if (IsWorthCompacting(ranges.Key, dead.Sum(SizeOf)))
             {
                 Array.ForEach(dead, Compact);
             }
@@ -57,7 +57,7 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
     public void Dispose() => RocksNative.rocksdb_compactoptions_destroy(_options);
 
     /// <summary>Merges adjacent and overlapping ranges, such as the consecutive trims of one change log.</summary>
-    private static List<DeletedRange> Merged(List<DeletedRange> ranges)
+    private static List<DeletedRange> Merge(List<DeletedRange> ranges)
     {
         ranges.Sort(static (one, other) => one.Family != other.Family
             ? one.Family.CompareTo(other.Family)
@@ -83,13 +83,13 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
     /// Whether the dead bytes justify a compaction, which writes about as much as the base level holds, but no more
     /// than the column family's size.
     /// </summary>
-    private bool IsWorthIt(ColumnFamily family, long dead)
+    private bool IsWorthCompacting(ColumnFamily family, long dead)
         => dead >= Math.Min(engine.FileBytes(family) / 2, baseLevelBytes);
 
     /// <summary>Estimates the bytes that the range occupies in SST files, whether live or deleted.</summary>
     public long SizeOf(DeletedRange range)
     {
-        range = Stored(range);
+        range = WithStoredBounds(range);
         ulong size = 0;
         nint error = 0;
         fixed (byte* low = range.Low, high = range.High)
@@ -114,13 +114,13 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
     }
 
     /// <summary>Ranges are sorted and merged in plaintext, and get encrypted bounds only for RocksDB.</summary>
-    private DeletedRange Stored(DeletedRange range) => engine.Cipher is { } cipher
+    private DeletedRange WithStoredBounds(DeletedRange range) => engine.Cipher is { } cipher
         ? new(range.Family, cipher.EncryptKey(range.Family, range.Low), cipher.EncryptKey(range.Family, range.High))
         : range;
 
     private void Compact(DeletedRange range)
     {
-        range = Stored(range);
+        range = WithStoredBounds(range);
         fixed (byte* low = range.Low, high = range.High)
         {
             RocksNative.rocksdb_compact_range_cf_opt(

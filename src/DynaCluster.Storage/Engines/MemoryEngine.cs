@@ -10,7 +10,7 @@ namespace DynaCluster.Storage.Engines;
 /// </summary>
 public sealed class MemoryEngine : IStorageEngine
 {
-    private readonly Lock _writing = new();
+    private readonly Lock _writeLock = new();
     private volatile MemoryMoment _written;
     private volatile MemoryMoment _flushed;
     private long _unflushedBytes;
@@ -73,10 +73,10 @@ public sealed class MemoryEngine : IStorageEngine
 
     public void Write(StorageBatch batch)
     {
-        MemoryBatch mine = (MemoryBatch)batch;
-        lock (_writing)
+        MemoryBatch memoryBatch = (MemoryBatch)batch;
+        lock (_writeLock)
         {
-            _written = mine.ApplyTo(_written);
+            _written = memoryBatch.ApplyTo(_written);
             Interlocked.Add(ref _unflushedBytes, batch.Bytes);
         }
     }
@@ -96,7 +96,7 @@ public sealed class MemoryEngine : IStorageEngine
 
     public void Flush()
     {
-        lock (_writing)
+        lock (_writeLock)
         {
             _flushed = _written;
             Interlocked.Exchange(ref _unflushedBytes, 0);

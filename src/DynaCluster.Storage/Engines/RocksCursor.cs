@@ -52,7 +52,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         get
         {
             nuint length;
-            byte* key = RocksNative.rocksdb_iter_key(Entry(), &length);
+            byte* key = RocksNative.rocksdb_iter_key(PositionedIterator(), &length);
             return new ReadOnlySpan<byte>(key, (int)length);
         }
     }
@@ -62,7 +62,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         get
         {
             nuint length;
-            byte* value = RocksNative.rocksdb_iter_value(Entry(), &length);
+            byte* value = RocksNative.rocksdb_iter_value(PositionedIterator(), &length);
             return new ReadOnlySpan<byte>(value, (int)length);
         }
     }
@@ -151,7 +151,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
     /// Returns the iterator after checking that it is positioned on an entry. Otherwise RocksDB would read invalid
     /// memory.
     /// </summary>
-    private nint Entry()
+    private nint PositionedIterator()
     {
         ObjectDisposedException.ThrowIf(_iterator == 0, this);
         Invariant.That(_begun && !_ended);

@@ -18,14 +18,14 @@ public sealed unsafe class RocksEngine : IStorageEngine
     private readonly GroupIdentity _identity;
     private readonly RocksStore _store;
     private readonly nint[] _families;
-    private readonly nint _reading;
-    private readonly nint _readingCached;
-    private readonly nint _readingFlushed;
-    private readonly nint _writing;
-    private readonly nint _flushing;
+    private readonly nint _readOptions;
+    private readonly nint _cachedReadOptions;
+    private readonly nint _flushedReadOptions;
+    private readonly nint _writeOptions;
+    private readonly nint _flushOptions;
     private readonly DeletedRanges _deletedRanges;
     private long _unflushedBytes;
-    private int _cursors;
+    private int _openCursors;
     private volatile bool _disposed;
 
     private RocksEngine(string folder, GroupIdentity identity, bool create, RocksResources resources, bool compacts)
@@ -39,15 +39,15 @@ public sealed unsafe class RocksEngine : IStorageEngine
         _store = store;
         Handle = store.Handle;
         _families = [.. store.Families];
-        _reading = RocksNative.rocksdb_readoptions_create();
-        _readingCached = RocksNative.rocksdb_readoptions_create();
-        RocksNative.rocksdb_readoptions_set_read_tier(_readingCached, RocksNative.CacheTier);
-        _readingFlushed = RocksNative.rocksdb_readoptions_create();
-        RocksNative.rocksdb_readoptions_set_read_tier(_readingFlushed, RocksNative.PersistedTier);
-        _writing = RocksNative.rocksdb_writeoptions_create();
-        RocksNative.rocksdb_writeoptions_disable_WAL(_writing, 1);
-        _flushing = RocksNative.rocksdb_flushoptions_create();
-        RocksNative.rocksdb_flushoptions_set_wait(_flushing, 1);
+        _readOptions = RocksNative.rocksdb_readoptions_create();
+        _cachedReadOptions = RocksNative.rocksdb_readoptions_create();
+        RocksNative.rocksdb_readoptions_set_read_tier(_cachedReadOptions, RocksNative.CacheTier);
+        _flushedReadOptions = RocksNative.rocksdb_readoptions_create();
+        RocksNative.rocksdb_readoptions_set_read_tier(_flushedReadOptions, RocksNative.PersistedTier);
+        _writeOptions = RocksNative.rocksdb_writeoptions_create();
+        RocksNative.rocksdb_writeoptions_disable_WAL(_writeOptions, 1);
+        _flushOptions = RocksNative.rocksdb_flushoptions_create();
+        RocksNative.rocksdb_flushoptions_set_wait(_flushOptions, 1);
         _deletedRanges = new DeletedRanges(this, resources.BaseLevelBytes);
     }
 
@@ -110,14 +110,14 @@ public sealed unsafe class RocksEngine : IStorageEngine
         }
 
         PooledValue value = new(LengthOf(pinned));
-        Take(stored, pinned, value.Content);
+        CopyAndRelease(stored, pinned, value.Content);
         return value;
     }
 
     public byte[]? GetFlushed(ColumnFamily family, ReadOnlySpan<byte> key)
     {
         ReadOnlySpan<byte> stored = StoreCipher.Stored(Cipher, family, key);
-        nint pinned = Pin(family, stored, _readingFlushed, out nint error);
+        nint pinned = Pin(family, stored, _flushedReadOptions, out nint error);
         RocksNative.Check(error);
         return Copy(stored, pinned);
     }
@@ -126,7 +126,8 @@ public sealed unsafe class RocksEngine : IStorageEngine
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
         _store.MultiGet(
-            _reading, Family(family), Cipher is null ? keys : [.. keys.Select(key => Cipher.EncryptKey(family, key))]);
+            _readOptions, Family(family),
+            Cipher is null ? keys : [.. keys.Select(key => Cipher.EncryptKey(family, key))]);
     }
 
     public long EstimateEncryptedBytes()
@@ -156,7 +157,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
 
     public void Compact(ColumnFamily family, CancellationToken closing)
     {
-        using CancellationTokenRegistration ending =
+        using CancellationTokenRegistration cancellation =
             closing.Register(() => RocksNative.rocksdb_disable_manual_compaction(Handle));
         _deletedRanges.Compact(family);
     }
@@ -165,14 +166,14 @@ public sealed unsafe class RocksEngine : IStorageEngine
 
     public void Write(StorageBatch batch)
     {
-        RocksBatch mine = (RocksBatch)batch;
-        Invariant.That(mine.Engine == this);
+        RocksBatch rocksBatch = (RocksBatch)batch;
+        Invariant.That(rocksBatch.Engine == this);
         ObjectDisposedException.ThrowIf(_disposed, this);
         nint error = 0;
-        RocksNative.rocksdb_write(Handle, _writing, mine.Handle, &error);
+        RocksNative.rocksdb_write(Handle, _writeOptions, rocksBatch.Handle, &error);
         RocksNative.Check(error);
         Interlocked.Add(ref _unflushedBytes, batch.Bytes);
-        foreach (DeletedRange range in batch.DefersCompaction ? [] : mine.DeletedRanges)
+        foreach (DeletedRange range in batch.DefersCompaction ? [] : rocksBatch.DeletedRanges)
         {
             _deletedRanges.Add(range);
         }
@@ -182,7 +183,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         ColumnFamily family, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, bool reverse, CursorUse use = default)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        Interlocked.Increment(ref _cursors);
+        Interlocked.Increment(ref _openCursors);
         RocksCursor cursor = new(this, family, low, high, (reverse, use));
         return Cipher is null ? cursor : new DecryptingCursor(cursor, Cipher);
     }
@@ -212,7 +213,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         nint error = 0;
         fixed (nint* families = _families)
         {
-            RocksNative.rocksdb_flush_cfs(Handle, _flushing, families, _families.Length, &error);
+            RocksNative.rocksdb_flush_cfs(Handle, _flushOptions, families, _families.Length, &error);
         }
 
         RocksNative.Check(error);
@@ -242,13 +243,13 @@ public sealed unsafe class RocksEngine : IStorageEngine
             return;
         }
 
-        Invariant.That(Volatile.Read(ref _cursors) == 0);
+        Invariant.That(Volatile.Read(ref _openCursors) == 0);
         _disposed = true;
-        RocksNative.rocksdb_readoptions_destroy(_reading);
-        RocksNative.rocksdb_readoptions_destroy(_readingCached);
-        RocksNative.rocksdb_readoptions_destroy(_readingFlushed);
-        RocksNative.rocksdb_writeoptions_destroy(_writing);
-        RocksNative.rocksdb_flushoptions_destroy(_flushing);
+        RocksNative.rocksdb_readoptions_destroy(_readOptions);
+        RocksNative.rocksdb_readoptions_destroy(_cachedReadOptions);
+        RocksNative.rocksdb_readoptions_destroy(_flushedReadOptions);
+        RocksNative.rocksdb_writeoptions_destroy(_writeOptions);
+        RocksNative.rocksdb_flushoptions_destroy(_flushOptions);
         _deletedRanges.Dispose();
         _store.Dispose();
         Cipher?.Dispose();
@@ -266,7 +267,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         return _families[(int)family - 1];
     }
 
-    internal void CursorClosed() => Interlocked.Decrement(ref _cursors);
+    internal void CursorClosed() => Interlocked.Decrement(ref _openCursors);
 
     internal static string Advice(string reason)
     {
@@ -317,7 +318,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         }
 
         byte[] copy = GC.AllocateUninitializedArray<byte>(LengthOf(pinned));
-        Take(storedKey, pinned, copy);
+        CopyAndRelease(storedKey, pinned, copy);
         return copy;
     }
 
@@ -325,7 +326,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         => Math.Max(0, Pinned(pinned).Length - (Cipher is null ? 0 : GcmCipher.OverheadBytes));
 
     /// <summary>Copies or decrypts a value, and releases the store's memory.</summary>
-    private void Take(ReadOnlySpan<byte> storedKey, nint pinned, Span<byte> value)
+    private void CopyAndRelease(ReadOnlySpan<byte> storedKey, nint pinned, Span<byte> value)
     {
         try
         {
@@ -350,7 +351,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
     private nint Pin(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> storedKey)
     {
         CachedReads? cached = CachedReads.Current;
-        nint pinned = Pin(family, storedKey, cached is null ? _reading : _readingCached, out nint error);
+        nint pinned = Pin(family, storedKey, cached is null ? _readOptions : _cachedReadOptions, out nint error);
         if (cached is null)
         {
             RocksNative.Check(error);

@@ -6,7 +6,7 @@ namespace DynaCluster.Storage.Engines;
 /// <summary>Finds RocksDB's library where it has another name: on systems with musl, such as Alpine.</summary>
 internal static class RocksLibrary
 {
-    private const string ForMusl = "rocksdb-musl";
+    private const string MuslLibrary = "rocksdb-musl";
 
     private static int s_isRegistered;
 
@@ -20,10 +20,10 @@ internal static class RocksLibrary
     }
 
     /// <returns>The library's handle, or 0 to use the default lookup, which throws if it finds no library.</returns>
-    private static nint Resolve(string name, Assembly assembly, DllImportSearchPath? places)
+    private static nint Resolve(string name, Assembly assembly, DllImportSearchPath? searchPath)
         => name == RocksNative.Library
-            && (NativeLibrary.TryLoad(name, assembly, places, out nint library)
-                || NativeLibrary.TryLoad(ForMusl, assembly, places, out library))
+            && (NativeLibrary.TryLoad(name, assembly, searchPath, out nint library)
+                || NativeLibrary.TryLoad(MuslLibrary, assembly, searchPath, out library))
                 ? library
                 : 0;
 }

@@ -48,7 +48,7 @@ internal static class RocksTuning
     private const double DebtBytesAtFullPressure = 48L << 30;
 
     /// <summary>A file in which this fraction of the entries are deletions is compacted immediately.</summary>
-    private const double DeletedPartBeforeCompaction = 0.75;
+    private const double DeletionRatioBeforeCompaction = 0.75;
 
     /// <summary>
     /// RocksDB keeps evicting a deleted file's blocks from the cache as long as about one in this many lookups finds a
@@ -123,7 +123,7 @@ internal static class RocksTuning
         if (family == ColumnFamily.Items)
         {
             rocksdb_options_add_compact_on_deletion_collector_factory_del_ratio(
-                options, 0, 0, DeletedPartBeforeCompaction);
+                options, 0, 0, DeletionRatioBeforeCompaction);
         }
 
         return options;

@@ -99,17 +99,17 @@ public ref struct EntryReader
         Mutation = (MutationKind)_payload[_at++];
         Family = (ColumnFamily)_payload[_at++];
         Invariant.That(Mutation is >= MutationKind.Put and <= MutationKind.PutChange);
-        Key = Take();
-        Value = Mutation == MutationKind.Delete ? default : Take();
+        Key = ReadLengthPrefixed();
+        Value = Mutation == MutationKind.Delete ? default : ReadLengthPrefixed();
         return true;
     }
 
-    private ReadOnlySpan<byte> Take()
+    private ReadOnlySpan<byte> ReadLengthPrefixed()
     {
         int length = EntryFormat.ReadVarint(_payload, ref _at);
         Invariant.That(length <= _mutationsEnd - _at);
-        ReadOnlySpan<byte> taken = _payload.Slice(_at, length);
+        ReadOnlySpan<byte> bytes = _payload.Slice(_at, length);
         _at += length;
-        return taken;
+        return bytes;
     }
 }

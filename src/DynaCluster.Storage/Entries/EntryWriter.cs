@@ -214,20 +214,20 @@ public sealed class EntryWriter : IDisposable
         }
     }
 
-    /// <param name="following">The length of the value that the caller writes after the key, for which space is
+    /// <param name="valueLength">The length of the value that the caller writes after the key, for which space is
     /// reserved; -1 if there is no value.</param>
-    private void Append(MutationKind kind, ColumnFamily family, ReadOnlySpan<byte> key, int following)
+    private void Append(MutationKind kind, ColumnFamily family, ReadOnlySpan<byte> key, int valueLength)
     {
         Invariant.That(_kind is not (0 or EntryKind.Barrier));
-        Reserve(2 + (2 * EntryFormat.VarintBytesMax) + key.Length + Math.Max(following, 0));
+        Reserve(2 + (2 * EntryFormat.VarintBytesMax) + key.Length + Math.Max(valueLength, 0));
         _buffer[_length++] = (byte)kind;
         _buffer[_length++] = (byte)family;
         _length += EntryFormat.WriteVarint(_buffer.AsSpan(_length), key.Length);
         key.CopyTo(_buffer.AsSpan(_length));
         _length += key.Length;
-        if (following >= 0)
+        if (valueLength >= 0)
         {
-            _length += EntryFormat.WriteVarint(_buffer.AsSpan(_length), following);
+            _length += EntryFormat.WriteVarint(_buffer.AsSpan(_length), valueLength);
         }
 
         MutationCount++;

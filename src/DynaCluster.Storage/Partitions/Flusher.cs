@@ -14,7 +14,7 @@ public sealed class Flusher : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly TaskScheduler _scheduler;
     private readonly Action<Exception> _failed;
-    private readonly Lock _access = new();
+    private readonly Lock _statesLock = new();
     private readonly List<PartitionState> _states = [];
     private TaskCompletionSource _signal = NewSignal();
     private ITimer? _timer;
@@ -38,7 +38,7 @@ public sealed class Flusher : IAsyncDisposable
 
     public void Add(PartitionState state)
     {
-        lock (_access)
+        lock (_statesLock)
         {
             Invariant.That(!_states.Contains(state));
             _states.Add(state);
@@ -54,7 +54,7 @@ public sealed class Flusher : IAsyncDisposable
     public void Remove(PartitionState state)
     {
         state.FlushAsked = null;
-        lock (_access)
+        lock (_statesLock)
         {
             _states.Remove(state);
         }
@@ -78,7 +78,7 @@ public sealed class Flusher : IAsyncDisposable
     /// <summary>The state to flush now, or null.</summary>
     internal PartitionState? ChooseVictim()
     {
-        lock (_access)
+        lock (_statesLock)
         {
             long total = 0;
             PartitionState? largest = null;
@@ -101,8 +101,8 @@ public sealed class Flusher : IAsyncDisposable
                 return oldest;
             }
 
-            bool tooMuch = total >= _limits.TotalBytesMax || largest?.UnflushedBytes >= _limits.GroupBytesMax;
-            return tooMuch ? largest : null;
+            bool isOverLimit = total >= _limits.TotalBytesMax || largest?.UnflushedBytes >= _limits.GroupBytesMax;
+            return isOverLimit ? largest : null;
         }
     }
 

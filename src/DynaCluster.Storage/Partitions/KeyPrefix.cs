@@ -40,7 +40,7 @@ public sealed record KeyPrefix(RecordKind Kind, byte[] Bytes)
 
     /// <summary>The keys with the hashes from low to high, for a kind that is split by hash.</summary>
     public StateRange Between(ulong low, ulong high)
-        => new(Kind.Family(), Edge(low), high == ulong.MaxValue ? All.High : Edge(high + 1));
+        => new(Kind.Family(), LowerBoundOf(low), high == ulong.MaxValue ? All.High : LowerBoundOf(high + 1));
 
     public bool HasKeyOutside(PartitionState state, ulong low, ulong high) => Kind.OnSplit() == SplitRule.ByHash
         && ((low > 0 && FirstKey(state, Between(0, low - 1)) is not null)
@@ -52,7 +52,7 @@ public sealed record KeyPrefix(RecordKind Kind, byte[] Bytes)
         return cursor.MoveNext() ? cursor.Key.ToArray() : null;
     }
 
-    private byte[] Edge(ulong hash)
+    private byte[] LowerBoundOf(ulong hash)
     {
         byte[] key = [.. Bytes, .. stackalloc byte[sizeof(ulong)]];
         BinaryPrimitives.WriteUInt64BigEndian(key.AsSpan(Bytes.Length), hash);

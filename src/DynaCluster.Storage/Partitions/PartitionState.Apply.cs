@@ -97,15 +97,15 @@ public sealed partial class PartitionState
 
         _batch.Put(ColumnFamily.Meta, MetaKeys.State, meta.Encode());
         bool dropped = tables.Dropped.Count > _tables.Dropped.Count;
-        foreach ((uint table, ChangeOffset place) in _changed)
+        foreach ((uint table, ChangeOffset offset) in _changed)
         {
             // Set before the applied index, so that a reader who sees the new index also sees this offset.
-            _newestChanges[table] = place;
+            _newestChanges[table] = offset;
         }
 
         Recent.Cover(meta.AppliedIndex);
         NextRangeEpoch = meta.RangeEpoch;
-        WriteAndTakeMoment(meta, tables);
+        WriteAndServeSnapshot(meta, tables);
         foreach (uint table in _changed.Keys)
         {
             Changed?.Invoke(table);
@@ -137,7 +137,7 @@ public sealed partial class PartitionState
     private ApplyVerdict AddApplication(in LogEntry entry, ref GroupMeta meta, ref GroupTables tables)
     {
         EntryReader reader = new(entry.Payload.Span);
-        ApplyVerdict verdict = Judge(ref reader, meta, tables);
+        ApplyVerdict verdict = CheckEntry(ref reader, meta, tables);
         if (verdict != ApplyVerdict.Accepted)
         {
             return verdict;
@@ -191,7 +191,7 @@ public sealed partial class PartitionState
     /// Decides whether an entry is accepted. This is the only decision in applying, and it depends only on the entry
     /// and the group's state.
     /// </summary>
-    private static ApplyVerdict Judge(ref readonly EntryReader reader, GroupMeta meta, GroupTables tables)
+    private static ApplyVerdict CheckEntry(ref readonly EntryReader reader, GroupMeta meta, GroupTables tables)
     {
         switch (reader.Kind)
         {
@@ -260,7 +260,7 @@ public sealed partial class PartitionState
                     break;
             }
 
-            NoteTags(reader.Mutation, reader.Family, reader.Key, index);
+            RecordChangeTags(reader.Mutation, reader.Family, reader.Key, index);
             if (reader.Family == ColumnFamily.Catalog)
             {
                 CatalogChanged?.Invoke(reader.Key, reader.Mutation == MutationKind.Put ? reader.Value.ToArray() : null);
@@ -270,7 +270,7 @@ public sealed partial class PartitionState
         }
     }
 
-    private void NoteTags(MutationKind mutation, ColumnFamily family, ReadOnlySpan<byte> key, long index)
+    private void RecordChangeTags(MutationKind mutation, ColumnFamily family, ReadOnlySpan<byte> key, long index)
     {
         foreach (RecordKind kind in RecordKinds.Tagged)
         {
@@ -295,7 +295,8 @@ public sealed partial class PartitionState
     /// image from the state, and the new image from the preceding put.
     /// </summary>
     private void AddChange(
-        ref readonly EntryReader reader, ChangeOffset place, ReadOnlySpan<byte> putBefore, ReadOnlySpan<byte> itemKey)
+        ref readonly EntryReader reader, ChangeOffset offset, ReadOnlySpan<byte> precedingPut,
+        ReadOnlySpan<byte> itemKey)
     {
         ReadOnlySpan<byte> record = reader.Value;
         if ((ChangeRecord.FlagsOf(record) & ChangeFlags.OldImageInState) != 0)
@@ -306,7 +307,7 @@ public sealed partial class PartitionState
         }
 
         bool itemFollows = (ChangeRecord.FlagsOf(record) & ChangeFlags.ItemFollows) != 0;
-        ReadOnlySpan<byte> item = itemFollows ? ItemHeader.ItemOf(putBefore) : default;
+        ReadOnlySpan<byte> item = itemFollows ? ItemHeader.ItemOf(precedingPut) : default;
         Invariant.That(!itemFollows || !item.IsEmpty);
         int length = record.Length + item.Length;
         byte[] stored = ArrayPool<byte>.Shared.Rent(length);
@@ -315,9 +316,9 @@ public sealed partial class PartitionState
         ChangeRecord.Complete(stored, reader.Header.CommittedAt);
         uint table = BinaryPrimitives.ReadUInt32BigEndian(reader.Key);
         Span<byte> key = stackalloc byte[ChangeOffset.KeyLength];
-        place.WriteKey(table, key);
+        offset.WriteKey(table, key);
         _batch.Put(ColumnFamily.Changes, key, stored.AsSpan(0, length));
         ArrayPool<byte>.Shared.Return(stored);
-        _changed[table] = place;
+        _changed[table] = offset;
     }
 }

@@ -7,9 +7,9 @@ namespace DynaCluster.Storage.Partitions;
 
 public sealed partial class PartitionState
 {
-    private readonly Lock _moment = new();
-    private long _momentIndex;
-    private TaskCompletionSource<StateMoment>? _momentTaken;
+    private readonly Lock _snapshotLock = new();
+    private long _awaitedIndex;
+    private TaskCompletionSource<StateMoment>? _awaitedSnapshot;
 
     /// <summary>
     /// Takes a snapshot of the whole state. If the index is 0 or already applied, the snapshot is taken immediately;
@@ -20,25 +20,25 @@ public sealed partial class PartitionState
     public async Task<StateMoment> TakeMomentAsync(long index, CancellationToken token)
     {
         TaskCompletionSource<StateMoment> taken = new(TaskCreationOptions.RunContinuationsAsynchronously);
-        lock (_moment)
+        lock (_snapshotLock)
         {
             if (index <= AppliedIndex)
             {
-                return TakeMoment();
+                return TakeSnapshot();
             }
 
-            _momentTaken?.TrySetCanceled(CancellationToken.None);
-            (_momentTaken, _momentIndex) = (taken, index);
+            _awaitedSnapshot?.TrySetCanceled(CancellationToken.None);
+            (_awaitedSnapshot, _awaitedIndex) = (taken, index);
         }
 
-        using CancellationTokenRegistration withdrawal = token.Register(() => taken.TrySetCanceled(token));
+        using CancellationTokenRegistration cancellation = token.Register(() => taken.TrySetCanceled(token));
         return await taken.Task;
     }
 
     /// <summary>Opens forward cursors over two ranges of the state, both at the same applied index.</summary>
     public (IStorageCursor First, IStorageCursor Second) OpenCursors(StateRange first, StateRange second)
     {
-        lock (_moment)
+        lock (_snapshotLock)
         {
             return (Scan(first), Scan(second));
         }
@@ -47,7 +47,7 @@ public sealed partial class PartitionState
     /// <summary>Opens a forward cursor, and returns the applied index of the state that it shows.</summary>
     public (IStorageCursor Cursor, long AppliedIndex) OpenCursorWithIndex(StateRange range)
     {
-        lock (_moment)
+        lock (_snapshotLock)
         {
             return (Scan(range), AppliedIndex);
         }
@@ -56,7 +56,7 @@ public sealed partial class PartitionState
     private IStorageCursor Scan(StateRange range)
         => _engine.OpenCursor(range.Family, range.Low, range.High, reverse: false, range.Use);
 
-    private StateMoment TakeMoment() => new(
+    private StateMoment TakeSnapshot() => new(
         AppliedIndex,
         [.. Enum.GetValues<ColumnFamily>().Select(family => (family, Scan(new StateRange(family, [], []))))]);
 
@@ -65,24 +65,24 @@ public sealed partial class PartitionState
     /// </summary>
     private int RunLength(long first, int count)
     {
-        long index = Volatile.Read(ref _momentIndex);
+        long index = Volatile.Read(ref _awaitedIndex);
         return index >= first && index < first + count - 1 ? (int)(index - first) + 1 : count;
     }
 
     /// <summary>Writes the batch, and takes the snapshot if a caller is waiting for this index.</summary>
-    private void WriteAndTakeMoment(GroupMeta meta, GroupTables tables)
+    private void WriteAndServeSnapshot(GroupMeta meta, GroupTables tables)
     {
-        lock (_moment)
+        lock (_snapshotLock)
         {
             _engine.Write(_batch);
             (_tables, _meta) = (tables, meta);
-            if (_momentTaken is { } waiting && AppliedIndex >= _momentIndex)
+            if (_awaitedSnapshot is { } waiting && AppliedIndex >= _awaitedIndex)
             {
-                (_momentTaken, _momentIndex) = (null, 0);
-                StateMoment moment = TakeMoment();
-                if (!waiting.TrySetResult(moment))
+                (_awaitedSnapshot, _awaitedIndex) = (null, 0);
+                StateMoment snapshot = TakeSnapshot();
+                if (!waiting.TrySetResult(snapshot))
                 {
-                    moment.Dispose();
+                    snapshot.Dispose();
                 }
             }
         }

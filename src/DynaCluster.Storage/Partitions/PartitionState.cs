@@ -16,7 +16,7 @@ public sealed partial class PartitionState : IDisposable
     private readonly IStorageEngine _engine;
     private readonly StorageBatch _batch;
     private readonly TimeProvider _time;
-    private readonly Lock _flushing = new();
+    private readonly Lock _flushLock = new();
     private readonly Dictionary<uint, ChangeOffset> _changed = [];
     private readonly ConcurrentDictionary<uint, ChangeOffset> _newestChanges = new();
     private volatile GroupMeta _meta;
@@ -156,7 +156,7 @@ public sealed partial class PartitionState : IDisposable
     /// <summary>Blocks until all applied entries are durable in the state.</summary>
     public void Flush()
     {
-        lock (_flushing)
+        lock (_flushLock)
         {
             if (_disposed)
             {
@@ -180,7 +180,7 @@ public sealed partial class PartitionState : IDisposable
 
     public void Dispose()
     {
-        lock (_flushing)
+        lock (_flushLock)
         {
             _disposed = true;
             _batch.Dispose();

@@ -14,8 +14,8 @@ namespace DynaCluster.Storage.Records;
 public static class TombstoneKeys
 {
     private const int MarkAt = sizeof(uint);
-    private const int RestAt = MarkAt + 1;
-    private const int TurnItemAt = RestAt + sizeof(ulong);
+    private const int SuffixAt = MarkAt + 1;
+    private const int TurnItemAt = SuffixAt + sizeof(ulong);
 
     /// <summary>The key of an item's tombstone.</summary>
     /// <param name="itemKey">Storage key of the item.</param>
@@ -24,7 +24,7 @@ public static class TombstoneKeys
         byte[] key = new byte[itemKey.Length + 1];
         itemKey[..MarkAt].CopyTo(key);
         key[MarkAt] = RecordKind.Tombstone.Mark();
-        itemKey[MarkAt..].CopyTo(key.AsSpan(RestAt));
+        itemKey[MarkAt..].CopyTo(key.AsSpan(SuffixAt));
         return key;
     }
 
@@ -42,7 +42,7 @@ public static class TombstoneKeys
         byte[] key = new byte[TurnItemAt + itemKey.Length - MarkAt];
         itemKey[..MarkAt].CopyTo(key);
         key[MarkAt] = RecordKind.TombstoneTurn.Mark();
-        BinaryPrimitives.WriteUInt64BigEndian(key.AsSpan(RestAt), since);
+        BinaryPrimitives.WriteUInt64BigEndian(key.AsSpan(SuffixAt), since);
         itemKey[MarkAt..].CopyTo(key.AsSpan(TurnItemAt));
         return key;
     }
@@ -53,7 +53,7 @@ public static class TombstoneKeys
         byte[] key = new byte[TurnItemAt];
         BinaryPrimitives.WriteUInt32BigEndian(key, table);
         key[MarkAt] = RecordKind.TombstoneTurn.Mark();
-        BinaryPrimitives.WriteUInt64BigEndian(key.AsSpan(RestAt), since);
+        BinaryPrimitives.WriteUInt64BigEndian(key.AsSpan(SuffixAt), since);
         return key;
     }
 
@@ -63,22 +63,22 @@ public static class TombstoneKeys
         byte[] key = new byte[turn.Length - sizeof(ulong)];
         turn[..MarkAt].CopyTo(key);
         key[MarkAt] = RecordKind.Tombstone.Mark();
-        turn[TurnItemAt..].CopyTo(key.AsSpan(RestAt));
+        turn[TurnItemAt..].CopyTo(key.AsSpan(SuffixAt));
         return key;
     }
 
     /// <summary>Extracts the item's storage key, without the table id, from a tombstone's key.</summary>
-    public static ReadOnlySpan<byte> RestOf(ReadOnlySpan<byte> key) => key[RestAt..];
+    public static ReadOnlySpan<byte> RestOf(ReadOnlySpan<byte> key) => key[SuffixAt..];
 
     /// <summary>The table of any storage key.</summary>
     public static uint TableOf(ReadOnlySpan<byte> key) => BinaryPrimitives.ReadUInt32BigEndian(key);
 
     private static byte[] Key(uint table, RecordKind kind, ReadOnlySpan<byte> rest)
     {
-        byte[] key = new byte[RestAt + rest.Length];
+        byte[] key = new byte[SuffixAt + rest.Length];
         BinaryPrimitives.WriteUInt32BigEndian(key, table);
         key[MarkAt] = kind.Mark();
-        rest.CopyTo(key.AsSpan(RestAt));
+        rest.CopyTo(key.AsSpan(SuffixAt));
         return key;
     }
 }
