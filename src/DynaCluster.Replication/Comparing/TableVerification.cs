@@ -74,9 +74,12 @@ internal sealed class TableVerification(
         bool hasRemote = await remote.MoveNextAsync();
         while ((hasLocal || hasRemote) && found.Count < Limits.DifferencesMax)
         {
-            int order = !hasLocal ? 1
-                : !hasRemote ? -1
-                : local.Current.Key.Span.SequenceCompareTo(remote.Current.Key.Span);
+            int order = hasLocal ? -1 : 1; // if one side has ended, the other side's key comes first
+            if (hasLocal && hasRemote)
+            {
+                order = local.Current.Key.Span.SequenceCompareTo(remote.Current.Key.Span);
+            }
+
             VersionedItem? own = order <= 0 ? local.Current : null;
             VersionedItem? other = order >= 0 ? remote.Current : null;
             if (Version.Of(own) != Version.Of(other))

@@ -145,11 +145,23 @@ public sealed class RegionClient : IRegionChannel, IDisposable
     }
 
     private static string ReasonOf(RpcException failure, CancellationTokenSource deadline, TimeSpan timeout)
-        => deadline.IsCancellationRequested ? $"no response within {timeout.TotalSeconds} s"
-            : GrpcChannels.FindTlsFault(failure.Status.DebugException) is { } fault
-                ? $"{fault}; if that region has a different CA, run `dyna region invite` there and add it with the "
-                    + "invitation"
-            : failure.StatusCode == StatusCode.Unavailable ? "no server is reachable at this address"
-            : failure.StatusCode == StatusCode.Unimplemented ? "the server does not have the replicator role"
-            : failure.Status.Detail;
+    {
+        if (deadline.IsCancellationRequested)
+        {
+            return $"no response within {timeout.TotalSeconds} s";
+        }
+
+        if (GrpcChannels.FindTlsFault(failure.Status.DebugException) is { } fault)
+        {
+            return $"{fault}; if that region has a different CA, run `dyna region invite` there and add it with the "
+                + "invitation";
+        }
+
+        return failure.StatusCode switch
+        {
+            StatusCode.Unavailable => "no server is reachable at this address",
+            StatusCode.Unimplemented => "the server does not have the replicator role",
+            _ => failure.Status.Detail,
+        };
+    }
 }

@@ -20,9 +20,19 @@ internal sealed class RegionCallers(ReplicatorParts parts, RegionTrust trust)
     /// required.</returns>
     /// <exception cref="RpcException">The caller is denied access.</exception>
     public bool Admit(HttpContext call, uint said)
-        => Admit(call) is { } region && (RegionId.Of(region) == said
-            ? true
-            : throw Deny(call, $"the certificate belongs to {region} and is not valid for another region"));
+    {
+        if (Admit(call) is not { } region)
+        {
+            return false;
+        }
+
+        if (RegionId.Of(region) != said)
+        {
+            throw Deny(call, $"the certificate belongs to {region} and is not valid for another region");
+        }
+
+        return true;
+    }
 
     /// <summary>Authenticates a hello message, and removes the parts that its sender may not assert.</summary>
     /// <returns>The reason for rejecting the message; null if the rest of it may be processed.</returns>

@@ -112,9 +112,12 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
         _fetchedAt = parts.Role.Time.GetTimestamp();
         ReplicationResponse response = await parts.Role.Partitions.AskAsync(
             new ReplicationRequest { Group = lane.Group, Shipment = request }, token);
-        return response is not { Error: null, Shipment: { } shipment } ? (LaneStep.Failed, null)
-            : shipment.ShippedBy != 0 || shipment.Unwanted ? (LaneStep.Elsewhere, null)
-            : (LaneStep.Shipped, shipment);
+        if (response is not { Error: null, Shipment: { } shipment })
+        {
+            return (LaneStep.Failed, null);
+        }
+
+        return shipment.ShippedBy != 0 || shipment.Unwanted ? (LaneStep.Elsewhere, null) : (LaneStep.Shipped, shipment);
     }
 
     private async Task<LaneStep> ForwardAsync(ShipmentResponse shipment, CancellationToken token)
@@ -137,9 +140,14 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
                 return verdict == DeliveryVerdict.Unwanted ? LaneStep.Elsewhere : LaneStep.Failed;
             }
 
-            _copy = shipment is not { Detached: true, Next: { Copied: false } next } ? null
-                : _copy?.Begun == next.Begun ? _copy
-                : new RangeCopy(next.Begun, await CompareAsync(table, token));
+            if (shipment is not { Detached: true, Next: { Copied: false } next })
+            {
+                _copy = null;
+            }
+            else if (_copy?.Begun != next.Begun)
+            {
+                _copy = new RangeCopy(next.Begun, await CompareAsync(table, token));
+            }
         }
         catch (RegionUnreachableException e)
         {
@@ -152,9 +160,12 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
         }
 
         _confirmed = _copy?.Pass(shipment.Next) ?? shipment.Next;
-        return shipment.Changes.Count == 0 ? LaneStep.Idle
-            : shipment.CalculateSize() >= Limits.ShipmentBytesMax / 2 ? LaneStep.ShippedFull
-            : LaneStep.Shipped;
+        if (shipment.Changes.Count == 0)
+        {
+            return LaneStep.Idle;
+        }
+
+        return shipment.CalculateSize() >= Limits.ShipmentBytesMax / 2 ? LaneStep.ShippedFull : LaneStep.Shipped;
     }
 
     private async Task<DeliveryVerdict> DeliverAsync(

@@ -19,9 +19,16 @@ internal static class BodyReader
     /// <exception cref="OperationCanceledException">Reading takes longer than
     /// <see cref="Limits.HttpBodyDuration"/>.</exception>
     public static ValueTask<ApiError?> ReadAsync(HttpRequest request, Exchange exchange, bool isSigned)
-        => !ContentCoding.IsCompressed(request) ? ReadAsync(request, request.BodyReader, exchange)
-            : isSigned ? ReadHashingAsync(request, exchange)
+    {
+        if (!ContentCoding.IsCompressed(request))
+        {
+            return ReadAsync(request, request.BodyReader, exchange);
+        }
+
+        return isSigned
+            ? ReadHashingAsync(request, exchange)
             : ReadAsync(request, ContentCoding.Decode(request, request.Body), exchange);
+    }
 
     /// <summary>Whether the body is known to fit in the buffer that every request has.</summary>
     public static bool IsSmall(HttpRequest request)

@@ -55,11 +55,14 @@ public sealed partial class DynamoEndpoint
         SignatureClaim? claim =
             Gate is { Mode: not AuthMode.Off } ? Gate.InspectSts(context.Request) : default(SignatureClaim?);
         Outcome<RequestAccess> access = Admit(context, permit, claim, body);
-        Outcome<string> result = access.Error is { } rejection ? rejection
-            : known is null ? ApiErrors.StsActionUnknown
-            : _tokens.Run(fields, access.Value);
-        if (access.Error is null)
+        Outcome<string> result;
+        if (access.Error is { } rejection)
         {
+            result = rejection;
+        }
+        else
+        {
+            result = known is null ? ApiErrors.StsActionUnknown : _tokens.Run(fields, access.Value);
             access.Value.Report(result.Error);
         }
 

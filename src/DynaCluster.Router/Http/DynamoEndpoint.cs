@@ -130,11 +130,18 @@ public sealed partial class DynamoEndpoint
                 : null);
         AuthMode mode = Gate?.Mode ?? AuthMode.Off;
         SignatureClaim? claim = mode == AuthMode.Off ? null : Gate?.Inspect(request, TargetOf(request));
-        ApiError? bodyError = mode == AuthMode.On && claim?.Error is { } signatureError && !BodyReader.IsSmall(request)
-            ? request.ContentLength > Limits.RequestBodyBytesMax
+        ApiError? bodyError;
+        if (mode == AuthMode.On && claim?.Error is { } signatureError && !BodyReader.IsSmall(request))
+        {
+            bodyError = request.ContentLength > Limits.RequestBodyBytesMax
                 ? ApiErrors.BodyTooLarge
-                : Gate?.Refuse(context, PermitOf(_operations.Find(TargetOf(request))), signatureError)
-            : await BodyReader.ReadAsync(request, exchange, isSigned: claim is not null);
+                : Gate?.Refuse(context, PermitOf(_operations.Find(TargetOf(request))), signatureError);
+        }
+        else
+        {
+            bodyError = await BodyReader.ReadAsync(request, exchange, isSigned: claim is not null);
+        }
+
         if (bodyError is not null)
         {
             await RejectUnreadAsync(context, exchange, bodyError);

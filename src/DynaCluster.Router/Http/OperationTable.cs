@@ -23,7 +23,8 @@ public sealed class OperationTable
         foreach (DynamoOperation operation in served)
         {
             bool hasPrefix = operation.Name.Contains('.', StringComparison.Ordinal); // it belongs to another service
-            byTarget[(hasPrefix ? "" : operation.IsOfStreams ? StreamsPrefix : Prefix) + operation.Name] = operation;
+            string prefix = operation.IsOfStreams ? StreamsPrefix : Prefix;
+            byTarget[hasPrefix ? operation.Name : prefix + operation.Name] = operation;
             _byType[operation.GetType()] = operation;
         }
 

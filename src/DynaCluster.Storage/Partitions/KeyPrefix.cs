@@ -29,9 +29,12 @@ public sealed record KeyPrefix(RecordKind Kind, byte[] Bytes)
         while (FirstKey(state, range) is { } key)
         {
             RecordKind kind = s_kinds.First(one => one.Family() == range.Family && one.Holds(key));
-            int marks = range.Family == ColumnFamily.Meta ? 2
-                : kind is RecordKind.Item or RecordKind.GlobalIndexEntry ? 0
-                : 1;
+            int marks = kind is RecordKind.Item or RecordKind.GlobalIndexEntry ? 0 : 1;
+            if (range.Family == ColumnFamily.Meta)
+            {
+                marks = 2; // the shared mark and the kind's own
+            }
+
             KeyPrefix prefix = new(kind, key[..(sizeof(uint) + marks)]);
             yield return prefix;
             range = range with { Low = prefix.All.High };
