@@ -13,7 +13,7 @@ namespace DynaCluster.Node.Groups;
 /// <param name="self">This node's id.</param>
 internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
 {
-    /// <summary>When each of the others was known to have room; null: it said that it has none.</summary>
+    /// <summary>When each other node was last known to have space; null if it reported that it has none.</summary>
     private readonly Dictionary<ulong, long?> _roomAt = [];
     private volatile FrozenSet<ulong> _lacking = FrozenSet<ulong>.Empty;
     private volatile FrozenSet<ulong> _low = FrozenSet<ulong>.Empty;
@@ -21,15 +21,19 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
     private volatile bool _givesWay;
     private long? _lackedAt;
 
-    /// <summary>This node's disk is nearly full, or was a short while ago, and another one has room: that one should
-    /// lead.</summary>
+    /// <summary>
+    /// Whether another node should lead, because this node's disk is or recently was nearly full and another node has
+    /// space.
+    /// </summary>
     public bool GivesWay => _givesWay;
 
     /// <summary>The replicas to which this node's leaders should send no entries.</summary>
     public FrozenSet<ulong> PausedReplicas => _paused;
 
-    /// <summary>Pauses a data group's replica if all others have space (hazard E30). While one of those is leaving, the
-    /// change of voters needs all that stay.</summary>
+    /// <summary>
+    /// Pauses a data group's replica on a critical node if all other replicas have space (hazard E30). It is not paused
+    /// while another replica is leaving, because the membership change needs all remaining replicas.
+    /// </summary>
     /// <param name="critical">The nodes that have used half of their reserves.</param>
     /// <param name="healthy">The nodes that respond and have space.</param>
     public void ChoosePaused(HashSet<ulong> critical, HashSet<ulong> healthy) => _paused = (
@@ -40,8 +44,8 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
             && placement.Replicas.All(other => other == replica || (!other.Leaving && healthy.Contains(other.Node)))
         select replica.Replica).ToFrozenSet();
 
-    /// <param name="isNearlyFull">This node's own disk.</param>
-    /// <param name="others">The other storage nodes with what they say of theirs; null: silent.</param>
+    /// <param name="isNearlyFull">Whether this node's disk is nearly full.</param>
+    /// <param name="others">The other storage nodes and their reports; null for an unreachable node.</param>
     public void Hear(bool isNearlyFull, IReadOnlyCollection<(ulong Node, bool? IsNearlyFull)> others)
     {
         long now = time.GetTimestamp();
@@ -51,7 +55,7 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
             {
                 true => null,
                 false => now,
-                null => _roomAt.GetValueOrDefault(node, now), // it may only start anew
+                null => _roomAt.GetValueOrDefault(node, now), // the node may only be restarting
             };
         }
 
@@ -71,8 +75,8 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
     public bool IsLowOnAnyOf(Membership members)
         => members.Voters.Any(voter => _low.Contains(view.Current.NodesByReplica.GetValueOrDefault(voter)));
 
-    /// <summary>Whether so many voters of a group lack room that it may not grow.</summary>
-    /// <param name="isNearlyFull">This node's own disk.</param>
+    /// <summary>Whether a group must reject writes that add data, because no quorum of its voters has space.</summary>
+    /// <param name="isNearlyFull">Whether this node's disk is nearly full.</param>
     public bool IsLackedBy(Membership members, bool isNearlyFull)
     {
         FrozenSet<ulong> lacking = _lacking;

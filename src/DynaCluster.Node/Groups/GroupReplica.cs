@@ -26,7 +26,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
     public uint Group => identity.Group;
 
-    /// <summary>What its parts work with.</summary>
+    /// <summary>The dependencies that the replica's components share.</summary>
     public GroupCore Core => core;
 
     public IReplicatedLog Log => core.Log;
@@ -35,30 +35,35 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
     public GroupSequencer Sequencer => core.Sequencer;
 
-    /// <summary>What is still needed of the change logs.</summary>
+    /// <summary>Determines which parts of the change logs must be kept.</summary>
     public required ChangeRetention Retention { get; init; }
 
-    /// <summary>Answers replicators while this replica leads.</summary>
+    /// <summary>Serves the replicators' requests while this replica is the leader.</summary>
     public required GroupReplication Regions { get; init; }
 
     public required GroupSplitter Splitter { get; init; }
 
     public ReplicaMeter Meter { get; } = new(core);
 
-    /// <summary>Bring changes to global indexes while this replica leads; null before the start, and for the catalog.
+    /// <summary>
+    /// Deliver changes to the GSIs while this replica is the leader. Null before the replica starts, and for the
+    /// catalog group.
     /// </summary>
     public GroupConsumers? Consumers { get; set; }
 
-    /// <summary>What goes on in the background, in the order of its start; empty before that.</summary>
+    /// <summary>The replica's background tasks, in start order; empty before the replica starts.</summary>
     public IReadOnlyList<BackgroundTask> Duties { get; set; } = [];
 
-    /// <summary>Who reads the state, or submits, is inside.</summary>
+    /// <summary>Every caller that reads the state or submits a write must enter this gate first.</summary>
     public RequestGate Gate { get; } = new();
 
-    /// <summary>The only voter: nobody else can lead.</summary>
+    /// <summary>Whether this replica is the only voter, so that no other replica can lead.</summary>
     public bool IsAlone => Log.Members.IsAlone(identity.Replica);
 
-    /// <summary>It leads and its barrier is applied: writes and strong reads are served.</summary>
+    /// <summary>
+    /// Whether this replica is the leader and has applied its barrier, so that it serves writes and strongly consistent
+    /// reads.
+    /// </summary>
     public bool IsServing => Sequencer.Leadership is not null;
 
     /// <summary>A table's schema as the group has applied it, or null.</summary>
@@ -82,12 +87,14 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         }
     }
 
-    /// <summary>The read barrier: what is applied here now is everything that was committed before the call.</summary>
+    /// <summary>
+    /// The read barrier. If it returns true, this replica has applied everything that was committed before the call.
+    /// </summary>
     public async ValueTask<bool> ConfirmAsync(CancellationToken token)
         => Sequencer.Leadership is { } leadership && await Log.ConfirmLeadershipAsync(leadership, token);
 
-    /// <summary>Gives the leadership to the first other voter that takes it.</summary>
-    /// <returns>False: nobody did in time, or this replica does not lead.</returns>
+    /// <summary>Transfers leadership to the first other voter that accepts it.</summary>
+    /// <returns>False if no voter accepted in time, or if this replica is not the leader.</returns>
     public async Task<bool> HandOverAsync(CancellationToken token)
     {
         foreach (ulong voter in Log.Members.Voters.Where(voter => voter != identity.Replica))
@@ -108,7 +115,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         return false;
     }
 
-    /// <summary>What a group answers to each kind of request; the token ends the waiting only.</summary>
+    /// <summary>Dispatches a request to its handler. The token cancels only the wait, not the operation.</summary>
     public ValueTask<IGroupAnswer> AnswerAsync(IGroupRequest request, CancellationToken token) => request switch
     {
         WriteRequest write => WriteAsync(write, token),
@@ -145,20 +152,21 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         }
 
         WriteResponse response = await Sequencer.SubmitAsync(ItemWrite.Of(request)).WaitAsync(token);
-        response.AppliedIndex = State.AppliedIndex; // answered after it was applied here
+        response.AppliedIndex = State.AppliedIndex; // includes this write, which is already applied here
         return response;
     }
 
     private async ValueTask<IGroupAnswer> TransactAsync(TransactRequest request, CancellationToken token)
     {
-        // A decision does not wait: other groups have locked items for it, which the reader may need.
+        // A two-phase commit's decision does not wait for read holds, because the reader may need the items that other
+        // groups have locked for it.
         if (_holds.IsAny && (request.Step == TransactStep.Prepare || request.TryId.IsEmpty))
         {
             await _holds.WaitAsync(request.Actions, token);
         }
 
         TransactResponse response = await TransactWrite.SubmitAsync(core, request).WaitAsync(token);
-        response.AppliedIndex = State.AppliedIndex; // answered after it was applied here
+        response.AppliedIndex = State.AppliedIndex; // includes this write, which is already applied here
         return response;
     }
 
@@ -181,7 +189,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     private async ValueTask<IGroupAnswer> SettleAsync(SettleRequest request, CancellationToken token)
     {
         SettleResponse response = await SettleWrite.SubmitAsync(core, request).WaitAsync(token);
-        response.AppliedIndex = State.AppliedIndex; // as above
+        response.AppliedIndex = State.AppliedIndex; // includes this write, which is already applied here
         return response;
     }
 
@@ -210,7 +218,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
         if (core.Schemas.Find(request.Target.Table) is not { } schema)
         {
-            return UnlessDropped(request, new RangeResponse()); // the group holds nothing of the table yet
+            return UnlessDropped(request, new RangeResponse()); // the group has no items of the table yet
         }
 
         IGroupAnswer page = await ReadAsync(schema.Id, request, (state, range) => RangeRead.Read(state, schema, range));
@@ -245,8 +253,10 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
                 (state, _) => StatisticsRead.Read(state, core.Schemas.Find(request.Target.Table)));
     }
 
-    /// <summary>Changes of a table, which may have been dropped. A replica that does not know the shard (yet) leaves
-    /// the answer to another one.</summary>
+    /// <summary>
+    /// Reads the changes of a table, which may have been dropped. A follower that does not know the shard, perhaps
+    /// because it lags, leaves the request to another replica.
+    /// </summary>
     private async ValueTask<IGroupAnswer> ReadChangesAsync(ChangesRequest request, CancellationToken token)
     {
         if (!await IsFreshAsync(request.LeastIndex, token))
@@ -308,11 +318,12 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
             : new ValueTask<IGroupAnswer>(core.Reads.RunOnDiskAsync(table, () => read(State, request), missed));
 
     /// <summary>
-    /// A consistent read waits for the read barrier of a leadership whose barrier entry is applied. An eventual one
-    /// needs a replica that leads, or has applied what the leader had committed a short while ago: neither a restart
-    /// nor a replica that was cut off shows the past. A lone voter has everything once it has caught up.
+    /// Checks whether this replica may serve a read. A strongly consistent read must pass the read barrier on a leader
+    /// that has applied its barrier entry. An eventually consistent read needs the leader, or a follower that has
+    /// applied what the leader had committed a short while ago, so that neither a restarted nor a partitioned replica
+    /// returns old data. A single voter qualifies once it has caught up.
     /// </summary>
-    /// <param name="least">What an eventual read must show.</param>
+    /// <param name="least">The minimum applied index for an eventually consistent read.</param>
     private async ValueTask<RequestError?> AdmitAsync(
         Target target, bool consistent, long least, CancellationToken token)
     {

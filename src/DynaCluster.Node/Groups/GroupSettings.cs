@@ -23,16 +23,20 @@ public sealed record GroupSettings
 
     public EntrySizes EntrySizes { get; init; } = EntrySizes.Default;
 
-    /// <summary>A node whose clock is further off from the others' leads nothing; and how far a stamp may lie ahead of
-    /// this node's clock and still move a group's.</summary>
+    /// <summary>
+    /// The maximum clock offset. A node whose clock differs more from the other nodes' clocks leads no group, and a
+    /// timestamp that is further ahead of this node's clock does not advance a group's clock.
+    /// </summary>
     public TimeSpan ClockOffsetMax { get; init; } = Limits.ClockOffsetMax;
 
-    /// <summary>So many waiting writes make an entry though another one is on its way; 1: any do.</summary>
+    /// <summary>
+    /// The number of queued writes that starts a new entry while another is in flight. With 1, any write does.
+    /// </summary>
     public int GatheredOperations { get; init; } = Limits.EntryGatheredOperations;
 
-    /// <summary>Bytes of changes that a table's global indexes may be behind before its writes are throttled.</summary>
+    /// <summary>The maximum GSI backlog of a table, in bytes. Above it, the table's writes are throttled.</summary>
     public long IndexBacklogBytesMax { get; init; } = Limits.IndexBacklogBytesMax;
 
-    /// <summary>How long a replica that others were copied from may not be deleted.</summary>
+    /// <summary>How long a global table's replica is protected from deletion after it seeded another region.</summary>
     public TimeSpan SeedHold { get; init; } = Limits.SeedHold;
 }

@@ -44,7 +44,7 @@ internal static class IndexCatchUp
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
-            // The index is far behind. The read shows what it has.
+            // The index is far behind, so the read returns its current contents.
         }
     }
 

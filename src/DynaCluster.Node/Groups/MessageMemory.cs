@@ -8,13 +8,13 @@ namespace DynaCluster.Node.Groups;
 /// </summary>
 internal static class MessageMemory
 {
-    /// <summary>With what is made of the request until it is answered.</summary>
+    /// <summary>The bytes for a request, including the data derived from it until the response.</summary>
     public static long Of(IGroupRequest request)
         => request.ValueBytes is var bytes && bytes > Limits.UncountedBytesMax
             ? (long)bytes * Limits.RequestMemoryFactor
             : 0;
 
-    /// <summary>The same for as long as the answer does not change.</summary>
+    /// <summary>The bytes for a response. Repeated calls agree as long as the response is not modified.</summary>
     public static long Of(IGroupAnswer answer)
         => answer.ValueBytes is var bytes && bytes > Limits.UncountedBytesMax ? bytes : 0;
 }

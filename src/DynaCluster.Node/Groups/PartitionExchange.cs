@@ -20,11 +20,11 @@ namespace DynaCluster.Node.Groups;
 internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger log)
 {
     private readonly Channel<PartitionAnswer> _answers = Channel.CreateUnbounded<PartitionAnswer>(
-        new UnboundedChannelOptions { SingleReader = true }); // no more than requests are being served
+        new UnboundedChannelOptions { SingleReader = true }); // bounded by the requests being served
     private readonly RequestGate _serving = new();
     private int _count;
 
-    /// <summary>Ends with the stream, when nothing that it asked for is being served any more.</summary>
+    /// <summary>Completes when the stream has ended and none of its requests is still being served.</summary>
     public async Task RunAsync(
         IAsyncStreamReader<PartitionCalls> requests, IServerStreamWriter<PartitionAnswers> answers,
         CancellationToken token)
@@ -33,7 +33,7 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         Task sending = SendAsync(answers, ending.Token);
         Task receiving = ReceiveAsync(requests, ending.Token);
         await Task.WhenAny(sending, receiving);
-        await ending.CancelAsync(); // ends the waiting of what is being served
+        await ending.CancelAsync(); // cancels the waits of the requests in progress
         await Task.WhenAll(EndAsync(sending), EndAsync(receiving));
         await _serving.CloseAsync();
         while (_answers.Reader.TryRead(out PartitionAnswer? unsent))
@@ -51,7 +51,8 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         catch (Exception e) when (e is OperationCanceledException or IOException or RpcException
             or InvalidOperationException)
         {
-            // The other node went, or this one stops: the other end knows. Writing to an ended stream is invalid.
+            // The other node disconnected or this node is stopping, and the other end knows that. Writing to a stream
+            // that has ended throws InvalidOperationException.
         }
     }
 
@@ -74,7 +75,9 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         PartitionAnswer answer = new() { Correlation = call.Correlation };
         if (call.Request is not { } request)
         {
-            answer.Ping = call.Ping; // else of a newer program: the empty answer says that it is not known here
+            // A call without a request is a ping or comes from a newer version. In the second case, the empty response
+            // says that this node does not support the request.
+            answer.Ping = call.Ping;
             _answers.Writer.TryWrite(answer);
             _serving.Exit();
             return;
@@ -95,12 +98,12 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         }
         catch (OperationCanceledException)
         {
-            // The stream ended: nobody waits for the answer.
+            // The stream has ended, so no caller waits for the response.
         }
         catch (Exception fault)
         {
             log.RequestFaulted(request.Name, fault);
-            answer.Set(request, request.Refused(RequestErrors.Unknown())); // a bug: anything may have happened
+            answer.Set(request, request.Refused(RequestErrors.Unknown())); // a bug, so the outcome is unknown
             _answers.Writer.TryWrite(answer);
         }
         finally
@@ -115,7 +118,10 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         }
     }
 
-    /// <summary>The answer waits to be sent. What was only read is refused when there is no memory for that.</summary>
+    /// <summary>
+    /// Reserves memory for a response until it is sent. If the budget is used up, a read is rejected as busy, but the
+    /// response to a write is always kept.
+    /// </summary>
     private IGroupAnswer Hold(IGroupRequest request, IGroupAnswer answer)
     {
         long bytes = MessageMemory.Of(answer);
@@ -133,7 +139,7 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         return answer;
     }
 
-    /// <summary>It was sent, or never will be.</summary>
+    /// <summary>Releases the memory of a response that was sent or will never be sent.</summary>
     private void Release(PartitionAnswer sent)
     {
         if (sent.Answer is not { } answer)
@@ -146,7 +152,7 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
             parts.Memory.Return(bytes);
         }
 
-        (answer as IDisposable)?.Dispose(); // its item may stand in borrowed memory
+        (answer as IDisposable)?.Dispose(); // its item may be in pooled memory
     }
 
     private async Task SendAsync(IServerStreamWriter<PartitionAnswers> stream, CancellationToken token)

@@ -114,7 +114,10 @@ internal sealed class PartitionService(
         return response;
     }
 
-    /// <summary>One that does not lead refuses nothing: whoever asked it is sent on.</summary>
+    /// <summary>
+    /// Whether the group lacks disk space for writes that add data. Only the leader rejects them; a follower redirects
+    /// the caller instead.
+    /// </summary>
     private bool MayNotGrow(GroupReplica replica) => replica.IsServing && lacksRoom(replica.Log.Members);
 
     private IGroupAnswer RejectRange(GroupReplica replica, IGroupRequest request)
@@ -124,8 +127,10 @@ internal sealed class PartitionService(
         return request.Refused(error);
     }
 
-    /// <summary>Whoever asked the wrong node learns where to ask, and whoever asked for another range which one the
-    /// group has.</summary>
+    /// <summary>
+    /// Adds routing hints to an error: the leader's node if the request reached the wrong node, and the group's range
+    /// if the request named another range.
+    /// </summary>
     private void Explain(GroupReplica replica, IGroupRequest request, RequestError error)
     {
         if (error.Range is { } range && view.Current.Map?.Find(replica.Group) is { } owned)

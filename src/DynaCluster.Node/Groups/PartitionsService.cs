@@ -14,7 +14,7 @@ public sealed class PartitionsService(
     PartitionsServiceParts parts, IHostApplicationLifetime lifetime, ILogger<PartitionsService> log)
     : Partitions.PartitionsBase
 {
-    /// <summary>Serves one stream until either end ends it.</summary>
+    /// <summary>Serves one stream until either side closes it.</summary>
     public override async Task Exchange(
         IAsyncStreamReader<PartitionCalls> requestStream, IServerStreamWriter<PartitionAnswers> responseStream,
         ServerCallContext context)

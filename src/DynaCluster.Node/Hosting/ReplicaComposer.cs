@@ -38,10 +38,10 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     private readonly Lock _chance = new();
     private readonly SemaphoreSlim _reclaiming = new(1);
 
-    /// <summary>What all groups stamp writes by.</summary>
+    /// <summary>The time source for the version timestamps of all groups.</summary>
     private readonly SteadyTime _steady = new(parts.Time, parts.Groups.ClockOffsetMax);
 
-    /// <summary>Those that are open and started.</summary>
+    /// <summary>The replicas that are open and started.</summary>
     public ReplicaTable Replicas { get; } = new();
 
     public ChildReplicas Children => field ??= new(parts, Replicas, events);
@@ -57,8 +57,10 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         IsRoomScarce = parts.IsDiskNearlyFull,
     };
 
-    /// <summary>Opens the state; nothing runs yet. Throws what the engine factory throws, and leaves nothing open
-    /// then.</summary>
+    /// <summary>
+    /// Opens a replica's state and creates its components without starting them. If the engine factory throws, the
+    /// exception propagates and nothing stays open.
+    /// </summary>
     public GroupReplica Compose(ReplicaIdentity identity, Membership? founding)
     {
         var state = new PartitionState(identity.Group, parts.OpenEngine(identity), parts.Time);
@@ -135,10 +137,10 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         };
     }
 
-    /// <summary>The way to the leaders of all groups: set before the first replica is started.</summary>
+    /// <summary>The channel to the leaders of all groups. Must be set before the first replica starts.</summary>
     public IPartitionChannel? Cluster { get; set; }
 
-    /// <summary>Takes part, and is found by requests from then on.</summary>
+    /// <summary>Starts the replica's log, sequencer and background tasks, and makes it available to requests.</summary>
     public async Task StartAsync(GroupReplica replica, CancellationToken token)
     {
         await replica.Log.StartAsync(token);
@@ -156,7 +158,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         Replicas.Show(replica);
     }
 
-    /// <summary>What a data group does beside its requests.</summary>
+    /// <summary>Creates the background tasks of a data group's replica, in start order.</summary>
     private IReadOnlyList<BackgroundTask> DutiesOf(GroupReplica replica)
     {
         IPartitionChannel cluster =
@@ -183,8 +185,10 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         ];
     }
 
-    /// <summary>Requests that wait are answered as not applied or unknown; then nothing runs and nothing is open. What
-    /// is not flushed is in the log.</summary>
+    /// <summary>
+    /// Stops a replica and closes all of its resources. Waiting requests end as not applied or unknown. State that was
+    /// not flushed is still in the log.
+    /// </summary>
     public async Task CloseAsync(GroupReplica replica)
     {
         Replicas.Hide(replica.Group);
@@ -195,7 +199,9 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         replica.State.Dispose();
     }
 
-    /// <summary>Lets what is being served end by itself for a while, then ends it.</summary>
+    /// <summary>
+    /// Stops the background tasks, gives the requests in progress some time to finish, then ends the remaining ones.
+    /// </summary>
     public async Task EndRequestsAsync(GroupReplica replica, Task served)
     {
         await replica.Regions.StopAsync();
@@ -210,13 +216,13 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         }
         catch (TimeoutException)
         {
-            // What still waits is ended by its sequencer's stop.
+            // Stopping the sequencer ends the requests that are still waiting.
         }
 
         await replica.Sequencer.StopAsync(s_stopBound);
     }
 
-    /// <summary>Ends everything but the state.</summary>
+    /// <summary>Disposes all of the replica's components except its state.</summary>
     public static async Task DisposeAsync(GroupReplica replica, Task served)
     {
         await replica.Log.DisposeAsync();
@@ -226,7 +232,10 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         replica.Regions.Dispose();
     }
 
-    /// <summary>What tells of tables that came, went or changed when entries were applied.</summary>
+    /// <summary>
+    /// Returns a callback to run after entries are applied. It pulses the signal if a table was created, changed or
+    /// dropped, or if the group's range changed.
+    /// </summary>
     private static Action Pulses(PartitionState state, ChangeSignal schemasChanged)
     {
         (GroupTables known, ulong epoch) = (state.Tables, state.Meta.RangeEpoch);
@@ -240,7 +249,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         };
     }
 
-    /// <summary>Seeded by the node's, so that each part has its own.</summary>
+    /// <summary>Creates a generator seeded from the node's, so that each component has its own.</summary>
     public Random NextRandom()
     {
         lock (_chance)
@@ -249,7 +258,8 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         }
     }
 
-    /// <summary>In front of which place all destinations have a table's changes; null: it has no global index.
+    /// <summary>
+    /// The offset before which all GSI destinations have a table's changes; null if the table has no GSI.
     /// </summary>
     private static ChangeOffset? ConfirmedByIndexes(GroupReplica? replica, GroupSchemas schemas, uint table)
         => schemas.Find(table) is { GlobalIndexes.Count: > 0 }
@@ -271,7 +281,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         _reclaiming.Dispose();
     }
 
-    /// <summary>How far the global indexes are behind the groups that are led here.</summary>
+    /// <summary>Returns how far the GSIs lag behind the groups that this node leads.</summary>
     private List<IndexLag> FindIndexLags()
     {
         List<IndexLag> lags = [];
@@ -314,7 +324,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         }
     }
 
-    /// <summary>Gauges of the replicas that are open when the metrics are read.</summary>
+    /// <summary>Registers gauges for the replicas that are open when metrics are collected.</summary>
     public void ObserveReplicas()
     {
         void Observe(MetricDefinition metric, Func<GroupReplica, double> read) => Metrics.Meter.Observe(

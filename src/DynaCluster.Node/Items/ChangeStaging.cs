@@ -13,9 +13,9 @@ namespace DynaCluster.Node.Items;
 /// </summary>
 internal static class ChangeStaging
 {
-    /// <summary>To be called right behind the staging of the item.</summary>
-    /// <param name="stamp">Of the new version, or of the delete.</param>
-    /// <param name="cause">Where the write came from, if it was not a request.</param>
+    /// <summary>Must be called directly after the item is staged.</summary>
+    /// <param name="stamp">The timestamp of the new version or of the delete.</param>
+    /// <param name="cause">The origin of the write, if it is not a client's request.</param>
     public static void Stage(
         Evaluation evaluation, in ItemImages images, VersionStamp stamp, ChangeFlags cause = ChangeFlags.None)
     {
@@ -77,7 +77,7 @@ internal static class ChangeStaging
         evaluation.PutChange(ChangeRecord.Write(head, first.Span, default));
     }
 
-    /// <summary>The key attributes of the table and of its global indexes.</summary>
+    /// <summary>Encodes the key attributes of the table and of its GSIs.</summary>
     private static byte[] Keys(Evaluation evaluation, ReadOnlyMemory<byte> image)
     {
         ItemWriter scratch = evaluation.Scratch;

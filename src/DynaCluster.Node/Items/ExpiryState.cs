@@ -20,7 +20,7 @@ internal static class ExpiryState
         byte[]? after = KeyOf(schema, images.After, images.Key);
         if (before is not null && before.AsSpan().SequenceEqual(after))
         {
-            return; // it is there, or the backfill brings it
+            return; // the entry exists already, or the backfill will add it
         }
 
         if (before is not null)

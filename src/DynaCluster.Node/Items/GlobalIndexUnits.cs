@@ -12,7 +12,7 @@ internal static class GlobalIndexUnits
 {
     private const int WriteUnitBytes = 1024;
 
-    /// <param name="response">Has the sizes of the item before and after.</param>
+    /// <param name="response">Supplies the item's old and new sizes, and receives the units.</param>
     public static void Add(TableSchema table, in ItemImages images, WriteResponse response)
     {
         if (table.GlobalIndexes.Count == 0)
@@ -126,7 +126,7 @@ internal static class GlobalIndexUnits
         return size;
     }
 
-    // An entry that is there costs one unit at least; none where there is no entry.
+    // An existing entry costs at least one unit; a missing entry has size 0 and costs none.
     private static int Units(int size) => (size + WriteUnitBytes - 1) / WriteUnitBytes;
 
     /// <summary>

@@ -15,8 +15,8 @@ internal struct ItemCondition(ByteString plan)
     private ItemVersion _judged;
     private bool? _verdict;
 
-    /// <summary>Judges what was read before the sequencer, if that may take long.</summary>
-    /// <param name="stored">Header and item.</param>
+    /// <summary>Evaluates the condition on the prefetched item, outside the sequencer, if it is expensive.</summary>
+    /// <param name="stored">The stored header and item.</param>
     public void Prefetch(ReadOnlyMemory<byte> stored)
     {
         if (!ConditionEvaluator.IsCostly(plan.Span, stored.Length))
@@ -31,11 +31,14 @@ internal struct ItemCondition(ByteString plan)
         }
         catch (Exception)
         {
-            // It fails again where the write is decided, and is told there.
+            // The sequencer's evaluation of the write fails in the same way and reports the error.
         }
     }
 
-    /// <summary>Whether <see cref="Judge"/> has to look at this version before <see cref="Holds"/> is asked.</summary>
+    /// <summary>
+    /// Whether <see cref="Judge"/> must run for this version before <see cref="Holds"/> is called. If so, the version
+    /// is kept for it.
+    /// </summary>
     public bool IsOpen(in ItemVersion version)
     {
         if (!ConditionEvaluator.IsCostly(plan.Span, version.Item.Length) || IsJudged(version))
@@ -48,14 +51,16 @@ internal struct ItemCondition(ByteString plan)
         return true;
     }
 
-    /// <summary>Evaluates the version that was found open. An existing verdict stays, because the memory of its
-    /// version may have been returned to the pool.</summary>
+    /// <summary>
+    /// Evaluates the condition on the version that <see cref="IsOpen"/> kept. An existing result is not recomputed,
+    /// because the memory of its version may have been returned to the pool.
+    /// </summary>
     public void Judge() => _verdict ??= Evaluate(_judged);
 
     public readonly bool Holds(in ItemVersion version)
         => IsJudged(version) ? _verdict.GetValueOrDefault() : Evaluate(version);
 
-    // A key's stamps only rise: one stamp is one version.
+    // A key's timestamps only increase, so a timestamp identifies one version.
     private readonly bool IsJudged(in ItemVersion version) => _verdict is not null && _judged.Stamp == version.Stamp;
 
     private readonly bool Evaluate(in ItemVersion version)

@@ -14,10 +14,11 @@ namespace DynaCluster.Node.Items;
 /// </summary>
 internal static class ItemEffects
 {
-    /// <param name="after">Encoded map; empty: there is none afterwards. Where there was none either, nothing may be
-    /// staged.</param>
-    /// <param name="response">Has both sizes; gets units, and the size of the collection if that is asked for.</param>
-    /// <returns>A limit that is broken. Everything is staged all the same: who may still refuse discards it.</returns>
+    /// <param name="after">The encoded old and new item. At least one of them must exist.</param>
+    /// <param name="response">Supplies the item's old and new sizes. Receives the index units and, if requested, the
+    /// size of the item collection.</param>
+    /// <returns>The error for an exceeded limit, or null. The effects are staged in either case, so a caller that can
+    /// still reject the write must discard them.</returns>
     public static ApiError? Stage(
         Evaluation evaluation, in ItemVersion replaced, in ItemImages images, bool collectionMetrics,
         WriteResponse response)

@@ -18,7 +18,7 @@ namespace DynaCluster.Node.Items;
 /// </summary>
 internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteResponse>
 {
-    /// <summary>What a write takes of the queue beside its own bytes.</summary>
+    /// <summary>The bytes that a write counts in the queue in addition to its request's data.</summary>
     private const int OverheadBytes = 128;
 
     private readonly byte[] _key = ArrayOf(request.Key);
@@ -42,7 +42,7 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
 
     public override bool AddsChanges => true;
 
-    /// <summary>What is to become of the item, when nothing was wrong.</summary>
+    /// <summary>Returns the pending change for a prepared transaction. Valid after a successful evaluation.</summary>
     public PreparedItem ToPrepared() => new()
     {
         Table = Table.Table,
@@ -85,7 +85,7 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         Evaluate(evaluation, replaced);
         if (request.Returned != ReturnedImage.AllOld && !request.OldItemOnFailedCondition)
         {
-            _replaced.Dispose(); // no answer points into it
+            _replaced.Dispose(); // the response does not refer to this memory
         }
 
         _replaced = default;
@@ -155,13 +155,13 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         Decide(response);
     }
 
-    /// <summary>Makes the new image, or refuses to.</summary>
-    /// <param name="before">Empty: there is no item.</param>
-    /// <param name="after">Empty: there is none afterwards. Else bytes that nobody changes any more.</param>
+    /// <summary>Builds the new image, or returns the error that rejects the write.</summary>
+    /// <param name="before">Empty if the item does not exist.</param>
+    /// <param name="after">Empty if the item does not exist afterwards. The bytes must never change again.</param>
     protected abstract ApiError? TryMakeImage(
         Evaluation evaluation, ReadOnlyMemory<byte> before, out ReadOnlyMemory<byte> after);
 
-    /// <summary>What the caller asked to get of the images; empty: nothing.</summary>
+    /// <summary>Returns the attributes that ReturnValues requests; empty if there are none.</summary>
     protected virtual ReadOnlyMemory<byte> Returned(
         Evaluation evaluation, ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after)
         => request.Returned switch
@@ -173,7 +173,7 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
 
     protected override WriteResponse Failure(RequestError error) => new() { Error = error };
 
-    // The images stay as they are for good: they may travel in messages.
+    // Images never change, so messages can refer to them without a copy.
     private static ByteString Wrap(ReadOnlyMemory<byte> bytes) => UnsafeByteOperations.UnsafeWrap(bytes);
 
     private static byte[] ArrayOf(ByteString bytes)

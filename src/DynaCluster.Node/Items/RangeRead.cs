@@ -54,7 +54,7 @@ internal sealed class RangeRead
     {
         if (request.Index >= GlobalIndexSchema.FirstId && GlobalOf(schema, request) is null)
         {
-            return new RangeResponse(); // the group does not know the index yet, or no more
+            return new RangeResponse(); // the index is not known to the group yet, or was deleted
         }
 
         using var output = new ItemWriter(4096);
@@ -156,7 +156,7 @@ internal sealed class RangeRead
         }
     }
 
-    /// <summary>Adds an item to the answer, if the filter lets it through.</summary>
+    /// <summary>Adds an item to the response if it passes the filter.</summary>
     private void Add(MapView item)
     {
         if (!_request.Filter.IsEmpty && !ConditionEvaluator.Evaluate(_request.Filter.Span, item))
@@ -180,8 +180,10 @@ internal sealed class RangeRead
         }
     }
 
-    /// <summary>The whole base item of an index entry, at the price of a read of its size. Empty: it has moved away
-    /// since the cursor was opened.</summary>
+    /// <summary>
+    /// Returns the base item of an index entry, and charges read units for its size. The result is empty if the item
+    /// has left the range since the cursor was opened.
+    /// </summary>
     private MapView Fetched(ReadOnlySpan<byte> stored)
     {
         int size = ItemHeader.Read(stored).Size;
@@ -191,7 +193,7 @@ internal sealed class RangeRead
         return IsInRange(item) ? item : default;
     }
 
-    /// <summary>Whether an item that may be newer than its index entry is still what the range asks for.</summary>
+    /// <summary>Whether an item, which may be newer than its index entry, is still in the requested range.</summary>
     private bool IsInRange(MapView item)
         => _index is { } index && ItemExtracts.StorageKey(_schema, index, item) is { } key
             && key.AsSpan().SequenceCompareTo(_request.Low.Span) >= 0

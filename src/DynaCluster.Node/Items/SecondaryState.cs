@@ -16,8 +16,8 @@ internal static class SecondaryState
 {
     private const int WriteUnitBytes = 1024;
 
-    /// <returns>The refusal when a limit is broken: nothing of a write of this region may happen then. What another one
-    /// has accepted cannot be refused any more: everything is staged all the same.</returns>
+    /// <returns>The error for an exceeded limit, or null. A write from this region must then be discarded. The effects
+    /// are staged in either case, because a write that another region has accepted cannot be rejected.</returns>
     public static ApiError? Stage(
         Evaluation evaluation, in ItemImages images, bool collectionMetrics, WriteResponse response)
     {
@@ -48,7 +48,7 @@ internal static class SecondaryState
         return after > Limits.ItemBytesMax && after > before ? ApiErrors.ItemTooLarge() : full;
     }
 
-    /// <summary>Answers the bytes of an item collection that stays as it is, where that was asked for.</summary>
+    /// <summary>Reports the size of an unchanged item collection, if the request asks for it.</summary>
     /// <param name="key">Encoded map with the item's key attributes.</param>
     public static void Measure(Evaluation evaluation, ReadOnlySpan<byte> key, WriteResponse? metrics)
     {
@@ -101,7 +101,8 @@ internal static class SecondaryState
         MapView item = new(images.After.IsEmpty ? images.Before.Span : images.After.Span);
         byte[] key = ItemCollection.Key(evaluation.Schema, item);
 
-        // Stores of 0.1 may hold a sum that lacks items: those that another region sent together were counted as one.
+        // A store written by version 0.1 may hold a sum that is too low, because items that another region sent
+        // together were counted as one.
         long bytes = Math.Max(0, ItemCollection.Decode(evaluation.Read(RecordKind.ItemCollection, key)) + growth);
         if (bytes == 0)
         {
@@ -138,7 +139,7 @@ internal static class SecondaryState
 
     private static int SizeOf(byte[] view) => view.Length == 0 ? 0 : ItemSize.OfItem(new MapView(view));
 
-    // An entry that is there costs one unit at least; none where there is no entry.
+    // An existing entry costs at least one unit; a missing entry has size 0 and costs none.
     private static int Units(int size) => (size + WriteUnitBytes - 1) / WriteUnitBytes;
 
     /// <summary>DynamoDB bytes of the entry before and after, and the write units of the change.</summary>

@@ -9,7 +9,7 @@ namespace DynaCluster.Node.Items;
 /// <summary>Reads a table's statistics in one group from the applied state.</summary>
 internal static class StatisticsRead
 {
-    /// <param name="schema">Null: the group does not know the table, so it holds nothing of it.</param>
+    /// <param name="schema">Null if the group does not know the table, and so has none of its items.</param>
     public static TableStatisticsResponse Read(PartitionState state, TableSchema? schema)
     {
         var response = new TableStatisticsResponse();

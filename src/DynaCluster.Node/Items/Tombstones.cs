@@ -11,10 +11,11 @@ namespace DynaCluster.Node.Items;
 /// </summary>
 internal static class Tombstones
 {
-    /// <summary>Stages what a write of an item does to its tombstone. To be called behind the item's change record.
+    /// <summary>
+    /// Stages a write's effect on the item's tombstone. Must be called after the item's change record is staged.
     /// </summary>
-    /// <param name="replaced">Stamp of the item or tombstone that the write replaces; default: there was none.</param>
-    /// <param name="stamp">Of the write.</param>
+    /// <param name="replaced">The timestamp of the replaced item or tombstone; default if there was none.</param>
+    /// <param name="stamp">The write's timestamp.</param>
     public static void Stage(Evaluation evaluation, in ItemImages images, VersionStamp replaced, VersionStamp stamp)
     {
         if (evaluation.Schema.Replication is null)
@@ -36,7 +37,7 @@ internal static class Tombstones
         new ItemHeader(stamp, Size: 0, ItemFlags.DeleteMark).Write(mark);
         evaluation.Put(RecordKind.Tombstone, TombstoneKeys.Of(images.Key), mark);
 
-        // A delete by time to live has an old stamp, and yet it has to stay as long as any other.
+        // A TTL delete has an old timestamp, but its tombstone must be kept as long as any other.
         ulong since = Math.Max(stamp.Time, evaluation.AdvanceClock());
         evaluation.Put(RecordKind.TombstoneTurn, TombstoneKeys.TurnOf(since, images.Key), mark);
     }

@@ -28,7 +28,8 @@ internal sealed class UpdateItemWrite(WriteRequest request) : ItemWrite(request)
 
         if (before.IsEmpty && !Request.Update.IsEmpty && new MapView(scratch.Written).Count == key.Count)
         {
-            return null; // it only takes away: unlike an update without any action that makes no item
+            // An update that only removes attributes does not create the item, but an update without actions does.
+            return null;
         }
 
         if (ItemSize.OfItem(new MapView(scratch.Written)) > Limits.ItemBytesMax)

@@ -9,7 +9,7 @@ namespace DynaCluster.Node.Sequencing;
 /// <param name="bytesMax">The limit per table, above which the table's writes are throttled.</param>
 internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
 {
-    /// <summary>Entries are counted together until they have so many bytes.</summary>
+    /// <summary>Consecutive entries are counted as one step until the step has this many bytes.</summary>
     private const long StepBytes = 256 * 1024;
 
     private readonly Lock _gate = new();
@@ -17,7 +17,7 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
     private readonly Dictionary<uint, TableBacklog> _found = [];
     private long _foundIndex;
 
-    /// <summary>Log index up to which changes are an earlier leadership's.</summary>
+    /// <summary>Changes up to this log index were appended under an earlier leadership.</summary>
     public long FoundIndex
     {
         get
@@ -39,8 +39,8 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
         }
     }
 
-    /// <summary>A leadership begins, and nothing is counted yet.</summary>
-    /// <param name="index">Of its first entry.</param>
+    /// <summary>Resets the counts when a leadership begins.</summary>
+    /// <param name="index">The log index of the leadership's first entry.</param>
     public void Begin(long index)
     {
         lock (_gate)
@@ -51,7 +51,7 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
         }
     }
 
-    /// <param name="index">Log index of the entry; never lower than the one before.</param>
+    /// <param name="index">The entry's log index; never lower than in the previous call.</param>
     public void Add(uint table, long index, long bytes)
     {
         lock (_gate)
@@ -60,7 +60,7 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
         }
     }
 
-    /// <summary>A change of an earlier leadership.</summary>
+    /// <summary>Counts a change if it was appended under an earlier leadership.</summary>
     /// <inheritdoc cref="Add(uint, long, long)"/>
     public void Find(uint table, long index, long bytes)
     {
@@ -73,7 +73,7 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
         }
     }
 
-    /// <summary>All destinations have everything of the table up to this log index.</summary>
+    /// <summary>Records that all destinations have the table's changes up to this log index.</summary>
     public void Confirm(uint table, long index)
     {
         lock (_gate)
@@ -122,7 +122,7 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
             }
         }
 
-        /// <returns>Nothing is left.</returns>
+        /// <returns>True if the backlog is now empty.</returns>
         public bool Confirm(long index)
         {
             while (_steps.First is { } first && first.Value.Index <= index)

@@ -33,7 +33,7 @@ internal static class ChangeKeys
         return value;
     }
 
-    /// <param name="value">Empty: nothing was taken yet.</param>
+    /// <param name="value">Empty if no change has been applied yet.</param>
     public static ChangeOffset DecodePlace(ReadOnlySpan<byte> value)
     {
         if (value.IsEmpty)

@@ -8,7 +8,7 @@ internal static class ChangePositions
 {
     public static ChangePosition Of(ChangeOffset place) => new() { Index = place.Index, Ordinal = place.Ordinal };
 
-    /// <param name="position">Null: before all changes.</param>
+    /// <param name="position">Null means the offset before all changes.</param>
     public static ChangeOffset PlaceOf(ChangePosition? position)
         => position is null ? default : new ChangeOffset(position.Index, position.Ordinal);
 }

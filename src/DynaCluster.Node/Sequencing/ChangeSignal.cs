@@ -15,7 +15,8 @@ internal sealed class ChangeSignal
     {
         get
         {
-            // In this order: a pulse in between either completes what was taken, or comes before the look.
+            // The task is read before the flag is set. A pulse in between then either completes this task or happens
+            // before the caller checks its condition.
             Task next = Volatile.Read(ref _next).Task.OnContext();
             Interlocked.Exchange(ref _awaited, 1);
             return next;
@@ -24,7 +25,8 @@ internal sealed class ChangeSignal
 
     public void Pulse()
     {
-        Interlocked.MemoryBarrier(); // what it tells of is written before it is looked whether anybody waits
+        // The change that the pulse announces must be visible before the check for waiters.
+        Interlocked.MemoryBarrier();
         if (Volatile.Read(ref _awaited) != 0)
         {
             Volatile.Write(ref _awaited, 0);

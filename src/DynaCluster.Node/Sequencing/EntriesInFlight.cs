@@ -23,8 +23,10 @@ internal sealed class EntriesInFlight
     /// <summary>Called when there may be settled batches to collect; set before the log starts.</summary>
     public Action? Settled { get; set; }
 
-    /// <summary>Says that the next entry is about to be appended: what is applied meanwhile is matched
-    /// afterwards.</summary>
+    /// <summary>
+    /// Announces an append. Entries that are applied before <see cref="EndAppend"/> is called are matched to their
+    /// batches only then.
+    /// </summary>
     public void BeginAppend()
     {
         lock (_access)
@@ -34,7 +36,7 @@ internal sealed class EntriesInFlight
         }
     }
 
-    /// <param name="batch">Null: it got no place.</param>
+    /// <param name="batch">The appended batch, or null if the append failed.</param>
     public void EndAppend(SequencedBatch? batch)
     {
         lock (_access)
@@ -55,7 +57,7 @@ internal sealed class EntriesInFlight
         }
     }
 
-    /// <summary>Called by the applying flow after the write that contains the entry, in log order.</summary>
+    /// <summary>Called by the log's apply task, in log order, after it has written the entries to the store.</summary>
     public void Applied(ReadOnlySpan<AppliedEntry> entries)
     {
         lock (_access)
@@ -84,7 +86,7 @@ internal sealed class EntriesInFlight
         }
     }
 
-    /// <summary>Answers the writes of overdue batches as unknown.</summary>
+    /// <summary>Completes the writes of overdue batches with an unknown outcome.</summary>
     public void Expire(long now)
     {
         lock (_access)
@@ -96,7 +98,7 @@ internal sealed class EntriesInFlight
         }
     }
 
-    /// <summary>Completes when everything that is in flight now has its fate.</summary>
+    /// <summary>Completes when every batch that is in flight now has an outcome.</summary>
     public Task WhenSettled()
     {
         lock (_access)
@@ -105,7 +107,7 @@ internal sealed class EntriesInFlight
         }
     }
 
-    /// <summary>Ends the wait of all of them: the node stops.</summary>
+    /// <summary>Settles all batches in flight with an unknown outcome, because the replica is stopping.</summary>
     public void Abandon()
     {
         lock (_access)
@@ -124,7 +126,7 @@ internal sealed class EntriesInFlight
             LogPosition position = first.Position;
             if (position.Index < entry.Index)
             {
-                // Its place was passed without an entry being shown: it came with an installed snapshot.
+                // The state passed this index without reporting an entry, because a snapshot was installed.
                 Settle(_appended.Dequeue(), WriteOutcome.Unknown);
             }
             else if (position.Index == entry.Index && position.Term == entry.Term)
@@ -136,7 +138,7 @@ internal sealed class EntriesInFlight
             }
             else if (position.Term < entry.Term)
             {
-                // A later term took this place or one before it: nothing of the earlier term can follow in the log.
+                // A later term wrote this index or an earlier one, so no entry of the batch's term can follow.
                 Settle(_appended.Dequeue(), WriteOutcome.NotApplied);
             }
             else

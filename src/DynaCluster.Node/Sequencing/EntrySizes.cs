@@ -4,7 +4,7 @@ namespace DynaCluster.Node.Sequencing;
 
 /// <summary>Limits for the size of log entries. The simulator lowers them to reach them with small items.</summary>
 /// <param name="BatchBytes">Several writes share an entry up to this size.</param>
-/// <param name="TransactionBytes">The effects of a transaction in one entry.</param>
+/// <param name="TransactionBytes">The maximum size of a transaction's effects in one entry.</param>
 public sealed record EntrySizes(int BatchBytes, int TransactionBytes)
 {
     public static EntrySizes Default { get; } = new(Limits.EntryBytesMax, Limits.TransactionEffectBytesMax);

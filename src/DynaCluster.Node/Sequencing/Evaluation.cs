@@ -20,7 +20,7 @@ internal readonly record struct StagedPart(TableVersion Table, int End, TableTot
 /// <param name="Item">Encoded map.</param>
 internal readonly record struct ItemVersion(VersionStamp Stamp, int Size, ReadOnlyMemory<byte> Item)
 {
-    /// <param name="stored">Header and item, or nothing.</param>
+    /// <param name="stored">The stored header and item, or null if there is none.</param>
     public static ItemVersion Of(ReadOnlyMemory<byte>? stored)
     {
         if (stored is not { } found)
@@ -40,7 +40,7 @@ internal readonly record struct ItemVersion(VersionStamp Stamp, int Size, ReadOn
 /// </summary>
 internal sealed class Evaluation(PartitionState state, TimeProvider time, Random random) : IDisposable
 {
-    /// <summary>What an entry needs for a mutation beside its key and value, at most.</summary>
+    /// <summary>The maximum bytes that a mutation takes in an entry in addition to its key and value.</summary>
     private const int MutationOverheadBytes = 12;
 
     private readonly StagedMutations _staged = new();
@@ -50,10 +50,10 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
 
     public TableSchema Schema => _schema ?? throw new InvariantBrokenException("a write of a table has its schema");
 
-    /// <summary>The table that is evaluated, and for which is staged.</summary>
+    /// <summary>The table that the write is currently evaluated and staged for.</summary>
     public TableVersion Table { get; private set; }
 
-    /// <summary>What was staged for the tables before this one.</summary>
+    /// <summary>The mutations that the write staged for earlier tables.</summary>
     public List<StagedPart> Parts { get; } = [];
 
     public DateTimeOffset Now => time.GetUtcNow();
@@ -65,24 +65,25 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
 
     public required EntrySizes Sizes { get; init; }
 
-    /// <summary>For a write that begins its entry: no change of an earlier entry has this index or one behind it, and
-    /// the write's own entry gets it or one behind it.</summary>
+    /// <summary>
+    /// A lower bound for the log index of the write's entry. If the write begins its entry, the changes of all earlier
+    /// entries have lower indexes.
+    /// </summary>
     public long NextIndex { get; private set; }
 
-    /// <summary>The shards of streams, with those in flight.</summary>
+    /// <summary>The stream shards, including changes to them that are in flight.</summary>
     public ShardRegistry Shards => new(state, key => Read(RecordKind.Shard, key));
 
-    /// <summary>Free for the write that is evaluated; reset by it.</summary>
+    /// <summary>A scratch buffer for the write being evaluated, which must reset it before use.</summary>
     public ItemWriter Scratch { get; } = new(4096) { LengthMax = Limits.EvaluatedBytesMax };
 
-    /// <summary>In their order; valid until the next one is staged.</summary>
+    /// <summary>The staged mutations, in order. The span is valid until the next mutation is staged.</summary>
     public ReadOnlySpan<StagedMutation> Staged => _staged.All;
 
-    /// <summary>Bytes that the staged mutations take of an entry, at most.</summary>
+    /// <summary>An upper bound for the bytes that the staged mutations take in an entry.</summary>
     public int StagedBytes { get; private set; }
 
-    /// <summary>The part of <see cref="StagedBytes"/> that is there only because a table is recorded, at most.
-    /// </summary>
+    /// <summary>An upper bound for the part of <see cref="StagedBytes"/> that only the backup journal needs.</summary>
     public int JournalBytes { get; private set; }
 
     /// <summary>A staged change record takes its old image from the applied state, so the write must begin an entry.
@@ -100,10 +101,10 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
     /// <inheritdoc cref="LeaderEpoch.ResolvedTime"/>
     public ulong ResolvedTime => Epoch().ResolvedTime;
 
-    /// <summary>What the write adds to the table's totals.</summary>
+    /// <summary>The write's change to the table's totals.</summary>
     public TableTotals Change { get; private set; } = new();
 
-    /// <summary>What it adds to the totals of global indexes, by id.</summary>
+    /// <summary>The write's changes to the totals of GSIs, by index id.</summary>
     public SortedDictionary<uint, TableTotals> IndexChanges { get; } = [];
 
     /// <summary>Set by a write that cannot be decided before its <see cref="GroupWrite.Prepare"/> has run: it is then
@@ -121,7 +122,7 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
         Discard();
     }
 
-    /// <summary>Goes on with another table of the same write.</summary>
+    /// <summary>Switches to another table of the same write.</summary>
     public void Turn(TableVersion table, TableSchema schema)
     {
         if (table == Table)
@@ -139,7 +140,7 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
         _schema = schema;
     }
 
-    /// <summary>Takes back what was staged: the write is refused after all.</summary>
+    /// <summary>Discards the staged mutations, for example because the write is rejected.</summary>
     public void Discard()
     {
         Parts.Clear();
@@ -164,24 +165,26 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
         }
     }
 
-    /// <summary>What transactions hold.</summary>
+    /// <summary>The locks that transactions hold in this group.</summary>
     public LockTable Locks => Epoch().Locks;
 
-    /// <summary>What transactions have done.</summary>
+    /// <summary>The record of committed transactions and aborted attempts.</summary>
     public TransactionLedger Ledger => Epoch().Ledger;
 
-    /// <summary>Log index of the barrier that the leadership began with.</summary>
+    /// <summary>The log index of the barrier that began the current epoch.</summary>
     public long EpochIndex => Epoch().Index;
 
-    /// <summary>Nothing more is evaluated until there is another barrier.</summary>
+    /// <summary>Ends the epoch. No further write is evaluated until a new barrier is applied.</summary>
     public void EndEpoch() => Epoch().Poison();
 
-    /// <summary>Whether a table or global index is gone, or will be when what is in flight is applied.</summary>
+    /// <summary>Whether a table or GSI is dropped, or will be once the entries in flight are applied.</summary>
     public bool IsDropped(uint table) => state.IsDropped(table) || Epoch().Dropping.Contains(table);
 
-    /// <summary>The newest version: staged, else of an effect in flight, else what was prefetched if nothing changed
-    /// since, else the store's.</summary>
-    /// <returns>Points into the prefetched value, if that is the newest.</returns>
+    /// <summary>
+    /// Returns an item's newest version. The sources are, in order: this write's staged mutations, the overlay, the
+    /// prefetched value if the item has not changed since, and the store.
+    /// </summary>
+    /// <returns>A version that refers to the prefetched value's memory if that value is still current.</returns>
     public ItemVersion ReadItem(ReadOnlySpan<byte> key, in Prefetched prefetched)
     {
         if (_staged.TryFind(ColumnFamily.Items, key, out StagedMutation staged))
@@ -200,7 +203,9 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
             : ItemVersion.Of(AsMemory(state.Get(ColumnFamily.Items, key)));
     }
 
-    /// <summary>The same, and where there is no item its tombstone, if the table keeps them.</summary>
+    /// <summary>
+    /// Like <see cref="ReadItem"/>, but returns the tombstone of a missing item if the table keeps tombstones.
+    /// </summary>
     public ItemVersion ReadVersion(ReadOnlySpan<byte> key, in PrefetchedVersion prefetched)
     {
         ItemVersion version = ReadItem(key, prefetched.Item);
@@ -209,19 +214,19 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
             : version;
     }
 
-    /// <summary>Whether an item may be another one than what was read.</summary>
-    /// <param name="tag">Applied index at the begin of the read.</param>
+    /// <summary>Whether an item may have changed since it was read.</summary>
+    /// <param name="tag">The applied index when the read began.</param>
     public bool HasItemChanged(ReadOnlySpan<byte> key, long tag)
         => _staged.TryFind(ColumnFamily.Items, key, out _) || Epoch().Overlay.TryGetItem(key, out _)
             || !Epoch().RecentChanges.IsCurrent(key, tag);
 
     /// <summary>The newest value of a key that is not an item.</summary>
-    /// <param name="kind">One that is on the overlay.</param>
+    /// <param name="kind">Must be a kind that the overlay tracks.</param>
     public ReadOnlyMemory<byte>? Read(RecordKind kind, ReadOnlySpan<byte> key)
         => _staged.TryFind(kind.Family(), key, out StagedMutation staged) ? staged.Value : Epoch().Newest(kind, key);
 
-    /// <summary>The same where it was prefetched.</summary>
-    /// <param name="kind">One whose changes the epoch notes, too.</param>
+    /// <summary>Returns the newest value of a prefetched key that is not an item.</summary>
+    /// <param name="kind">Must be a kind that <see cref="RecentChanges"/> also tracks.</param>
     public ReadOnlyMemory<byte>? Read(RecordKind kind, ReadOnlySpan<byte> key, in Prefetched prefetched)
     {
         Invariant.That(kind is RecordKind.Tombstone or RecordKind.GlobalIndexEntry);
@@ -233,7 +238,7 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
             : default(ReadOnlyMemory<byte>?);
     }
 
-    /// <summary>Notes what the write adds to a global index.</summary>
+    /// <summary>Records the write's change to the totals of a GSI.</summary>
     public void NoteIndexChange(uint index, long count, long bytes)
     {
         if (!IndexChanges.TryGetValue(index, out TableTotals? change))
@@ -244,8 +249,8 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
         change.NoteChange(0, count, bytes);
     }
 
-    /// <summary>Adds a change record, right behind the item that it may speak of.</summary>
-    /// <param name="record">Belongs to the sequencer from here on.</param>
+    /// <summary>Stages a change record. If the record refers to an item, it must directly follow that item.</summary>
+    /// <param name="record">The sequencer takes ownership of this array.</param>
     public void PutChange(byte[] record)
     {
         ChangeFlags flags = ChangeRecord.FlagsOf(record);
@@ -259,7 +264,7 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
 
         if (Schema.Replication is not null || Schema.Kinesis is not null)
         {
-            // Counted as it is stored: with the item that it speaks of.
+            // The record is counted at its stored size, which includes the item that it refers to.
             int item = (flags & ChangeFlags.ItemFollows) != 0 ? Staged[^1].Value.GetValueOrDefault().Length : 0;
             Change.NoteChange(
                 TableTotals.ChangeLog, ChangeRecord.IsForRegions(flags) ? 1 : 0,
@@ -269,11 +274,11 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
         Stage(new StagedMutation(RecordKind.Change, [], record), sizeof(uint) + record.Length);
     }
 
-    /// <param name="key">Belongs to the sequencer from here on, as the value does.</param>
+    /// <param name="key">The sequencer takes ownership of the key and the value.</param>
     public void Put(RecordKind kind, byte[] key, ReadOnlyMemory<byte> value)
         => Stage(new StagedMutation(kind, key, value), key.Length + value.Length);
 
-    /// <param name="item">Encoded map; belongs to the sequencer from here on.</param>
+    /// <param name="item">The encoded map. The sequencer takes ownership of it.</param>
     public void PutItem(byte[] key, ItemHeader header, ReadOnlyMemory<byte> item)
         => Stage(
             new StagedMutation(RecordKind.Item, key, item, header), key.Length + ItemHeader.Length + item.Length);
@@ -281,11 +286,11 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
     public void Delete(RecordKind kind, byte[] key)
         => Stage(new StagedMutation(kind, key, null), key.Length);
 
-    /// <summary>Deletes [low, high), of which no later evaluation reads anything.</summary>
+    /// <summary>Deletes the range [low, high). No later evaluation may read a key in it.</summary>
     public void DeleteRange(RecordKind kind, byte[] low, byte[] high)
         => Stage(new StagedMutation(kind, low, null) { RangeEnd = high }, low.Length + high.Length);
 
-    /// <param name="replaced">Stamp of the version or delete mark that is replaced; default: none.</param>
+    /// <param name="replaced">The timestamp of the replaced item or tombstone; default if there is none.</param>
     public VersionStamp NextStamp(VersionStamp replaced) => Epoch().Clock.NextStamp(replaced);
 
     /// <inheritdoc cref="HybridClock.Observe"/>
@@ -303,12 +308,12 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
     /// <inheritdoc cref="HybridClock.IsFarAhead"/>
     public bool IsFarAhead(ulong time) => Epoch().Clock.IsFarAhead(time);
 
-    /// <summary>The totals of a table with everything in front of this write.</summary>
+    /// <summary>The totals of a table, including all writes before this one.</summary>
     public TableTotals TotalsOf(uint table) => Epoch().TotalsOf(table);
 
     public void Dispose() => Scratch.Dispose();
 
-    // Spelled out: a conditional with null would be an empty memory, not none.
+    // The types are explicit because a null array would convert to an empty memory instead of to null.
     private static ReadOnlyMemory<byte>? AsMemory(byte[]? value)
         => value is null ? default(ReadOnlyMemory<byte>?) : new ReadOnlyMemory<byte>(value);
 

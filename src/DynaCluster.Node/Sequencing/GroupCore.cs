@@ -14,10 +14,10 @@ internal sealed record GroupCore
 
     public StateReads Reads => Sequencer.Reads;
 
-    /// <summary>As the group has applied them.</summary>
+    /// <summary>The table schemas that the group has applied.</summary>
     public required GroupSchemas Schemas { get; init; }
 
-    /// <summary>Decides what is written; says whether this replica leads.</summary>
+    /// <summary>Evaluates the group's writes, and reports whether this replica is the leader.</summary>
     public required GroupSequencer Sequencer { get; init; }
 
     /// <summary>Pulsed when change records of a table were applied.</summary>
@@ -26,7 +26,7 @@ internal sealed record GroupCore
     /// <summary>Pulsed when a table or the range has changed, and when this replica begins to serve.</summary>
     public required ChangeSignal SchemasChanged { get; init; }
 
-    /// <summary>What the indexes have not got yet.</summary>
+    /// <summary>The changes that the GSIs have not received yet.</summary>
     public required ChangeBacklog Backlog { get; init; }
 
     public required TimeProvider Time { get; init; }
@@ -35,6 +35,6 @@ internal sealed record GroupCore
 
     public required ILogger Events { get; init; }
 
-    /// <summary>Ends the node: one of its parts ended by a fault.</summary>
+    /// <summary>Stops the node because one of its components has failed.</summary>
     public required Action<Exception> Failed { get; init; }
 }

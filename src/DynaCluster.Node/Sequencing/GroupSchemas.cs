@@ -12,7 +12,7 @@ internal sealed class GroupSchemas(PartitionState state)
 {
     private readonly ConcurrentDictionary<uint, (GroupTable Table, TableSchema Schema)> _parsed = new();
 
-    /// <summary>The schema that the group has applied, or null: it does not know the table (any more).</summary>
+    /// <summary>Returns the applied schema, or null if the table is unknown to the group or dropped.</summary>
     public TableSchema? Find(uint table)
     {
         if (state.FindTable(table) is not { } known)

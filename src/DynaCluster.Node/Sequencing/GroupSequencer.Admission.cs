@@ -17,7 +17,7 @@ internal sealed partial class GroupSequencer
         Waits,
     }
 
-    /// <summary>Compares the request's range and schema with the group's own, which alone decide.</summary>
+    /// <summary>Compares the request's range and schema with the group's own, which are authoritative.</summary>
     private Admission Admit(GroupWrite write)
     {
         GroupMeta meta = _parts.State.Meta;
@@ -62,8 +62,10 @@ internal sealed partial class GroupSequencer
         return Admission.Waits;
     }
 
-    /// <summary>The further tables of a write, which waits in the first one's queue: it is not evaluated while the
-    /// schema of another one changes.</summary>
+    /// <summary>
+    /// Checks a write's other tables. The write waits only in its first table's queue, so this check keeps it from
+    /// being evaluated while the schema of another table is changing.
+    /// </summary>
     private Admission AdmitOthers(GroupWrite write)
     {
         foreach (TableVersion other in write.OtherTables)
@@ -100,13 +102,13 @@ internal sealed partial class GroupSequencer
         return Admission.Evaluate;
     }
 
-    /// <summary>Its indexes are too far behind.</summary>
+    /// <summary>Throttles a write because the table's GSIs are too far behind.</summary>
     private Admission Throttle(GroupWrite write, uint table)
     {
         _parts.Metrics.Throttled(_parts.Log.Group);
         uint index = _parts.Schemas.Find(table)?.GlobalIndexes is [var first, ..]
             ? first.Id
-            : 0; // they share a backlog
+            : 0; // all GSIs of a table share one backlog
         write.Refuse(ApiErrors.Throttled(new Throttle(ThrottleCause.Overload, table, index)));
         return Admission.Decided;
     }

@@ -15,7 +15,7 @@ namespace DynaCluster.Node.Sequencing;
 /// <summary>Evaluation: turns queued writes into log entries.</summary>
 internal sealed partial class GroupSequencer
 {
-    /// <summary>Batches without effects whose leadership is being confirmed.</summary>
+    /// <summary>The maximum number of batches without effects that wait for a leadership confirmation.</summary>
     private const int ConfirmationsMax = Limits.EntriesInFlightMax;
 
     private static readonly TimeSpan s_confirmationDuration =
@@ -24,13 +24,18 @@ internal sealed partial class GroupSequencer
     private readonly Queue<ControlEntry> _controls = new();
     private readonly List<Task> _beside = [];
 
-    /// <summary>Writes whose tables are blocked until they are evaluated. Under the lock of the intake.</summary>
+    /// <summary>
+    /// Postponed writes that are ready to be evaluated again; their tables stay blocked until then. Guarded by
+    /// <see cref="_intake"/>.
+    /// </summary>
     private readonly Queue<GroupWrite> _prepared = new();
     private int _confirming;
     private OpenEntry? _open;
 
-    /// <summary>Appends one entry or begins one confirmation, if there is work and room.</summary>
-    /// <returns>False: nothing to do before the next signal.</returns>
+    /// <summary>
+    /// Appends one entry or starts one leadership confirmation, if there is work and the limits allow it.
+    /// </summary>
+    /// <returns>False if there is nothing to do until the next signal.</returns>
     private bool Step(LeaderEpoch epoch)
     {
         if (epoch.InFlight >= Limits.EntriesInFlightMax || epoch.InFlightBytes >= Limits.BytesInFlightMax
@@ -45,7 +50,7 @@ internal sealed partial class GroupSequencer
             Fill(epoch, begun);
         }
 
-        // What was evaluated under the older schemas comes before the change in the log.
+        // Writes that were evaluated under the old schema must precede the schema change in the log.
         if (_controls.Count > 0 && Open().IsEmpty)
         {
             AppendControl(epoch, _controls.Dequeue());
@@ -58,8 +63,8 @@ internal sealed partial class GroupSequencer
     }
 
     /// <summary>
-    /// While an entry is on its way the next one gathers, until that one settles or until there is much to take:
-    /// replicating an entry costs the same for one write as for many.
+    /// Whether to wait for more writes. While an entry is in flight, the next one waits until that entry settles or
+    /// enough writes are queued, because replicating an entry costs the same for one write as for many.
     /// </summary>
     private bool Gathers(LeaderEpoch epoch)
     {
@@ -76,7 +81,10 @@ internal sealed partial class GroupSequencer
 
     private OpenEntry Open() => _open ?? throw new InvariantBrokenException("an epoch has an open entry");
 
-    /// <summary>Evaluates waiting writes into the open entry until it is full, it took long, or none waits.</summary>
+    /// <summary>
+    /// Evaluates queued writes into the open entry until the entry is full, the time limit is reached or the queues are
+    /// empty.
+    /// </summary>
     private void Fill(LeaderEpoch epoch, long begun)
     {
         while (!epoch.Poisoned && Open().Batch.Writes.Count < Limits.EntryOperationsMax
@@ -95,7 +103,7 @@ internal sealed partial class GroupSequencer
                 continue;
             }
 
-            // What does not fit begins the next entry, evaluated upon this one.
+            // A write that does not fit begins the next entry, which depends on the results of this one.
             bool fits = Open().Bytes + _evaluation.StagedBytes <= _parts.Sizes.BatchBytes && !_evaluation.ReadsState;
             if (!fits && Open().HasEffects && !AppendOpen(epoch))
             {
@@ -141,7 +149,7 @@ internal sealed partial class GroupSequencer
         }
         catch (Exception fault)
         {
-            // Nothing of it was staged into the entry: the others are not touched by it.
+            // None of this write's mutations reached the entry, so the other writes are unaffected.
             Fail(write, fault);
             return false;
         }
@@ -175,8 +183,10 @@ internal sealed partial class GroupSequencer
         write.End(WriteOutcome.Applied);
     }
 
-    /// <summary>Lets a part of the evaluation run beside the sequencer. The other writes of the table wait, so that it
-    /// holds for what the write will find.</summary>
+    /// <summary>
+    /// Runs the expensive part of an evaluation outside the sequencer. The table's other writes wait, so that the
+    /// result is still valid when the write is evaluated again.
+    /// </summary>
     private void Postpone(LeaderEpoch epoch, GroupWrite write)
     {
         lock (_intake)
@@ -205,7 +215,7 @@ internal sealed partial class GroupSequencer
         {
             if (!ReferenceEquals(_serving, epoch))
             {
-                write.End(WriteOutcome.NotApplied); // the blocks ended with the epoch
+                write.End(WriteOutcome.NotApplied); // the end of the epoch has already unblocked the table
             }
             else if (failed)
             {
@@ -220,8 +230,10 @@ internal sealed partial class GroupSequencer
         _signal.Set();
     }
 
-    /// <summary>The next write that may be evaluated now; those that are decided without stand in the open
-    /// entry.</summary>
+    /// <summary>
+    /// Returns the next write that may be evaluated now. Writes that admission rejects are added to the open entry
+    /// without evaluation.
+    /// </summary>
     private GroupWrite? NextWrite()
     {
         while (Open().Batch.Writes.Count < Limits.EntryOperationsMax)
@@ -270,7 +282,7 @@ internal sealed partial class GroupSequencer
         return null;
     }
 
-    /// <summary>Counts what the indexes will have to get.</summary>
+    /// <summary>Adds the batch's changes to the GSI backlog.</summary>
     private void CountChanges(SequencedBatch batch)
     {
         foreach ((uint table, long bytes) in batch.ChangeBytes ?? [])
@@ -282,7 +294,7 @@ internal sealed partial class GroupSequencer
         }
     }
 
-    /// <summary>Appends the open entry, or begins to confirm the leadership for one without effects.</summary>
+    /// <summary>Appends the open entry or, if it has no effects, starts a leadership confirmation for it.</summary>
     private bool Close(LeaderEpoch epoch)
     {
         OpenEntry open = Open();
@@ -328,10 +340,13 @@ internal sealed partial class GroupSequencer
         return true;
     }
 
-    /// <summary>Teaches the group a schema, or drops a table. Not part of the chain of effects.</summary>
+    /// <summary>
+    /// Appends an entry that changes a schema or drops a table. Such an entry is not part of the predecessor chain of
+    /// effect entries.
+    /// </summary>
     private void AppendControl(LeaderEpoch epoch, ControlEntry control)
     {
-        // The open entry is empty: its writer is free.
+        // The open entry is empty, so the shared writer is free.
         SchemaChange change = new()
         {
             Epoch = epoch,
@@ -373,8 +388,8 @@ internal sealed partial class GroupSequencer
     }
 
     /// <summary>
-    /// Ends a batch that has no entry of its own: its answers wait until what it may have read is applied, and until
-    /// the leadership is confirmed after its arrival.
+    /// Settles a batch that has no log entry. Its responses wait until everything that it may have read is applied, and
+    /// until leadership has been confirmed after the batch arrived.
     /// </summary>
     private async Task ConfirmAsync(SequencedBatch batch, LeaderEpoch epoch)
     {
@@ -387,12 +402,14 @@ internal sealed partial class GroupSequencer
         }
         catch (Exception e) when (e is OperationCanceledException or TimeoutException)
         {
-            // It had no effect: whoever asked may ask again.
+            // The batch had no effect, so the callers may retry.
         }
         finally
         {
             batch.Settle(fate);
-            Interlocked.Decrement(ref _confirming); // before the signal: this task ends only behind it
+
+            // Decrement before signalling: the sequencer may wake up before this task has completed.
+            Interlocked.Decrement(ref _confirming);
             _signal.Set();
         }
     }
@@ -408,13 +425,13 @@ internal sealed partial class GroupSequencer
 
     private int ConfirmationsRunning()
     {
-        // A task that has given its signal and not ended yet is found with the next.
+        // A task that has signalled but not yet completed is removed in a later call.
         for (int i = _beside.Count - 1; i >= 0; i--)
         {
             if (_beside[i] is { IsCompleted: true } ended)
             {
                 _beside.RemoveAt(i);
-                ended.GetAwaiter().GetResult(); // its fault is the sequencer's
+                ended.GetAwaiter().GetResult(); // rethrows, so that a failed task fails the sequencer
             }
         }
 
@@ -423,6 +440,6 @@ internal sealed partial class GroupSequencer
 
     private Task Beside() => Task.WhenAll(_beside);
 
-    /// <param name="Definition">Null: the table is dropped.</param>
+    /// <param name="Definition">The new definition, or null to drop the table.</param>
     private readonly record struct ControlEntry(uint Table, TableDefinition? Definition);
 }

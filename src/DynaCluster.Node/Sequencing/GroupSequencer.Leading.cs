@@ -49,12 +49,11 @@ internal sealed partial class GroupSequencer
         }
     }
 
-    /// <summary>Appends this leadership's own barrier entry; the epoch begins when that very entry is
-    /// applied.</summary>
-    /// <returns>Null: it got no place, or leadership ended before it was applied.</returns>
+    /// <summary>Appends this leader's own barrier entry. The epoch begins when that entry is applied.</summary>
+    /// <returns>Null if the append failed, or if leadership ended before the barrier was applied.</returns>
     private async Task<LeaderEpoch?> BeginEpochAsync(Leadership leadership)
     {
-        // The floors of the clock are known only behind the barrier: it carries no time of its own.
+        // The clock's lower bounds are known only after the barrier is applied, so the barrier carries no timestamp.
         _writer.BeginBarrier();
         byte[] entry = _writer.Finish(new EntryHeader(Epoch: 0, Previous: 0, CommittedAt: 0, HighestStamp: 0));
         var barrier = new SequencedBatch(null);
@@ -68,7 +67,8 @@ internal sealed partial class GroupSequencer
         bool applied = barrier.Fate.IsCompleted && await barrier.Fate == WriteOutcome.Applied;
         if (!applied || _parts.State.Meta.Epoch != barrier.Position.Index)
         {
-            // Without its entry the state may miss acknowledged writes; with a later barrier another leader decides.
+            // Until the barrier is applied, the state may lack acknowledged writes. If a later barrier was applied,
+            // another leader has taken over.
             await PauseAsync(leadership);
             return null;
         }
@@ -123,7 +123,7 @@ internal sealed partial class GroupSequencer
         }
     }
 
-    /// <summary>Drops what was evaluated and not appended, with the overlay.</summary>
+    /// <summary>Discards the overlay and all writes that were evaluated but not appended.</summary>
     private void EndEpoch()
     {
         _serving = null;
@@ -142,7 +142,9 @@ internal sealed partial class GroupSequencer
         }
     }
 
-    /// <summary>Gives the entry its place and the batch its position, or fails: then it never gets one.</summary>
+    /// <summary>
+    /// Appends the entry and sets the batch's log position. If this fails, the entry never enters the log.
+    /// </summary>
     private bool TryAppend(Leadership leadership, SequencedBatch batch, byte[] entry)
     {
         LogPosition? position = null;
@@ -173,7 +175,7 @@ internal sealed partial class GroupSequencer
         {
             if (batch.Epoch is { } epoch)
             {
-                WriteOutcome fate = batch.Fate.GetAwaiter().GetResult(); // it completed before it came here: no wait
+                WriteOutcome fate = batch.Fate.GetAwaiter().GetResult(); // already completed, so this does not block
                 epoch.Retire(batch, fate);
                 if (fate == WriteOutcome.Applied && batch.Watched is { } records)
                 {

@@ -7,7 +7,7 @@ internal sealed partial class GroupSequencer
 
     /// <summary>Lets the entries in flight settle, and then appends a split. Nothing is evaluated until it is applied
     /// (hazard E4), and the next epoch reloads locks and totals.</summary>
-    /// <param name="write">Makes the entry, and may wait for the disk. It returns null to give up.</param>
+    /// <param name="write">Builds the entry, and may wait for the disk. Returns null to cancel the split.</param>
     public Task<WriteOutcome> SplitAsync(Func<LeaderEpoch, byte[]?> write)
     {
         PendingSplit split = new(write, new SequencedBatch(null));

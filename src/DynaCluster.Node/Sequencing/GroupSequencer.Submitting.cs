@@ -104,7 +104,7 @@ internal sealed partial class GroupSequencer
             _parts.Metrics.Throttled(_parts.Log.Group);
             if (write.QueuedBytes > Limits.UncountedBytesMax)
             {
-                write.EndBusy(); // few of them fill the queue: one that comes a little later finds room
+                write.EndBusy(); // a few large writes fill the queue, so a retry soon finds space
             }
             else
             {

@@ -43,30 +43,34 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
         parts.InFlight.Settled = _signal.Set;
     }
 
-    /// <summary>The leadership whose barrier is applied here, or null: reads may not be confirmed under
-    /// another.</summary>
+    /// <summary>
+    /// The leadership whose barrier this replica has applied, or null. Reads must not be confirmed under any other.
+    /// </summary>
     public Leadership? Leadership => _serving?.Leadership;
 
-    /// <summary>Log index of the barrier that this leadership serves since; 0: it does not.</summary>
+    /// <summary>The log index of the current epoch's barrier; 0 if this replica is not serving as leader.</summary>
     public long Epoch => _serving?.Index ?? 0;
 
     public BusyTime Busy { get; } = new();
 
     public StateReads Reads => _parts.Reads;
 
-    /// <summary>What transactions hold; null: it does not serve.</summary>
+    /// <summary>The locks that transactions hold; null if this replica is not serving as leader.</summary>
     public LockTable? Locks => _serving?.Locks;
 
     /// <summary>The bytes of recorded changes that this sequencer has appended since it started.</summary>
     public long RecordedBytes => Interlocked.Read(ref _recordedBytes);
 
-    /// <summary>Told of each record of a watched kind that was put in this epoch, once it is applied.</summary>
+    /// <summary>Raised for each record of a watched kind that was put in this epoch, once it is applied.</summary>
     public event Action<RecordKind, byte[]>? RecordApplied;
 
-    /// <summary>Since the start this replica has once applied everything that was committed before.</summary>
+    /// <summary>
+    /// Whether this replica has served as leader since it started, and so has applied everything that was committed
+    /// before then.
+    /// </summary>
     public bool HasCaughtUp => _caughtUp.Task.IsCompleted;
 
-    /// <summary>Writes that wait for their place in the log.</summary>
+    /// <summary>The number of writes that wait to be evaluated.</summary>
     public int QueueLength
     {
         get
@@ -84,10 +88,12 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
         _running = RunAsync();
     }
 
-    /// <summary>Completes when it serves for the first time since the start.</summary>
+    /// <summary>Completes when this replica first serves as leader after it started.</summary>
     public Task WaitUntilServingAsync(CancellationToken token) => _caughtUp.Task.OnContext().WaitAsync(token);
 
-    /// <summary>Takes no new write, gives what is in flight until the bound to end, and ends.</summary>
+    /// <summary>
+    /// Stops accepting writes, waits up to <paramref name="bound"/> for the writes in flight, and stops.
+    /// </summary>
     public async Task StopAsync(TimeSpan bound)
     {
         await _stop.CancelOnContextAsync();
@@ -139,7 +145,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // Stopping is the one reason to leave.
+            // The loop ends normally only when the sequencer is stopped.
         }
         catch (Exception fault)
         {

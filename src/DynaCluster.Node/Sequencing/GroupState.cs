@@ -60,7 +60,8 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
             _entries[i] = new AppliedEntry(entries[i].Index, entries[i].Term, _verdicts[i], committedAt);
         }
 
-        // The catalog's copy is replaced before anybody is answered: who created a table finds it.
+        // The node's copy of the catalog is updated before any response is sent, so that a client finds the table that
+        // it has just created.
         applied();
         inFlight.Applied(_entries.AsSpan(0, entries.Length));
     }

@@ -16,25 +16,28 @@ namespace DynaCluster.Node.Sequencing;
 /// </summary>
 internal abstract class GroupWrite
 {
-    /// <summary>The table and the schema version that the request was checked under; table 0: of no table.</summary>
+    /// <summary>
+    /// The table and the schema version that the request was validated against. Table 0 means that the write has no
+    /// table.
+    /// </summary>
     public abstract TableVersion Table { get; }
 
-    /// <summary>The table whose turn its reads from the disk wait for.</summary>
+    /// <summary>The table in whose queue this write's disk reads wait.</summary>
     public virtual uint ReadTable => Table.Table;
 
-    /// <summary>Further tables, and other schema versions, that it is evaluated under.</summary>
+    /// <summary>The additional tables and schema versions that the write is evaluated under.</summary>
     public virtual ReadOnlySpan<TableVersion> OtherTables => default;
 
-    /// <summary>The epoch of the group's range that the request was made for; 0: not to be compared.</summary>
+    /// <summary>The epoch of the group's range that the request was routed with; 0 skips the check.</summary>
     public virtual ulong RangeEpoch => 0;
 
     /// <summary>The size of the request.</summary>
     public abstract int Bytes { get; }
 
-    /// <summary>The size of the items that it has prefetched and still holds.</summary>
+    /// <summary>The size of the prefetched items that the write still holds.</summary>
     public virtual int PrefetchedBytes => 0;
 
-    /// <summary>What it takes of the queue's bounds. Set when it is queued.</summary>
+    /// <summary>The bytes that the write counts against the queue's limits. Set when it is queued.</summary>
     public int QueuedBytes { get; set; }
 
     /// <summary>Timestamp of its arrival in the queue.</summary>
@@ -43,64 +46,77 @@ internal abstract class GroupWrite
     /// <summary>How often its evaluation was abandoned because a read missed the cache.</summary>
     public int Misses { get; set; }
 
-    /// <summary>Null: it is in no trace.</summary>
+    /// <summary>Null if the write is not traced.</summary>
     public WriteStages? Stages { get; set; }
 
-    /// <summary>A definition that it brings along, where the catalog's copy may not have it (any more).</summary>
+    /// <summary>
+    /// A table definition that the write carries, because the node's copy of the catalog may not have it yet or any
+    /// more.
+    /// </summary>
     public virtual TableDefinition? Definition => null;
 
-    /// <summary>It may add to what the table's indexes have to get.</summary>
+    /// <summary>Whether the write may add to the table's GSI backlog.</summary>
     public virtual bool AddsChanges => false;
 
-    /// <summary>It ends its table instead of being evaluated.</summary>
+    /// <summary>Whether the write drops its table before it is evaluated.</summary>
     public virtual bool DropsTable => false;
 
-    /// <summary>It stands first in its entry, so that its evaluation knows what is in earlier ones.</summary>
+    /// <summary>
+    /// Whether the write must be the first in its entry, so that its evaluation knows which effects are in earlier
+    /// entries.
+    /// </summary>
     public virtual bool BeginsEntry => false;
 
     public virtual bool IsOfClient => false;
 
-    /// <summary>Whether the group owns the items that it writes, whatever epoch it names (hazard E42).</summary>
+    /// <summary>
+    /// Whether the group owns the written items, regardless of the request's range epoch (hazard E42).
+    /// </summary>
     public virtual bool LiesIn(GroupMeta group) => true;
 
-    /// <summary>Reads what evaluation will need, beside the sequencer.</summary>
+    /// <summary>Reads the data that the evaluation will need. Runs outside the sequencer.</summary>
     public virtual void Prefetch(PartitionState state, GroupSchemas schemas)
     {
     }
 
-    /// <summary>Decides the answer; stages the effects, if there are any. Or sets <see cref="Evaluation.IsPostponed"/>:
-    /// a part of it would hold up the sequencer.</summary>
+    /// <summary>
+    /// Decides the response and stages the effects, if there are any. If a part of the evaluation would delay the
+    /// sequencer, sets <see cref="Evaluation.IsPostponed"/> instead.
+    /// </summary>
     public abstract void Evaluate(Evaluation evaluation);
 
-    /// <summary>What was staged is in an entry: the next evaluation sees it.</summary>
+    /// <summary>Called when the staged mutations were added to an entry, so that later writes see them.</summary>
     public virtual void Taken(LeaderEpoch epoch)
     {
     }
 
-    /// <summary>Does that part beside the sequencer; no other write of the table is evaluated meanwhile.</summary>
+    /// <summary>
+    /// Runs the postponed part of the evaluation outside the sequencer. No other write to the table is evaluated
+    /// meanwhile.
+    /// </summary>
     public virtual void Prepare()
     {
     }
 
-    /// <summary>Decides a refusal.</summary>
+    /// <summary>Sets the response to a rejection with this error.</summary>
     public abstract void Refuse(ApiError error);
 
-    /// <summary>Gives the answer; the first end counts.</summary>
-    /// <param name="fate">Applied: the decided answer is given.</param>
+    /// <summary>Completes the write. Only the first completion takes effect.</summary>
+    /// <param name="fate">If Applied, the caller gets the decided response; otherwise it gets an error.</param>
     public abstract void End(WriteOutcome fate);
 
-    /// <summary>Ends it as not applied because there is no room for it at the moment.</summary>
+    /// <summary>Completes the write as not applied, because a queue is full at the moment.</summary>
     public abstract void EndBusy();
 
-    /// <summary>Ends it as not applied because the group's schema is newer than the request's.</summary>
+    /// <summary>Completes the write as not applied, because the group's schema is newer than the request's.</summary>
     public abstract void EndStale();
 
-    /// <summary>Ends it as not applied because it was made for another range of the group.</summary>
-    /// <param name="epoch">Of the range that the group owns.</param>
+    /// <summary>Completes the write as not applied, because it was routed with another range of the group.</summary>
+    /// <param name="epoch">The epoch of the range that the group owns.</param>
     public abstract void EndMisrouted(ulong epoch);
 }
 
-/// <typeparam name="TResponse">What the caller awaits.</typeparam>
+/// <typeparam name="TResponse">The type of the response.</typeparam>
 internal abstract class GroupWrite<TResponse> : GroupWrite
     where TResponse : class
 {
@@ -111,7 +127,7 @@ internal abstract class GroupWrite<TResponse> : GroupWrite
 
     public Task<TResponse> Completion => _completion.Task.OnContext();
 
-    /// <summary>What evaluation has decided; null: nothing yet.</summary>
+    /// <summary>The response that the evaluation decided, or null if there is none yet.</summary>
     public TResponse? Decision => _answer;
 
     public override void Refuse(ApiError error) => Decide(Failure(RequestErrors.Refused(error)));

@@ -36,18 +36,24 @@ internal sealed class LeaderEpoch
 
     public long Index { get; }
 
-    /// <summary>Log index of the newest effects that were appended: what the next ones are evaluated upon.</summary>
+    /// <summary>The log index of the latest appended effects, which the next entry names as its predecessor.</summary>
     public long LastEffect { get; private set; }
 
-    /// <summary>The newest effects with a place in the log: all that an evaluation saw is in them or before.</summary>
+    /// <summary>
+    /// The latest appended batch of effects. All appended effects that an evaluation has seen are in this batch or an
+    /// earlier one.
+    /// </summary>
     public SequencedBatch? LastBatch { get; private set; }
 
-    /// <summary>Entries with a place in the log and no fate yet, and their bytes.</summary>
+    /// <summary>The number of entries that are appended and have no outcome yet.</summary>
     public int InFlight { get; private set; }
 
     public long InFlightBytes { get; private set; }
 
-    /// <summary>An append failed or effects were skipped: nothing may be evaluated upon this any more.</summary>
+    /// <summary>
+    /// True if no more writes may be evaluated in this epoch, for example because an append failed or effects were
+    /// skipped.
+    /// </summary>
     public bool Poisoned { get; private set; }
 
     public HybridClock Clock { get; }
@@ -65,8 +71,9 @@ internal sealed class LeaderEpoch
     public ulong ResolvedTime
         => Locks.Tries.Select(static one => one.Record.PreparedAt).Append(Clock.HighestCommittedAt).Min();
 
-    /// <summary>The totals of a table as the effects in flight make them; written with each entry that changes
-    /// them.</summary>
+    /// <summary>
+    /// Returns a table's totals, including the effects in flight. They are written with each entry that changes them.
+    /// </summary>
     public TableTotals TotalsOf(uint table)
     {
         if (!_totals.TryGetValue(table, out TableTotals? totals))
@@ -87,8 +94,10 @@ internal sealed class LeaderEpoch
         }
     }
 
-    /// <summary>The newest value of a key that is not an item: of an effect in flight, else the store's.</summary>
-    /// <param name="kind">One that is on the overlay: of another the store's value may be old.</param>
+    /// <summary>
+    /// Returns the newest value of a key that is not an item, from the overlay or else from the store.
+    /// </summary>
+    /// <param name="kind">Must be a kind that the overlay tracks; otherwise the stored value may be stale.</param>
     public ReadOnlyMemory<byte>? Newest(RecordKind kind, ReadOnlySpan<byte> key)
     {
         Invariant.That(kind.IsOnOverlay());
@@ -105,7 +114,7 @@ internal sealed class LeaderEpoch
 
     public void ForgetTotals(uint table) => _totals.Remove(table);
 
-    /// <summary>Tables and global indexes whose drop was appended in this epoch.</summary>
+    /// <summary>The tables and GSIs whose drop was appended in this epoch.</summary>
     public HashSet<uint> Dropping { get; } = [];
 
     public void Poison() => Poisoned = true;
@@ -121,7 +130,9 @@ internal sealed class LeaderEpoch
         }
     }
 
-    /// <summary>Takes a settled batch out of flight. Its values go only now that the write that contains them is done.
+    /// <summary>
+    /// Removes a settled batch from the entries in flight. Its values leave the overlay only now, when the store has
+    /// them.
     /// </summary>
     public void Retire(SequencedBatch batch, WriteOutcome fate)
     {
@@ -129,7 +140,7 @@ internal sealed class LeaderEpoch
         InFlightBytes -= batch.Bytes;
         if (fate != WriteOutcome.Applied)
         {
-            // A schema change that the group had already is skipped without harm; effects never are.
+            // Skipping a schema change that the group already had is harmless, but skipping effects ends the epoch.
             Poisoned |= batch.BlockedTable == 0;
             return;
         }

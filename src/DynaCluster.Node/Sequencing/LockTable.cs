@@ -31,7 +31,7 @@ internal sealed class LockTable
     private readonly TimeProvider _time;
     private long _bytes;
 
-    /// <summary>With what is there when the epoch begins.</summary>
+    /// <summary>Rebuilds the locks from the records that are stored when the epoch begins.</summary>
     public LockTable(PartitionState state, TimeProvider time)
     {
         _time = time;
@@ -50,7 +50,7 @@ internal sealed class LockTable
 
     public ICollection<PreparedAttempt> Tries => _tries.Values;
 
-    /// <summary>By the wall clock; zero: there is none.</summary>
+    /// <summary>The age of the oldest lock by the wall clock; zero if there is no lock.</summary>
     public TimeSpan AgeOfOldest(TimeProvider time)
     {
         DateTimeOffset now = time.GetUtcNow();
@@ -60,10 +60,12 @@ internal sealed class LockTable
 
     public static byte[] KeyOf(uint place) => MetaKeys.Of(RecordKind.PreparedTransaction, place);
 
-    /// <summary>Whether a transaction keeps others from changing the item.</summary>
+    /// <summary>Whether a transaction holds a shared or an exclusive lock on the item.</summary>
     public bool IsHeld(ReadOnlySpan<byte> key) => IsChanging(key) || Find(_lookedAt, key) > 0;
 
-    /// <summary>The same for a write that is to change it: is it turned away, it goes before new looks for a while.
+    /// <summary>
+    /// Like <see cref="IsHeld"/>, for a write that changes the item. If a shared lock blocks the write, new shared
+    /// locks on the item are denied for a while, so that the writer does not starve.
     /// </summary>
     public bool IsHeldForChange(ReadOnlySpan<byte> key)
     {
@@ -81,20 +83,22 @@ internal sealed class LockTable
         return true;
     }
 
-    /// <summary>Whether a transaction may not hold the item to look at it: another one is about to change it, or
-    /// somebody wants to.</summary>
+    /// <summary>
+    /// Whether a shared lock on the item is denied, because a transaction has an exclusive lock on it or a shared lock
+    /// has recently blocked a writer.
+    /// </summary>
     public bool IsHeldForLook(ReadOnlySpan<byte> key)
         => IsChanging(key) || (Find(_wanted, key) is > 0 and var since && IsFresh(since));
 
     public bool IsChanging(ReadOnlySpan<byte> key)
         => _changing.Count > 0 && _changing.GetAlternateLookup<ReadOnlySpan<byte>>().Contains(key);
 
-    /// <summary>Whether another try under the token holds something.</summary>
+    /// <summary>Whether a prepared attempt with this token holds locks.</summary>
     public bool IsInProgress(ByteString token) => _tokens.ContainsKey(token);
 
     public PreparedAttempt? Find(ByteString tryId) => _tries.GetValueOrDefault(tryId);
 
-    /// <returns>Null: there are too many already, or they are too large.</returns>
+    /// <returns>The lowest free slot, or null if the prepared transactions are too many or too large.</returns>
     public uint? FindPlace()
     {
         if (_places.Count >= Limits.PreparedTransactionsMax || _bytes >= Limits.PreparedTransactionsBytesMax)

@@ -8,7 +8,7 @@ namespace DynaCluster.Node.Sequencing;
 /// <summary>Reads the records of the Meta column family from the applied state.</summary>
 internal static class MetaRecords
 {
-    /// <param name="kind">One that shares no mark with others.</param>
+    /// <param name="kind">Must be a kind that does not share its first key byte with another kind.</param>
     public static List<(byte[] Key, T Record)> All<T>(PartitionState state, RecordKind kind, MessageParser<T> parser)
         where T : IMessage<T>
         => Read(state, MetaKeys.All(kind), parser);

@@ -11,7 +11,7 @@ namespace DynaCluster.Node.Sequencing;
 /// <summary>The log entry being filled: its writes are evaluated and in the overlay, but not yet appended.</summary>
 internal sealed class OpenEntry
 {
-    /// <summary>What the end of an entry adds for a table, at most: its totals and its schema version.</summary>
+    /// <summary>The maximum bytes that finishing an entry adds per table, for its totals and schema version.</summary>
     private const int TableBytes = 160;
 
     private readonly EntryWriter _writer;
@@ -35,13 +35,13 @@ internal sealed class OpenEntry
 
     public bool IsEmpty => Batch.Writes.Count == 0;
 
-    /// <summary>Of the finished entry, at most, when one more table is written.</summary>
+    /// <summary>An upper bound for the size of the finished entry, allowing for one more table.</summary>
     public int Bytes => _writer.Length + (TableBytes * (_namedTables.Count + _changedIndexes.Count + 1));
 
     /// <summary>Adds a write that was decided without evaluation.</summary>
     public void Add(GroupWrite write) => Batch.Writes.Add(write);
 
-    /// <summary>Adds what a write staged: visible to the next evaluation from here on.</summary>
+    /// <summary>Adds a write and its staged mutations, which later evaluations can see from now on.</summary>
     public void Add(GroupWrite write, Evaluation evaluation)
     {
         Batch.Writes.Add(write);
@@ -67,7 +67,7 @@ internal sealed class OpenEntry
 
     }
 
-    /// <summary>The whole entry; the totals of its tables are in it as absolute values.</summary>
+    /// <summary>Returns the encoded entry, which includes the totals of its tables as absolute values.</summary>
     public byte[] Finish()
     {
         foreach (uint table in _changedTotals.Concat(_changedIndexes))
@@ -106,7 +106,8 @@ internal sealed class OpenEntry
         _writer.NeedReader(mutation.Kind.ReaderNeeded(mutation.Key));
         if (mutation.RangeEnd is { } end)
         {
-            // The overlay knows single keys only; of transactions that are deleted it has none: they are old.
+            // The overlay tracks only single keys. Decided transactions are the exception to this check: they are
+            // deleted only when they are old, so none of them is in the overlay.
             Invariant.That(!mutation.Kind.IsOnOverlay() || mutation.Kind == RecordKind.DecidedTransaction);
             _writer.DeleteRange(mutation.Family, mutation.Key, end);
             return;

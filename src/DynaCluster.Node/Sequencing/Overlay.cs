@@ -29,7 +29,9 @@ internal sealed class Overlay
         return found;
     }
 
-    /// <summary>The same of an item; one that an effect in flight deletes is found empty.</summary>
+    /// <summary>
+    /// Like <see cref="TryGet"/>, for an item. If an effect in flight deletes the item, the version is empty.
+    /// </summary>
     public bool TryGetItem(ReadOnlySpan<byte> key, out ItemVersion version)
     {
         bool found = _families[(int)ColumnFamily.Items].GetAlternateLookup<ReadOnlySpan<byte>>()
@@ -38,7 +40,7 @@ internal sealed class Overlay
         return found;
     }
 
-    /// <param name="header">Of an item.</param>
+    /// <param name="header">The item's header, if the value is an item.</param>
     public void Set(
         ColumnFamily family,
         byte[] key,
@@ -47,9 +49,7 @@ internal sealed class Overlay
         ItemHeader header = default)
         => _families[(int)family][key] = new OverlayValue(value, batch, header);
 
-    /// <summary>
-    /// Forgets a value when the write that contains it is done; a value that a later batch put in its place stays.
-    /// </summary>
+    /// <summary>Removes a value after its batch was applied, unless a later batch has replaced the value.</summary>
     public void RemoveIfFrom(ColumnFamily family, byte[] key, SequencedBatch batch)
     {
         Dictionary<byte[], OverlayValue> values = _families[(int)family];

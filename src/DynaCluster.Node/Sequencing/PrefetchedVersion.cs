@@ -28,7 +28,7 @@ internal readonly record struct PrefetchedVersion(Prefetched Item, Prefetched To
             : new PrefetchedVersion(item, default);
     }
 
-    /// <summary>Gives the memory back that the values stand in.</summary>
+    /// <summary>Returns the values' memory to the pool.</summary>
     public void Dispose()
     {
         Item.Value?.Dispose();

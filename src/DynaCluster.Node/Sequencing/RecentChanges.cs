@@ -18,7 +18,8 @@ internal sealed class RecentChanges
     private long _newestOfYoung;
     private long _youngBytes;
 
-    /// <param name="floor">Changes up to here are not known one by one: the leader epoch.</param>
+    /// <param name="floor">The log index of the epoch's barrier. Changes up to this index are not tracked by
+    /// key.</param>
     /// <param name="keysMax">How many keys are remembered.</param>
     /// <param name="bytesMax">How many bytes of keys are remembered.</param>
     public RecentChanges(long floor, int keysMax, long bytesMax = Limits.RecentChangesBytesMax)
@@ -30,7 +31,9 @@ internal sealed class RecentChanges
         _generationBytesMax = bytesMax / 2;
     }
 
-    /// <summary>A read tagged with the applied index at its begin saw the last change of the key.</summary>
+    /// <summary>
+    /// Whether a read that began at the applied index <paramref name="readTag"/> saw the key's last change.
+    /// </summary>
     public bool IsCurrent(ReadOnlySpan<byte> key, long readTag)
     {
         if (readTag < _floor)
@@ -47,7 +50,7 @@ internal sealed class RecentChanges
         return true;
     }
 
-    /// <param name="index">Never lower than the one before.</param>
+    /// <param name="index">The change's log index; never lower than in the previous call.</param>
     public void Note(byte[] key, long index)
     {
         if (!_young.ContainsKey(key))

@@ -8,12 +8,15 @@ namespace DynaCluster.Node.Sequencing;
 /// <summary>The three ways in which a request to a partition group can fail.</summary>
 internal static class RequestErrors
 {
-    /// <summary>What a router that asked under an older schema than the group's is told: refresh, then ask
-    /// again.</summary>
+    /// <summary>
+    /// The error type for a request with an older schema than the group's. The router refreshes the schema and retries.
+    /// </summary>
     public const string StaleSchemaType = PartitionClient.StaleSchemaType;
 
-    /// <summary>What a router that asked under another epoch of the group's range is told, with the range: refresh,
-    /// then ask again.</summary>
+    /// <summary>
+    /// The error type for a request with another range epoch than the group's. The error includes the group's range;
+    /// the router refreshes its map and retries.
+    /// </summary>
     public const string StaleRangeType = PartitionClient.StaleRangeType;
 
     public static RequestError Refused(ApiError error) => new()
@@ -29,12 +32,12 @@ internal static class RequestErrors
 
     public static RequestError NotApplied() => new() { Fate = RequestFate.NotApplied };
 
-    /// <summary>There is no room for it at the moment: the router asks again.</summary>
+    /// <summary>The node has no capacity for the request at the moment, so the router retries.</summary>
     public static RequestError Busy() => new() { Fate = RequestFate.NotApplied, Type = PartitionClient.BusyType };
 
     public static RequestError StaleSchema() => new() { Fate = RequestFate.NotApplied, Type = StaleSchemaType };
 
-    /// <param name="epoch">The group's own.</param>
+    /// <param name="epoch">The epoch of the range that the group owns.</param>
     public static RequestError StaleRange(ulong epoch) => new()
     {
         Fate = RequestFate.NotApplied,

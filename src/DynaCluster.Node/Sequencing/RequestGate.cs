@@ -8,13 +8,13 @@ namespace DynaCluster.Node.Sequencing;
 /// </summary>
 internal sealed class RequestGate
 {
-    /// <summary>Set in the count when nobody may enter any more.</summary>
+    /// <summary>The bit that is set in the count once the gate is closed.</summary>
     private const long Closed = 1L << 62;
 
     private readonly TaskCompletionSource _empty = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _active;
 
-    /// <summary>False: it closes. After true, Exit follows.</summary>
+    /// <summary>Returns false if the gate is closed. After true, the caller must call <see cref="Exit"/>.</summary>
     public bool TryEnter()
     {
         if (Interlocked.Increment(ref _active) < Closed)
@@ -34,7 +34,7 @@ internal sealed class RequestGate
         }
     }
 
-    /// <summary>Lets nobody in any more; completes when everybody is out.</summary>
+    /// <summary>Closes the gate, and completes when all requests have exited.</summary>
     public Task CloseAsync()
     {
         if (Interlocked.Or(ref _active, Closed) == 0)

@@ -21,18 +21,18 @@ internal sealed record SchemaChange
 
     public required uint Table { get; init; }
 
-    /// <summary>As the group has applied it; null: not yet.</summary>
+    /// <summary>The schema that the group has applied, or null if it does not know the table yet.</summary>
     public required TableSchema? Before { get; init; }
 
-    /// <summary>Null: the table is dropped.</summary>
+    /// <summary>The new schema, or null if the table is dropped.</summary>
     public required TableSchema? After { get; init; }
 
-    /// <summary>No change of an earlier entry has this index or one behind it.</summary>
+    /// <summary>A log index above those of all changes in earlier entries.</summary>
     public required long Index { get; init; }
 
     public required DateTimeOffset At { get; init; }
 
-    /// <summary>Begins the entry by which a group learns a schema.</summary>
+    /// <summary>Begins the log entry that gives a group a new schema.</summary>
     public static void Begin(EntryWriter writer, uint table, TableDefinition definition)
     {
         writer.BeginSchemaChange(new TableVersion(table, definition.Version), definition.ToByteArray());

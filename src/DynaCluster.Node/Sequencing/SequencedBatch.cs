@@ -20,13 +20,13 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
 
     public List<GroupWrite> Writes { get; } = [];
 
-    /// <summary>What it put on the overlay.</summary>
+    /// <summary>The keys that the batch put in the overlay.</summary>
     public List<(ColumnFamily Family, byte[] Key)> Keys { get; } = [];
 
-    /// <summary>Records that it puts and that somebody wants to hear of; null: none.</summary>
+    /// <summary>The records of watched kinds that the batch puts; null if there are none.</summary>
     public List<(RecordKind Kind, byte[] Key)>? Watched { get; set; }
 
-    /// <summary>Where it stands in the log; default before it is appended.</summary>
+    /// <summary>The entry's position in the log; default until it is appended.</summary>
     public LogPosition Position { get; set; }
 
     public int Bytes { get; set; }
@@ -34,10 +34,10 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
     /// <summary>Bytes of the entry's changes that belong to the journal.</summary>
     public long RecordedBytes { get; set; }
 
-    /// <summary>Bytes of change records, by table; null: none.</summary>
+    /// <summary>Bytes of change records, by table; null if there are none.</summary>
     public SortedDictionary<uint, long>? ChangeBytes { get; private set; }
 
-    /// <summary>Timestamp after which its writes are answered as unknown; set when it is appended.</summary>
+    /// <summary>The timestamp after which the writes end with an unknown outcome. Set by the append.</summary>
     public long Deadline { get; set; } = long.MaxValue;
 
     /// <inheritdoc cref="WriteStages.Now"/>
@@ -46,10 +46,10 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
     /// <inheritdoc cref="WriteStages.Now"/>
     public long CommittedAt { get; set; }
 
-    /// <summary>The table whose queue waits for this entry, a schema change or a drop; 0: it holds effects.</summary>
+    /// <summary>If the entry is a schema change or a drop, the table whose queue waits for it; otherwise 0.</summary>
     public uint BlockedTable { get; init; }
 
-    /// <summary>Completes with what became of the entry itself; never Unknown because of the deadline.</summary>
+    /// <summary>Completes with the outcome of the entry itself. The deadline never makes it Unknown.</summary>
     public Task<WriteOutcome> Fate => _fate.Task.OnContext();
 
     public void NoteChange(uint table, long bytes)
@@ -66,7 +66,7 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
         }
     }
 
-    /// <summary>Answers the writes as unknown if they are overdue; the entry's own fate stays open.</summary>
+    /// <summary>Completes overdue writes with an unknown outcome. The entry's own outcome stays pending.</summary>
     public void Expire(long now)
     {
         if (!_expired && now >= Deadline)

@@ -20,38 +20,43 @@ internal sealed record SequencerParts
 
     public required EntriesInFlight InFlight { get; init; }
 
-    /// <summary>A table's definition from the catalog's copy, or null. It only says what to propose.</summary>
+    /// <summary>
+    /// Returns a table's definition from the node's copy of the catalog, or null. It is used only to propose a schema,
+    /// never to evaluate a write.
+    /// </summary>
     public required Func<uint, TableDefinition?> Definitions { get; init; }
 
-    /// <summary>Changes that the indexes have not got yet.</summary>
+    /// <summary>The changes that the GSIs have not received yet.</summary>
     public ChangeBacklog Backlog { get; init; } = new();
 
     /// <summary>Called when an epoch begins to serve.</summary>
     public Action Serving { get; init; } = static () => { };
 
-    /// <summary>In the order in which they add to the entry.</summary>
+    /// <summary>The functions that add mutations to a schema change's entry, in the order in which they run.</summary>
     public required IReadOnlyList<SchemaEffect> SchemaEffects { get; init; }
 
-    /// <summary>Number of the region in stamps.</summary>
+    /// <summary>The region's number in version timestamps.</summary>
     public required uint Region { get; init; }
 
-    /// <summary>How far a stamp may lie ahead of this node's clock and still move the group's.</summary>
+    /// <summary>How far a timestamp may be ahead of this node's clock and still advance the group's clock.</summary>
     public required TimeSpan ClockOffsetMax { get; init; }
 
-    /// <summary>So many waiting writes make an entry though another one is on its way; 1: any do.</summary>
+    /// <summary>
+    /// The number of queued writes that starts a new entry while another is in flight. With 1, any write does.
+    /// </summary>
     public required int GatheredOperations { get; init; }
 
     public EntrySizes Sizes { get; init; } = EntrySizes.Default;
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Used by the sequencer's flow only.</summary>
+    /// <summary>Used only by the sequencer's task.</summary>
     public required Random Random { get; init; }
 
     public required NodeMetrics Metrics { get; init; }
 
     public required ILogger Events { get; init; }
 
-    /// <summary>The sequencer ended by a fault: the node has to stop.</summary>
+    /// <summary>Called if the sequencer fails. The node must then stop.</summary>
     public required Action<Exception> Failed { get; init; }
 }

@@ -13,7 +13,7 @@ namespace DynaCluster.Node.Sequencing;
 /// <param name="newest">Returns a Meta key's value from the effects in flight, or else from the store.</param>
 internal sealed class ShardRegistry(PartitionState state, MetaLookup newest)
 {
-    /// <summary>The shard of a stream that still takes changes, or null.</summary>
+    /// <summary>Returns the stream's open shard, or null.</summary>
     public Shard? FindOpen(uint table, uint stream)
     {
         byte[] low = MetaKeys.Shards(table, stream);
@@ -21,7 +21,7 @@ internal sealed class ShardRegistry(PartitionState state, MetaLookup newest)
         using IStorageCursor cursor = state.OpenCursor(ColumnFamily.Meta, low, high, reverse: true);
         byte[]? key = cursor.MoveNext() ? cursor.Key.ToArray() : null;
 
-        // Whoever closed it in flight has opened the next one where it ends.
+        // An entry in flight that closed this shard has opened the next shard at its end index.
         while (key is not null && newest(key) is { } value)
         {
             Shard shard = Shard.Parser.ParseFrom(value.Span);
@@ -36,11 +36,14 @@ internal sealed class ShardRegistry(PartitionState state, MetaLookup newest)
         return null;
     }
 
-    /// <summary>A table's stream changes with its schema, or with its end.</summary>
-    /// <param name="ended">Id of the stream before; 0: none.</param>
-    /// <param name="begun">Id of the stream from now on; 0: none.</param>
-    /// <param name="place">Where and when.</param>
-    /// <returns>Keys of Meta and their values.</returns>
+    /// <summary>
+    /// Closes the old stream's shard and opens the new stream's, when a schema change or a drop changes a table's
+    /// stream.
+    /// </summary>
+    /// <param name="ended">The id of the previous stream, or 0 if there was none.</param>
+    /// <param name="begun">The id of the new stream, or 0 if there is none.</param>
+    /// <param name="place">The log index and the time of the change.</param>
+    /// <returns>The records to write to the Meta column family.</returns>
     public IReadOnlyList<(byte[] Key, byte[] Value)> Change(uint table, uint ended, uint begun, ShardEdge place)
     {
         List<(byte[] Key, byte[] Value)> changed = [];

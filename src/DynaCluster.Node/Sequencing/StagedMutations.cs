@@ -13,7 +13,7 @@ internal readonly record struct StagedMutation(
 {
     public ColumnFamily Family => Kind.Family();
 
-    /// <summary>Set: all keys from the key up to this one (exclusive) are deleted.</summary>
+    /// <summary>If set, the mutation deletes all keys from Key up to, but not including, this one.</summary>
     public byte[]? RangeEnd { get; init; }
 
     public bool Decides(ColumnFamily family, ReadOnlySpan<byte> key)
@@ -65,7 +65,7 @@ internal sealed class StagedMutations
         }
     }
 
-    /// <summary>The newest mutation that says what a key holds; none: the write has not touched it.</summary>
+    /// <summary>Finds the newest mutation that affects a key. Returns false if there is none.</summary>
     public bool TryFind(ColumnFamily family, ReadOnlySpan<byte> key, out StagedMutation newest)
     {
         if (_all.Count - _indexed > SearchedMax)

@@ -8,7 +8,9 @@ namespace DynaCluster.Node.Sequencing;
 /// </summary>
 internal sealed class TableQueues
 {
-    /// <summary>No write counts for more, so that even the largest one finds room and leaves some for others.</summary>
+    /// <summary>
+    /// The most that one write counts for, so that even the largest write fits and leaves space for others.
+    /// </summary>
     private const int WriteBytesMax = Limits.SequencerQueueBytesMax / 4;
 
     private readonly Dictionary<uint, TableQueue> _tables = [];
@@ -18,7 +20,7 @@ internal sealed class TableQueues
 
     public long Bytes { get; private set; }
 
-    /// <summary>False: the table's or the group's bound is reached.</summary>
+    /// <summary>Returns false if the table's or the group's queue limit is reached.</summary>
     public bool TryAdd(GroupWrite write)
     {
         uint table = write.Table.Table;
@@ -28,7 +30,7 @@ internal sealed class TableQueues
             _tables.Add(table, queue);
         }
 
-        // Large writes leave room for small ones, which wait behind them.
+        // Large writes may fill only half of a queue, which leaves space for small writes to wait behind them.
         int bytes = write.QueuedBytes = Math.Min(write.Bytes + write.PrefetchedBytes, WriteBytesMax);
         int part = bytes > Limits.UncountedBytesMax ? 2 : 1;
         bool full = queue.Writes.Count >= Limits.SequencerQueueOperationsMax
@@ -47,7 +49,7 @@ internal sealed class TableQueues
         return true;
     }
 
-    /// <summary>The write whose turn it is, left in its place.</summary>
+    /// <summary>Returns the next write in round-robin order without removing it.</summary>
     public bool TryPeek(out GroupWrite write)
     {
         while (_turns.TryPeek(out TableQueue? queue))
@@ -70,11 +72,11 @@ internal sealed class TableQueues
             }
         }
 
-        write = null!; // the caller looks at it only after true
+        write = null!; // the caller uses it only if the result is true
         return false;
     }
 
-    /// <summary>Takes what TryPeek showed.</summary>
+    /// <summary>Removes the write that <see cref="TryPeek"/> returned.</summary>
     public void Take()
     {
         TableQueue queue = _turns.Peek();
@@ -83,7 +85,9 @@ internal sealed class TableQueues
 
     public bool IsBlocked(uint table) => _tables.TryGetValue(table, out TableQueue? queue) && queue.Blocked;
 
-    /// <summary>The table's writes wait: the group learns or drops the table first.</summary>
+    /// <summary>
+    /// Holds back the table's writes until a schema change, a drop or a postponed evaluation has finished.
+    /// </summary>
     public void Block(uint table)
     {
         if (_tables.TryGetValue(table, out TableQueue? queue))
@@ -100,13 +104,13 @@ internal sealed class TableQueues
             TakeTurn(queue);
             if (queue.Writes.Count == 0 && !queue.HasTurn)
             {
-                // So dropped tables leave nothing behind.
+                // Idle queues are removed, so that dropped tables leave nothing behind.
                 _tables.Remove(table);
             }
         }
     }
 
-    /// <summary>Takes out everything that came at or before a moment; all of it with long.MaxValue.</summary>
+    /// <summary>Removes the writes that arrived at or before a timestamp; long.MaxValue removes all.</summary>
     public void RemoveUpTo(long timestamp, List<GroupWrite> removed)
     {
         foreach (TableQueue queue in _tables.Values)
@@ -118,7 +122,7 @@ internal sealed class TableQueues
         }
     }
 
-    /// <summary>Forgets the blocks: their reasons ended with the epoch.</summary>
+    /// <summary>Unblocks all tables, because the reasons for blocking them ended with the epoch.</summary>
     public void UnblockAll()
     {
         foreach (TableQueue queue in _tables.Values)

@@ -17,7 +17,9 @@ internal sealed class TableSignals
         }
     }
 
-    /// <summary>Somebody does not wait for the table any more; whoever still does looks again, and takes a new signal.
+    /// <summary>
+    /// Removes a table's signal when a waiter no longer needs it. Any remaining waiters wake up, check again and get a
+    /// new signal.
     /// </summary>
     public void Forget(uint table)
     {

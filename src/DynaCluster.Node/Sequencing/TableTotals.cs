@@ -18,7 +18,7 @@ internal sealed class TableTotals
     private const byte Format = 1;
     private const int PartBytes = 2 * sizeof(long);
 
-    /// <summary>The part of the change log.</summary>
+    /// <summary>The index of the change log's totals.</summary>
     public const int ChangeLog = Limits.LocalIndexesMax + 1;
 
     private readonly long[] _counts = new long[ChangeLog + 1];
@@ -41,7 +41,7 @@ internal sealed class TableTotals
         }
     }
 
-    /// <summary>Takes a change, whose parts may be negative.</summary>
+    /// <summary>Adds to one count and size. Both amounts may be negative.</summary>
     public void NoteChange(int index, long count, long bytes)
     {
         _counts[index] += count;
@@ -71,7 +71,7 @@ internal sealed class TableTotals
         return encoded;
     }
 
-    /// <param name="encoded">Null: a table without items.</param>
+    /// <param name="encoded">Empty for a table that has no stored totals yet.</param>
     public static TableTotals Decode(ReadOnlySpan<byte> encoded)
     {
         var totals = new TableTotals();

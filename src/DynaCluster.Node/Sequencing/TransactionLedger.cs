@@ -16,14 +16,15 @@ internal sealed class TransactionLedger
 {
     private static readonly long s_generationMs = (long)Limits.TransactionTokenLife.TotalMilliseconds;
 
-    /// <summary>Of each generation an index that all its tries had begun before.</summary>
+    /// <summary>For each generation, a log index before which all of its attempts began.</summary>
     private readonly SortedList<uint, long> _generations = [];
 
     private readonly HashSet<ByteString> _void = [];
     private uint _generation;
     private long _beginning;
 
-    /// <param name="index">Of the epoch's barrier: what earlier leaders gave up began before it.</param>
+    /// <param name="index">The log index of the epoch's barrier. All attempts that earlier leaders aborted began before
+    /// it.</param>
     public TransactionLedger(PartitionState state, long index)
     {
         _beginning = index;
@@ -44,7 +45,7 @@ internal sealed class TransactionLedger
         _generation = _generations.Keys.LastOrDefault();
     }
 
-    /// <returns>Null: nothing was done under the token for as long as it counts.</returns>
+    /// <returns>Null if no transaction committed with this token within the token's lifetime.</returns>
     public DecidedTransaction? Find(Evaluation evaluation, ByteString token)
     {
         long now = evaluation.Now.ToUnixTimeMilliseconds();
@@ -60,8 +61,10 @@ internal sealed class TransactionLedger
         return null;
     }
 
-    /// <summary>What became of a try, however long ago and by whatever clock: records that others may still ask for are
-    /// not deleted. One that was not decided never will be from here on.</summary>
+    /// <summary>
+    /// Returns an attempt's decision regardless of its age and of any clock, because records that other groups may
+    /// still query are never deleted. An undecided attempt is aborted and can no longer commit.
+    /// </summary>
     public DecidedTransaction? Settle(Evaluation evaluation, ByteString token, ByteString tryId)
     {
         for (int at = _generations.Count - 1; at >= 0; at--)
@@ -75,17 +78,17 @@ internal sealed class TransactionLedger
         _void.Add(tryId);
         if (_void.Count >= Limits.VoidTriesMax)
         {
-            evaluation.EndEpoch(); // the next barrier is above all of them
+            evaluation.EndEpoch(); // the next barrier fences all aborted attempts
         }
 
         return null;
     }
 
     /// <summary>
-    /// Whether a try was given up, or may have been under an earlier leader; or it slept for so long that what was done
-    /// under its token meanwhile may not count any more.
+    /// Whether an attempt must be rejected: it was aborted, an earlier leader may have aborted it, or it stalled for so
+    /// long that a commit with the same token may have expired in the meantime.
     /// </summary>
-    /// <param name="since">A log index of this group that was known before anything was done for the try.</param>
+    /// <param name="since">A log index of this group that the router knew before the attempt began.</param>
     public bool IsVoid(Evaluation evaluation, ByteString tryId, long since)
     {
         Turn(evaluation);
@@ -96,7 +99,8 @@ internal sealed class TransactionLedger
 
         if (evaluation.NextIndex <= _beginning)
         {
-            // Nothing was appended since: who tries again has to hear of something.
+            // Nothing has been appended since the fence was raised. This delete has no effect but forces an entry, so
+            // that the response carries a log index with which a retry passes the fence.
             evaluation.Delete(RecordKind.DecidedTransaction, KeyOf(_generation, ByteString.Empty));
         }
 
@@ -111,9 +115,10 @@ internal sealed class TransactionLedger
         evaluation.Put(RecordKind.DecidedTransaction, KeyOf(_generation, token), decided.ToByteArray());
     }
 
-    /// <summary>The oldest generation, if its tokens do not count any more. Nothing is put into it in this epoch.
+    /// <summary>
+    /// Finds the oldest generation if its tokens have expired. No more records are added to it in this epoch.
     /// </summary>
-    /// <param name="begunBefore">Log index that all its tries had begun before.</param>
+    /// <param name="begunBefore">A log index before which all of the generation's attempts began.</param>
     public bool TryFindOld(Evaluation evaluation, out uint generation, out long begunBefore)
     {
         Turn(evaluation);
@@ -139,7 +144,9 @@ internal sealed class TransactionLedger
             ? DecidedTransaction.Parser.ParseFrom(found.Span)
             : null;
 
-    /// <summary>Never goes back, whatever the clock does.</summary>
+    /// <summary>
+    /// Starts a new generation if one is due. The generation never decreases, even if the clock does.
+    /// </summary>
     private void Turn(Evaluation evaluation)
     {
         uint generation = GenerationOf(evaluation.Now.ToUnixTimeMilliseconds());

@@ -3,12 +3,14 @@ namespace DynaCluster.Node.Sequencing;
 /// <summary>The outcome of a write, or of the log entry that carries it.</summary>
 internal enum WriteOutcome
 {
-    /// <summary>Decided, and everything that the decision read or wrote is applied: the answer may be given.</summary>
+    /// <summary>
+    /// The write was decided, and everything that it read or wrote is applied, so the response may be sent.
+    /// </summary>
     Applied = 1,
 
-    /// <summary>Nothing was changed and nothing decided: it may be tried again.</summary>
+    /// <summary>Nothing was changed or decided, so the write is safe to retry.</summary>
     NotApplied = 2,
 
-    /// <summary>It may have happened: never tried again.</summary>
+    /// <summary>The write may have taken effect, so it is never retried.</summary>
     Unknown = 3,
 }

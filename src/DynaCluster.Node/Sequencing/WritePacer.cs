@@ -10,7 +10,7 @@ namespace DynaCluster.Node.Sequencing;
 internal sealed class WritePacer(PartitionState state, StateReads reads, TimeProvider time, Action resume)
     : IDisposable
 {
-    /// <summary>The limit when the pressure begins. It halves six times until the pressure is full.</summary>
+    /// <summary>The rate limit at the lowest pressure. It halves six times up to full pressure.</summary>
     private const double FirstBytesPerSecond = 128 * 1024 * 1024;
     private const int Halvings = 6;
 

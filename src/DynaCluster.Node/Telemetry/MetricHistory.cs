@@ -19,7 +19,7 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
     private long _begun;
     private ITimer? _timer;
 
-    /// <summary>Instruments are the process's: for one node of it only.</summary>
+    /// <summary>Starts recording. Instruments are process-wide, so call this for only one node in a process.</summary>
     public void Start()
     {
         _listener.InstrumentPublished = static (instrument, listener) =>
@@ -83,7 +83,7 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
             }
             catch (AggregateException)
             {
-                // Memory is read from a file, which fails when handles run out: that graph has a gap.
+                // Memory usage is read from a file, which fails if file handles run out. That graph then has a gap.
             }
 
             MetricInterval ended = _current;
@@ -95,7 +95,7 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
                 _points.Dequeue();
             }
 
-            float[] values = [.. s_graphs.Select(graph => (float)graph.AtNode!(ended))]; // chosen for having it
+            float[] values = [.. s_graphs.Select(graph => (float)graph.AtNode!(ended))]; // all of s_graphs have AtNode
             _points.Enqueue((time.GetUtcNow().ToUnixTimeMilliseconds(), values));
         }
     }

@@ -39,12 +39,12 @@ public sealed class NodeMetrics : IDisposable
         _meter.Observe(MetricList.CacheMisses, () => Interlocked.Read(ref _cacheMisses));
     }
 
-    /// <summary>For what the node's parts let it observe.</summary>
+    /// <summary>The meter on which the node's components register their observable instruments.</summary>
     public Meter Meter => _meter;
 
     internal KinesisMetrics Kinesis { get; }
 
-    /// <summary>Counters of the links to the other nodes, read when the metrics are.</summary>
+    /// <summary>Exports the counters of the links to other nodes. They are read when metrics are collected.</summary>
     public void ObserveLinks(LinkCounters links)
     {
         _meter.Observe(MetricList.Connects, () => links.Connects);
@@ -57,7 +57,8 @@ public sealed class NodeMetrics : IDisposable
         _meter.Observe(MetricList.BytesReceived, () => links.BytesReceived);
     }
 
-    /// <param name="lags">Of the global indexes, for each group that is led here; read when the metrics are.</param>
+    /// <param name="lags">Returns the GSI lags for each group that this node leads. Called when metrics are
+    /// collected.</param>
     internal void ObserveIndexes(Func<IReadOnlyList<IndexLag>> lags)
     {
         void Observe(MetricDefinition metric, Func<IEnumerable<IndexLag>, double> value) => _meter.Observe(
@@ -78,12 +79,15 @@ public sealed class NodeMetrics : IDisposable
 
     public void Throttled(uint group) => _throttled.Add(1, Tag(group));
 
-    /// <summary>TimeToLiveDeletedItemCount: counted where the group is led, so the sum over the nodes is the
-    /// table's.</summary>
+    /// <summary>
+    /// Counts TimeToLiveDeletedItemCount. Only a group's leader counts, so the sum over all nodes is the table's total.
+    /// </summary>
     public void Expired(string table, int items)
         => _expired.Add(items, new KeyValuePair<string, object?>("table", _tables.Of(table)));
 
-    /// <summary>Versions of other regions whose stamps lie further ahead of this node's clock than clocks may differ.
+    /// <summary>
+    /// Counts item versions from other regions whose timestamps are ahead of this node's clock by more than the maximum
+    /// clock offset.
     /// </summary>
     public void StampsAhead(uint group, int versions) => _stampsAhead.Add(versions, Tag(group));
 
@@ -91,7 +95,7 @@ public sealed class NodeMetrics : IDisposable
 
     public void WritesPaused(uint group, TimeSpan pause) => _paused.Add(pause.TotalSeconds, Tag(group));
 
-    /// <param name="kind">write, get, range, statistics or catalog.</param>
+    /// <param name="kind">The request's name, such as write, get, range, statistics or catalog.</param>
     public void Requested(string kind)
     {
         if (_requests.Enabled)

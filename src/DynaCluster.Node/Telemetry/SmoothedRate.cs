@@ -1,7 +1,6 @@
 namespace DynaCluster.Node.Telemetry;
 
-/// <summary>How fast a total grows, averaged over a few seconds. It is updated by those who read it. Thread-safe.
-/// </summary>
+/// <summary>The growth rate of a total, averaged over a few seconds and updated on each read. Thread-safe.</summary>
 internal sealed class SmoothedRate(TimeProvider time, Func<double> total)
 {
     private const double WindowSeconds = 3;

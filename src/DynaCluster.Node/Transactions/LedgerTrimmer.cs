@@ -28,11 +28,14 @@ internal sealed class LedgerTrimmer(GroupCore core, IPartitionChannel cluster, F
         while (await core.Sequencer.SubmitAsync(new LedgerRead()).WaitAsync(Stopping) is { IsOld: true } old
             && !await IsAskedForAsync(old.BegunBefore))
         {
-            await core.Sequencer.SubmitAsync(new LedgerTrim(old)).WaitAsync(Stopping); // refused: at the next look
+            // If the trim fails, the next ledger read finds the same generation again.
+            await core.Sequencer.SubmitAsync(new LedgerTrim(old)).WaitAsync(Stopping);
         }
     }
 
-    /// <summary>Whether a group holds items for a transaction that may have been decided so long ago, or does not say.
+    /// <summary>
+    /// Whether any group holds locks for an attempt that began before this log index and that this group coordinates. A
+    /// group that does not respond counts as holding some.
     /// </summary>
     private async Task<bool> IsAskedForAsync(long begunBefore)
     {

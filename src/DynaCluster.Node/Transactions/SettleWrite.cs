@@ -18,7 +18,7 @@ namespace DynaCluster.Node.Transactions;
 /// they can be far larger than they were then. In that case one write applies only the first items and stores the rest
 /// as the prepared record, from which this or any later leader continues.
 /// </summary>
-/// <param name="tables">Those that it writes to, as the group knows them.</param>
+/// <param name="tables">The tables that the transaction writes to, with the group's current schema versions.</param>
 internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) : GroupWrite<SettleResponse>
 {
     private GroupSchemas? _schemas;
@@ -54,7 +54,8 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
         {
             if (request.Committed && _settled.Record.Items.Any(IsUnexpected))
             {
-                _settled = null; // it was prepared, or this leadership began, since the request came
+                // The attempt was prepared, or this leadership began, after the request's tables were looked up.
+                _settled = null;
                 Refuse(ApiErrors.NotApplied);
                 return;
             }

@@ -27,7 +27,7 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
 
     public override int Bytes { get; } = request.CalculateSize();
 
-    /// <summary>So its place in the log is in front of all writes that it does not see.</summary>
+    /// <summary>Ensures that the reported log position precedes all writes that this read does not see.</summary>
     public override bool BeginsEntry => true;
 
     public override int PrefetchedBytes => _prefetchedBytes;
@@ -41,7 +41,7 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
         {
             ReadPool.NoteResultSize(bytes);
 
-            // What lies behind the bound is looked at only if others have become smaller.
+            // Items beyond the size limit are not prefetched. They are needed only if earlier items have shrunk.
             PooledValue? found = bytes > Limits.TransactionBytesMax
                 ? null
                 : state.Read(ColumnFamily.Items, item.Key.Span);
@@ -72,7 +72,7 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
 
         foreach (Prefetched found in _found)
         {
-            found.Value?.Dispose(); // what is answered was copied
+            found.Value?.Dispose(); // the response holds copies
         }
 
         if (bytes > Limits.TransactionBytesMax)

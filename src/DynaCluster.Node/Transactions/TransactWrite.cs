@@ -51,7 +51,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     public override bool LiesIn(GroupMeta group) => _actions.All(action => action.LiesIn(group));
 
-    /// <summary>Has the group learn the tables that it does not know yet, then decides.</summary>
+    /// <summary>Submits the schemas of the other tables if the group lacks them, then submits the write.</summary>
     public static async Task<TransactResponse> SubmitAsync(GroupCore core, TransactRequest request)
     {
         TransactWrite write = new(request);
@@ -158,8 +158,8 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     protected override TransactResponse Failure(RequestError error) => new() { Error = error };
 
-    /// <summary>Stages the records of a try with which nothing is wrong.</summary>
-    /// <returns>False: too much is prepared already.</returns>
+    /// <summary>Stages the records for this step of an attempt whose actions have all succeeded.</summary>
+    /// <returns>False if the group has reached its limit of prepared transactions.</returns>
     private bool TryNote(Evaluation evaluation, TransactResponse response)
     {
         switch (_request.Step)
@@ -168,7 +168,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
                 evaluation.Discard();
                 return true;
             case TransactStep.Prepare:
-                evaluation.Discard(); // effects follow when it is settled: of what is there then
+                evaluation.Discard(); // the effects are computed at settlement, from the state at that time
                 return TryPrepare(evaluation, response);
             default:
                 if (response.Time == 0)

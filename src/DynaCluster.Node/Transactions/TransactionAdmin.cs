@@ -101,7 +101,9 @@ internal sealed class TransactionAdmin(CatalogView view, IPartitionChannel clust
         return response;
     }
 
-    /// <summary>Half of its bytes are enough for people.</summary>
+    /// <summary>
+    /// The id that operators see: the first half of the attempt id, which is enough to tell them apart.
+    /// </summary>
     private static string IdOf(PreparedTransaction held)
         => Convert.ToHexStringLower(held.TryId.Span[..Math.Min(held.TryId.Length, sizeof(ulong))]);
 

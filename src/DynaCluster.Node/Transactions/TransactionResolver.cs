@@ -50,7 +50,9 @@ internal sealed class TransactionResolver(GroupCore core, IPartitionChannel clus
                 Time = outcome.Time,
                 DecidedAt = outcome.DecidedAt,
             };
-            await SettleWrite.SubmitAsync(core, settled).WaitAsync(Stopping); // refused: at the next look
+
+            // If this fails, the next poll retries it.
+            await SettleWrite.SubmitAsync(core, settled).WaitAsync(Stopping);
         }
     }
 }
