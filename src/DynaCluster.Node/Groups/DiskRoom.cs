@@ -14,18 +14,18 @@ namespace DynaCluster.Node.Groups;
 internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
 {
     /// <summary>When each other node was last known to have space; null if it reported that it has none.</summary>
-    private readonly Dictionary<ulong, long?> _roomAt = [];
-    private volatile FrozenSet<ulong> _lacking = FrozenSet<ulong>.Empty;
-    private volatile FrozenSet<ulong> _low = FrozenSet<ulong>.Empty;
+    private readonly Dictionary<ulong, long?> _hadSpaceAt = [];
+    private volatile FrozenSet<ulong> _nodesWithoutSpace = FrozenSet<ulong>.Empty;
+    private volatile FrozenSet<ulong> _nodesLowOnSpace = FrozenSet<ulong>.Empty;
     private volatile FrozenSet<ulong> _paused = FrozenSet<ulong>.Empty;
-    private volatile bool _givesWay;
-    private long? _lackedAt;
+    private volatile bool _declinesLeadership;
+    private long? _nearlyFullAt;
 
     /// <summary>
     /// Whether another node should lead, because this node's disk is or recently was nearly full and another node has
     /// space.
     /// </summary>
-    public bool GivesWay => _givesWay;
+    public bool GivesWay => _declinesLeadership;
 
     /// <summary>The replicas to which this node's leaders should send no entries.</summary>
     public FrozenSet<ulong> PausedReplicas => _paused;
@@ -51,43 +51,43 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
         long now = time.GetTimestamp();
         foreach ((ulong node, bool? isOtherFull) in others)
         {
-            _roomAt[node] = isOtherFull switch
+            _hadSpaceAt[node] = isOtherFull switch
             {
                 true => null,
                 false => now,
-                null => _roomAt.GetValueOrDefault(node, now), // the node may only be restarting
+                null => _hadSpaceAt.GetValueOrDefault(node, now), // the node may only be restarting
             };
         }
 
-        _lacking = others.Select(static other => other.Node)
-            .Where(node => _roomAt[node] is not { } at || time.GetElapsedTime(at) > Limits.DiskSilenceMax)
+        _nodesWithoutSpace = others.Select(static other => other.Node)
+            .Where(node => _hadSpaceAt[node] is not { } at || time.GetElapsedTime(at) > Limits.DiskSilenceMax)
             .ToFrozenSet();
-        _lackedAt = isNearlyFull ? now : _lackedAt;
-        _givesWay = _lackedAt is { } last && time.GetElapsedTime(last) < Limits.DiskRest
-            && _lacking.Count < others.Count;
+        _nearlyFullAt = isNearlyFull ? now : _nearlyFullAt;
+        _declinesLeadership = _nearlyFullAt is { } last && time.GetElapsedTime(last) < Limits.DiskRest
+            && _nodesWithoutSpace.Count < others.Count;
     }
 
     /// <param name="nodes">The other nodes whose disks are low, or nearly full.</param>
-    public void HearOfLowDisks(IEnumerable<ulong> nodes) => _low = nodes.ToFrozenSet();
+    public void HearOfLowDisks(IEnumerable<ulong> nodes) => _nodesLowOnSpace = nodes.ToFrozenSet();
 
     /// <summary>Every replica keeps the changes that wait for the archive, so a follower's disk can run low first.
     /// </summary>
     public bool IsLowOnAnyOf(Membership members)
-        => members.Voters.Any(voter => _low.Contains(view.Current.NodesByReplica.GetValueOrDefault(voter)));
+        => members.Voters.Any(voter => _nodesLowOnSpace.Contains(view.Current.NodesByReplica.GetValueOrDefault(voter)));
 
     /// <summary>Whether a group must reject writes that add data, because no quorum of its voters has space.</summary>
     /// <param name="isNearlyFull">Whether this node's disk is nearly full.</param>
     public bool IsLackedBy(Membership members, bool isNearlyFull)
     {
-        FrozenSet<ulong> lacking = _lacking;
-        if (!isNearlyFull && lacking.Count == 0)
+        FrozenSet<ulong> withoutSpace = _nodesWithoutSpace;
+        if (!isNearlyFull && withoutSpace.Count == 0)
         {
             return false;
         }
 
         FrozenDictionary<ulong, ulong> nodes = view.Current.NodesByReplica;
-        int roomy = members.Voters.Select(voter => nodes.GetValueOrDefault(voter, self))
-            .Count(node => node == self ? !isNearlyFull : !lacking.Contains(node));
-        return 2 * roomy <= members.Voters.Count;
+        int votersWithSpace = members.Voters.Select(voter => nodes.GetValueOrDefault(voter, self))
+            .Count(node => node == self ? !isNearlyFull : !withoutSpace.Contains(node));
+        return 2 * votersWithSpace <= members.Voters.Count;
     }
 }

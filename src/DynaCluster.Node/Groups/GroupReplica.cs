@@ -52,7 +52,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     public GroupConsumers? Consumers { get; set; }
 
     /// <summary>The replica's background tasks, in start order; empty before the replica starts.</summary>
-    public IReadOnlyList<BackgroundTask> Duties { get; set; } = [];
+    public IReadOnlyList<BackgroundTask> BackgroundTasks { get; set; } = [];
 
     /// <summary>Every caller that reads the state or submits a write must enter this gate first.</summary>
     public RequestGate Gate { get; } = new();
@@ -79,7 +79,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
         try
         {
-            return Meter.Measure(Duties.OfType<SpaceReclaimer>().FirstOrDefault());
+            return Meter.Measure(BackgroundTasks.OfType<SpaceReclaimer>().FirstOrDefault());
         }
         finally
         {
@@ -120,7 +120,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     {
         WriteRequest write => WriteAsync(write, token),
         TransactRequest transaction => TransactAsync(transaction, token),
-        TransactReadRequest read => ReadAtOnceAsync(read, token),
+        TransactReadRequest read => TransactReadAsync(read, token),
         SettleRequest settle => SettleAsync(settle, token),
         OutcomeRequest outcome => AnswerAsync(Sequencer.SubmitAsync(new OutcomeWrite(outcome)).WaitAsync(token)),
         LocksRequest locks => AnswerAsync(Sequencer.SubmitAsync(new LocksRead(locks)).WaitAsync(token)),
@@ -131,7 +131,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         ShardsRequest shards => ListShardsAsync(shards),
         SchemaRequest schema => AnswerAsync(ChangeSchemaAsync(schema).WaitAsync(token)),
         IndexBatchRequest batch => AnswerAsync(IndexBatchWrite.SubmitAsync(Sequencer, batch).WaitAsync(token)),
-        BackfillRequest backfill => ReadAsync(backfill.Table, backfill, (_, asked) => ReportBackfill(asked)),
+        BackfillRequest backfill => ReadAsync(backfill.Table, backfill, (_, query) => ReportBackfill(query)),
         ReplicationRequest replication => AnswerAsync(Regions.AnswerAsync(replication, token).AsTask()),
         JournalRequest journal => AnswerAsync(GroupJournal.AnswerAsync(core, journal, token)),
         ItemPageRequest page => ReadPageAsync(page, token),
@@ -140,9 +140,9 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         _ => throw new InvariantBrokenException("every kind of request has a handler"),
     };
 
-    private static async ValueTask<IGroupAnswer> AnswerAsync<TAnswer>(Task<TAnswer> answer)
+    private static async ValueTask<IGroupAnswer> AnswerAsync<TAnswer>(Task<TAnswer> response)
         where TAnswer : IGroupAnswer
-        => await answer;
+        => await response;
 
     private async ValueTask<IGroupAnswer> WriteAsync(WriteRequest request, CancellationToken token)
     {
@@ -170,7 +170,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         return response;
     }
 
-    private async ValueTask<IGroupAnswer> ReadAtOnceAsync(TransactReadRequest request, CancellationToken token)
+    private async ValueTask<IGroupAnswer> TransactReadAsync(TransactReadRequest request, CancellationToken token)
     {
         if (request.Release)
         {
@@ -233,10 +233,10 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     }
 
     /// <summary>A table that is deleted while a read waits for the disk would otherwise look empty.</summary>
-    private IGroupAnswer UnlessDropped(IReplicaRead request, IGroupAnswer answer)
+    private IGroupAnswer UnlessDropped(IReplicaRead request, IGroupAnswer response)
         => request.Target is { } target && State.IsDropped(target.Table)
             ? request.Refused(RequestErrors.Refused(ApiErrors.ResourceMissing()))
-            : answer;
+            : response;
 
     private async ValueTask<IGroupAnswer> GetStatisticsAsync(TableStatisticsRequest request, CancellationToken token)
     {
@@ -304,10 +304,10 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         uint table, TRequest request, Func<PartitionState, TRequest, IGroupAnswer> read)
         where TRequest : IGroupRequest
         => core.Reads.TryCached(
-            (State, request, read), static call => call.read(call.State, call.request), out IGroupAnswer answer)
+            (State, request, read), static call => call.read(call.State, call.request), out IGroupAnswer response)
             is { } missed
             ? ReadFromDiskAsync(table, request, read, missed)
-            : new ValueTask<IGroupAnswer>(answer);
+            : new ValueTask<IGroupAnswer>(response);
 
     private ValueTask<IGroupAnswer> ReadFromDiskAsync<TRequest>(
         uint table, TRequest request, Func<PartitionState, TRequest, IGroupAnswer> read,
@@ -323,9 +323,9 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     /// applied what the leader had committed a short while ago, so that neither a restarted nor a partitioned replica
     /// returns old data. A single voter qualifies once it has caught up.
     /// </summary>
-    /// <param name="least">The minimum applied index for an eventually consistent read.</param>
+    /// <param name="minIndex">The minimum applied index for an eventually consistent read.</param>
     private async ValueTask<RequestError?> AdmitAsync(
-        Target target, bool consistent, long least, CancellationToken token)
+        Target target, bool consistent, long minIndex, CancellationToken token)
     {
         if (consistent)
         {
@@ -334,7 +334,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
                 return RequestErrors.NotApplied();
             }
         }
-        else if (!await IsFreshAsync(least, token))
+        else if (!await IsFreshAsync(minIndex, token))
         {
             return RequestErrors.NotApplied();
         }
@@ -342,18 +342,18 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         return State.IsDropped(target.Table) ? RequestErrors.Refused(ApiErrors.ResourceMissing()) : null;
     }
 
-    private async ValueTask<bool> IsFreshAsync(long least, CancellationToken token)
+    private async ValueTask<bool> IsFreshAsync(long minIndex, CancellationToken token)
         => (IsServing || Log.IsFresh || (IsAlone && Sequencer.HasCaughtUp))
-            && (State.AppliedIndex >= least || await WaitForAsync(least, Limits.FollowerWait, token));
+            && (State.AppliedIndex >= minIndex || await WaitForAsync(minIndex, Limits.FollowerWait, token));
 
     /// <returns>False if the index was not applied in time.</returns>
-    private async ValueTask<bool> WaitForAsync(long index, TimeSpan patience, CancellationToken token)
+    private async ValueTask<bool> WaitForAsync(long index, TimeSpan timeout, CancellationToken token)
     {
-        using CancellationTokenSource late = new(patience, core.Time);
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
+        using CancellationTokenSource deadline = new(timeout, core.Time);
+        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, token);
         try
         {
-            await Log.WaitForAppliedAsync(index, ending.Token);
+            await Log.WaitForAppliedAsync(index, linked.Token);
             return true;
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)

@@ -15,30 +15,30 @@ internal static class IndexCatchUp
     public static async ValueTask WaitAsync(
         ReplicaTable replicas, uint table, TimeProvider time, CancellationToken token)
     {
-        List<(GroupReplica Source, long Applied)>? behind = null;
+        List<(GroupReplica Source, long Applied)>? lagging = null;
         foreach (GroupReplica source in replicas.Unordered)
         {
             long applied = source.State.AppliedIndex;
             if (source.IsAlone && NextProgress(source, table, applied) is not null)
             {
-                (behind ??= []).Add((source, applied));
+                (lagging ??= []).Add((source, applied));
             }
         }
 
-        if (behind is null)
+        if (lagging is null)
         {
             return;
         }
 
-        using CancellationTokenSource late = new(Limits.IndexReadWait, time);
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
+        using CancellationTokenSource deadline = new(Limits.IndexReadWait, time);
+        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, token);
         try
         {
-            foreach ((GroupReplica source, long applied) in behind)
+            foreach ((GroupReplica source, long applied) in lagging)
             {
                 while (NextProgress(source, table, applied) is { } progress)
                 {
-                    await progress.WaitAsync(ending.Token);
+                    await progress.WaitAsync(linked.Token);
                 }
             }
         }

@@ -22,7 +22,7 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
     private readonly Channel<PartitionAnswer> _answers = Channel.CreateUnbounded<PartitionAnswer>(
         new UnboundedChannelOptions { SingleReader = true }); // bounded by the requests being served
     private readonly RequestGate _serving = new();
-    private int _count;
+    private int _activeCalls;
 
     /// <summary>Completes when the stream has ended and none of its requests is still being served.</summary>
     public async Task RunAsync(
@@ -34,7 +34,7 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         Task receiving = ReceiveAsync(requests, ending.Token);
         await Task.WhenAny(sending, receiving);
         await ending.CancelAsync(); // cancels the waits of the requests in progress
-        await Task.WhenAll(EndAsync(sending), EndAsync(receiving));
+        await Task.WhenAll(IgnoreDisconnectAsync(sending), IgnoreDisconnectAsync(receiving));
         await _serving.CloseAsync();
         while (_answers.Reader.TryRead(out PartitionAnswer? unsent))
         {
@@ -42,7 +42,7 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         }
     }
 
-    private static async Task EndAsync(Task task)
+    private static async Task IgnoreDisconnectAsync(Task task)
     {
         try
         {
@@ -84,15 +84,15 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         }
 
         using Activity? span = Spans.StartForwarded(call.TraceParent);
-        long held = MessageMemory.Of(request);
-        bool isTaken = Interlocked.Increment(ref _count) <= Limits.PartitionCallsMax
-            && (held == 0 || parts.Memory.TryTake(held));
+        long reservedBytes = MessageMemory.Of(request);
+        bool isAdmitted = Interlocked.Increment(ref _activeCalls) <= Limits.PartitionCallsMax
+            && (reservedBytes == 0 || parts.Memory.TryTake(reservedBytes));
         try
         {
             answer.Set(
                 request,
-                isTaken
-                    ? Hold(request, await parts.Groups.SendAsync(request, token))
+                isAdmitted
+                    ? ReserveMemory(request, await parts.Groups.SendAsync(request, token))
                     : request.Refused(RequestErrors.Busy()));
             _answers.Writer.TryWrite(answer);
         }
@@ -108,12 +108,12 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         }
         finally
         {
-            if (isTaken && held > 0)
+            if (isAdmitted && reservedBytes > 0)
             {
-                parts.Memory.Return(held);
+                parts.Memory.Return(reservedBytes);
             }
 
-            Interlocked.Decrement(ref _count);
+            Interlocked.Decrement(ref _activeCalls);
             _serving.Exit();
         }
     }
@@ -122,7 +122,7 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
     /// Reserves memory for a response until it is sent. If the budget is used up, a read is rejected as busy, but the
     /// response to a write is always kept.
     /// </summary>
-    private IGroupAnswer Hold(IGroupRequest request, IGroupAnswer answer)
+    private IGroupAnswer ReserveMemory(IGroupRequest request, IGroupAnswer answer)
     {
         long bytes = MessageMemory.Of(answer);
         if (bytes > 0 && !parts.Memory.TryTake(bytes))

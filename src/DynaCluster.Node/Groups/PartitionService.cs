@@ -28,12 +28,12 @@ internal sealed class PartitionService(
         return request switch
         {
             CatalogRequest change => ChangeCatalogAsync(change, token),
-            CapacityRequest { IsForNode: true } own => AskNodeAsync(own, token),
-            _ => AskGroupAsync(request, token),
+            CapacityRequest { IsForNode: true } own => SendToNodeAsync(own, token),
+            _ => SendToGroupAsync(request, token),
         };
     }
 
-    private async ValueTask<IGroupAnswer> AskGroupAsync(IGroupRequest request, CancellationToken token)
+    private async ValueTask<IGroupAnswer> SendToGroupAsync(IGroupRequest request, CancellationToken token)
     {
         if (replicas.Find(request.Group) is not { } replica || !replica.Gate.TryEnter())
         {
@@ -48,7 +48,7 @@ internal sealed class PartitionService(
                 return RejectRange(replica, request);
             }
 
-            if (request.NeedsRoom && MayNotGrow(replica))
+            if (request.NeedsRoom && LacksDiskSpace(replica))
             {
                 return request.Refused(RequestErrors.Refused(ApiErrors.DiskNearlyFull()));
             }
@@ -59,12 +59,12 @@ internal sealed class PartitionService(
                 await IndexCatchUp.WaitAsync(replicas, range.Target.Table, replica.Core.Time, token);
             }
 
-            IGroupAnswer answer = request switch
+            IGroupAnswer response = request switch
             {
                 JobRequest job => await CatalogJobs.AnswerAsync(replica, view, job, catalog.Audit, token),
                 CapacityRequest { Group: CatalogAuthority.Group } query
                     => await ReadCatalogAsync(replica, query, token),
-                CapacityRequest report => await AskNodeAsync(report, token),
+                CapacityRequest report => await SendToNodeAsync(report, token),
                 _ => Capacity.Requests.Admit(request) is { } throttle
                     ? request.Refused(RequestErrors.Refused(ApiErrors.Throttled(throttle)))
                     : await replica.AnswerAsync(request, token),
@@ -75,18 +75,18 @@ internal sealed class PartitionService(
             if (epoch != 0 && epoch != replica.State.NextRangeEpoch
                 && request is not (WriteRequest or TransactRequest or SplitRequest))
             {
-                (answer as IDisposable)?.Dispose();
+                (response as IDisposable)?.Dispose();
                 return RejectRange(replica, request);
             }
 
-            replica.Meter.Heat.Note(request, answer);
-            Capacity.Requests.NoteServed(request, answer);
-            if (answer.Error is { } error)
+            replica.Meter.Heat.Note(request, response);
+            Capacity.Requests.NoteServed(request, response);
+            if (response.Error is { } error)
             {
-                Explain(replica, request, error);
+                AddRoutingHints(replica, request, error);
             }
 
-            return answer;
+            return response;
         }
         finally
         {
@@ -94,7 +94,7 @@ internal sealed class PartitionService(
         }
     }
 
-    private async ValueTask<IGroupAnswer> AskNodeAsync(CapacityRequest request, CancellationToken token)
+    private async ValueTask<IGroupAnswer> SendToNodeAsync(CapacityRequest request, CancellationToken token)
         => await Capacity.AnswerAsync(request, token) ?? new CapacityResponse { Error = RequestErrors.NotApplied() };
 
     private async Task<IGroupAnswer> ReadCatalogAsync(
@@ -118,12 +118,12 @@ internal sealed class PartitionService(
     /// Whether the group lacks disk space for writes that add data. Only the leader rejects them; a follower redirects
     /// the caller instead.
     /// </summary>
-    private bool MayNotGrow(GroupReplica replica) => replica.IsServing && lacksRoom(replica.Log.Members);
+    private bool LacksDiskSpace(GroupReplica replica) => replica.IsServing && lacksRoom(replica.Log.Members);
 
     private IGroupAnswer RejectRange(GroupReplica replica, IGroupRequest request)
     {
         RequestError error = RequestErrors.StaleRange(replica.State.NextRangeEpoch);
-        Explain(replica, request, error);
+        AddRoutingHints(replica, request, error);
         return request.Refused(error);
     }
 
@@ -131,7 +131,7 @@ internal sealed class PartitionService(
     /// Adds routing hints to an error: the leader's node if the request reached the wrong node, and the group's range
     /// if the request named another range.
     /// </summary>
-    private void Explain(GroupReplica replica, IGroupRequest request, RequestError error)
+    private void AddRoutingHints(GroupReplica replica, IGroupRequest request, RequestError error)
     {
         if (error.Range is { } range && view.Current.Map?.Find(replica.Group) is { } owned)
         {

@@ -20,7 +20,7 @@ public sealed class PartitionsService(
         ServerCallContext context)
     {
         string? cluster = context.RequestHeaders.GetValue(Partitions.ClusterHeader);
-        if (!Guid.TryParse(cluster, CultureInfo.InvariantCulture, out Guid asked) || asked != parts.Cluster)
+        if (!Guid.TryParse(cluster, CultureInfo.InvariantCulture, out Guid requested) || requested != parts.Cluster)
         {
             throw new RpcException(new Status(StatusCode.PermissionDenied, "this node belongs to another cluster"));
         }

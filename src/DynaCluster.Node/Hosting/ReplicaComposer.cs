@@ -27,7 +27,7 @@ namespace DynaCluster.Node.Hosting;
 internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, CatalogView catalog, ILogger events)
     : IDisposable
 {
-    private static readonly TimeSpan s_stopBound = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_stopTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly SchemaEffect[] s_schemaEffects =
     [
@@ -35,11 +35,11 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         KinesisFeeds.Change,
     ];
 
-    private readonly Lock _chance = new();
+    private readonly Lock _randomLock = new();
     private readonly SemaphoreSlim _reclaiming = new(1);
 
     /// <summary>The time source for the version timestamps of all groups.</summary>
-    private readonly SteadyTime _steady = new(parts.Time, parts.Groups.ClockOffsetMax);
+    private readonly SteadyTime _steadyTime = new(parts.Time, parts.Groups.ClockOffsetMax);
 
     /// <summary>The replicas that are open and started.</summary>
     public ReplicaTable Replicas { get; } = new();
@@ -71,7 +71,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         state.Changed = changes.Pulse;
         var schemasChanged = new ChangeSignal();
         var backlog = new ChangeBacklog(parts.Groups.IndexBacklogBytesMax);
-        Action applied = Pulses(state, schemasChanged);
+        Action applied = PulseOnSchemaChange(state, schemasChanged);
         if (identity.Group == CatalogAuthority.Group)
         {
             CatalogSnapshots snapshots = new(state);
@@ -99,7 +99,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             ClockOffsetMax = parts.Groups.ClockOffsetMax,
             GatheredOperations = parts.Groups.GatheredOperations,
             Sizes = parts.Groups.EntrySizes,
-            Time = _steady,
+            Time = _steadyTime,
             Random = NextRandom(),
             Metrics = Metrics,
             Events = events,
@@ -147,12 +147,12 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         replica.Sequencer.Start();
         if (replica.Group != CatalogAuthority.Group)
         {
-            replica.Duties = DutiesOf(replica);
+            replica.BackgroundTasks = DutiesOf(replica);
         }
 
-        foreach (BackgroundTask duty in replica.Duties)
+        foreach (BackgroundTask task in replica.BackgroundTasks)
         {
-            duty.Start();
+            task.Start();
         }
 
         Replicas.Show(replica);
@@ -205,21 +205,21 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     public async Task EndRequestsAsync(GroupReplica replica, Task served)
     {
         await replica.Regions.StopAsync();
-        foreach (BackgroundTask duty in replica.Duties.Reverse())
+        foreach (BackgroundTask task in replica.BackgroundTasks.Reverse())
         {
-            await duty.DisposeAsync();
+            await task.DisposeAsync();
         }
 
         try
         {
-            await served.WaitAsync(s_stopBound, parts.Time);
+            await served.WaitAsync(s_stopTimeout, parts.Time);
         }
         catch (TimeoutException)
         {
             // Stopping the sequencer ends the requests that are still waiting.
         }
 
-        await replica.Sequencer.StopAsync(s_stopBound);
+        await replica.Sequencer.StopAsync(s_stopTimeout);
     }
 
     /// <summary>Disposes all of the replica's components except its state.</summary>
@@ -236,7 +236,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     /// Returns a callback to run after entries are applied. It pulses the signal if a table was created, changed or
     /// dropped, or if the group's range changed.
     /// </summary>
-    private static Action Pulses(PartitionState state, ChangeSignal schemasChanged)
+    private static Action PulseOnSchemaChange(PartitionState state, ChangeSignal schemasChanged)
     {
         (GroupTables known, ulong epoch) = (state.Tables, state.Meta.RangeEpoch);
         return () =>
@@ -252,7 +252,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     /// <summary>Creates a generator seeded from the node's, so that each component has its own.</summary>
     public Random NextRandom()
     {
-        lock (_chance)
+        lock (_randomLock)
         {
             return new Random(parts.Random.Next());
         }
@@ -339,6 +339,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         Observe(MetricList.GroupBusy, static replica => replica.MeasureLoad()?.Busy ?? 0);
         Metrics.ObserveIndexes(FindIndexLags);
         Metrics.Kinesis.Observe(() => Replicas.All
-            .SelectMany(static replica => replica.Duties.OfType<KinesisDelivery>()).SelectMany(static one => one.Lags));
+            .SelectMany(static replica => replica.BackgroundTasks.OfType<KinesisDelivery>())
+            .SelectMany(static one => one.Lags));
     }
 }

@@ -26,34 +26,34 @@ internal static class ChangeStaging
         }
 
         bool isSame = images.Before.Span.SequenceEqual(images.After.Span);
-        bool isSent = schema.Replication is not null && ChangeRecord.IsForRegions(cause);
+        bool isReplicated = schema.Replication is not null && ChangeRecord.IsForRegions(cause);
         bool isIndexed = schema.GlobalIndexes.Count > 0 && !isSame;
-        StreamImages? shown = isSame ? null
+        StreamImages? streamImages = isSame ? null
             : schema.Kinesis is null ? schema.Stream?.Images
             : StreamImages.NewAndOldImages;
         bool isRecorded = schema.Recording != 0 && !isSame;
-        if (!isSent && !isIndexed && !isRecorded && shown is null)
+        if (!isReplicated && !isIndexed && !isRecorded && streamImages is null)
         {
             return;
         }
 
-        bool had = !images.Before.IsEmpty;
-        bool has = !images.After.IsEmpty;
-        bool showsNew = shown is StreamImages.NewImage or StreamImages.NewAndOldImages;
-        bool showsOld = shown is StreamImages.OldImage or StreamImages.NewAndOldImages;
-        ChangeFlags flags = cause | (had ? ChangeFlags.HadItem : 0) | (has ? ChangeFlags.HasItem : 0)
+        bool hadItem = !images.Before.IsEmpty;
+        bool hasItem = !images.After.IsEmpty;
+        bool showsNew = streamImages is StreamImages.NewImage or StreamImages.NewAndOldImages;
+        bool showsOld = streamImages is StreamImages.OldImage or StreamImages.NewAndOldImages;
+        ChangeFlags flags = cause | (hadItem ? ChangeFlags.HadItem : 0) | (hasItem ? ChangeFlags.HasItem : 0)
             | (isSame ? ChangeFlags.Unchanged : 0) | (isRecorded ? ChangeFlags.Recorded : 0);
-        if (has && (showsNew || isIndexed || isSent || isRecorded))
+        if (hasItem && (showsNew || isIndexed || isReplicated || isRecorded))
         {
             flags |= ChangeFlags.ItemFollows;
         }
 
         ReadOnlyMemory<byte> first = default;
-        if (had && showsOld)
+        if (hadItem && showsOld)
         {
             first = images.Before;
         }
-        else if (had && isRecorded)
+        else if (hadItem && isRecorded)
         {
             // A transaction can replace 40 MB of items, which no log entry could hold. A batch from another region
             // limits its own size, and may change a key twice, so that the applied state lacks the second old image.
@@ -62,7 +62,7 @@ internal static class ChangeStaging
             flags |= ChangeFlags.OldImageForJournal | (fits ? 0 : ChangeFlags.OldImageInState);
             first = fits ? images.Before : default;
         }
-        else if (had && isIndexed)
+        else if (hadItem && isIndexed)
         {
             flags |= ChangeFlags.OldKeysOnly;
             first = Keys(evaluation, images.Before);
@@ -70,7 +70,7 @@ internal static class ChangeStaging
         else if ((flags & ChangeFlags.ItemFollows) == 0)
         {
             flags |= ChangeFlags.KeysOnly;
-            first = Keys(evaluation, has ? images.After : images.Before);
+            first = Keys(evaluation, hasItem ? images.After : images.Before);
         }
 
         ChangeHead head = new(flags, schema.Version, stamp) { CommitTime = isRecorded ? evaluation.CommitTime : 0 };

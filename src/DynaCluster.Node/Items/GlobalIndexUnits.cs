@@ -48,9 +48,9 @@ internal static class GlobalIndexUnits
             return 0;
         }
 
-        bool whole = index.Projection == IndexProjection.All;
-        int oldSize = !had ? 0 : whole ? images.SizeBefore : SizeOf(images.Table, index, images.Before);
-        int newSize = !has ? 0 : whole ? images.SizeAfter : SizeOf(images.Table, index, images.After);
+        bool projectsAll = index.Projection == IndexProjection.All;
+        int oldSize = !had ? 0 : projectsAll ? images.SizeBefore : SizeOf(images.Table, index, images.Before);
+        int newSize = !has ? 0 : projectsAll ? images.SizeAfter : SizeOf(images.Table, index, images.After);
         return sameKey ? Units(Math.Max(oldSize, newSize)) : Units(oldSize) + Units(newSize);
     }
 
@@ -59,8 +59,8 @@ internal static class GlobalIndexUnits
         for (int i = 0; i < keys.Count; i++)
         {
             before.TryGet(keys[i].NameUtf8.Span, out AttributeView old);
-            after.TryGet(keys[i].NameUtf8.Span, out AttributeView own);
-            if (!old.Encoded.SequenceEqual(own.Encoded))
+            after.TryGet(keys[i].NameUtf8.Span, out AttributeView updated);
+            if (!old.Encoded.SequenceEqual(updated.Encoded))
             {
                 return false;
             }
@@ -78,11 +78,11 @@ internal static class GlobalIndexUnits
 
         TableSchema table = images.Table;
         MapView.Enumerator old = images.Before.GetEnumerator();
-        MapView.Enumerator own = images.After.GetEnumerator();
+        MapView.Enumerator updated = images.After.GetEnumerator();
         while (true)
         {
-            bool more = MoveToHeld(table, index, ref old);
-            if (MoveToHeld(table, index, ref own) != more)
+            bool more = MoveToProjected(table, index, ref old);
+            if (MoveToProjected(table, index, ref updated) != more)
             {
                 return false;
             }
@@ -92,14 +92,14 @@ internal static class GlobalIndexUnits
                 return true;
             }
 
-            if (!old.Current.Encoded.SequenceEqual(own.Current.Encoded))
+            if (!old.Current.Encoded.SequenceEqual(updated.Current.Encoded))
             {
                 return false;
             }
         }
     }
 
-    private static bool MoveToHeld(TableSchema table, GlobalIndexSchema index, ref MapView.Enumerator item)
+    private static bool MoveToProjected(TableSchema table, GlobalIndexSchema index, ref MapView.Enumerator item)
     {
         while (item.MoveNext())
         {

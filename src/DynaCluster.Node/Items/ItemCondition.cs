@@ -12,8 +12,8 @@ namespace DynaCluster.Node.Items;
 /// <param name="plan">The compiled condition; empty if there is none.</param>
 internal struct ItemCondition(ByteString plan)
 {
-    private ItemVersion _judged;
-    private bool? _verdict;
+    private ItemVersion _evaluatedVersion;
+    private bool? _result;
 
     /// <summary>Evaluates the condition on the prefetched item, outside the sequencer, if it is expensive.</summary>
     /// <param name="stored">The stored header and item.</param>
@@ -26,7 +26,7 @@ internal struct ItemCondition(ByteString plan)
 
         try
         {
-            (_judged, _verdict) = (ItemVersion.Of(stored), null);
+            (_evaluatedVersion, _result) = (ItemVersion.Of(stored), null);
             Judge();
         }
         catch (Exception)
@@ -41,13 +41,13 @@ internal struct ItemCondition(ByteString plan)
     /// </summary>
     public bool IsOpen(in ItemVersion version)
     {
-        if (!ConditionEvaluator.IsCostly(plan.Span, version.Item.Length) || IsJudged(version))
+        if (!ConditionEvaluator.IsCostly(plan.Span, version.Item.Length) || HasResultFor(version))
         {
             return false;
         }
 
-        _judged = version;
-        _verdict = null;
+        _evaluatedVersion = version;
+        _result = null;
         return true;
     }
 
@@ -55,13 +55,14 @@ internal struct ItemCondition(ByteString plan)
     /// Evaluates the condition on the version that <see cref="IsOpen"/> kept. An existing result is not recomputed,
     /// because the memory of its version may have been returned to the pool.
     /// </summary>
-    public void Judge() => _verdict ??= Evaluate(_judged);
+    public void Judge() => _result ??= Evaluate(_evaluatedVersion);
 
     public readonly bool Holds(in ItemVersion version)
-        => IsJudged(version) ? _verdict.GetValueOrDefault() : Evaluate(version);
+        => HasResultFor(version) ? _result.GetValueOrDefault() : Evaluate(version);
 
     // A key's timestamps only increase, so a timestamp identifies one version.
-    private readonly bool IsJudged(in ItemVersion version) => _verdict is not null && _judged.Stamp == version.Stamp;
+    private readonly bool HasResultFor(in ItemVersion version)
+        => _result is not null && _evaluatedVersion.Stamp == version.Stamp;
 
     private readonly bool Evaluate(in ItemVersion version)
         => ConditionEvaluator.Evaluate(plan.Span, new MapView(version.Item.Span));

@@ -23,7 +23,7 @@ internal static class ItemEffects
         Evaluation evaluation, in ItemVersion replaced, in ItemImages images, bool collectionMetrics,
         WriteResponse response)
     {
-        ApiError? broken = SecondaryState.Stage(evaluation, images, collectionMetrics, response);
+        ApiError? limitError = SecondaryState.Stage(evaluation, images, collectionMetrics, response);
         VersionStamp stamp = evaluation.NextStamp(replaced.Stamp);
         if (images.After.IsEmpty)
         {
@@ -36,7 +36,7 @@ internal static class ItemEffects
 
         ChangeStaging.Stage(evaluation, images, stamp);
         Tombstones.Stage(evaluation, images, replaced.Stamp, stamp);
-        return broken;
+        return limitError;
     }
 
     /// <summary>Stages the delete of an item that does not exist here. In a global table, an older write of the item

@@ -31,9 +31,9 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
 
     public override ulong RangeEpoch => request.Target.RangeEpoch;
 
-    public override bool IsOfClient => true;
+    public override bool IsFromClient => true;
 
-    public override bool LiesIn(GroupMeta group) => group.Owns(request.Key.Span);
+    public override bool IsOwnedBy(GroupMeta group) => group.Owns(request.Key.Span);
 
     public override int Bytes
         => OverheadBytes + request.Key.Length + request.Item.Length + request.Condition.Length + request.Update.Length;
@@ -101,10 +101,10 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
             return;
         }
 
-        bool isHeld = request.Kind == WriteKind.Check
+        bool isLocked = request.Kind == WriteKind.Check
             ? evaluation.Locks.IsHeldForLook(_key)
             : evaluation.Locks.IsHeldForChange(_key);
-        if (isHeld)
+        if (isLocked)
         {
             Fail(response, ApiErrors.TransactionConflict);
             return;
@@ -124,9 +124,9 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
             return;
         }
 
-        if (TryMakeImage(evaluation, before, out ReadOnlyMemory<byte> after) is { } refusal)
+        if (TryMakeImage(evaluation, before, out ReadOnlyMemory<byte> after) is { } rejection)
         {
-            Fail(response, refusal);
+            Fail(response, rejection);
             return;
         }
 
@@ -142,10 +142,10 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         }
 
         if ((ItemEffects.Stage(evaluation, replaced, images, request.CollectionMetrics, response)
-            ?? CheckIndexCapacity(response)) is { } broken)
+            ?? CheckIndexCapacity(response)) is { } error)
         {
             evaluation.Discard();
-            Fail(response, broken);
+            Fail(response, error);
             return;
         }
 

@@ -62,11 +62,11 @@ internal sealed class RangeRead
         if (first?.Rest is var (after, fetchedBytes))
         {
             (read._response, read._fetchedBytes, first.Rest) = (first, fetchedBytes, null);
-            read.Walk(after, isFirstPiece: false);
+            read.ReadPiece(after, isFirstPiece: false);
         }
         else
         {
-            read.Walk(request.After.Span, isFirstPiece: true);
+            read.ReadPiece(request.After.Span, isFirstPiece: true);
         }
 
         return read._response;
@@ -77,7 +77,7 @@ internal sealed class RangeRead
             ? null
             : schema.GlobalIndexes.FirstOrDefault(index => index.Id == request.Index);
 
-    private void Walk(ReadOnlySpan<byte> after, bool isFirstPiece)
+    private void ReadPiece(ReadOnlySpan<byte> after, bool isFirstPiece)
     {
         ReadOnlySpan<byte> low = _request.Low.Span;
         ReadOnlySpan<byte> high = _request.High.Span;
@@ -87,8 +87,8 @@ internal sealed class RangeRead
         }
         else if (!after.IsEmpty && after.SequenceCompareTo(low) >= 0)
         {
-            byte[] behind = [.. after, 0];
-            low = behind;
+            byte[] successor = [.. after, 0];
+            low = successor;
         }
 
         if (low.SequenceCompareTo(high) >= 0)
@@ -149,7 +149,7 @@ internal sealed class RangeRead
 
         // Pooled, as for GetItem: one page fetches up to a megabyte of items.
         using PooledValue? found = _state.Read(ColumnFamily.Items, ItemExtracts.StorageKey(_schema, stored));
-        MapView item = found is null ? default : Fetched(found.Memory.Span);
+        MapView item = found is null ? default : ChargeAndCheckBaseItem(found.Memory.Span);
         if (item.Count > 0)
         {
             Add(item);
@@ -184,7 +184,7 @@ internal sealed class RangeRead
     /// Returns the base item of an index entry, and charges read units for its size. The result is empty if the item
     /// has left the range since the cursor was opened.
     /// </summary>
-    private MapView Fetched(ReadOnlySpan<byte> stored)
+    private MapView ChargeAndCheckBaseItem(ReadOnlySpan<byte> stored)
     {
         int size = ItemHeader.Read(stored).Size;
         _fetchedBytes += size;

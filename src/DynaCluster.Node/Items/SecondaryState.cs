@@ -23,8 +23,8 @@ internal static class SecondaryState
     {
         long before = response.SizeBefore;
         long after = response.SizeAfter;
-        int appears = (images.After.IsEmpty ? 0 : 1) - (images.Before.IsEmpty ? 0 : 1);
-        evaluation.Change.NoteChange(0, appears, after - before);
+        int countChange = (images.After.IsEmpty ? 0 : 1) - (images.Before.IsEmpty ? 0 : 1);
+        evaluation.Change.NoteChange(0, countChange, after - before);
         ExpiryState.Stage(evaluation, images);
         GlobalIndexUnits.Add(evaluation.Schema, images, response);
         IReadOnlyList<LocalIndexSchema> indexes = evaluation.Schema.LocalIndexes;
@@ -44,8 +44,9 @@ internal static class SecondaryState
             }
         }
 
-        ApiError? full = StageCollection(evaluation, images, after - before, collectionMetrics ? response : null);
-        return after > Limits.ItemBytesMax && after > before ? ApiErrors.ItemTooLarge() : full;
+        ApiError? collectionError =
+            StageCollection(evaluation, images, after - before, collectionMetrics ? response : null);
+        return after > Limits.ItemBytesMax && after > before ? ApiErrors.ItemTooLarge() : collectionError;
     }
 
     /// <summary>Reports the size of an unchanged item collection, if the request asks for it.</summary>

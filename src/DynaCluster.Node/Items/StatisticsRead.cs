@@ -33,12 +33,12 @@ internal static class StatisticsRead
 
         foreach (GlobalIndexSchema index in schema.GlobalIndexes)
         {
-            TableTotals own = TableTotals.Decode(state.Get(ColumnFamily.Meta, TableTotals.Key(index.Id)));
+            TableTotals indexTotals = TableTotals.Decode(state.Get(ColumnFamily.Meta, TableTotals.Key(index.Id)));
             response.Indexes.Add(new IndexStatistics
             {
                 Index = index.Id,
-                ItemCount = own.Count(0),
-                SizeBytes = own.Bytes(0),
+                ItemCount = indexTotals.Count(0),
+                SizeBytes = indexTotals.Bytes(0),
             });
         }
 

@@ -13,7 +13,7 @@ internal sealed class BusyTime
     public void Note(GroupWrite write)
     {
         _allBytes += write.QueuedBytes;
-        _clientBytes += write.IsOfClient ? write.QueuedBytes : 0;
+        _clientBytes += write.IsFromClient ? write.QueuedBytes : 0;
     }
 
     /// <summary>Divides a step's time among its writes by their sizes.</summary>

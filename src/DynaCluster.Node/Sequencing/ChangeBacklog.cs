@@ -14,8 +14,8 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
 
     private readonly Lock _gate = new();
     private readonly Dictionary<uint, TableBacklog> _appended = [];
-    private readonly Dictionary<uint, TableBacklog> _found = [];
-    private long _foundIndex;
+    private readonly Dictionary<uint, TableBacklog> _inherited = [];
+    private long _inheritedUpTo;
 
     /// <summary>Changes up to this log index were appended under an earlier leadership.</summary>
     public long FoundIndex
@@ -24,7 +24,7 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
         {
             lock (_gate)
             {
-                return _foundIndex;
+                return _inheritedUpTo;
             }
         }
     }
@@ -35,7 +35,7 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
     {
         lock (_gate)
         {
-            return (_appended.GetValueOrDefault(table)?.Bytes ?? 0) + (_found.GetValueOrDefault(table)?.Bytes ?? 0);
+            return (_appended.GetValueOrDefault(table)?.Bytes ?? 0) + (_inherited.GetValueOrDefault(table)?.Bytes ?? 0);
         }
     }
 
@@ -45,9 +45,9 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
     {
         lock (_gate)
         {
-            _foundIndex = index;
+            _inheritedUpTo = index;
             _appended.Clear();
-            _found.Clear();
+            _inherited.Clear();
         }
     }
 
@@ -66,9 +66,9 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
     {
         lock (_gate)
         {
-            if (index <= _foundIndex)
+            if (index <= _inheritedUpTo)
             {
-                Add(_found, table, index, bytes);
+                Add(_inherited, table, index, bytes);
             }
         }
     }
@@ -79,7 +79,7 @@ internal sealed class ChangeBacklog(long bytesMax = Limits.IndexBacklogBytesMax)
         lock (_gate)
         {
             Confirm(_appended, table, index);
-            Confirm(_found, table, index);
+            Confirm(_inherited, table, index);
         }
     }
 

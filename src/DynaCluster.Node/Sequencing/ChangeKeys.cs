@@ -13,7 +13,7 @@ namespace DynaCluster.Node.Sequencing;
 /// </summary>
 internal static class ChangeKeys
 {
-    private const int PlaceBytes = sizeof(long) + sizeof(uint);
+    private const int OffsetBytes = sizeof(long) + sizeof(uint);
 
     public static byte[] Watermark(uint table, uint sourceGroup)
         => Key(RecordKind.IndexWatermark, table, sourceGroup);
@@ -25,11 +25,11 @@ internal static class ChangeKeys
     /// <summary>Exists in a new group until its parent has delivered the table's earlier changes to the GSIs.</summary>
     public static byte[] Handover(uint table) => MetaKeys.Of(RecordKind.IndexHandover, table);
 
-    public static byte[] Encode(ChangeOffset place)
+    public static byte[] Encode(ChangeOffset offset)
     {
-        byte[] value = new byte[PlaceBytes];
-        BinaryPrimitives.WriteInt64LittleEndian(value, place.Index);
-        BinaryPrimitives.WriteUInt32LittleEndian(value.AsSpan(sizeof(long)), place.Ordinal);
+        byte[] value = new byte[OffsetBytes];
+        BinaryPrimitives.WriteInt64LittleEndian(value, offset.Index);
+        BinaryPrimitives.WriteUInt32LittleEndian(value.AsSpan(sizeof(long)), offset.Ordinal);
         return value;
     }
 
@@ -41,16 +41,16 @@ internal static class ChangeKeys
             return default;
         }
 
-        Invariant.That(value.Length == PlaceBytes);
+        Invariant.That(value.Length == OffsetBytes);
         return new ChangeOffset(
             BinaryPrimitives.ReadInt64LittleEndian(value),
             BinaryPrimitives.ReadUInt32LittleEndian(value[sizeof(long)..]));
     }
 
-    private static byte[] Key(RecordKind kind, uint table, uint of)
+    private static byte[] Key(RecordKind kind, uint table, uint id)
     {
-        Span<byte> more = stackalloc byte[sizeof(uint)];
-        BinaryPrimitives.WriteUInt32BigEndian(more, of);
-        return MetaKeys.Of(kind, table, more);
+        Span<byte> suffix = stackalloc byte[sizeof(uint)];
+        BinaryPrimitives.WriteUInt32BigEndian(suffix, id);
+        return MetaKeys.Of(kind, table, suffix);
     }
 }

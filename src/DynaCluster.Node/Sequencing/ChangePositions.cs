@@ -6,7 +6,7 @@ namespace DynaCluster.Node.Sequencing;
 /// <summary>Converts change log offsets to and from their form in messages.</summary>
 internal static class ChangePositions
 {
-    public static ChangePosition Of(ChangeOffset place) => new() { Index = place.Index, Ordinal = place.Ordinal };
+    public static ChangePosition Of(ChangeOffset offset) => new() { Index = offset.Index, Ordinal = offset.Ordinal };
 
     /// <param name="position">Null means the offset before all changes.</param>
     public static ChangeOffset PlaceOf(ChangePosition? position)

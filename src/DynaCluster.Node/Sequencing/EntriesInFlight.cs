@@ -14,10 +14,10 @@ internal readonly record struct AppliedEntry(long Index, long Term, ApplyVerdict
 /// </summary>
 internal sealed class EntriesInFlight
 {
-    private readonly Lock _access = new();
+    private readonly Lock _gate = new();
     private readonly Queue<SequencedBatch> _appended = new();
     private readonly Queue<SequencedBatch> _settled = new();
-    private readonly List<AppliedEntry> _early = [];
+    private readonly List<AppliedEntry> _appliedDuringAppend = [];
     private bool _appending;
 
     /// <summary>Called when there may be settled batches to collect; set before the log starts.</summary>
@@ -29,7 +29,7 @@ internal sealed class EntriesInFlight
     /// </summary>
     public void BeginAppend()
     {
-        lock (_access)
+        lock (_gate)
         {
             Invariant.That(!_appending);
             _appending = true;
@@ -39,7 +39,7 @@ internal sealed class EntriesInFlight
     /// <param name="batch">The appended batch, or null if the append failed.</param>
     public void EndAppend(SequencedBatch? batch)
     {
-        lock (_access)
+        lock (_gate)
         {
             Invariant.That(_appending);
             _appending = false;
@@ -48,25 +48,25 @@ internal sealed class EntriesInFlight
                 _appended.Enqueue(batch);
             }
 
-            foreach (AppliedEntry entry in _early)
+            foreach (AppliedEntry entry in _appliedDuringAppend)
             {
                 Match(entry);
             }
 
-            _early.Clear();
+            _appliedDuringAppend.Clear();
         }
     }
 
     /// <summary>Called by the log's apply task, in log order, after it has written the entries to the store.</summary>
     public void Applied(ReadOnlySpan<AppliedEntry> entries)
     {
-        lock (_access)
+        lock (_gate)
         {
             foreach (AppliedEntry entry in entries)
             {
                 if (_appending)
                 {
-                    _early.Add(entry);
+                    _appliedDuringAppend.Add(entry);
                 }
                 else
                 {
@@ -80,7 +80,7 @@ internal sealed class EntriesInFlight
 
     public bool TryTakeSettled(out SequencedBatch batch)
     {
-        lock (_access)
+        lock (_gate)
         {
             return _settled.TryDequeue(out batch!);
         }
@@ -89,7 +89,7 @@ internal sealed class EntriesInFlight
     /// <summary>Completes the writes of overdue batches with an unknown outcome.</summary>
     public void Expire(long now)
     {
-        lock (_access)
+        lock (_gate)
         {
             foreach (SequencedBatch batch in _appended)
             {
@@ -101,7 +101,7 @@ internal sealed class EntriesInFlight
     /// <summary>Completes when every batch that is in flight now has an outcome.</summary>
     public Task WhenSettled()
     {
-        lock (_access)
+        lock (_gate)
         {
             return Task.WhenAll(_appended.Select(batch => batch.Fate));
         }
@@ -110,7 +110,7 @@ internal sealed class EntriesInFlight
     /// <summary>Settles all batches in flight with an unknown outcome, because the replica is stopping.</summary>
     public void Abandon()
     {
-        lock (_access)
+        lock (_gate)
         {
             while (_appended.TryDequeue(out SequencedBatch? batch))
             {
@@ -148,9 +148,9 @@ internal sealed class EntriesInFlight
         }
     }
 
-    private void Settle(SequencedBatch batch, WriteOutcome fate)
+    private void Settle(SequencedBatch batch, WriteOutcome outcome)
     {
-        batch.Settle(fate);
+        batch.Settle(outcome);
         _settled.Enqueue(batch);
     }
 }

@@ -123,7 +123,7 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
     }
 
     /// <summary>Switches to another table of the same write.</summary>
-    public void Turn(TableVersion table, TableSchema schema)
+    public void SwitchTable(TableVersion table, TableSchema schema)
     {
         if (table == Table)
         {

@@ -12,7 +12,7 @@ internal sealed partial class GroupSequencer
     private enum Admission
     {
         Evaluate,
-        Decided,
+        Rejected,
         Ended,
         Waits,
     }
@@ -21,7 +21,7 @@ internal sealed partial class GroupSequencer
     private Admission Admit(GroupWrite write)
     {
         GroupMeta meta = _parts.State.Meta;
-        if ((write.RangeEpoch != 0 && write.RangeEpoch != meta.RangeEpoch) || (meta.HasSplit && !write.LiesIn(meta)))
+        if ((write.RangeEpoch != 0 && write.RangeEpoch != meta.RangeEpoch) || (meta.HasSplit && !write.IsOwnedBy(meta)))
         {
             write.EndMisrouted(meta.RangeEpoch);
             return Admission.Ended;
@@ -35,19 +35,19 @@ internal sealed partial class GroupSequencer
 
         if (_parts.State.IsDropped(table))
         {
-            return write.DropsTable ? Admission.Evaluate : Refuse(write);
+            return write.DropsTable ? Admission.Evaluate : RejectMissingTable(write);
         }
 
         if (write.DropsTable)
         {
-            _controls.Enqueue(new ControlEntry(table, null));
+            _controlEntries.Enqueue(new ControlEntry(table, null));
             return Admission.Waits;
         }
 
         uint known = _parts.State.FindTable(table)?.Version ?? 0;
         if (known == write.Table.Version && known != 0)
         {
-            return write.AddsChanges && _parts.Backlog.IsFull(table) ? Throttle(write, table) : AdmitOthers(write);
+            return write.AddsChanges && _parts.Backlog.IsFull(table) ? Throttle(write, table) : AdmitOtherTables(write);
         }
 
         TableDefinition? definition =
@@ -58,7 +58,7 @@ internal sealed partial class GroupSequencer
             return Admission.Ended;
         }
 
-        _controls.Enqueue(new ControlEntry(table, definition));
+        _controlEntries.Enqueue(new ControlEntry(table, definition));
         return Admission.Waits;
     }
 
@@ -66,13 +66,13 @@ internal sealed partial class GroupSequencer
     /// Checks a write's other tables. The write waits only in its first table's queue, so this check keeps it from
     /// being evaluated while the schema of another table is changing.
     /// </summary>
-    private Admission AdmitOthers(GroupWrite write)
+    private Admission AdmitOtherTables(GroupWrite write)
     {
         foreach (TableVersion other in write.OtherTables)
         {
             if (_parts.State.IsDropped(other.Table))
             {
-                return Refuse(write);
+                return RejectMissingTable(write);
             }
 
             if (_parts.State.FindTable(other.Table)?.Version != other.Version)
@@ -82,7 +82,7 @@ internal sealed partial class GroupSequencer
             }
 
             bool isChanging;
-            lock (_intake)
+            lock (_queueLock)
             {
                 isChanging = _queues.IsBlocked(other.Table);
             }
@@ -110,12 +110,12 @@ internal sealed partial class GroupSequencer
             ? first.Id
             : 0; // all GSIs of a table share one backlog
         write.Refuse(ApiErrors.Throttled(new Throttle(ThrottleCause.Overload, table, index)));
-        return Admission.Decided;
+        return Admission.Rejected;
     }
 
-    private static Admission Refuse(GroupWrite write)
+    private static Admission RejectMissingTable(GroupWrite write)
     {
         write.Refuse(ApiErrors.ResourceMissing());
-        return Admission.Decided;
+        return Admission.Rejected;
     }
 }

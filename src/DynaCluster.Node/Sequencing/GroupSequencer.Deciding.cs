@@ -21,14 +21,14 @@ internal sealed partial class GroupSequencer
     private static readonly TimeSpan s_confirmationDuration =
         TimeSpan.FromMilliseconds(Limits.WriteDeadlineMilliseconds);
 
-    private readonly Queue<ControlEntry> _controls = new();
-    private readonly List<Task> _beside = [];
+    private readonly Queue<ControlEntry> _controlEntries = new();
+    private readonly List<Task> _sideTasks = [];
 
     /// <summary>
     /// Postponed writes that are ready to be evaluated again; their tables stay blocked until then. Guarded by
-    /// <see cref="_intake"/>.
+    /// <see cref="_queueLock"/>.
     /// </summary>
-    private readonly Queue<GroupWrite> _prepared = new();
+    private readonly Queue<GroupWrite> _resumedWrites = new();
     private int _confirming;
     private OpenEntry? _open;
 
@@ -39,26 +39,26 @@ internal sealed partial class GroupSequencer
     private bool Step(LeaderEpoch epoch)
     {
         if (epoch.InFlight >= Limits.EntriesInFlightMax || epoch.InFlightBytes >= Limits.BytesInFlightMax
-            || ConfirmationsRunning() >= ConfirmationsMax || Gathers(epoch) || _pacer.IsPaused())
+            || ConfirmationsRunning() >= ConfirmationsMax || WaitsForMoreWrites(epoch) || _pacer.IsPaused())
         {
             return false;
         }
 
-        long begun = _parts.Time.GetTimestamp();
-        if (_controls.Count == 0)
+        long startedAt = _parts.Time.GetTimestamp();
+        if (_controlEntries.Count == 0)
         {
-            Fill(epoch, begun);
+            Fill(epoch, startedAt);
         }
 
         // Writes that were evaluated under the old schema must precede the schema change in the log.
-        if (_controls.Count > 0 && Open().IsEmpty)
+        if (_controlEntries.Count > 0 && Open().IsEmpty)
         {
-            AppendControl(epoch, _controls.Dequeue());
+            AppendControl(epoch, _controlEntries.Dequeue());
             return true;
         }
 
         bool hasClosed = Close(epoch);
-        Busy.EndStep(_parts.Time, begun);
+        Busy.EndStep(_parts.Time, startedAt);
         return hasClosed;
     }
 
@@ -66,14 +66,14 @@ internal sealed partial class GroupSequencer
     /// Whether to wait for more writes. While an entry is in flight, the next one waits until that entry settles or
     /// enough writes are queued, because replicating an entry costs the same for one write as for many.
     /// </summary>
-    private bool Gathers(LeaderEpoch epoch)
+    private bool WaitsForMoreWrites(LeaderEpoch epoch)
     {
         if (epoch.InFlight == 0 || !Open().IsEmpty)
         {
             return false;
         }
 
-        lock (_intake)
+        lock (_queueLock)
         {
             return _queues.Count < _parts.GatheredOperations && _queues.Bytes < Limits.EntryGatheredBytes;
         }
@@ -85,11 +85,11 @@ internal sealed partial class GroupSequencer
     /// Evaluates queued writes into the open entry until the entry is full, the time limit is reached or the queues are
     /// empty.
     /// </summary>
-    private void Fill(LeaderEpoch epoch, long begun)
+    private void Fill(LeaderEpoch epoch, long startedAt)
     {
         while (!epoch.Poisoned && Open().Batch.Writes.Count < Limits.EntryOperationsMax
             && Open().Bytes < _parts.Sizes.BatchBytes
-            && (Open().IsEmpty || _parts.Time.GetElapsedTime(begun) < Limits.EntryEvaluationDuration)
+            && (Open().IsEmpty || _parts.Time.GetElapsedTime(startedAt) < Limits.EntryEvaluationDuration)
             && NextWrite() is { } write)
         {
             if (write.BeginsEntry && Open().HasEffects && !AppendOpen(epoch))
@@ -139,7 +139,7 @@ internal sealed partial class GroupSequencer
         {
             // A cursor cannot name what it missed, so its write reads from the disk in its next attempt.
             write.Misses += miss.Keys.Count > 0 ? 1 : Limits.EvaluationMissesMax;
-            _beside.Add(ResubmitAsync(write, miss.Keys));
+            _sideTasks.Add(ResubmitAsync(write, miss.Keys));
             return false;
         }
         catch (InvariantBrokenException)
@@ -189,12 +189,12 @@ internal sealed partial class GroupSequencer
     /// </summary>
     private void Postpone(LeaderEpoch epoch, GroupWrite write)
     {
-        lock (_intake)
+        lock (_queueLock)
         {
             _queues.Block(write.Table.Table);
         }
 
-        _beside.Add(PrepareAsync(epoch, write));
+        _sideTasks.Add(PrepareAsync(epoch, write));
     }
 
     private async Task PrepareAsync(LeaderEpoch epoch, GroupWrite write)
@@ -211,7 +211,7 @@ internal sealed partial class GroupSequencer
             failed = true;
         }
 
-        lock (_intake)
+        lock (_queueLock)
         {
             if (!ReferenceEquals(_serving, epoch))
             {
@@ -223,7 +223,7 @@ internal sealed partial class GroupSequencer
             }
             else
             {
-                _prepared.Enqueue(write);
+                _resumedWrites.Enqueue(write);
             }
         }
 
@@ -239,11 +239,11 @@ internal sealed partial class GroupSequencer
         while (Open().Batch.Writes.Count < Limits.EntryOperationsMax)
         {
             GroupWrite write;
-            bool isPrepared;
-            lock (_intake)
+            bool isResumed;
+            lock (_queueLock)
             {
-                isPrepared = _prepared.TryDequeue(out write!);
-                if (isPrepared)
+                isResumed = _resumedWrites.TryDequeue(out write!);
+                if (isResumed)
                 {
                     _queues.Unblock(write.Table.Table);
                 }
@@ -253,8 +253,8 @@ internal sealed partial class GroupSequencer
                 }
             }
 
-            Admission admission = isPrepared ? AdmitOthers(write) : Admit(write);
-            lock (_intake)
+            Admission admission = isResumed ? AdmitOtherTables(write) : Admit(write);
+            lock (_queueLock)
             {
                 if (admission == Admission.Waits)
                 {
@@ -262,7 +262,7 @@ internal sealed partial class GroupSequencer
                     continue;
                 }
 
-                if (!isPrepared)
+                if (!isResumed)
                 {
                     _queues.Take();
                 }
@@ -273,7 +273,7 @@ internal sealed partial class GroupSequencer
                 return write;
             }
 
-            if (admission == Admission.Decided)
+            if (admission == Admission.Rejected)
             {
                 Open().Add(write);
             }
@@ -283,7 +283,7 @@ internal sealed partial class GroupSequencer
     }
 
     /// <summary>Adds the batch's changes to the GSI backlog.</summary>
-    private void CountChanges(SequencedBatch batch)
+    private void AddToIndexBacklog(SequencedBatch batch)
     {
         foreach ((uint table, long bytes) in batch.ChangeBytes ?? [])
         {
@@ -307,17 +307,17 @@ internal sealed partial class GroupSequencer
         {
             _open = new OpenEntry(_writer, epoch);
             Interlocked.Increment(ref _confirming);
-            _beside.Add(ConfirmAsync(open.Batch, epoch));
+            _sideTasks.Add(ConfirmAsync(open.Batch, epoch));
             return true;
         }
 
-        bool room = epoch.InFlight < Limits.EntriesInFlightMax && epoch.InFlightBytes < Limits.BytesInFlightMax;
-        if (room)
+        bool canAppend = epoch.InFlight < Limits.EntriesInFlightMax && epoch.InFlightBytes < Limits.BytesInFlightMax;
+        if (canAppend)
         {
             AppendOpen(epoch);
         }
 
-        return room;
+        return canAppend;
     }
 
     private bool AppendOpen(LeaderEpoch epoch)
@@ -333,7 +333,7 @@ internal sealed partial class GroupSequencer
         }
 
         epoch.Appended(open.Batch);
-        CountChanges(open.Batch);
+        AddToIndexBacklog(open.Batch);
         Interlocked.Add(ref _recordedBytes, open.Batch.RecordedBytes);
         _parts.Metrics.EntryAppended(_parts.Log.Group, open.Batch.Writes.Count, entry.Length);
         _parts.Metrics.WritesPaused(_parts.Log.Group, _pacer.Charge(entry.Length));
@@ -353,7 +353,7 @@ internal sealed partial class GroupSequencer
             State = _parts.State,
             Table = control.Table,
             Before = _parts.Schemas.Find(control.Table),
-            After = control.Definition is { } learned ? TableSchemas.From(learned) : null,
+            After = control.Definition is { } newDefinition ? TableSchemas.From(newDefinition) : null,
             Index = _lastAppended + 1,
             At = _parts.Time.GetUtcNow(),
         };
@@ -393,12 +393,12 @@ internal sealed partial class GroupSequencer
     /// </summary>
     private async Task ConfirmAsync(SequencedBatch batch, LeaderEpoch epoch)
     {
-        WriteOutcome fate = WriteOutcome.NotApplied;
+        WriteOutcome outcome = WriteOutcome.NotApplied;
         try
         {
             bool confirmed = await IsConfirmedAsync(epoch)
                 .WaitAsync(s_confirmationDuration, _parts.Time, epoch.Leadership.Lost);
-            fate = confirmed ? WriteOutcome.Applied : WriteOutcome.NotApplied;
+            outcome = confirmed ? WriteOutcome.Applied : WriteOutcome.NotApplied;
         }
         catch (Exception e) when (e is OperationCanceledException or TimeoutException)
         {
@@ -406,7 +406,7 @@ internal sealed partial class GroupSequencer
         }
         finally
         {
-            batch.Settle(fate);
+            batch.Settle(outcome);
 
             // Decrement before signalling: the sequencer may wake up before this task has completed.
             Interlocked.Decrement(ref _confirming);
@@ -417,28 +417,28 @@ internal sealed partial class GroupSequencer
     private async Task<bool> IsConfirmedAsync(LeaderEpoch epoch)
     {
         ValueTask<bool> confirming = _parts.Log.ConfirmLeadershipAsync(epoch.Leadership, epoch.Leadership.Lost);
-        WriteOutcome upon = epoch.LastBatch is { } last
+        WriteOutcome lastOutcome = epoch.LastBatch is { } last
             ? await last.Fate.WaitAsync(epoch.Leadership.Lost)
             : WriteOutcome.Applied;
-        return await confirming && upon == WriteOutcome.Applied;
+        return await confirming && lastOutcome == WriteOutcome.Applied;
     }
 
     private int ConfirmationsRunning()
     {
         // A task that has signalled but not yet completed is removed in a later call.
-        for (int i = _beside.Count - 1; i >= 0; i--)
+        for (int i = _sideTasks.Count - 1; i >= 0; i--)
         {
-            if (_beside[i] is { IsCompleted: true } ended)
+            if (_sideTasks[i] is { IsCompleted: true } completed)
             {
-                _beside.RemoveAt(i);
-                ended.GetAwaiter().GetResult(); // rethrows, so that a failed task fails the sequencer
+                _sideTasks.RemoveAt(i);
+                completed.GetAwaiter().GetResult(); // rethrows, so that a failed task fails the sequencer
             }
         }
 
         return Volatile.Read(ref _confirming);
     }
 
-    private Task Beside() => Task.WhenAll(_beside);
+    private Task WhenSideTasksComplete() => Task.WhenAll(_sideTasks);
 
     /// <param name="Definition">The new definition, or null to drop the table.</param>
     private readonly record struct ControlEntry(uint Table, TableDefinition? Definition);

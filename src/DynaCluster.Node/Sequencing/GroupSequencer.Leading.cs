@@ -15,7 +15,7 @@ internal sealed partial class GroupSequencer
         using CancellationTokenRegistration lost =
             leadership.Lost.UnsafeRegister(static signal => ((AsyncSignal)signal!).Set(), _signal);
         _lastAppended = 0;
-        lock (_intake)
+        lock (_queueLock)
         {
             _accepting = true;
         }
@@ -23,7 +23,7 @@ internal sealed partial class GroupSequencer
         try
         {
             bool isFirst = true;
-            while (Leads(leadership))
+            while (IsLeading(leadership))
             {
                 if (await BeginEpochAsync(leadership) is { } epoch)
                 {
@@ -39,7 +39,7 @@ internal sealed partial class GroupSequencer
         }
         finally
         {
-            lock (_intake)
+            lock (_queueLock)
             {
                 _accepting = false;
             }
@@ -79,11 +79,11 @@ internal sealed partial class GroupSequencer
 
     private async Task WaitForOutcomeAsync(SequencedBatch batch, Leadership leadership)
     {
-        while (!batch.Fate.IsCompleted && Leads(leadership))
+        while (!batch.Fate.IsCompleted && IsLeading(leadership))
         {
             await _signal.WaitAsync();
             CollectSettled();
-            EndOverdue();
+            ExpireQueuedWrites();
         }
     }
 
@@ -95,10 +95,10 @@ internal sealed partial class GroupSequencer
         _parts.Serving();
         try
         {
-            while (Leads(epoch.Leadership))
+            while (IsLeading(epoch.Leadership))
             {
                 CollectSettled();
-                EndOverdue();
+                ExpireQueuedWrites();
                 if (epoch.Poisoned)
                 {
                     _parts.Events.EpochPoisoned(_parts.Log.Group, epoch.Index);
@@ -127,17 +127,17 @@ internal sealed partial class GroupSequencer
     private void EndEpoch()
     {
         _serving = null;
-        _controls.Clear();
+        _controlEntries.Clear();
         _open?.Batch.Settle(WriteOutcome.NotApplied);
         _open = null;
-        lock (_intake)
+        lock (_queueLock)
         {
             _queues.UnblockAll();
             _split?.Batch.Settle(WriteOutcome.NotApplied);
             _split = null;
-            while (_prepared.TryDequeue(out GroupWrite? prepared))
+            while (_resumedWrites.TryDequeue(out GroupWrite? resumed))
             {
-                prepared.End(WriteOutcome.NotApplied);
+                resumed.End(WriteOutcome.NotApplied);
             }
         }
     }
@@ -154,11 +154,11 @@ internal sealed partial class GroupSequencer
         try
         {
             position = _parts.Log.TryAppend(leadership, _lastAppended, entry);
-            if (position is { } place)
+            if (position is { } appended)
             {
-                Invariant.That(place.Index > _lastAppended);
-                batch.Position = place;
-                _lastAppended = place.Index;
+                Invariant.That(appended.Index > _lastAppended);
+                batch.Position = appended;
+                _lastAppended = appended.Index;
             }
         }
         finally
@@ -175,9 +175,9 @@ internal sealed partial class GroupSequencer
         {
             if (batch.Epoch is { } epoch)
             {
-                WriteOutcome fate = batch.Fate.GetAwaiter().GetResult(); // already completed, so this does not block
-                epoch.Retire(batch, fate);
-                if (fate == WriteOutcome.Applied && batch.Watched is { } records)
+                WriteOutcome outcome = batch.Fate.GetAwaiter().GetResult(); // already completed, so this does not block
+                epoch.Retire(batch, outcome);
+                if (outcome == WriteOutcome.Applied && batch.Watched is { } records)
                 {
                     records.ForEach(record => RecordApplied?.Invoke(record.Kind, record.Key));
                 }
@@ -185,7 +185,7 @@ internal sealed partial class GroupSequencer
 
             if (batch.BlockedTable != 0)
             {
-                lock (_intake)
+                lock (_queueLock)
                 {
                     _queues.Unblock(batch.BlockedTable);
                 }
@@ -193,7 +193,7 @@ internal sealed partial class GroupSequencer
         }
     }
 
-    private void EndOverdue()
+    private void ExpireQueuedWrites()
     {
         if (_ticked)
         {
@@ -204,7 +204,7 @@ internal sealed partial class GroupSequencer
 
     private async Task PauseAsync(Leadership leadership)
     {
-        if (Leads(leadership))
+        if (IsLeading(leadership))
         {
             await Task.Delay(s_appendPause, _parts.Time);
         }

@@ -11,7 +11,7 @@ internal sealed partial class GroupSequencer
     public Task<WriteOutcome> SplitAsync(Func<LeaderEpoch, byte[]?> write)
     {
         PendingSplit split = new(write, new SequencedBatch(null));
-        lock (_intake)
+        lock (_queueLock)
         {
             if (_serving is null || _split is not null)
             {

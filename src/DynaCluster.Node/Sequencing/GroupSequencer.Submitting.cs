@@ -85,7 +85,7 @@ internal sealed partial class GroupSequencer
     {
         bool queued = false;
         bool accepting;
-        lock (_intake)
+        lock (_queueLock)
         {
             accepting = _accepting;
             if (accepting)

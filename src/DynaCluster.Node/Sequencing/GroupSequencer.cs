@@ -19,7 +19,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     private readonly SequencerParts _parts;
     private readonly Evaluation _evaluation;
     private readonly EntryWriter _writer = new();
-    private readonly Lock _intake = new();
+    private readonly Lock _queueLock = new();
     private readonly TableQueues _queues = new();
     private readonly AsyncSignal _signal = new();
     private readonly CancellationTokenSource _stop = new();
@@ -75,7 +75,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     {
         get
         {
-            lock (_intake)
+            lock (_queueLock)
             {
                 return _queues.Count;
             }
@@ -101,7 +101,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
         await _running;
         try
         {
-            await Task.WhenAll(_parts.InFlight.WhenSettled(), Beside())
+            await Task.WhenAll(_parts.InFlight.WhenSettled(), WhenSideTasksComplete())
                 .WaitAsync(bound, _parts.Time);
         }
         catch (TimeoutException)
@@ -133,7 +133,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
             while (!_stop.IsCancellationRequested)
             {
                 Leadership leadership = await _parts.Log.WaitForLeadershipAsync(_stop.Token);
-                if (Leads(leadership))
+                if (IsLeading(leadership))
                 {
                     await LeadAsync(leadership);
                 }
@@ -154,7 +154,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
         }
     }
 
-    private bool Leads(Leadership leadership)
+    private bool IsLeading(Leadership leadership)
         => !leadership.Lost.IsCancellationRequested && !_stop.IsCancellationRequested;
 
     private void OnTick()
@@ -167,7 +167,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     private void EndQueued(long arrivedUpTo)
     {
         var removed = new List<GroupWrite>();
-        lock (_intake)
+        lock (_queueLock)
         {
             _queues.RemoveUpTo(arrivedUpTo, removed);
         }

@@ -67,12 +67,12 @@ internal abstract class GroupWrite
     /// </summary>
     public virtual bool BeginsEntry => false;
 
-    public virtual bool IsOfClient => false;
+    public virtual bool IsFromClient => false;
 
     /// <summary>
     /// Whether the group owns the written items, regardless of the request's range epoch (hazard E42).
     /// </summary>
-    public virtual bool LiesIn(GroupMeta group) => true;
+    public virtual bool IsOwnedBy(GroupMeta group) => true;
 
     /// <summary>Reads the data that the evaluation will need. Runs outside the sequencer.</summary>
     public virtual void Prefetch(PartitionState state, GroupSchemas schemas)
@@ -86,7 +86,7 @@ internal abstract class GroupWrite
     public abstract void Evaluate(Evaluation evaluation);
 
     /// <summary>Called when the staged mutations were added to an entry, so that later writes see them.</summary>
-    public virtual void Taken(LeaderEpoch epoch)
+    public virtual void OnAddedToEntry(LeaderEpoch epoch)
     {
     }
 
@@ -123,12 +123,12 @@ internal abstract class GroupWrite<TResponse> : GroupWrite
     private readonly TaskCompletionSource<TResponse> _completion =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private TResponse? _answer;
+    private TResponse? _response;
 
     public Task<TResponse> Completion => _completion.Task.OnContext();
 
     /// <summary>The response that the evaluation decided, or null if there is none yet.</summary>
-    public TResponse? Decision => _answer;
+    public TResponse? Decision => _response;
 
     public override void Refuse(ApiError error) => Decide(Failure(RequestErrors.Refused(error)));
 
@@ -138,7 +138,7 @@ internal abstract class GroupWrite<TResponse> : GroupWrite
         {
             case WriteOutcome.Applied:
                 _completion.TrySetResult(
-                    _answer ?? throw new InvariantBrokenException("an applied write was evaluated"));
+                    _response ?? throw new InvariantBrokenException("an applied write was evaluated"));
                 break;
             case WriteOutcome.NotApplied:
                 _completion.TrySetResult(Failure(RequestErrors.NotApplied()));
@@ -156,7 +156,7 @@ internal abstract class GroupWrite<TResponse> : GroupWrite
     public override void EndMisrouted(ulong epoch)
         => _completion.TrySetResult(Failure(RequestErrors.StaleRange(epoch)));
 
-    protected void Decide(TResponse answer) => _answer = answer;
+    protected void Decide(TResponse response) => _response = response;
 
     protected abstract TResponse Failure(RequestError error);
 }

@@ -134,11 +134,11 @@ internal sealed class LeaderEpoch
     /// Removes a settled batch from the entries in flight. Its values leave the overlay only now, when the store has
     /// them.
     /// </summary>
-    public void Retire(SequencedBatch batch, WriteOutcome fate)
+    public void Retire(SequencedBatch batch, WriteOutcome outcome)
     {
         InFlight--;
         InFlightBytes -= batch.Bytes;
-        if (fate != WriteOutcome.Applied)
+        if (outcome != WriteOutcome.Applied)
         {
             // Skipping a schema change that the group already had is harmless, but skipping effects ends the epoch.
             Poisoned |= batch.BlockedTable == 0;

@@ -22,12 +22,12 @@ internal sealed record PreparedAttempt(uint Place, PreparedTransaction Record, l
 /// </summary>
 internal sealed class LockTable
 {
-    private readonly HashSet<byte[]> _changing = new(ByteKeyComparer.Instance);
-    private readonly Dictionary<byte[], int> _lookedAt = new(ByteKeyComparer.Instance);
-    private readonly Dictionary<byte[], long> _wanted = new(ByteKeyComparer.Instance);
+    private readonly HashSet<byte[]> _exclusiveLocks = new(ByteKeyComparer.Instance);
+    private readonly Dictionary<byte[], int> _sharedLocks = new(ByteKeyComparer.Instance);
+    private readonly Dictionary<byte[], long> _writerBlockedAt = new(ByteKeyComparer.Instance);
     private readonly Dictionary<ByteString, int> _tokens = [];
-    private readonly ConcurrentDictionary<ByteString, PreparedAttempt> _tries = new();
-    private readonly SortedSet<uint> _places = [];
+    private readonly ConcurrentDictionary<ByteString, PreparedAttempt> _attempts = new();
+    private readonly SortedSet<uint> _usedSlots = [];
     private readonly TimeProvider _time;
     private long _bytes;
 
@@ -48,7 +48,7 @@ internal sealed class LockTable
         }
     }
 
-    public ICollection<PreparedAttempt> Tries => _tries.Values;
+    public ICollection<PreparedAttempt> Tries => _attempts.Values;
 
     /// <summary>The age of the oldest lock by the wall clock; zero if there is no lock.</summary>
     public TimeSpan AgeOfOldest(TimeProvider time)
@@ -58,10 +58,10 @@ internal sealed class LockTable
             HybridTime.Milliseconds(one.Record.PreparedAt))).Append(TimeSpan.Zero).Max();
     }
 
-    public static byte[] KeyOf(uint place) => MetaKeys.Of(RecordKind.PreparedTransaction, place);
+    public static byte[] KeyOf(uint slot) => MetaKeys.Of(RecordKind.PreparedTransaction, slot);
 
     /// <summary>Whether a transaction holds a shared or an exclusive lock on the item.</summary>
-    public bool IsHeld(ReadOnlySpan<byte> key) => IsChanging(key) || Find(_lookedAt, key) > 0;
+    public bool IsHeld(ReadOnlySpan<byte> key) => IsChanging(key) || Find(_sharedLocks, key) > 0;
 
     /// <summary>
     /// Like <see cref="IsHeld"/>, for a write that changes the item. If a shared lock blocks the write, new shared
@@ -74,12 +74,12 @@ internal sealed class LockTable
             return true;
         }
 
-        if (Find(_lookedAt, key) == 0)
+        if (Find(_sharedLocks, key) == 0)
         {
             return false;
         }
 
-        _wanted[key.ToArray()] = _time.GetTimestamp();
+        _writerBlockedAt[key.ToArray()] = _time.GetTimestamp();
         return true;
     }
 
@@ -88,44 +88,44 @@ internal sealed class LockTable
     /// has recently blocked a writer.
     /// </summary>
     public bool IsHeldForLook(ReadOnlySpan<byte> key)
-        => IsChanging(key) || (Find(_wanted, key) is > 0 and var since && IsFresh(since));
+        => IsChanging(key) || (Find(_writerBlockedAt, key) is > 0 and var since && IsRecent(since));
 
     public bool IsChanging(ReadOnlySpan<byte> key)
-        => _changing.Count > 0 && _changing.GetAlternateLookup<ReadOnlySpan<byte>>().Contains(key);
+        => _exclusiveLocks.Count > 0 && _exclusiveLocks.GetAlternateLookup<ReadOnlySpan<byte>>().Contains(key);
 
     /// <summary>Whether a prepared attempt with this token holds locks.</summary>
     public bool IsInProgress(ByteString token) => _tokens.ContainsKey(token);
 
-    public PreparedAttempt? Find(ByteString tryId) => _tries.GetValueOrDefault(tryId);
+    public PreparedAttempt? Find(ByteString tryId) => _attempts.GetValueOrDefault(tryId);
 
     /// <returns>The lowest free slot, or null if the prepared transactions are too many or too large.</returns>
     public uint? FindPlace()
     {
-        if (_places.Count >= Limits.PreparedTransactionsMax || _bytes >= Limits.PreparedTransactionsBytesMax)
+        if (_usedSlots.Count >= Limits.PreparedTransactionsMax || _bytes >= Limits.PreparedTransactionsBytesMax)
         {
             return null;
         }
 
-        uint place = 0;
-        foreach (uint taken in _places)
+        uint slot = 0;
+        foreach (uint used in _usedSlots)
         {
-            if (taken != place)
+            if (used != slot)
             {
                 break;
             }
 
-            place++;
+            slot++;
         }
 
-        return place;
+        return slot;
     }
 
-    public void Add(uint place, PreparedTransaction record)
-        => Add(new PreparedAttempt(place, record, _time.GetTimestamp()));
+    public void Add(uint slot, PreparedTransaction record)
+        => Add(new PreparedAttempt(slot, record, _time.GetTimestamp()));
 
     private void Add(PreparedAttempt prepared)
     {
-        Invariant.That(_places.Add(prepared.Place) && _tries.TryAdd(prepared.Record.TryId, prepared));
+        Invariant.That(_usedSlots.Add(prepared.Place) && _attempts.TryAdd(prepared.Record.TryId, prepared));
         Lock(prepared);
     }
 
@@ -138,18 +138,18 @@ internal sealed class LockTable
             byte[] key = item.Key.ToByteArray();
             if (item.Changes)
             {
-                Invariant.That(_changing.Add(key));
+                Invariant.That(_exclusiveLocks.Add(key));
             }
             else
             {
-                Count(_lookedAt, key, 1);
+                Count(_sharedLocks, key, 1);
             }
         }
     }
 
     public void Remove(PreparedAttempt prepared)
     {
-        Invariant.That(_places.Remove(prepared.Place) && _tries.TryRemove(prepared.Record.TryId, out _));
+        Invariant.That(_usedSlots.Remove(prepared.Place) && _attempts.TryRemove(prepared.Record.TryId, out _));
         Unlock(prepared);
     }
 
@@ -158,7 +158,7 @@ internal sealed class LockTable
     public void Replace(PreparedAttempt prepared, PreparedTransaction remainder)
     {
         PreparedAttempt replacement = prepared with { Record = remainder };
-        _tries[remainder.TryId] = replacement;
+        _attempts[remainder.TryId] = replacement;
         Unlock(prepared);
         Lock(replacement);
     }
@@ -172,17 +172,18 @@ internal sealed class LockTable
             byte[] key = item.Key.ToByteArray();
             if (item.Changes)
             {
-                _changing.Remove(key);
+                _exclusiveLocks.Remove(key);
             }
             else
             {
-                Count(_lookedAt, key, -1);
+                Count(_sharedLocks, key, -1);
             }
         }
 
-        foreach (byte[] key in _wanted.Where(wanted => !IsFresh(wanted.Value)).Select(static one => one.Key).ToArray())
+        foreach (byte[] key in _writerBlockedAt.Where(blocked => !IsRecent(blocked.Value))
+            .Select(static one => one.Key).ToArray())
         {
-            _wanted.Remove(key);
+            _writerBlockedAt.Remove(key);
         }
     }
 
@@ -205,5 +206,5 @@ internal sealed class LockTable
             ? value
             : default;
 
-    private bool IsFresh(long since) => _time.GetElapsedTime(since) < Limits.WantedItemWait;
+    private bool IsRecent(long since) => _time.GetElapsedTime(since) < Limits.WantedItemWait;
 }

@@ -58,7 +58,7 @@ internal sealed class OpenEntry
         }
 
         Add(evaluation.Staged[from..], evaluation.Table, evaluation.Change);
-        write.Taken(_epoch);
+        write.OnAddedToEntry(_epoch);
         foreach ((uint index, TableTotals change) in evaluation.IndexChanges)
         {
             _epoch.TotalsOf(index).Add(change);

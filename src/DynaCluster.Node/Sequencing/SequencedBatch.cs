@@ -13,7 +13,9 @@ namespace DynaCluster.Node.Sequencing;
 /// <param name="epoch">Null for a barrier, which starts a new epoch.</param>
 internal sealed class SequencedBatch(LeaderEpoch? epoch)
 {
-    private readonly TaskCompletionSource<WriteOutcome> _fate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<WriteOutcome> _outcome =
+        new(TaskCreationOptions.RunContinuationsAsynchronously);
+
     private bool _expired;
 
     public LeaderEpoch? Epoch { get; } = epoch;
@@ -50,7 +52,7 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
     public uint BlockedTable { get; init; }
 
     /// <summary>Completes with the outcome of the entry itself. The deadline never makes it Unknown.</summary>
-    public Task<WriteOutcome> Fate => _fate.Task.OnContext();
+    public Task<WriteOutcome> Fate => _outcome.Task.OnContext();
 
     public void NoteChange(uint table, long bytes)
     {
@@ -58,11 +60,11 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
         ChangeBytes[table] = ChangeBytes.GetValueOrDefault(table) + bytes;
     }
 
-    public void Settle(WriteOutcome fate)
+    public void Settle(WriteOutcome outcome)
     {
-        if (_fate.TrySetResult(fate))
+        if (_outcome.TrySetResult(outcome))
         {
-            EndWrites(fate);
+            EndWrites(outcome);
         }
     }
 
@@ -76,12 +78,12 @@ internal sealed class SequencedBatch(LeaderEpoch? epoch)
         }
     }
 
-    private void EndWrites(WriteOutcome fate)
+    private void EndWrites(WriteOutcome outcome)
     {
         foreach (GroupWrite write in Writes)
         {
             write.Stages?.Note(AppendedAt, CommittedAt);
-            write.End(fate);
+            write.End(outcome);
         }
     }
 }

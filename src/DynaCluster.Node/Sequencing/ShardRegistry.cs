@@ -42,9 +42,9 @@ internal sealed class ShardRegistry(PartitionState state, MetaLookup newest)
     /// </summary>
     /// <param name="ended">The id of the previous stream, or 0 if there was none.</param>
     /// <param name="begun">The id of the new stream, or 0 if there is none.</param>
-    /// <param name="place">The log index and the time of the change.</param>
+    /// <param name="edge">The log index and the time of the change.</param>
     /// <returns>The records to write to the Meta column family.</returns>
-    public IReadOnlyList<(byte[] Key, byte[] Value)> Change(uint table, uint ended, uint begun, ShardEdge place)
+    public IReadOnlyList<(byte[] Key, byte[] Value)> Change(uint table, uint ended, uint begun, ShardEdge edge)
     {
         List<(byte[] Key, byte[] Value)> changed = [];
         if (ended == begun)
@@ -54,12 +54,12 @@ internal sealed class ShardRegistry(PartitionState state, MetaLookup newest)
 
         if (ended != 0 && FindOpen(table, ended) is { } open)
         {
-            changed.Add(Close(table, ended, open, place));
+            changed.Add(Close(table, ended, open, edge));
         }
 
         if (begun != 0)
         {
-            changed.Add(Open(table, begun, parent: 0, place));
+            changed.Add(Open(table, begun, parent: 0, edge));
         }
 
         return changed;
@@ -67,21 +67,21 @@ internal sealed class ShardRegistry(PartitionState state, MetaLookup newest)
 
     /// <summary>Closes an open shard and opens its child.</summary>
     public static IReadOnlyList<(byte[] Key, byte[] Value)> Roll(
-        uint table, uint stream, Shard open, ShardEdge place)
-        => [Close(table, stream, open, place), Open(table, stream, open.StartIndex, place)];
+        uint table, uint stream, Shard open, ShardEdge edge)
+        => [Close(table, stream, open, edge), Open(table, stream, open.StartIndex, edge)];
 
-    private static (byte[] Key, byte[] Value) Close(uint table, uint stream, Shard open, ShardEdge place)
+    private static (byte[] Key, byte[] Value) Close(uint table, uint stream, Shard open, ShardEdge edge)
     {
         Shard closed = open.Clone();
-        closed.EndIndex = place.Index;
-        closed.EndedAtMs = place.TimeMs;
+        closed.EndIndex = edge.Index;
+        closed.EndedAtMs = edge.TimeMs;
         return (MetaKeys.Shard(table, stream, closed.StartIndex), closed.ToByteArray());
     }
 
-    private static (byte[] Key, byte[] Value) Open(uint table, uint stream, long parent, ShardEdge place)
+    private static (byte[] Key, byte[] Value) Open(uint table, uint stream, long parent, ShardEdge edge)
     {
-        var shard = new Shard { StartIndex = place.Index, ParentStart = parent, StartedAtMs = place.TimeMs };
-        return (MetaKeys.Shard(table, stream, place.Index), shard.ToByteArray());
+        var shard = new Shard { StartIndex = edge.Index, ParentStart = parent, StartedAtMs = edge.TimeMs };
+        return (MetaKeys.Shard(table, stream, edge.Index), shard.ToByteArray());
     }
 }
 

@@ -16,7 +16,7 @@ internal readonly record struct StagedMutation(
     /// <summary>If set, the mutation deletes all keys from Key up to, but not including, this one.</summary>
     public byte[]? RangeEnd { get; init; }
 
-    public bool Decides(ColumnFamily family, ReadOnlySpan<byte> key)
+    public bool Affects(ColumnFamily family, ReadOnlySpan<byte> key)
         => Family == family && (RangeEnd is null
             ? key.SequenceEqual(Key)
             : key.SequenceCompareTo(Key) >= 0 && key.SequenceCompareTo(RangeEnd) < 0);
@@ -29,7 +29,7 @@ internal readonly record struct StagedMutation(
 /// </summary>
 internal sealed class StagedMutations
 {
-    private const int SearchedMax = 16;
+    private const int LinearSearchMax = 16;
 
     private readonly List<StagedMutation> _all = [];
     private readonly Dictionary<byte[], int>[] _indexes;
@@ -68,14 +68,14 @@ internal sealed class StagedMutations
     /// <summary>Finds the newest mutation that affects a key. Returns false if there is none.</summary>
     public bool TryFind(ColumnFamily family, ReadOnlySpan<byte> key, out StagedMutation newest)
     {
-        if (_all.Count - _indexed > SearchedMax)
+        if (_all.Count - _indexed > LinearSearchMax)
         {
             Index();
         }
 
         ReadOnlySpan<StagedMutation> all = All;
         int at = all.Length - 1;
-        while (at >= _indexed && !all[at].Decides(family, key))
+        while (at >= _indexed && !all[at].Affects(family, key))
         {
             at--;
         }
@@ -113,7 +113,7 @@ internal sealed class StagedMutations
             : -1;
         foreach (int range in _indexedRanges)
         {
-            newest = range > newest && All[range].Decides(family, key) ? range : newest;
+            newest = range > newest && All[range].Affects(family, key) ? range : newest;
         }
 
         return newest;

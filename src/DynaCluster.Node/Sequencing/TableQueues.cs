@@ -14,7 +14,7 @@ internal sealed class TableQueues
     private const int WriteBytesMax = Limits.SequencerQueueBytesMax / 4;
 
     private readonly Dictionary<uint, TableQueue> _tables = [];
-    private readonly Queue<TableQueue> _turns = new();
+    private readonly Queue<TableQueue> _rotation = new();
 
     public int Count { get; private set; }
 
@@ -32,10 +32,10 @@ internal sealed class TableQueues
 
         // Large writes may fill only half of a queue, which leaves space for small writes to wait behind them.
         int bytes = write.QueuedBytes = Math.Min(write.Bytes + write.PrefetchedBytes, WriteBytesMax);
-        int part = bytes > Limits.UncountedBytesMax ? 2 : 1;
+        int divisor = bytes > Limits.UncountedBytesMax ? 2 : 1;
         bool full = queue.Writes.Count >= Limits.SequencerQueueOperationsMax
-            || queue.Bytes + bytes > Limits.SequencerQueueBytesMax / part
-            || Bytes + bytes > Limits.SequencerQueuesBytesMax / part;
+            || queue.Bytes + bytes > Limits.SequencerQueueBytesMax / divisor
+            || Bytes + bytes > Limits.SequencerQueuesBytesMax / divisor;
         if (full)
         {
             return false;
@@ -45,25 +45,25 @@ internal sealed class TableQueues
         queue.Bytes += bytes;
         Bytes += bytes;
         Count++;
-        TakeTurn(queue);
+        AddToRotation(queue);
         return true;
     }
 
     /// <summary>Returns the next write in round-robin order without removing it.</summary>
     public bool TryPeek(out GroupWrite write)
     {
-        while (_turns.TryPeek(out TableQueue? queue))
+        while (_rotation.TryPeek(out TableQueue? queue))
         {
             if (queue.Blocked || queue.Writes.Count == 0)
             {
-                _turns.Dequeue();
-                queue.HasTurn = false;
+                _rotation.Dequeue();
+                queue.IsInRotation = false;
                 queue.Credit = 0;
             }
             else if (queue.Credit <= 0)
             {
                 queue.Credit += Limits.SequencerQuantumBytes;
-                _turns.Enqueue(_turns.Dequeue());
+                _rotation.Enqueue(_rotation.Dequeue());
             }
             else
             {
@@ -79,7 +79,7 @@ internal sealed class TableQueues
     /// <summary>Removes the write that <see cref="TryPeek"/> returned.</summary>
     public void Take()
     {
-        TableQueue queue = _turns.Peek();
+        TableQueue queue = _rotation.Peek();
         queue.Credit -= Remove(queue).Bytes;
     }
 
@@ -101,8 +101,8 @@ internal sealed class TableQueues
         if (_tables.TryGetValue(table, out TableQueue? queue))
         {
             queue.Blocked = false;
-            TakeTurn(queue);
-            if (queue.Writes.Count == 0 && !queue.HasTurn)
+            AddToRotation(queue);
+            if (queue.Writes.Count == 0 && !queue.IsInRotation)
             {
                 // Idle queues are removed, so that dropped tables leave nothing behind.
                 _tables.Remove(table);
@@ -128,7 +128,7 @@ internal sealed class TableQueues
         foreach (TableQueue queue in _tables.Values)
         {
             queue.Blocked = false;
-            TakeTurn(queue);
+            AddToRotation(queue);
         }
     }
 
@@ -141,12 +141,12 @@ internal sealed class TableQueues
         return write;
     }
 
-    private void TakeTurn(TableQueue queue)
+    private void AddToRotation(TableQueue queue)
     {
-        if (!queue.HasTurn && !queue.Blocked && queue.Writes.Count > 0)
+        if (!queue.IsInRotation && !queue.Blocked && queue.Writes.Count > 0)
         {
-            queue.HasTurn = true;
-            _turns.Enqueue(queue);
+            queue.IsInRotation = true;
+            _rotation.Enqueue(queue);
         }
     }
 
@@ -160,7 +160,7 @@ internal sealed class TableQueues
 
         public long Credit { get; set; }
 
-        public bool HasTurn { get; set; }
+        public bool IsInRotation { get; set; }
 
         public bool Blocked { get; set; }
     }

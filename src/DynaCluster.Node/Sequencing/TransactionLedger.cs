@@ -19,15 +19,15 @@ internal sealed class TransactionLedger
     /// <summary>For each generation, a log index before which all of its attempts began.</summary>
     private readonly SortedList<uint, long> _generations = [];
 
-    private readonly HashSet<ByteString> _void = [];
+    private readonly HashSet<ByteString> _abortedAttempts = [];
     private uint _generation;
-    private long _beginning;
+    private long _fenceIndex;
 
     /// <param name="index">The log index of the epoch's barrier. All attempts that earlier leaders aborted began before
     /// it.</param>
     public TransactionLedger(PartitionState state, long index)
     {
-        _beginning = index;
+        _fenceIndex = index;
         (byte[] low, byte[] high) = MetaKeys.All(RecordKind.DecidedTransaction);
         while (true)
         {
@@ -75,8 +75,8 @@ internal sealed class TransactionLedger
             }
         }
 
-        _void.Add(tryId);
-        if (_void.Count >= Limits.VoidTriesMax)
+        _abortedAttempts.Add(tryId);
+        if (_abortedAttempts.Count >= Limits.VoidTriesMax)
         {
             evaluation.EndEpoch(); // the next barrier fences all aborted attempts
         }
@@ -91,13 +91,13 @@ internal sealed class TransactionLedger
     /// <param name="since">A log index of this group that the router knew before the attempt began.</param>
     public bool IsVoid(Evaluation evaluation, ByteString tryId, long since)
     {
-        Turn(evaluation);
-        if (since >= _beginning)
+        AdvanceGeneration(evaluation);
+        if (since >= _fenceIndex)
         {
-            return _void.Contains(tryId);
+            return _abortedAttempts.Contains(tryId);
         }
 
-        if (evaluation.NextIndex <= _beginning)
+        if (evaluation.NextIndex <= _fenceIndex)
         {
             // Nothing has been appended since the fence was raised. This delete has no effect but forces an entry, so
             // that the response carries a log index with which a retry passes the fence.
@@ -109,7 +109,7 @@ internal sealed class TransactionLedger
 
     public void Put(Evaluation evaluation, ByteString token, DecidedTransaction decided)
     {
-        Turn(evaluation);
+        AdvanceGeneration(evaluation);
         _generations[_generation] = evaluation.NextIndex;
         decided.DecidedAtMs = evaluation.Now.ToUnixTimeMilliseconds();
         evaluation.Put(RecordKind.DecidedTransaction, KeyOf(_generation, token), decided.ToByteArray());
@@ -121,7 +121,7 @@ internal sealed class TransactionLedger
     /// <param name="begunBefore">A log index before which all of the generation's attempts began.</param>
     public bool TryFindOld(Evaluation evaluation, out uint generation, out long begunBefore)
     {
-        Turn(evaluation);
+        AdvanceGeneration(evaluation);
         (generation, begunBefore) = _generations.FirstOrDefault();
         return _generations.Count > 0 && generation + 1 < _generation;
     }
@@ -147,13 +147,13 @@ internal sealed class TransactionLedger
     /// <summary>
     /// Starts a new generation if one is due. The generation never decreases, even if the clock does.
     /// </summary>
-    private void Turn(Evaluation evaluation)
+    private void AdvanceGeneration(Evaluation evaluation)
     {
         uint generation = GenerationOf(evaluation.Now.ToUnixTimeMilliseconds());
         if (generation > _generation)
         {
             _generation = generation;
-            _beginning = Math.Max(_beginning, evaluation.NextIndex);
+            _fenceIndex = Math.Max(_fenceIndex, evaluation.NextIndex);
         }
     }
 }

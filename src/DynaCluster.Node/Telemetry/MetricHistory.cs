@@ -16,7 +16,7 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
     private readonly Queue<(long AtMs, float[] Values)> _points = [];
     private readonly MeterListener _listener = new();
     private volatile MetricInterval _current = new(null);
-    private long _begun;
+    private long _intervalStartedAt;
     private ITimer? _timer;
 
     /// <summary>Starts recording. Instruments are process-wide, so call this for only one node in a process.</summary>
@@ -29,10 +29,10 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
                 listener.EnableMeasurementEvents(instrument);
             }
         };
-        _listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Take(instrument, value, tags));
-        _listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Take(instrument, value, tags));
+        _listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Record(instrument, value, tags));
+        _listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Record(instrument, value, tags));
         _listener.Start();
-        _begun = time.GetTimestamp();
+        _intervalStartedAt = time.GetTimestamp();
         _timer = time.CreateTimer(_ => EndInterval(), null, s_step, s_step);
     }
 
@@ -61,7 +61,7 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
         _listener.Dispose();
     }
 
-    private void Take(Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
+    private void Record(Instrument instrument, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags)
     {
         if (instrument.IsObservable) // only within EndInterval
         {
@@ -88,8 +88,8 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
 
             MetricInterval ended = _current;
             _current = new MetricInterval(ended);
-            ended.Seconds = time.GetElapsedTime(_begun).TotalSeconds;
-            _begun = time.GetTimestamp();
+            ended.Seconds = time.GetElapsedTime(_intervalStartedAt).TotalSeconds;
+            _intervalStartedAt = time.GetTimestamp();
             if (_points.Count == PointsMax)
             {
                 _points.Dequeue();

@@ -26,7 +26,7 @@ internal sealed class LedgerTrimmer(GroupCore core, IPartitionChannel cluster, F
         }
 
         while (await core.Sequencer.SubmitAsync(new LedgerRead()).WaitAsync(Stopping) is { IsOld: true } old
-            && !await IsAskedForAsync(old.BegunBefore))
+            && !await MayStillBeQueriedAsync(old.BegunBefore))
         {
             // If the trim fails, the next ledger read finds the same generation again.
             await core.Sequencer.SubmitAsync(new LedgerTrim(old)).WaitAsync(Stopping);
@@ -37,7 +37,7 @@ internal sealed class LedgerTrimmer(GroupCore core, IPartitionChannel cluster, F
     /// Whether any group holds locks for an attempt that began before this log index and that this group coordinates. A
     /// group that does not respond counts as holding some.
     /// </summary>
-    private async Task<bool> IsAskedForAsync(long begunBefore)
+    private async Task<bool> MayStillBeQueriedAsync(long begunBefore)
     {
         if (map() is not { } known || known.Find(core.State.Group) is not { } own)
         {
@@ -46,7 +46,7 @@ internal sealed class LedgerTrimmer(GroupCore core, IPartitionChannel cluster, F
 
         foreach ((uint group, ulong epoch) in known.Owners)
         {
-            LocksResponse answer = await cluster.AskAsync(
+            LocksResponse response = await cluster.AskAsync(
                 new LocksRequest
                 {
                     Group = group,
@@ -56,7 +56,7 @@ internal sealed class LedgerTrimmer(GroupCore core, IPartitionChannel cluster, F
                     BegunBefore = begunBefore,
                 },
                 Stopping);
-            if (answer.Error is not null || answer.Any)
+            if (response.Error is not null || response.Any)
             {
                 return true;
             }

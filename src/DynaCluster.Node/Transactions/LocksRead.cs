@@ -18,17 +18,20 @@ internal sealed class LocksRead(LocksRequest request) : GroupWrite<LocksResponse
 
     public override void Evaluate(Evaluation evaluation)
     {
-        ICollection<PreparedAttempt> tries = evaluation.Locks.Tries;
+        ICollection<PreparedAttempt> attempts = evaluation.Locks.Tries;
         Decide(request.List
             ? new LocksResponse
             {
-                Any = tries.Count > 0,
-                Count = (uint)tries.Count,
-                Oldest = { tries.OrderBy(static one => one.Record.PreparedAt).Take(ListedMax).Select(WithoutImages) },
+                Any = attempts.Count > 0,
+                Count = (uint)attempts.Count,
+                Oldest =
+                {
+                    attempts.OrderBy(static one => one.Record.PreparedAt).Take(ListedMax).Select(WithoutImages),
+                },
             }
             : new LocksResponse
             {
-                Any = tries.Any(one => one.Record.Since < request.BegunBefore
+                Any = attempts.Any(one => one.Record.Since < request.BegunBefore
                     && one.Record.DecidingHash >= request.LowHash && one.Record.DecidingHash <= request.HighHash),
             });
     }

@@ -52,7 +52,7 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
         _settled = evaluation.Locks.Find(request.TryId);
         if (_settled is not null)
         {
-            if (request.Committed && _settled.Record.Items.Any(IsUnexpected))
+            if (request.Committed && _settled.Record.Items.Any(IsInUnlistedTable))
             {
                 // The attempt was prepared, or this leadership began, after the request's tables were looked up.
                 _settled = null;
@@ -84,7 +84,7 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
         Decide(new SettleResponse());
     }
 
-    public override void Taken(LeaderEpoch epoch)
+    public override void OnAddedToEntry(LeaderEpoch epoch)
     {
         if (_settled is not null && _remainder is not null)
         {
@@ -117,7 +117,7 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
         int bytesLeft = items.Sum(static item => item.CalculateSize());
         for (int done = 1; done <= items.Length; done++)
         {
-            Finish(evaluation, items[done - 1]);
+            StageItem(evaluation, items[done - 1]);
             bytesLeft -= items[done - 1].CalculateSize();
             if (done < items.Length && evaluation.StagedBytes + bytesLeft > evaluation.Sizes.TransactionBytes)
             {
@@ -131,10 +131,10 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
         return null;
     }
 
-    private bool IsUnexpected(PreparedItem item)
+    private bool IsInUnlistedTable(PreparedItem item)
         => item.Changes && _schemas?.Find(item.Table) is not null && !tables.Any(one => one.Table == item.Table);
 
-    private void Finish(Evaluation evaluation, PreparedItem item)
+    private void StageItem(Evaluation evaluation, PreparedItem item)
     {
         TableVersion table = Array.Find(tables, one => one.Table == item.Table);
         if (table == default || _schemas?.Find(item.Table) is not { } schema)
@@ -142,7 +142,7 @@ internal sealed class SettleWrite(SettleRequest request, TableVersion[] tables) 
             return; // the table was dropped meanwhile
         }
 
-        evaluation.Turn(table, schema);
+        evaluation.SwitchTable(table, schema);
         ItemVersion replaced = evaluation.ReadVersion(item.Key.Span, default);
         ItemImages images = new(item.Key.ToByteArray(), replaced.Item, item.Item.Memory);
         if (images.Before.IsEmpty && images.After.IsEmpty)

@@ -18,7 +18,7 @@ namespace DynaCluster.Node.Transactions;
 /// </summary>
 internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<TransactReadResponse>
 {
-    private readonly List<Prefetched> _found = [];
+    private readonly List<Prefetched> _prefetched = [];
     private int _prefetchedBytes;
 
     public override TableVersion Table => new(request.Target.Table, request.Target.SchemaVersion);
@@ -34,7 +34,7 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
 
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
     {
-        _found.Clear();
+        _prefetched.Clear();
         long tag = state.AppliedIndex;
         int bytes = 0;
         foreach (GetRequest item in request.Items)
@@ -45,7 +45,7 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
             PooledValue? found = bytes > Limits.TransactionBytesMax
                 ? null
                 : state.Read(ColumnFamily.Items, item.Key.Span);
-            _found.Add(bytes > Limits.TransactionBytesMax ? default : new Prefetched(tag, found));
+            _prefetched.Add(bytes > Limits.TransactionBytesMax ? default : new Prefetched(tag, found));
             bytes += found?.Memory.Length ?? 0;
         }
 
@@ -56,7 +56,7 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
     {
         TransactReadResponse response = new() { Seen = evaluation.NextIndex - 1 };
         long bytes = 0;
-        for (int i = 0; i < _found.Count && bytes <= Limits.TransactionBytesMax; i++)
+        for (int i = 0; i < _prefetched.Count && bytes <= Limits.TransactionBytesMax; i++)
         {
             ReadOnlySpan<byte> key = request.Items[i].Key.Span;
             response.Changed |= request.Seen == 0 || evaluation.HasItemChanged(key, request.Seen);
@@ -65,12 +65,12 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
                 response.Locked.Add((uint)i);
             }
 
-            ItemVersion version = evaluation.ReadItem(key, _found[i]);
+            ItemVersion version = evaluation.ReadItem(key, _prefetched[i]);
             bytes += version.Size;
-            response.Items.Add(AnswerOf(version, request.Items[i].Projection.Span));
+            response.Items.Add(ResponseOf(version, request.Items[i].Projection.Span));
         }
 
-        foreach (Prefetched found in _found)
+        foreach (Prefetched found in _prefetched)
         {
             found.Value?.Dispose(); // the response holds copies
         }
@@ -87,23 +87,23 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
 
     protected override TransactReadResponse Failure(RequestError error) => new() { Error = error };
 
-    private static GetResponse AnswerOf(in ItemVersion version, ReadOnlySpan<byte> projection)
+    private static GetResponse ResponseOf(in ItemVersion version, ReadOnlySpan<byte> projection)
     {
         if (version.Item.IsEmpty)
         {
             return new GetResponse();
         }
 
-        GetResponse answer = new() { Found = true, Size = (uint)version.Size };
+        GetResponse response = new() { Found = true, Size = (uint)version.Size };
         if (projection.IsEmpty)
         {
-            answer.Item = ByteString.CopyFrom(version.Item.Span);
-            return answer;
+            response.Item = ByteString.CopyFrom(version.Item.Span);
+            return response;
         }
 
         using ItemWriter writer = new(version.Item.Length);
         ProjectionEvaluator.Project(projection, new MapView(version.Item.Span), writer);
-        answer.Item = ByteString.CopyFrom(writer.Written);
-        return answer;
+        response.Item = ByteString.CopyFrom(writer.Written);
+        return response;
     }
 }

@@ -22,7 +22,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 {
     private readonly TransactRequest _request;
     private readonly ItemWrite[] _actions;
-    private readonly TableVersion[] _others;
+    private readonly TableVersion[] _otherTables;
     private GroupSchemas? _schemas;
     private (uint Place, PreparedTransaction Record)? _prepared;
     private int _prefetchedBytes;
@@ -31,13 +31,13 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
     {
         _request = request;
         _actions = [.. request.Actions.Select(ItemWrite.Of)];
-        _others = [.. _actions.Select(static action => action.Table).Distinct().Skip(1)];
+        _otherTables = [.. _actions.Select(static action => action.Table).Distinct().Skip(1)];
         Bytes = _actions.Sum(static action => action.Bytes);
     }
 
     public override TableVersion Table => _actions[0].Table;
 
-    public override ReadOnlySpan<TableVersion> OtherTables => _others;
+    public override ReadOnlySpan<TableVersion> OtherTables => _otherTables;
 
     public override ulong RangeEpoch => _actions[0].RangeEpoch;
 
@@ -47,15 +47,15 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     public override bool AddsChanges => true;
 
-    public override bool IsOfClient => true;
+    public override bool IsFromClient => true;
 
-    public override bool LiesIn(GroupMeta group) => _actions.All(action => action.LiesIn(group));
+    public override bool IsOwnedBy(GroupMeta group) => _actions.All(action => action.IsOwnedBy(group));
 
     /// <summary>Submits the schemas of the other tables if the group lacks them, then submits the write.</summary>
     public static async Task<TransactResponse> SubmitAsync(GroupCore core, TransactRequest request)
     {
         TransactWrite write = new(request);
-        foreach (TableVersion other in write._others)
+        foreach (TableVersion other in write._otherTables)
         {
             if (core.State.FindTable(other.Table)?.Version != other.Version
                 && (await core.Sequencer.SubmitAsync(new SchemaWrite(other))).Error is { } error)
@@ -93,7 +93,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
         if (_request.Step != TransactStep.Prepare
             && evaluation.Ledger.Find(evaluation, _request.Token) is { } decided)
         {
-            Decide(Repeat(decided));
+            Decide(ResponseToRetry(decided));
             return;
         }
 
@@ -117,7 +117,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
             : evaluation.CommitTime = evaluation.NextCommonTime(_request.Time);
         foreach (ItemWrite action in _actions)
         {
-            evaluation.Turn(action.Table, SchemaOf(action.Table.Table));
+            evaluation.SwitchTable(action.Table, SchemaOf(action.Table.Table));
             action.Evaluate(evaluation);
             if (evaluation.IsPostponed)
             {
@@ -139,7 +139,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
             Refuse(ApiErrors.TransactionEffectsTooLarge);
             return;
         }
-        else if (!TryNote(evaluation, response))
+        else if (!TryStageStep(evaluation, response))
         {
             Refuse(ApiErrors.Throttled(new Throttle(ThrottleCause.Overload, Table.Table)));
             return;
@@ -148,7 +148,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
         Decide(response);
     }
 
-    public override void Taken(LeaderEpoch epoch)
+    public override void OnAddedToEntry(LeaderEpoch epoch)
     {
         if (_prepared is { } prepared)
         {
@@ -160,7 +160,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     /// <summary>Stages the records for this step of an attempt whose actions have all succeeded.</summary>
     /// <returns>False if the group has reached its limit of prepared transactions.</returns>
-    private bool TryNote(Evaluation evaluation, TransactResponse response)
+    private bool TryStageStep(Evaluation evaluation, TransactResponse response)
     {
         switch (_request.Step)
         {
@@ -195,7 +195,7 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
     private bool TryPrepare(Evaluation evaluation, TransactResponse response)
     {
-        if (evaluation.Locks.FindPlace() is not { } place)
+        if (evaluation.Locks.FindPlace() is not { } slot)
         {
             return false;
         }
@@ -210,15 +210,15 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
             Since = _request.Since,
             Items = { _actions.Select(static action => action.ToPrepared()) },
         };
-        _prepared = (place, record);
-        evaluation.Put(RecordKind.PreparedTransaction, LockTable.KeyOf(place), record.ToByteArray());
+        _prepared = (slot, record);
+        evaluation.Put(RecordKind.PreparedTransaction, LockTable.KeyOf(slot), record.ToByteArray());
         return true;
     }
 
     private TableSchema SchemaOf(uint table)
         => _schemas?.Find(table) ?? throw new InvariantBrokenException("a write is admitted when its tables are known");
 
-    private TransactResponse Repeat(DecidedTransaction decided)
+    private TransactResponse ResponseToRetry(DecidedTransaction decided)
     {
         if (decided.Digest != _request.Digest)
         {

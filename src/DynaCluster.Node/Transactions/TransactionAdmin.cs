@@ -23,7 +23,7 @@ internal sealed class TransactionAdmin(CatalogView view, IPartitionChannel clust
             return response;
         }
 
-        foreach ((uint group, LocksResponse locks) in await AskAsync(map, token))
+        foreach ((uint group, LocksResponse locks) in await ListLocksAsync(map, token))
         {
             if (locks.Error is not null)
             {
@@ -57,7 +57,7 @@ internal sealed class TransactionAdmin(CatalogView view, IPartitionChannel clust
             return new ReleaseTransactionResponse { Refusal = "the cluster has no partition groups yet" };
         }
 
-        (uint Group, PreparedTransaction Held)[] all = [.. (await AskAsync(map, token))
+        (uint Group, PreparedTransaction Held)[] all = [.. (await ListLocksAsync(map, token))
             .SelectMany(static one => one.Locks.Oldest.Select(held => (one.Group, held)))
             .Where(one => IdOf(one.held) == request.Id)];
         if (all.Length == 0)
@@ -69,15 +69,15 @@ internal sealed class TransactionAdmin(CatalogView view, IPartitionChannel clust
         }
 
         PreparedTransaction known = all[0].Held;
-        uint deciding = map.GroupOf(known.DecidingHash);
+        uint coordinator = map.GroupOf(known.DecidingHash);
         OutcomeResponse outcome = await cluster.AskAsync(
-            new OutcomeRequest { Group = deciding, TryId = known.TryId, Token = known.Token }, token);
+            new OutcomeRequest { Group = coordinator, TryId = known.TryId, Token = known.Token }, token);
         if (outcome.Error is null)
         {
             return new ReleaseTransactionResponse
             {
-                Refusal = $"the coordinator group {deciding} is reachable and knows the outcome, so the locks will be "
-                    + "released within seconds",
+                Refusal = $"the coordinator group {coordinator} is reachable and knows the outcome, so the locks will "
+                    + "be released within seconds",
             };
         }
 
@@ -89,7 +89,7 @@ internal sealed class TransactionAdmin(CatalogView view, IPartitionChannel clust
             if (settled.Error is null)
             {
                 response.Groups.Add(group);
-                events.TransactionReleased(request.Id, group, deciding, request.Operator);
+                events.TransactionReleased(request.Id, group, coordinator, request.Operator);
             }
         }
 
@@ -110,7 +110,7 @@ internal sealed class TransactionAdmin(CatalogView view, IPartitionChannel clust
     private static string NameOf(CatalogSnapshot catalog, uint table)
         => catalog.Find(table)?.Definition.Name ?? $"(deleted table {table})";
 
-    private async Task<(uint Group, LocksResponse Locks)[]> AskAsync(PartitionMap map, CancellationToken token)
+    private async Task<(uint Group, LocksResponse Locks)[]> ListLocksAsync(PartitionMap map, CancellationToken token)
         => await Task.WhenAll(map.Owners.Select(async one => (one.Group, await cluster.AskAsync(
             new LocksRequest { Group = one.Group, RangeEpoch = one.Epoch, List = true }, token))));
 }

@@ -30,13 +30,13 @@ internal sealed class TransactionResolver(GroupCore core, IPartitionChannel clus
             .Select(one => SettleAsync(one.Record, known.OwnerOf(one.Record.DecidingHash))));
     }
 
-    private async Task SettleAsync(PreparedTransaction prepared, (uint Group, ulong Epoch) deciding)
+    private async Task SettleAsync(PreparedTransaction prepared, (uint Group, ulong Epoch) coordinator)
     {
         OutcomeResponse outcome = await cluster.AskAsync(
             new OutcomeRequest
             {
-                Group = deciding.Group,
-                RangeEpoch = deciding.Epoch, // only the owner of the hash knows the outcome (hazard E36)
+                Group = coordinator.Group,
+                RangeEpoch = coordinator.Epoch, // only the owner of the hash knows the outcome (hazard E36)
                 TryId = prepared.TryId,
                 Token = prepared.Token,
             },
