@@ -199,10 +199,20 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
             : new SchemaWrite(request.Table));
 
     private BackfillResponse ReportBackfill(BackfillRequest request)
-        => !IsServing ? new BackfillResponse { Error = RequestErrors.NotApplied() }
-            : request.DeliveredIndex > 0
-            ? new BackfillResponse { Finished = Consumers?.HasDelivered(request.Table, request.DeliveredIndex) == true }
-        : Consumers?.Report(request.Table, request.Index) ?? new BackfillResponse();
+    {
+        if (!IsServing)
+        {
+            return new BackfillResponse { Error = RequestErrors.NotApplied() };
+        }
+
+        if (request.DeliveredIndex > 0)
+        {
+            bool isDelivered = Consumers?.HasDelivered(request.Table, request.DeliveredIndex) == true;
+            return new BackfillResponse { Finished = isDelivered };
+        }
+
+        return Consumers?.Report(request.Table, request.Index) ?? new BackfillResponse();
+    }
 
     private async ValueTask<IGroupAnswer> GetAsync(GetRequest request, CancellationToken token)
         => await AdmitAsync(request.Target, request.Consistent, request.LeastIndex, token) is { } error

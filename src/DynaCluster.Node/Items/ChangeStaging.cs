@@ -28,9 +28,7 @@ internal static class ChangeStaging
         bool isSame = images.Before.Span.SequenceEqual(images.After.Span);
         bool isReplicated = schema.Replication is not null && ChangeRecord.IsForRegions(cause);
         bool isIndexed = schema.GlobalIndexes.Count > 0 && !isSame;
-        StreamImages? streamImages = isSame ? null
-            : schema.Kinesis is null ? schema.Stream?.Images
-            : StreamImages.NewAndOldImages;
+        StreamImages? streamImages = isSame ? null : StreamImagesOf(schema);
         bool isRecorded = schema.Recording != 0 && !isSame;
         if (!isReplicated && !isIndexed && !isRecorded && streamImages is null)
         {
@@ -76,6 +74,10 @@ internal static class ChangeStaging
         ChangeHead head = new(flags, schema.Version, stamp) { CommitTime = isRecorded ? evaluation.CommitTime : 0 };
         evaluation.PutChange(ChangeRecord.Write(head, first.Span, default));
     }
+
+    /// <summary>The images that the table's stream or Kinesis destination needs; null if it has neither.</summary>
+    private static StreamImages? StreamImagesOf(TableSchema schema)
+        => schema.Kinesis is null ? schema.Stream?.Images : StreamImages.NewAndOldImages;
 
     /// <summary>Encodes the key attributes of the table and of its GSIs.</summary>
     private static byte[] Keys(Evaluation evaluation, ReadOnlyMemory<byte> image)

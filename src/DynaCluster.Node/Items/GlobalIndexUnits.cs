@@ -49,8 +49,18 @@ internal static class GlobalIndexUnits
         }
 
         bool projectsAll = index.Projection == IndexProjection.All;
-        int oldSize = !had ? 0 : projectsAll ? images.SizeBefore : SizeOf(images.Table, index, images.Before);
-        int newSize = !has ? 0 : projectsAll ? images.SizeAfter : SizeOf(images.Table, index, images.After);
+        int oldSize = 0;
+        if (had)
+        {
+            oldSize = projectsAll ? images.SizeBefore : SizeOf(images.Table, index, images.Before);
+        }
+
+        int newSize = 0;
+        if (has)
+        {
+            newSize = projectsAll ? images.SizeAfter : SizeOf(images.Table, index, images.After);
+        }
+
         return sameKey ? Units(Math.Max(oldSize, newSize)) : Units(oldSize) + Units(newSize);
     }
 

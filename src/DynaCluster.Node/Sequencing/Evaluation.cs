@@ -231,11 +231,22 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
     {
         Invariant.That(kind is RecordKind.Tombstone or RecordKind.GlobalIndexEntry);
         ColumnFamily family = kind.Family();
-        return _staged.TryFind(family, key, out StagedMutation staged) ? staged.Value
-            : Epoch().Overlay.TryGet(family, key, out ReadOnlyMemory<byte>? inFlight) ? inFlight
-            : !Epoch().RecentChanges.IsCurrent(key, prefetched.Tag) ? AsMemory(state.Get(family, key))
-            : prefetched.Value is { } found ? found.Memory
-            : default(ReadOnlyMemory<byte>?);
+        if (_staged.TryFind(family, key, out StagedMutation staged))
+        {
+            return staged.Value;
+        }
+
+        if (Epoch().Overlay.TryGet(family, key, out ReadOnlyMemory<byte>? inFlight))
+        {
+            return inFlight;
+        }
+
+        if (!Epoch().RecentChanges.IsCurrent(key, prefetched.Tag))
+        {
+            return AsMemory(state.Get(family, key));
+        }
+
+        return prefetched.Value is { } found ? found.Memory : default(ReadOnlyMemory<byte>?);
     }
 
     /// <summary>Records the write's change to the totals of a GSI.</summary>

@@ -112,9 +112,13 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
 
         // The changes carry the transaction's time, so it is drawn before they are staged. If it is 0, they draw their
         // own.
-        ulong time = _request.Step is TransactStep.Look or TransactStep.Prepare
-            ? 0
-            : evaluation.CommitTime = evaluation.NextCommonTime(_request.Time);
+        ulong time = 0;
+        if (_request.Step is not (TransactStep.Look or TransactStep.Prepare))
+        {
+            time = evaluation.NextCommonTime(_request.Time);
+            evaluation.CommitTime = time;
+        }
+
         foreach (ItemWrite action in _actions)
         {
             evaluation.SwitchTable(action.Table, SchemaOf(action.Table.Table));
