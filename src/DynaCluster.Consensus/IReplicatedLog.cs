@@ -14,41 +14,50 @@ public interface IReplicatedLog : IAsyncDisposable
     /// <summary>Highest index that is committed (durable on a majority). Never moves back.</summary>
     long CommitIndex { get; }
 
-    /// <summary>Who votes by the newest membership in this replica's log, committed or not.</summary>
+    /// <summary>The voters according to the latest membership in this replica's log, committed or not.</summary>
     Membership Members { get; }
 
-    /// <summary>Who leads as far as this replica knows; 0: it knows of nobody. A hint: it may be old.</summary>
+    /// <summary>The leader as far as this replica knows, or 0 if it knows none. The value may be stale.</summary>
     ulong LeaderReplica { get; }
 
-    /// <summary>Whether this follower may answer eventually consistent reads (<see
-    /// cref="ReadFreshness"/>).</summary>
+    /// <summary>
+    /// Whether this follower may serve eventually consistent reads (see <see cref="ReadFreshness"/>).
+    /// </summary>
     bool IsFresh { get; }
 
-    /// <summary>The leader's log no longer begins early enough for this replica: only a snapshot helps it.</summary>
+    /// <summary>
+    /// Whether the leader has truncated entries that this replica lacks, so that it needs a snapshot.
+    /// </summary>
     bool NeedsSnapshot => false;
 
-    /// <summary>Recovers, applies what is known to be committed, and takes part. With one voter the term is incremented
-    /// durably first, so that (index, term) never names two entries.</summary>
+    /// <summary>
+    /// Recovers the log, applies the entries that are known to be committed, and joins the group. A single voter first
+    /// increments its term durably, so that (index, term) never identifies two different entries.
+    /// </summary>
     Task StartAsync(CancellationToken token);
 
-    /// <summary>For a started replica that a split has just created, which has never promised its vote (hazard E15).
+    /// <summary>
+    /// Speeds up the first election of a group that a split has just created. The replica must be started, and must
+    /// never have promised its vote (hazard E15).
     /// </summary>
-    /// <param name="campaigns">Starts an election as soon as a majority has opened the group.</param>
+    /// <param name="campaigns">Whether to start an election as soon as a majority has opened the group.</param>
     Task HastenFirstElectionAsync(bool campaigns, CancellationToken token) => Task.CompletedTask;
 
-    /// <summary>Completes when this replica leads, with the leadership to append under.</summary>
+    /// <summary>Waits until this replica is the leader, and returns the leadership to append under.</summary>
     ValueTask<Leadership> WaitForLeadershipAsync(CancellationToken token);
 
     /// <summary>
-    /// Gives the entry its place if <paramref name="leadership"/> still holds and the last application entry appended
-    /// under it is at <paramref name="after"/> (0: none yet). It does not wait for durability. Never throws for I/O.
+    /// Appends the entry if <paramref name="leadership"/> is still valid and the last application entry appended under
+    /// it has the index <paramref name="after"/> (0 if there is none yet). Does not wait for durability, and never
+    /// throws for I/O errors.
     /// </summary>
-    /// <returns>Where the entry stands, or null: not appended, and never will be.</returns>
+    /// <returns>The entry's position, or null if it was not appended and never will be.</returns>
     LogPosition? TryAppend(Leadership leadership, long after, ReadOnlyMemory<byte> payload);
 
     /// <summary>
-    /// The read barrier: true when a majority confirmed the leadership after this call began and everything that was
-    /// committed at its begin is applied here; false when leadership is gone or could not be confirmed.
+    /// The read barrier. Returns true when the leadership was confirmed after this call began, by a majority or by a
+    /// valid lease, and every entry that was committed when the call began is applied here. Returns false if the
+    /// leadership has ended or could not be confirmed.
     /// </summary>
     ValueTask<bool> ConfirmLeadershipAsync(Leadership leadership, CancellationToken token);
 
@@ -56,22 +65,27 @@ public interface IReplicatedLog : IAsyncDisposable
     ValueTask WaitForAppliedAsync(long index, CancellationToken token);
 
     /// <summary>
-    /// Hands the leadership to another voter: it is brought up to date, this replica stops leading, the other one
-    /// stands for election at once. This replica leads again, with a new <see cref="Leadership"/>, when that fails.
+    /// Transfers leadership to another voter. This replica brings the target up to date and stops leading, and the
+    /// target stands for election immediately. If the transfer fails, this replica resumes leading with a new
+    /// <see cref="Leadership"/>.
     /// </summary>
-    /// <param name="token">Ends the waiting; the transfer may succeed all the same.</param>
+    /// <param name="token">Cancels the wait. The transfer may still succeed.</param>
     ValueTask<TransferOutcome> TransferLeadershipAsync(ulong replica, CancellationToken token);
 
-    /// <summary>Whether another replica answers this one now. A learner that has everything may not: it fetches by
-    /// itself, and as a voter that cannot be reached it could take the group its majority for good.</summary>
+    /// <summary>
+    /// Checks whether another replica responds to this one now. Even a learner that has caught up may be unreachable,
+    /// because it pulls entries itself. Promoting it could cost the group its majority permanently.
+    /// </summary>
     ValueTask<bool> ReachesAsync(ulong replica, CancellationToken token) => ValueTask.FromResult(true);
 
-    /// <summary>Makes a replica that has caught up a voter. It counts from the append on; completes when that is
-    /// committed.</summary>
-    /// <param name="token">Ends the waiting; the change may happen all the same.</param>
+    /// <summary>
+    /// Promotes a replica that has caught up to a voter. The change takes effect when it is appended, and the task
+    /// completes when it is committed.
+    /// </summary>
+    /// <param name="token">Cancels the wait. The change may still take effect.</param>
     ValueTask<MembershipRefusal> AddVoterAsync(ulong replica, CancellationToken token);
 
-    /// <summary>Takes a voter's vote, never the leader's own: transfer the leadership first.</summary>
+    /// <summary>Removes a voter. The leader cannot remove itself, so transfer leadership first.</summary>
     /// <inheritdoc cref="AddVoterAsync"/>
     ValueTask<MembershipRefusal> RemoveVoterAsync(ulong replica, CancellationToken token);
 }
@@ -87,7 +101,10 @@ public readonly record struct LogPosition(long Index, long Term);
 /// </summary>
 public abstract class ReplicatedState
 {
-    /// <summary>Index of the last applied entry of any kind; 0: none. Survives restarts as far as flushed.</summary>
+    /// <summary>
+    /// The index of the last applied entry of any kind, or 0 if there is none. It survives a restart only as far as the
+    /// state was flushed.
+    /// </summary>
     public abstract long AppliedIndex { get; }
 
     public abstract long AppliedTerm { get; }
@@ -95,22 +112,26 @@ public abstract class ReplicatedState
     /// <summary>Index up to which the applied state is on stable storage: the log may be truncated up to it.</summary>
     public abstract long FlushedIndex { get; }
 
-    /// <summary>How much a snapshot would have to copy.</summary>
+    /// <summary>Returns the number of bytes that a snapshot would have to copy.</summary>
     public virtual long MeasureBytes() => 0;
 
-    /// <summary>Does what must be durable elsewhere before the first of these committed entries is applied.</summary>
+    /// <summary>
+    /// Does any work that must be durable elsewhere before the first of these committed entries is applied.
+    /// </summary>
     /// <returns>How many of them may be applied now. With 0, the replica stops leading and calls this again.</returns>
     public virtual ValueTask<int> PrepareAsync(ReadOnlyMemory<LogEntry> entries) => new(entries.Length);
 
-    /// <param name="entries">Contiguous, the first at AppliedIndex + 1; all kinds. The payloads are valid during the
-    /// call.</param>
+    /// <param name="entries">Contiguous entries of all kinds, starting at AppliedIndex + 1. The payloads are valid only
+    /// during the call.</param>
     public abstract void Apply(ReadOnlySpan<LogEntry> entries);
 
-    /// <summary>Asks for a flush soon, because this group pins too much of the log. Returns at once.</summary>
+    /// <summary>Requests a flush soon, because this group pins too much of the log. Returns immediately.</summary>
     public abstract void RequestFlush();
 
-    /// <summary>Makes a consistent copy of the state for other replicas, in a folder that does not exist yet. It may
-    /// block, and runs beside everything else.</summary>
+    /// <summary>
+    /// Creates a consistent copy of the state for other replicas, in a directory that does not exist yet. May block,
+    /// and runs concurrently with all other calls.
+    /// </summary>
     public virtual void Checkpoint(string folder)
         => throw new NotSupportedException("This state does not support checkpoints.");
 }

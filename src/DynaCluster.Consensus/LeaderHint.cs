@@ -9,7 +9,7 @@ internal sealed class LeaderHint(long term, ulong replica)
 
     public ulong Replica => replica;
 
-    /// <summary>Completes when somebody else leads, or under another term.</summary>
+    /// <summary>Completes when the leader or the leader's term changes.</summary>
     public Task Changed => _changed.Task;
 
     public void Replace() => _changed.TrySetResult();

@@ -20,7 +20,7 @@ public sealed class Membership
 
     public bool IsAlone(ulong replica) => Voters.Count == 1 && Voters[0] == replica;
 
-    /// <summary>Whether exactly one voter is added or removed, and one remains.</summary>
+    /// <summary>Whether the other membership adds or removes exactly one voter and is not empty.</summary>
     public bool DiffersByOneVoter(Membership other)
         => Math.Abs(Voters.Count - other.Voters.Count) == 1 && other.Voters.Count > 0
             && Voters.Intersect(other.Voters).Count() == Math.Min(Voters.Count, other.Voters.Count);
@@ -43,7 +43,7 @@ public sealed class Membership
         return bytes;
     }
 
-    /// <returns>Null: not a membership of this format.</returns>
+    /// <returns>Null if the bytes are not a membership in this format.</returns>
     public static Membership? Decode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < VotersOffset || bytes[0] != Format)

@@ -8,10 +8,10 @@ namespace DynaCluster.Consensus;
 /// </summary>
 public static class MembershipPlan
 {
-    /// <param name="current">The newest membership, committed.</param>
-    /// <param name="wanted">Not empty.</param>
-    /// <param name="caughtUp">Learners whose log is nearly the leader's, and whom it reaches.</param>
-    /// <param name="leader">Who leads, and so who takes the step.</param>
+    /// <param name="current">The latest membership, which must be committed.</param>
+    /// <param name="wanted">The desired voters. Must not be empty.</param>
+    /// <param name="caughtUp">The learners that have almost caught up and that the leader can reach.</param>
+    /// <param name="leader">The leader, which carries out the step.</param>
     public static MembershipStep Next(
         Membership current, IReadOnlySet<ulong> wanted, IReadOnlySet<ulong> caughtUp, ulong leader)
     {

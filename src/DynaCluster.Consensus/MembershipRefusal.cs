@@ -5,23 +5,26 @@ public enum MembershipRefusal
 {
     None,
 
-    /// <summary>This replica does not lead under the term.</summary>
+    /// <summary>This replica is not the leader in the given term.</summary>
     NotLeading,
 
-    /// <summary>Two memberships that follow each other differ by one voter, else their majorities need not
-    /// meet.</summary>
+    /// <summary>
+    /// Consecutive memberships must differ by exactly one voter. Otherwise their majorities might not overlap.
+    /// </summary>
     NotOneVoter,
 
-    /// <summary>The newest membership, or any entry of the current term, is not committed yet.</summary>
+    /// <summary>The latest membership is not committed yet, or no entry of the current term is.</summary>
     NotCommitted,
 
-    /// <summary>A voter that stays has not applied the newest membership, so it may still act under an older
-    /// one.</summary>
+    /// <summary>A remaining voter has not applied the latest membership, so it may still act on an older one.</summary>
     NotAppliedByAll,
 
-    /// <summary>A leader does not remove itself: another one does.</summary>
+    /// <summary>A leader cannot remove itself. Another leader has to remove it.</summary>
     IsLeader,
 
-    /// <summary>Appended, but the leadership ended before the commit: the newest membership tells.</summary>
+    /// <summary>
+    /// The change was appended, but the leadership ended before it was committed. The latest membership shows the
+    /// outcome.
+    /// </summary>
     LeadershipLost,
 }

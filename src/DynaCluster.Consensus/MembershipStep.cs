@@ -3,15 +3,15 @@ namespace DynaCluster.Consensus;
 /// <summary>An action that moves a group's voters toward the desired set.</summary>
 public enum MembershipAction
 {
-    /// <summary>They are the wanted ones.</summary>
+    /// <summary>The current voters are the desired ones.</summary>
     None,
 
-    /// <summary>Until a learner has caught up.</summary>
+    /// <summary>Wait until a learner has caught up.</summary>
     Wait,
     AddVoter,
     RemoveVoter,
 
-    /// <summary>The leader is not wanted: another voter has to lead before it can be removed.</summary>
+    /// <summary>The leader is to be removed, so another voter has to become the leader first.</summary>
     TransferLeadership,
 }
 

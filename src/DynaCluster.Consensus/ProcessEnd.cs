@@ -11,8 +11,10 @@ public static partial class ProcessEnd
 {
     private const int ExitCode = 70;
 
-    /// <summary>Writes the line to stderr and ends the process at once: nothing that still runs may answer
-    /// anybody.</summary>
+    /// <summary>
+    /// Writes the message to stderr and ends the process immediately, so that no running code can send another
+    /// response.
+    /// </summary>
     public static void Now(string message, Exception cause)
     {
         string said = Describe(message, cause);
@@ -23,10 +25,13 @@ public static partial class ProcessEnd
             Environment.FailFast(said, cause);
         }
 
-        Exit(ExitCode); // no exit routines: they would wait for threads that wait for this one
+        Exit(ExitCode); // skips exit handlers: they would wait for threads that wait for this one
     }
 
-    /// <summary>Without memory anything fails, and the part that did is not to blame.</summary>
+    /// <summary>
+    /// Builds the message. If memory ran out, reports that instead, because any component can fail then and the one
+    /// that did is not at fault.
+    /// </summary>
     internal static string Describe(string message, Exception cause)
         => (cause is OutOfMemoryException
             ? "the process ran out of memory. Give it more memory, then restart it. All acknowledged writes are on disk"

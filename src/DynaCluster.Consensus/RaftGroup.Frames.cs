@@ -22,7 +22,7 @@ public sealed partial class RaftGroup
         if (EntriesRequest.Decode(frame.Body) is { } request)
         {
             ulong leader = frame.Route.Sender;
-            EntriesAnswer answer = await _follower!.TakeAsync(leader, request); // there before frames are
+            EntriesAnswer answer = await _follower!.TakeAsync(leader, request); // set before frames arrive
             if (answer.Verdict == EntriesVerdict.Taken)
             {
                 HearLeader(leader, request.Term);
@@ -49,7 +49,7 @@ public sealed partial class RaftGroup
             frame.Reply(answer);
             if (answer.IsYes)
             {
-                await _follower!.LearnAsync(heartbeat.Term, heartbeat.Committed); // there before frames are
+                await _follower!.LearnAsync(heartbeat.Term, heartbeat.Committed); // set before frames arrive
             }
         }
     }
@@ -65,7 +65,7 @@ public sealed partial class RaftGroup
         }
     }
 
-    /// <summary>The leader hands over to this replica.</summary>
+    /// <summary>Handles a TimeoutNow frame, with which the leader transfers leadership to this replica.</summary>
     private async ValueTask StandAsync(InboundFrame frame)
     {
         if (TimeoutNow.Decode(frame.Body.Span) is { } request && _engine is { } engine)

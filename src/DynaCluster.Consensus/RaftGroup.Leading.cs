@@ -30,7 +30,8 @@ public sealed partial class RaftGroup
     {
         if (Log.Members.IsAlone(_identity.Replica))
         {
-            // Alone it leads at once and in the term it finds: without a new one (index, term) could name two entries.
+            // A single voter leads immediately in the current term. Without a new term, (index, term) could identify
+            // two different entries.
             await Log.IncrementTermAsync(_identity.Replica).AsTask().WaitAsync(token);
         }
 
@@ -71,7 +72,9 @@ public sealed partial class RaftGroup
         }
     }
 
-    /// <summary>Leads whenever the engine does; ends when the engine must be replaced or the group stops.</summary>
+    /// <summary>
+    /// Takes up leadership whenever the engine wins it. Returns when the engine must be replaced or the group stops.
+    /// </summary>
     private async Task LeadAsync(EngineRun engine)
     {
         try
@@ -89,15 +92,17 @@ public sealed partial class RaftGroup
         }
         catch (Exception)
         {
-            // The group stops, or the engine broke in a way of its own: either way this engine has ended.
+            // Either the group is stopping or the engine has failed. In both cases, this engine is finished.
         }
     }
 
-    /// <returns>False: the leading engine finished no round in time. True: it no longer leads.</returns>
+    /// <returns>True if the leadership has ended. False if the engine must be replaced, because it did not finish a
+    /// round in time or the state is stalled.</returns>
     private async Task<bool> WatchAsync(EngineRun engine, CancellationToken lost)
     {
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(lost, _stopping.Token);
-        // A handover would wait for a stalled state, so its engine ends and the others elect (hazard E12).
+        // A leadership transfer would wait for the stalled state. Instead, the engine is stopped and the other voters
+        // elect a leader (hazard E12).
         while ((!Log.IsStalled || Log.Members.IsAlone(_identity.Replica)) && await engine.FinishesRoundAsync())
         {
             try
@@ -127,12 +132,12 @@ public sealed partial class RaftGroup
             }
             catch (TimeoutException) when (IsAtWork(engine) || Log.AppliedIndex > applied)
             {
-                CollectorMode.Restore(); // it follows, or a long log is still being applied
+                CollectorMode.Restore(); // the engine is a follower, or a long log is still being applied
             }
         }
     }
 
-    /// <summary>A lone voter has nothing to do but lead.</summary>
+    /// <summary>Whether an engine that does not lead is healthy. A single voter's engine should always lead.</summary>
     private bool IsAtWork(EngineRun engine) => engine.Cluster.IsAlive && !Log.Members.IsAlone(_identity.Replica);
 
     private void Gain(EngineRun engine, CancellationToken lost)
@@ -160,7 +165,7 @@ public sealed partial class RaftGroup
         Withdraw();
     }
 
-    /// <summary>Nobody is given the leadership any more before those who have it are told.</summary>
+    /// <summary>Ends the leadership. It stops being handed out before its current holders are notified.</summary>
     private void Withdraw()
     {
         CancellationTokenSource? held;

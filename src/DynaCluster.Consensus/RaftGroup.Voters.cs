@@ -26,7 +26,7 @@ public sealed partial class RaftGroup
 
         if (Interlocked.Exchange(ref _isTransferring, 1) == 1)
         {
-            return TransferOutcome.Failed; // another one is under way
+            return TransferOutcome.Failed; // another transfer is in progress
         }
 
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(token, _stopping.Token);
@@ -51,7 +51,7 @@ public sealed partial class RaftGroup
     public async ValueTask<bool> ReachesAsync(ulong replica, CancellationToken token)
     {
         bool isReached = await AskConfirmationAsync(replica, Log.Term, token);
-        await Task.Yield(); // answers are received on the flow that is left here
+        await Task.Yield(); // leave the link's receive loop, where the response resumed this method
         return isReached;
     }
 
@@ -81,14 +81,16 @@ public sealed partial class RaftGroup
             ? ValueTask.FromResult(MembershipRefusal.IsLeader)
             : ChangeVotersAsync(Log.Members.Without(replica), token);
 
-    /// <summary>From here on nothing is appended, so that the other replica can have everything.</summary>
+    /// <summary>
+    /// Stops appending, so that the target can get the whole log, and then asks the target to stand for election.
+    /// </summary>
     /// <exception cref="TimeoutException"/>
     private async Task<TransferOutcome> HandOverAsync(
         Replicator replicator, ulong replica, CancellationToken token)
     {
         LeaderHint hint = _leader;
         Withdraw();
-        _barrier!.GiveUpLease(replicator.Term); // there since the start
+        _barrier!.GiveUpLease(replicator.Term); // set by StartAsync
         LogPosition last = Log.Last;
         await replicator.WaitForAcknowledgedAsync(replica, last.Index, token)
             .WaitAsync(EngineTiming.Election, _node.Time, token);

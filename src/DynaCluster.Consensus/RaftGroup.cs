@@ -31,8 +31,8 @@ public sealed partial class RaftGroup : IReplicatedLog
     private GroupLog? _log;
     private Task _running = Task.CompletedTask;
 
-    /// <param name="founding">Who votes in a log that does not exist yet.</param>
-    /// <param name="folder">The replica's own folder; the engine's unused files go into a part of it.</param>
+    /// <param name="founding">The initial membership, used only if the log does not exist yet.</param>
+    /// <param name="folder">The replica's directory. The engine's unused files go into a subdirectory.</param>
     public RaftGroup(
         RaftNode node, ReplicaIdentity identity, Membership founding, ReplicatedState state, string folder)
     {
@@ -56,18 +56,18 @@ public sealed partial class RaftGroup : IReplicatedLog
 
     public bool NeedsSnapshot { get; private set; }
 
-    /// <summary>Engines that were replaced because they did not do their work; 0 on a healthy node.</summary>
+    /// <summary>The number of engines that were replaced because they stalled or failed; 0 on a healthy node.</summary>
     public long RestartCount { get; private set; }
 
-    /// <summary>The engine that runs now.</summary>
+    /// <summary>The current engine.</summary>
     internal EngineRun? Engine => _engine;
 
-    /// <summary>The replica's log; there once it is started.</summary>
+    /// <summary>The replica's log, available once the group is started.</summary>
     internal GroupLog Log => _log ?? throw new InvalidOperationException("The group is not started.");
 
     private string EngineFolder => EngineFolderIn(_folder);
 
-    /// <summary>Whether a replica was ever started in the folder.</summary>
+    /// <summary>Whether a replica was ever started in the directory.</summary>
     public static bool RanIn(string folder) => Directory.Exists(EngineFolderIn(folder));
 
     /// <exception cref="LogStoreException">The replica cannot be started; the message says what to do.</exception>
@@ -99,7 +99,8 @@ public sealed partial class RaftGroup : IReplicatedLog
         LogPosition? place;
         lock (_gate)
         {
-            // As one: a leadership that ended may be followed by another in the same term, whose place this would take.
+            // The check and the append must be atomic. A leadership may be followed by another in the same term, and a
+            // stale append would take a position that belongs to the new one.
             place = Holds(leadership) ? Log.TryAppend(leadership.Term, after, payload.Span) : null;
         }
 
@@ -115,13 +116,13 @@ public sealed partial class RaftGroup : IReplicatedLog
             return false;
         }
 
-        // Nobody else can have been elected meanwhile if there is nobody else, or while the others promise it.
+        // No other leader can have been elected if this is the only voter, or while the lease is valid.
         if (!Mutations.ReadBarrier
             && !Log.Members.IsAlone(_identity.Replica)
-            && !_barrier!.HoldsLease(leadership.Term)) // there since the start
+            && !_barrier!.HoldsLease(leadership.Term)) // set by StartAsync
         {
             token.ThrowIfCancellationRequested();
-            if (await _barrier.ConfirmAsync() != leadership.Term) // it ends soon, by itself
+            if (await _barrier.ConfirmAsync() != leadership.Term) // times out soon, so it needs no token
             {
                 return false;
             }
@@ -157,14 +158,14 @@ public sealed partial class RaftGroup : IReplicatedLog
             _next.TrySetCanceled();
         }
 
-        await _barrier!.DisposeAsync(); // there since the start
+        await _barrier!.DisposeAsync(); // set by StartAsync
         await _log.DisposeAsync();
     }
 
     /// <inheritdoc cref="GroupLog.TryHold"/>
     public IDisposable? TryHold(long first) => Log.TryHold(first);
 
-    /// <summary>As a learner: fetches once from the node of the replica that is thought to lead.</summary>
+    /// <summary>Fetches one batch of entries for this learner from the node of the presumed leader.</summary>
     /// <inheritdoc cref="LogCatchUp.StepAsync"/>
     public Task<(CatchUpOutcome Outcome, long Lag)> CatchUpAsync(SnapshotClient leader, CancellationToken token)
         => LogCatchUp.StepAsync(Log, leader, token);

@@ -12,7 +12,7 @@ namespace DynaCluster.Consensus;
 /// none.</param>
 public sealed record RaftNode(NodeLog Log, PeerLinks Links, TimeProvider Time, SnapshotStore? Snapshots = null)
 {
-    /// <summary>False: this node leaves leading to the others as long as one of them does.</summary>
+    /// <summary>Returns false if this node declines leadership as long as another voter can lead.</summary>
     public Func<bool> MayLead { get; init; } = static () => true;
 
     /// <summary>Whether a leader should withhold entries from a replica while the other voters commit them.</summary>

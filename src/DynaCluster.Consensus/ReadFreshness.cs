@@ -13,8 +13,9 @@ public sealed class ReadFreshness(TimeProvider time)
     private long? _freshAt;
     private (long Index, long HeardAt)? _awaited;
 
-    /// <summary>Notes what the current term's leader has committed, as it says itself, and how far this replica
-    /// is.</summary>
+    /// <summary>
+    /// Records a commit index that the current term's leader has reported itself, and this replica's applied index.
+    /// </summary>
     public void Heard(long leaderCommit, long applied)
     {
         long now = time.GetTimestamp();
@@ -27,7 +28,7 @@ public sealed class ReadFreshness(TimeProvider time)
             }
             else
             {
-                // The oldest is kept: it is applied first, and newer ones follow it.
+                // Keep the oldest pending report, because it is applied first. Newer reports are taken after that.
                 _awaited ??= (leaderCommit, now);
             }
         }

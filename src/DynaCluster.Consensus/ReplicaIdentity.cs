@@ -27,7 +27,7 @@ public sealed record ReplicaIdentity(Guid Cluster, uint Group, ulong Replica)
         return bytes;
     }
 
-    /// <returns>Null: not an identity of this format.</returns>
+    /// <returns>Null if the bytes are not an identity in this format.</returns>
     public static ReplicaIdentity? Decode(ReadOnlySpan<byte> bytes)
         => bytes.Length == EncodedBytes && bytes[0] == Format
             ? new ReplicaIdentity(

@@ -3,15 +3,15 @@ namespace DynaCluster.Consensus;
 /// <summary>The outcome of a leadership transfer.</summary>
 public enum TransferOutcome
 {
-    /// <summary>The other replica leads.</summary>
+    /// <summary>The target replica is now the leader.</summary>
     Transferred,
 
-    /// <summary>This replica does not lead, or lost the leadership to a third one.</summary>
+    /// <summary>This replica is not the leader, or lost the leadership to a third replica.</summary>
     NotLeading,
 
-    /// <summary>The other replica has no vote, or is this one.</summary>
+    /// <summary>The target is not a voter, or is this replica.</summary>
     NotAVoter,
 
-    /// <summary>The other replica could not be brought up to date, or did not win in time; it may still.</summary>
+    /// <summary>The target could not be brought up to date or did not win in time. It may still win.</summary>
     Failed,
 }

@@ -10,8 +10,10 @@ internal static class CollectorMode
 {
     private static readonly GCLatencyMode s_own = GCSettings.LatencyMode;
 
-    /// <summary>Sets the mode that was there before the first engine. Called before one starts, behind each of its
-    /// rounds, and while it is looked after.</summary>
+    /// <summary>
+    /// Restores the mode that was set before the first engine started. Called before an engine starts, after each of
+    /// its heartbeat rounds, and on each health check of the engine.
+    /// </summary>
     public static void Restore()
     {
         if (GCSettings.LatencyMode != s_own)

@@ -29,11 +29,13 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
 
     public EngineParts Parts => parts;
 
-    /// <summary>The last term for which a majority of the newest membership gave this replica its vote.</summary>
+    /// <summary>The last term in which a majority of the latest membership voted for this replica.</summary>
     public long WonTerm => Volatile.Read(ref _wonTerm);
 
-    /// <summary>False: neither heard of a leader, nor lived as one, nor asked for votes for too long, or
-    /// broke.</summary>
+    /// <summary>
+    /// False if the engine is broken, or if this replica is a voter and has not received a heartbeat, sent one or
+    /// requested votes for <see cref="EngineTiming.Patience"/>.
+    /// </summary>
     public bool IsAlive
     {
         get
@@ -44,7 +46,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             }
             catch (UnreachableException)
             {
-                return false; // a transition failed half-way
+                return false; // a state transition failed halfway
             }
 
             return !parts.Log.Members.Voters.Contains(parts.Replica)
@@ -74,7 +76,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
     }
 
-    /// <summary>A leader lives.</summary>
+    /// <summary>Handles a leader's heartbeat.</summary>
     public async ValueTask<TermAnswer> HearAsync(ulong leader, long term)
     {
         Result<ReplicationStatus> result = await AppendEntriesAsync(
@@ -89,7 +91,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         return new TermAnswer(isHeard, parts.Log.Term, parts.Log.AppliedIndex);
     }
 
-    /// <summary>A candidate asks for this replica's vote.</summary>
+    /// <summary>Handles a candidate's vote request.</summary>
     public async ValueTask<TermAnswer> VoteAsync(ulong candidate, VoteRequest request)
     {
         await KnowAsync(candidate);
@@ -105,7 +107,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         return new TermAnswer(result.Value, parts.Log.Term, parts.Log.AppliedIndex);
     }
 
-    /// <summary>A follower asks whether it would get this replica's vote.</summary>
+    /// <summary>Handles a pre-vote request, which asks whether this replica would grant its vote.</summary>
     public async ValueTask<TermAnswer> VoteBeforehandAsync(ulong candidate, VoteRequest request)
     {
         await KnowAsync(candidate);
@@ -116,7 +118,9 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             result.Value == PreVoteResult.Accepted, parts.Log.Term, parts.Log.AppliedIndex);
     }
 
-    /// <summary>The round in which the engine asks the member for its vote.</summary>
+    /// <summary>
+    /// Returns the round that decides the engine's vote request to the member, starting one if needed.
+    /// </summary>
     public VoteRound AskVotes(long term, ulong member)
     {
         lock (_gate)
@@ -129,14 +133,17 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
 
     public void NoteWon(long term) => Volatile.Write(ref _wonTerm, term);
 
-    /// <summary>Whether a majority would vote for this replica; asked by the engine for each member.</summary>
+    /// <summary>
+    /// Runs a pre-vote and returns whether a majority would vote for this replica. The engine calls this once for each
+    /// member.
+    /// </summary>
     public async Task<bool> AskBeforehandAsync(long term, ulong member, CancellationToken token)
     {
         NoteLife();
         VoteRound round;
         if (!parts.Log.Members.Voters.Contains(parts.Replica))
         {
-            return false; // who does not vote does not stand
+            return false; // only voters stand for election
         }
 
         if (!parts.MayLead() && parts.Time.GetElapsedTime(Volatile.Read(ref _ledAt)) < EngineTiming.Deference)
@@ -148,7 +155,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         {
             if (_biddenTerm == term + 1 && parts.Time.GetTimestamp() < _bidUntil)
             {
-                return true; // the leader itself asked for it
+                return true; // the leader requested this election
             }
 
             EndBid();
@@ -164,15 +171,15 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         return isWon;
     }
 
-    /// <summary>As the leader: tells a member so.</summary>
-    /// <returns>Null: no answer in time.</returns>
+    /// <summary>Sends this leader's heartbeat to a member.</summary>
+    /// <returns>Null if no response arrived in time.</returns>
     public async ValueTask<TermAnswer?> TellAliveAsync(ulong member, long term, CancellationToken token)
     {
         NoteLife();
         GroupLog log = parts.Log;
         if (!log.Members.Voters.Contains(member))
         {
-            return new TermAnswer(true, term, 0); // on its way out of the engine's list
+            return new TermAnswer(true, term, 0); // the member is about to leave the engine's list
         }
 
         TermAnswer? answer = await CallAsync(
@@ -187,10 +194,12 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         return answer;
     }
 
-    /// <summary>The leader asks this follower to stand for election at once: the engine begins to follow anew, with the
-    /// shortest patience, and asks nobody beforehand.</summary>
-    /// <param name="term">The leader's. Who comes to stand for another than the next was not asked by whoever leads
-    /// then.</param>
+    /// <summary>
+    /// Starts an election immediately, at the leader's request. The engine re-enters the follower state with the
+    /// shortest election timeout and skips the pre-vote.
+    /// </summary>
+    /// <param name="term">The leader's term. The request applies only to the next term, because the leader at the time
+    /// of any later election has not asked for it.</param>
     public async Task StandAsync(long term)
     {
         parts.Log.ReleasePromise(term);
@@ -213,8 +222,10 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
     }
 
-    /// <summary>The engine has begun a term of its own and goes on to ask for votes, for which it takes its usual
-    /// time.</summary>
+    /// <summary>
+    /// Restores the usual election timeout. Called when the engine has incremented its term and is about to request
+    /// votes.
+    /// </summary>
     public void NoteCandidacy()
     {
         lock (_gate)
@@ -226,8 +237,10 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
     }
 
-    /// <summary>Sends until there is an answer or the time for one is over: one round without a majority ends a
-    /// leadership, and a link that is just being made is no reason for that.</summary>
+    /// <summary>
+    /// Resends the heartbeat until a response arrives or the longest election timeout has passed. A single round
+    /// without a majority ends a leadership, and a link that is still connecting must not cause that.
+    /// </summary>
     private async ValueTask<TermAnswer?> CallAsync(ulong member, Heartbeat heartbeat, CancellationToken token)
     {
         long begin = parts.Time.GetTimestamp();
@@ -251,7 +264,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
 
     private void NoteLife() => Volatile.Write(ref _signOfLife, parts.Time.GetTimestamp());
 
-    /// <summary>The group has a leader, this replica or another one.</summary>
+    /// <summary>Records that the group has a leader now, either this replica or another.</summary>
     private void NoteLed() => Volatile.Write(ref _ledAt, parts.Time.GetTimestamp());
 
     private void EndBid()
@@ -278,12 +291,13 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         return round;
     }
 
-    /// <summary>A voter of a later term says no to everything below it. A follower that nobody leads takes the term
-    /// over, else two of which one has the longer log and the other the later term would refuse each other for
-    /// ever.</summary>
+    /// <summary>
+    /// Adopts a higher term that a pre-vote has revealed. A voter rejects every request with a lower term. Without
+    /// this, two replicas would reject each other forever if one has the longer log and the other the higher term.
+    /// </summary>
     private async Task FollowTermAsync(long term, CancellationToken token)
     {
-        // Excludes all that depends on the term.
+        // This scope locks out every engine operation that depends on the term.
         await using ConfigurationChangeScope change = await ChangeConfigurationAsync(token);
         if (term > parts.Log.Term)
         {
@@ -291,8 +305,10 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
     }
 
-    /// <summary>A candidate may be of a newer membership than this replica knows: it may be voted for all the same, but
-    /// the engine refuses whom it does not list.</summary>
+    /// <summary>
+    /// Adds the candidate to the engine's member list if it is missing. The candidate may belong to a newer membership
+    /// than this replica knows. Raft allows a vote for it, but the engine rejects candidates that it does not list.
+    /// </summary>
     private async ValueTask KnowAsync(ulong candidate)
     {
         if (TryGetMember(ReplicaEndPoint.MemberId(candidate)) is null)

@@ -10,12 +10,14 @@ namespace DynaCluster.Consensus.Engine;
 /// </summary>
 internal static class EngineFields
 {
-    /// <summary>Milliseconds without a sign of life after which this replica stands for election; read whenever it
-    /// begins to follow.</summary>
+    /// <summary>
+    /// The milliseconds without a heartbeat after which this replica stands for election. The engine reads the field
+    /// whenever it enters the follower state.
+    /// </summary>
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "electionTimeout")]
     public static extern ref int ElectionTimeout(RaftCluster<EngineMember> cluster);
 
-    /// <summary>When a leader was last heard of.</summary>
+    /// <summary>The time at which the engine last heard from a leader.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "lastUpdated")]
     public static extern ref Timestamp LeaderHeard(RaftCluster<EngineMember> cluster);
 }

@@ -19,14 +19,17 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
     private readonly GroupLog _log;
     private volatile bool _detached;
 
-    /// <param name="folder">Holds the engine's own, unused files; emptied here.</param>
+    /// <param name="folder">The directory for the engine's own, unused log files. The constructor empties it.</param>
     public EngineLog(GroupLog log, string folder)
         : base(ShellOptions(folder), IStateMachine.CreateNoOp()) => _log = log;
 
-    /// <summary>The engine has won the election for a term: gives the term its first entry.</summary>
+    /// <summary>
+    /// Called when the engine has won the election for a term. Appends the term's first entry and returns its position,
+    /// or returns null if this replica may not lead.
+    /// </summary>
     public required Func<long, LogPosition?> Elected { get; init; }
 
-    /// <summary>The engine has begun a term of its own.</summary>
+    /// <summary>Called when the engine has incremented its term to stand for election.</summary>
     public required Action Standing { get; init; }
 
     long IPersistentState.Term => _log.Term;
@@ -37,10 +40,12 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
 
     bool IAuditTrail.IsLogEntryLengthAlwaysPresented => true;
 
-    /// <summary>From now on an engine that could not be stopped changes nothing any more.</summary>
+    /// <summary>
+    /// Disconnects the engine from the log, so that an engine that failed to stop can change nothing.
+    /// </summary>
     public void Detach() => _detached = true;
 
-    /// <summary>The log is recovered before the engine starts.</summary>
+    /// <summary>Does nothing, because the log is recovered before the engine starts.</summary>
     Task IAuditTrail.InitializeAsync(CancellationToken token) => Task.CompletedTask;
 
     bool IPersistentState.IsVotedFor(in ClusterMemberId id)
@@ -69,7 +74,7 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
         return _log.VoteAsync(ReplicaEndPoint.Replica(member));
     }
 
-    /// <summary>The log commits by itself.</summary>
+    /// <summary>Does nothing, because <see cref="GroupLog"/> computes the commit index itself.</summary>
     ValueTask<long> IAuditTrail.CommitAsync(long endIndex, CancellationToken token) => ValueTask.FromResult(0L);
 
     ValueTask IAuditTrail.WaitForApplyAsync(long index, CancellationToken token)
@@ -94,15 +99,17 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
     ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(TEntry entry, long startIndex, CancellationToken token)
         => throw new NotSupportedException("Snapshots are not transferred through the Raft engine.");
 
-    /// <summary>A sign of life carries none.</summary>
+    /// <summary>Accepts only an empty list of entries, which is what a heartbeat carries.</summary>
     ValueTask IAuditTrail<IRaftLogEntry>.AppendAsync<TEntry>(
         ILogEntryProducer<TEntry> entries, long startIndex, bool skipCommitted, CancellationToken token)
         => entries.RemainingCount == 0
             ? ValueTask.CompletedTask
             : throw new NotSupportedException("Log entries are not replicated through the Raft engine.");
 
-    /// <summary>Gives the term of one place, and otherwise no entries: the engine has nothing to send but signs of
-    /// life.</summary>
+    /// <summary>
+    /// Returns the term at one index for a metadata read. Any other read returns no entries, because the engine sends
+    /// only heartbeats.
+    /// </summary>
     ValueTask<TResult> IAuditTrail<IRaftLogEntry>.ReadAsync<TResult>(
         ILogEntryConsumer<IRaftLogEntry, TResult> reader, long startIndex, long endIndex, CancellationToken token)
     {
@@ -111,7 +118,8 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
             return reader.ReadAsync<NoEntries.Entry, NoEntries>(NoEntries.Instance, null, token);
         }
 
-        // What was cut off in front is below any candidate's last entry; what was cut off behind has been replaced.
+        // If the entry is gone, the nearest known term will do: a truncated prefix is below any candidate's last entry,
+        // and a truncated suffix has been replaced.
         long term = _log.TermAt(startIndex) ?? (startIndex > _log.LastIndex ? _log.Last : _log.Start).Term;
         return reader.ReadAsync<NoEntries.Entry, NoEntries.Entry[]>([new NoEntries.Entry(term)], null, token);
     }

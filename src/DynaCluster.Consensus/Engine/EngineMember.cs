@@ -38,7 +38,10 @@ internal sealed class EngineMember(EngineCluster cluster, ulong replica) : IRaft
     public ValueTask<IReadOnlyDictionary<string, string>> GetMetadataAsync(bool refresh, CancellationToken token)
         => ValueTask.FromResult<IReadOnlyDictionary<string, string>>(s_noMetadata);
 
-    /// <summary>All members of a round give the same answer: the engine's sum of them is then the decision.</summary>
+    /// <summary>
+    /// Returns the decision of the whole round. Every member returns the same value, so the engine's tally equals that
+    /// decision.
+    /// </summary>
     public async Task<Result<bool>> VoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken token)
     {
         VoteRound round = cluster.AskVotes(term, replica);
@@ -91,7 +94,7 @@ internal sealed class EngineMember(EngineCluster cluster, ulong replica) : IRaft
 
     public Task<bool> ResignAsync(CancellationToken token) => Task.FromResult(false);
 
-    /// <summary>Every call has its own token.</summary>
+    /// <summary>Does nothing, because every call has its own cancellation token.</summary>
     public ValueTask CancelPendingRequestsAsync() => ValueTask.CompletedTask;
 
     public void Dispose()

@@ -21,7 +21,7 @@ internal sealed class EngineParts
     /// <inheritdoc cref="RaftNode.PausesFollower"/>
     public Func<ulong, bool> PausesFollower { get; init; } = static _ => false;
 
-    /// <summary>For the engine's own, unused files.</summary>
+    /// <summary>The directory for the engine's own, unused log files.</summary>
     public required string Folder { get; init; }
 
     public ulong Replica => Log.Identity.Replica;

@@ -25,10 +25,10 @@ internal sealed class EngineRun : IAsyncDisposable
 
     public EngineCluster Cluster => _cluster;
 
-    /// <summary>The term that this engine won last; 0: none.</summary>
+    /// <summary>The last term that this engine won, or 0 if it has won none.</summary>
     public long LedTerm => Replicator?.Term ?? 0;
 
-    /// <summary>The replication of that term.</summary>
+    /// <summary>The replicator for <see cref="LedTerm"/>.</summary>
     public Replicator? Replicator
     {
         get
@@ -62,12 +62,14 @@ internal sealed class EngineRun : IAsyncDisposable
         }
     }
 
-    /// <returns>Cancelled when the leadership ends.</returns>
+    /// <returns>A token that is cancelled when the leadership ends.</returns>
     public Task<CancellationToken> WaitForLeadershipAsync(CancellationToken token)
         => _cluster.WaitForLeadershipAsync(token);
 
-    /// <summary>Whether the leading engine completes a round that begins now. Its loop can die unnoticed by
-    /// itself.</summary>
+    /// <summary>
+    /// Checks that the leading engine completes a new heartbeat round and that replication is still running. The
+    /// engine's loop can die without the engine noticing.
+    /// </summary>
     public async Task<bool> FinishesRoundAsync()
     {
         try
@@ -77,17 +79,17 @@ internal sealed class EngineRun : IAsyncDisposable
         }
         catch (Exception)
         {
-            return false; // whatever it was, the round did not end
+            return false; // any failure means that the round did not complete
         }
     }
 
-    /// <summary>The leader's log has grown.</summary>
+    /// <summary>Notifies the replicator that the leader's log has grown.</summary>
     public void Wake() => Replicator?.Wake();
 
-    /// <summary>The leadership is over, even if the term is not.</summary>
+    /// <summary>Stops replication when the leadership ends, even if the term has not changed.</summary>
     public void StopReplication() => Replicator?.Stop();
 
-    /// <summary>Stops the engine; one that does not stop in time is cut off from the log and left behind.</summary>
+    /// <summary>Stops the engine. If it does not stop in time, it is detached from the log and abandoned.</summary>
     public ValueTask DisposeAsync()
     {
         lock (_gate)
@@ -112,7 +114,10 @@ internal sealed class EngineRun : IAsyncDisposable
         await _log.DisposeAsync();
     }
 
-    /// <summary>The first entry of a term, if the votes that were counted here allow it.</summary>
+    /// <summary>
+    /// Appends the first entry of a term and starts replication, provided that a <see cref="VoteRound"/> won the term
+    /// and this replica is still a voter.
+    /// </summary>
     private LogPosition? Begin(long term)
     {
         bool isWon = _cluster.WonTerm == term && _parts.Log.Members.Voters.Contains(_parts.Replica);

@@ -8,29 +8,38 @@ internal sealed class EngineTiming : IClusterMemberConfiguration
     private const int ElectionMillisecondsMin = 300;
     private const int ElectionMillisecondsMax = 600;
 
-    /// <summary>Without a sign of life for a time between these two a voter stands for election.</summary>
+    /// <summary>
+    /// The longest election timeout. A voter stands for election after a time without heartbeats that is between
+    /// <see cref="ElectionMillisecondsMin"/> and this value.
+    /// </summary>
     public static readonly TimeSpan Election = TimeSpan.FromMilliseconds(ElectionMillisecondsMax);
 
-    /// <summary>So long without a leader, a node that may not lead stands for election all the same: others had several
-    /// elections for it.</summary>
+    /// <summary>
+    /// After this long without a leader, a node that declines leadership stands for election anyway. By then, the other
+    /// voters have had time for several elections.
+    /// </summary>
     public static readonly TimeSpan Deference = 5 * Election;
 
-    /// <summary>How long an answer to a question about a vote or a term may take.</summary>
+    /// <summary>The timeout for a request about a vote or a term.</summary>
     public static readonly TimeSpan Answer = TimeSpan.FromMilliseconds(ElectionMillisecondsMin);
 
-    /// <summary>How long an answer to a sign of life may take, and after which time it is sent again. All in all it is
-    /// tried for as long as the longest follower is patient.</summary>
+    /// <summary>
+    /// The timeout for one attempt to send a heartbeat. Attempts repeat after <see cref="HeartbeatRetry"/> until the
+    /// longest election timeout has passed.
+    /// </summary>
     public static readonly TimeSpan HeartbeatAttempt = Answer / 2;
     public static readonly TimeSpan HeartbeatRetry = HeartbeatAttempt / 5;
 
-    /// <summary>So long behind the last answer the engine has ended its round.</summary>
+    /// <summary>The engine is assumed to have finished its heartbeat round this long after the last response.</summary>
     public static readonly TimeSpan RoundEnd = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>How long an answer to entries may take: it waits for a disk.</summary>
+    /// <summary>The timeout for an AppendEntries request, which waits for the follower's disk.</summary>
     public static readonly TimeSpan EntriesAnswer = TimeSpan.FromSeconds(2);
 
-    /// <summary>How often the engine itself is looked after, and how long it may show no progress. Longer than two
-    /// election time-outs, so that a busy machine is not taken for a broken engine.</summary>
+    /// <summary>
+    /// The interval between health checks of the engine. <see cref="Patience"/> is how long the engine may show no
+    /// progress. That is longer than two election timeouts, so that a busy machine is not mistaken for a broken engine.
+    /// </summary>
     public static readonly TimeSpan Watch = TimeSpan.FromSeconds(1);
     public static readonly TimeSpan Patience = 2 * Watch;
 

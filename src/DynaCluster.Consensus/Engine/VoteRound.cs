@@ -28,13 +28,13 @@ internal sealed class VoteRound
         _count = new VoteCount(parts.Log.Members);
     }
 
-    /// <summary>Whether the majority said yes.</summary>
+    /// <summary>Completes with true if a majority granted the request.</summary>
     public Task<bool> Decision => _decision.Task;
 
-    /// <summary>A term above the one that is asked for; 0: none was seen.</summary>
+    /// <summary>The highest term in a response, if it is above the requested term; otherwise 0.</summary>
     public long HigherTerm => Volatile.Read(ref _higherTerm);
 
-    /// <summary>Ends when every question is answered or given up.</summary>
+    /// <summary>Completes when every request has received a response or has been abandoned.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
 
     public static VoteRound Begin(EngineParts parts, FrameKind kind, VoteRequest request, CancellationToken token)
@@ -47,8 +47,11 @@ internal sealed class VoteRound
         return round;
     }
 
-    /// <summary>The engine asks each member once in a round, and all rounds of a term look alike: a member that is
-    /// asked again begins another.</summary>
+    /// <summary>
+    /// Claims this round for the engine's request to a member. The engine asks each member once per round, and the
+    /// rounds of one term are otherwise identical, so a second request for the same member needs a new round.
+    /// </summary>
+    /// <returns>False if the request belongs to another round.</returns>
     public bool Serves(FrameKind kind, long term, ulong member)
     {
         lock (_gate)

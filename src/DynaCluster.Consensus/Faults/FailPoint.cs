@@ -1,38 +1,38 @@
 namespace DynaCluster.Consensus.Faults;
 
-/// <summary>All places at which a test build can be killed or stopped.</summary>
+/// <summary>The points at which a test build can be killed or stopped.</summary>
 public enum FailPoint
 {
-    /// <summary>The node log has taken a batch; nothing of it is on the disk.</summary>
+    /// <summary>The node log has taken a batch from its queue but has not written any of it.</summary>
     AppendedBeforeSync,
 
-    /// <summary>The batch is on the disk; nobody was told.</summary>
+    /// <summary>The batch is durable, but the groups have not been notified.</summary>
     SyncedBeforeTold,
 
-    /// <summary>A follower has a leader's entries on its disk; the leader does not know.</summary>
+    /// <summary>A follower has made the leader's entries durable but has not acknowledged them.</summary>
     FollowerDurableBeforeAcknowledge,
 
-    /// <summary>Entries are agreed on; the state does not have them.</summary>
+    /// <summary>Entries are committed but not yet applied.</summary>
     CommittedBeforeApplied,
 
-    /// <summary>A term or vote is on the disk; whoever asked for it does not know.</summary>
+    /// <summary>A term or vote is durable, but the caller has not been notified.</summary>
     BallotDurableBeforeReply,
 
-    /// <summary>An election is won; the term has no entry.</summary>
+    /// <summary>An election is won, but the term has no entry yet.</summary>
     ElectedBeforeFirstEntry,
 
-    /// <summary>A membership was appended; it is not on this disk.</summary>
+    /// <summary>A membership entry is appended but not yet on this node's disk.</summary>
     MembershipBeforeOwnSync,
 
-    /// <summary>A membership is on another voter's disk and not on this one.</summary>
+    /// <summary>A membership entry is on another voter's disk but not yet on this node's disk.</summary>
     MembershipReplicatedBeforeOwnSync,
 
-    /// <summary>A part of a snapshot's file is written.</summary>
+    /// <summary>A chunk of a snapshot file has been written.</summary>
     SnapshotChunkWritten,
 
-    /// <summary>A fetched state is complete and durable; the node's log does not name it.</summary>
+    /// <summary>A fetched state is complete and durable, but the node's log does not refer to it yet.</summary>
     SnapshotFetchedBeforeSwitch,
 
-    /// <summary>The node's log names a fetched state; what was there before is there still.</summary>
+    /// <summary>The node's log refers to a fetched state, but the old state has not been deleted yet.</summary>
     SnapshotSwitchedBeforeSweep,
 }

@@ -34,7 +34,10 @@ internal static partial class FailPoints
     private const int SigKill = 9;
     private const int SigStop = 19;
 
-    /// <summary>Name:kill|stop|pause:count, and further ones behind commas; the count-th time counts.</summary>
+    /// <summary>
+    /// The armed fail points, from a comma-separated list of <c>name:kill|stop|pause:count</c>. Each one triggers when
+    /// it is reached for the count-th time.
+    /// </summary>
     private static readonly Armed[] s_armed = [.. (Environment.GetEnvironmentVariable("DYNA_FAIL_POINT") ?? "")
         .Split(',', StringSplitOptions.RemoveEmptyEntries)
         .Select(static text => text.Split(':'))

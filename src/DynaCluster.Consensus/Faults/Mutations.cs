@@ -9,19 +9,19 @@ internal static class Mutations
 #if MUTATIONS
     private static readonly string? s_rule = Environment.GetEnvironmentVariable("CHAOS_LEFT_OUT");
 
-    /// <summary>Strong reads and refusals are answered without asking the other voters who leads.</summary>
+    /// <summary>Strongly consistent reads and rejections skip the confirmation of leadership.</summary>
     public static bool ReadBarrier { get; } = s_rule == "read-barrier";
 
     private const int SyncEvery = 64;
     private static int s_syncs;
 
-    /// <summary>What the log has written counts as durable before it is synced, which is now and then.</summary>
+    /// <summary>The log treats writes as durable without a sync, and syncs only occasionally.</summary>
     public static bool LogSync => s_rule == "log-sync" && Interlocked.Increment(ref s_syncs) % SyncEvery != 0;
 #else
-    /// <summary>Strong reads and refusals are answered without asking the other voters who leads.</summary>
+    /// <summary>Strongly consistent reads and rejections skip the confirmation of leadership.</summary>
     public const bool ReadBarrier = false;
 
-    /// <summary>What the log has written counts as durable before it is synced, which is now and then.</summary>
+    /// <summary>The log treats writes as durable without a sync, and syncs only occasionally.</summary>
     public const bool LogSync = false;
 #endif
 }

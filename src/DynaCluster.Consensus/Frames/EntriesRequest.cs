@@ -17,7 +17,7 @@ public sealed record EntriesRequest(
     private const int HeadBytes = 1 + sizeof(long) + FrameFormat.PositionBytes + (2 * sizeof(long)) + sizeof(int);
     private const int EntryHeadBytes = sizeof(long) + 1 + sizeof(int);
 
-    /// <summary>Up to here all voters have the log, as far as the leader knows.</summary>
+    /// <summary>The index up to which all voters have the log, as far as the leader knows.</summary>
     public long CommonIndex { get; init; }
 
     public int Bytes
@@ -38,7 +38,8 @@ public sealed record EntriesRequest(
     internal static bool FitsFrame(in LogEntry entry)
         => FrameHeader.EncodedBytes + HeadBytes + EntryHeadBytes + entry.Payload.Length <= Limits.FrameBytesMax;
 
-    /// <returns>Its payloads are parts of <paramref name="body"/>. Null: not a request of this format.</returns>
+    /// <returns>The request, whose payloads are slices of <paramref name="body"/>, or null if the body is not a request
+    /// in this format.</returns>
     internal static EntriesRequest? Decode(ReadOnlyMemory<byte> body)
     {
         if (!FrameFormat.IsCurrent(body.Span, HeadBytes))

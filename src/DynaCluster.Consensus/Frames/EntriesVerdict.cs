@@ -5,15 +5,15 @@ public enum EntriesVerdict : byte
 {
     Unknown = 0,
 
-    /// <summary>They are in its log and durable.</summary>
+    /// <summary>The entries are in the follower's log and durable.</summary>
     Taken = 1,
 
-    /// <summary>The place before them is not in its log.</summary>
+    /// <summary>The follower's log does not contain the position before the entries.</summary>
     Mismatch = 2,
 
-    /// <summary>Its term is another one.</summary>
+    /// <summary>The follower's term differs from the request's.</summary>
     OtherTerm = 3,
 
-    /// <summary>It has too much to write or to apply: later.</summary>
+    /// <summary>The follower has too much to write or to apply. The leader should retry later.</summary>
     Busy = 4,
 }

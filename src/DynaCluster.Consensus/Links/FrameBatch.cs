@@ -15,7 +15,7 @@ internal sealed class FrameBatch
     private byte[] _bytes;
     private int _references = 1;
 
-    /// <param name="held">Counts the array for as long as it is rented; null: not counted.</param>
+    /// <param name="held">Counts the array's bytes while it is rented; null if they are not counted.</param>
     public FrameBatch(int bytes, HeldBytes? held = null)
     {
         _bytes = ArrayPool<byte>.Shared.Rent(Math.Max(bytes, FirstBytes));
@@ -25,24 +25,24 @@ internal sealed class FrameBatch
 
     public int Length { get; private set; }
 
-    /// <summary>How many frames were added; of a received batch 0.</summary>
+    /// <summary>The number of frames added. Always 0 for a received batch.</summary>
     public int Frames { get; private set; }
 
     public ReadOnlyMemory<byte> Memory => _bytes.AsMemory(0, Length);
 
-    /// <summary>Room for one more frame, its content undefined.</summary>
+    /// <summary>Reserves space for one more frame. The content of the span is undefined.</summary>
     public Span<byte> AddFrame(int bytes)
     {
         Frames++;
         return Add(bytes);
     }
 
-    /// <summary>Room for further bytes, their content undefined.</summary>
+    /// <summary>Reserves space for more bytes. The content of the span is undefined.</summary>
     public Span<byte> Add(int bytes)
     {
         if (_bytes.Length - Length < bytes)
         {
-            Invariant.That(_held is null); // a received batch has its size from the beginning
+            Invariant.That(_held is null); // a received batch is allocated at its final size
             Grow(Length + bytes);
         }
 
@@ -51,7 +51,7 @@ internal sealed class FrameBatch
         return room;
     }
 
-    /// <summary>What was added, to be written over.</summary>
+    /// <summary>The bytes added so far, as a writable span.</summary>
     public Span<byte> Written => _bytes.AsSpan(0, Length);
 
     public void Retain() => Interlocked.Increment(ref _references);

@@ -5,7 +5,7 @@ namespace DynaCluster.Consensus.Links;
 /// </summary>
 internal sealed class FrameException(string message, bool isNewer) : Exception(message)
 {
-    /// <summary>A peer of a later version sent it: nothing is damaged.</summary>
+    /// <summary>True if a peer with a newer version sent the frame, which is therefore not damaged.</summary>
     public bool IsNewer { get; } = isNewer;
 
     public static FrameException Newer(byte format)

@@ -6,9 +6,9 @@ namespace DynaCluster.Consensus.Links;
 /// </summary>
 internal static class FrameExchange
 {
-    /// <param name="receive">Called for each batch in the order of arrival; it may keep references.</param>
-    /// <returns>When nothing is sent or received any more. The fault that ended it is thrown; closing is
-    /// none.</returns>
+    /// <param name="receive">Called for each batch in order of arrival. It may retain the batch.</param>
+    /// <returns>A task that completes when both loops have ended. It throws the fault that ended the exchange; closing
+    /// the queue is not a fault.</returns>
     public static async Task RunAsync(
         PeerConnection connection, OutgoingFrames outgoing, Action<FrameBatch> receive, CancellationToken token)
     {
@@ -21,7 +21,7 @@ internal static class FrameExchange
         connection.Abort();
         try
         {
-            await Task.WhenAll(sending, receiving); // the other one ends by the abort: its fault says nothing more
+            await Task.WhenAll(sending, receiving); // the abort ends the other loop, so its fault is ignored
         }
         catch (Exception)
         {

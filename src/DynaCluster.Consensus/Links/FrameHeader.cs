@@ -26,7 +26,7 @@ internal readonly record struct FrameHeader(Guid Cluster, FrameRoute Route, Fram
     private const int CorrelationOffset = 48;
 
     /// <summary>Reads and checks the frame at the beginning of <paramref name="bytes"/>.</summary>
-    /// <exception cref="FrameException">It is damaged or of a later format.</exception>
+    /// <exception cref="FrameException">The frame is damaged or has a newer format.</exception>
     public static FrameHeader Read(ReadOnlySpan<byte> bytes, out int length)
     {
         if (bytes[0] > Format)
@@ -69,7 +69,7 @@ internal readonly record struct FrameHeader(Guid Cluster, FrameRoute Route, Fram
         Seal(frame);
     }
 
-    /// <summary>Writes the header in front of a body that already stands there.</summary>
+    /// <summary>Writes the header in front of a body that is already in the frame.</summary>
     public void Seal(Span<byte> frame)
     {
         Invariant.That(frame.Length is >= EncodedBytes and <= Limits.FrameBytesMax);

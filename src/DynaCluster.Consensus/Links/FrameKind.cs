@@ -10,23 +10,25 @@ public enum FrameKind : byte
     PreVote = 2,
     AppendEntries = 3,
 
-    /// <summary>Terms of many groups at once: read barriers, answered without the engine.</summary>
+    /// <summary>The read barrier requests of many groups. The receiver responds without the Raft engine.</summary>
     Confirm = 4,
 
-    /// <summary>The leader tells a voter to stand for election at once.</summary>
+    /// <summary>The leader asks a voter to stand for election immediately.</summary>
     TimeoutNow = 5,
 
-    /// <summary>A leader is asked to hand its leadership over.</summary>
+    /// <summary>Asks a leader to transfer its leadership. Replicas neither send nor handle it.</summary>
     TransferLeadership = 6,
 
-    /// <summary>A snapshot is there to be fetched; its files travel out of band.</summary>
+    /// <summary>
+    /// Announces a snapshot, whose files are fetched out of band. Replicas neither send nor handle it.
+    /// </summary>
     InstallSnapshot = 7,
 
-    /// <summary>A leader's sign of life, without entries.</summary>
+    /// <summary>A leader's heartbeat, which carries no entries.</summary>
     Heartbeat = 8,
     Reply = 128,
     Refusal = 129,
 
-    /// <summary>The answers to <see cref="Confirm"/>.</summary>
+    /// <summary>The responses to <see cref="Confirm"/>.</summary>
     ConfirmReply = 130,
 }

@@ -4,17 +4,17 @@ namespace DynaCluster.Consensus.Links;
 public abstract class FrameReceiver
 {
     /// <summary>
-    /// Handles a frame that was sent to this very replica, and answers it by <see cref="InboundFrame.Reply"/>. Called
-    /// by one flow per group in the order in which each sender sent; the next frame is handed over when the method has
-    /// returned, not when its task has completed. A frame that is not answered times out at its sender.
+    /// Handles a frame addressed to this replica and responds with <see cref="InboundFrame.Reply"/>. One task per group
+    /// calls this method, in the order in which each sender sent its frames. The next frame is dispatched when the
+    /// method returns, not when its task completes. A frame that gets no response times out at its sender.
     /// </summary>
-    /// <param name="frame">Valid until the task completes, its body too.</param>
+    /// <param name="frame">The frame and its body are valid until the returned task completes.</param>
     public abstract ValueTask HandleAsync(InboundFrame frame);
 
     /// <summary>
-    /// Answers a read barrier: true when this replica's term is not higher than <paramref name="term"/>. It must be the
-    /// term that a vote of this replica would be refused under from now on, and it must not wait: all groups of the
-    /// connection wait for it.
+    /// Responds to a read barrier: returns true if this replica's term is not higher than <paramref name="term"/>. The
+    /// term to compare is the one below which this replica denies all votes from now on. The method must not block,
+    /// because all groups on the connection wait for it.
     /// </summary>
     public abstract bool Confirms(ulong sender, long term);
 }

@@ -24,7 +24,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
 
     public void Start() => _running = RunAsync();
 
-    /// <returns>None: the frame was taken and will be released.</returns>
+    /// <returns>None if the inbox accepted the frame and will release it.</returns>
     public RefusalReason Post(in InboundFrame frame)
     {
         lock (_gate)
@@ -49,7 +49,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
         return RefusalReason.None;
     }
 
-    /// <returns>None: confirmed.</returns>
+    /// <returns>None if the term is confirmed.</returns>
     public RefusalReason Confirm(in ConfirmQuestion question)
     {
         try
@@ -65,7 +65,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
         }
     }
 
-    /// <summary>Frames that wait are refused; completes when those that are being handled have ended.</summary>
+    /// <summary>Rejects the queued frames and waits for the running handlers to finish.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_gate)
@@ -119,8 +119,10 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
         }
     }
 
-    /// <summary>Begins the handling. It is not awaited: it is counted, and <see cref="DisposeAsync"/> waits until the
-    /// count is back at 0.</summary>
+    /// <summary>
+    /// Starts the handler without awaiting it. The frame is counted until the handler finishes, and
+    /// <see cref="DisposeAsync"/> waits for that count to reach 0.
+    /// </summary>
     private void Hand(in InboundFrame frame)
     {
         try
@@ -132,7 +134,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
                 return;
             }
 
-            handling.GetAwaiter().GetResult(); // gives a pooled one back
+            handling.GetAwaiter().GetResult(); // returns a pooled task source to its pool
             _isLate = false;
         }
         catch (Exception e)
@@ -166,7 +168,8 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
         }
         else if (!_isLate)
         {
-            // The engine gives up what comes while it follows, stands or leads anew: told once until it takes frames.
+            // The engine cancels frames that arrive while it changes between follower, candidate and leader. Log that
+            // only once, until a frame is handled again.
             _isLate = true;
             log.FrameLate(group, frame.Kind);
         }

@@ -27,7 +27,7 @@ internal sealed class GroupInboxes(ILogger log)
         }
     }
 
-    /// <returns>None: the frame was taken and will be released.</returns>
+    /// <returns>None if the group's inbox accepted the frame and will release it.</returns>
     public RefusalReason Post(in InboundFrame frame)
     {
         if (!_inboxes.TryGetValue(frame.Route.Group, out GroupInbox? inbox))
@@ -38,7 +38,7 @@ internal sealed class GroupInboxes(ILogger log)
         return inbox.Replica == frame.Route.Receiver ? inbox.Post(frame) : RefusalReason.OtherReplica;
     }
 
-    /// <returns>None: confirmed.</returns>
+    /// <returns>None if the term is confirmed.</returns>
     public RefusalReason Confirm(in ConfirmQuestion question)
     {
         if (!_inboxes.TryGetValue(question.Route.Group, out GroupInbox? inbox))

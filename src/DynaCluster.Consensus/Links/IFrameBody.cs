@@ -5,10 +5,10 @@ namespace DynaCluster.Consensus.Links;
 /// </summary>
 public interface IFrameBody
 {
-    /// <summary>Exactly as many as <see cref="Write"/> writes.</summary>
+    /// <summary>The exact number of bytes that <see cref="Write"/> writes.</summary>
     int Bytes { get; }
 
-    /// <param name="body">Of exactly <see cref="Bytes"/> bytes, their content undefined. Called under a lock: it copies
-    /// and does nothing else.</param>
+    /// <param name="body">A span of exactly <see cref="Bytes"/> bytes with undefined content. The method may be called
+    /// under a lock, so it must only copy.</param>
     void Write(Span<byte> body);
 }

@@ -21,11 +21,13 @@ public readonly struct InboundFrame
 
     public FrameRoute Route { get; }
 
-    /// <summary>A part of what was received: copy what is kept longer than the handling.</summary>
+    /// <summary>A slice of the receive buffer. Copy any data that must outlive the handler.</summary>
     public ReadOnlyMemory<byte> Body { get; }
 
-    /// <summary>Answers the frame, once. It never waits; when the connection is gone or its queue is full, the sender
-    /// gets no answer.</summary>
+    /// <summary>
+    /// Sends the response; call it at most once. It never blocks. If the connection is closed or its queue is full, the
+    /// response is dropped.
+    /// </summary>
     public void Reply<TBody>(TBody body)
         where TBody : IFrameBody
         => _link.Reply(Route.Back, FrameKind.Reply, _correlation, body);

@@ -20,7 +20,7 @@ internal sealed class InboundLink
         _replies = new OutgoingFrames(scope);
     }
 
-    /// <summary>Completes when the stream has ended, by a fault that was no closing with that fault.</summary>
+    /// <summary>Runs until the stream ends. If a fault ended it, the task throws that fault.</summary>
     public async Task RunAsync(PeerConnection connection, CancellationToken token)
     {
         try
@@ -33,7 +33,7 @@ internal sealed class InboundLink
         }
     }
 
-    /// <summary>Ends the stream; completes when nothing is received from it any more.</summary>
+    /// <summary>Closes the stream and waits until its receive loop has ended.</summary>
     public async Task CloseAsync()
     {
         _replies.Close();
@@ -81,7 +81,7 @@ internal sealed class InboundLink
             : Post(header, batch, body);
         if (refusal != RefusalReason.None)
         {
-            // In the name of the asker's cluster, whichever it is: it takes no other answer.
+            // The response keeps the caller's cluster id, even a foreign one, because the caller accepts no other.
             _scope.Counters.Refused();
             Reply(
                 header with { Kind = FrameKind.Refusal, Route = header.Route.Back }, new RefusalBody(refusal));

@@ -16,20 +16,20 @@ public sealed class LinkCounters
 
     public long BytesSent => Interlocked.Read(ref _bytesSent);
 
-    /// <summary>Messages of the stream; each carries all frames that waited.</summary>
+    /// <summary>The stream messages sent. Each one carries all frames that were waiting.</summary>
     public long MessagesSent => Interlocked.Read(ref _messagesSent);
 
     public long FramesReceived => Interlocked.Read(ref _framesReceived);
 
     public long BytesReceived => Interlocked.Read(ref _bytesReceived);
 
-    /// <summary>Connections that this node made.</summary>
+    /// <summary>The connections that this node opened.</summary>
     public long Connects => Interlocked.Read(ref _connects);
 
-    /// <summary>Frames of others that this node refused, and answers that did not fit their call.</summary>
+    /// <summary>The incoming frames that this node rejected, including responses that were invalid.</summary>
     public long FramesRefused => Interlocked.Read(ref _framesRefused);
 
-    /// <summary>Answers that found no room or no connection.</summary>
+    /// <summary>The responses that were dropped because the queue was full or the connection was closed.</summary>
     public long RepliesDropped => Interlocked.Read(ref _repliesDropped);
 
     internal void Sent(FrameBatch batch)

@@ -15,6 +15,6 @@ internal sealed class LinkScope
 
     public LinkCounters Counters { get; } = new();
 
-    /// <summary>Of the requests that this node received.</summary>
+    /// <summary>The bytes held by the requests that this node has received.</summary>
     public HeldBytes Held { get; } = new();
 }

@@ -21,10 +21,10 @@ internal sealed class OutgoingFrames(LinkScope scope)
     private FrameBatch? _open;
     private FrameBatch? _questions;
 
-    /// <summary>Completes when it is closed: the connection then ends.</summary>
+    /// <summary>Completes when the queue is closed, which ends the connection.</summary>
     public Task Closed => _closing.Task;
 
-    /// <returns>False: closed or full; the frame is not sent.</returns>
+    /// <returns>False if the queue is closed or full. The frame is not sent in that case.</returns>
     public bool TryAdd<TBody>(in FrameHeader header, TBody body)
         where TBody : IFrameBody
     {
@@ -41,9 +41,12 @@ internal sealed class OutgoingFrames(LinkScope scope)
         return added;
     }
 
-    /// <summary>Adds a read barrier to those that go with the next message, in one frame. For themselves they make one
-    /// only when those before are answered: what gathers meanwhile costs as much as one.</summary>
-    /// <returns>False: closed or full.</returns>
+    /// <summary>
+    /// Adds a read barrier request to those that share one frame in the next message. These requests trigger a message
+    /// of their own only when the previous ones have their responses or are overdue, because a frame with many requests
+    /// costs no more than a frame with one.
+    /// </summary>
+    /// <returns>False if the queue is closed or full.</returns>
     public bool TryAsk(in ConfirmQuestion question)
     {
         bool goes;
@@ -72,7 +75,7 @@ internal sealed class OutgoingFrames(LinkScope scope)
         return true;
     }
 
-    /// <summary>The read barriers that were sent are answered.</summary>
+    /// <summary>Records that the read barrier requests in flight have their responses.</summary>
     public void NoteAnswered()
     {
         bool goes;
@@ -88,8 +91,8 @@ internal sealed class OutgoingFrames(LinkScope scope)
         }
     }
 
-    /// <summary>Waits for frames. The caller releases the batch when it is sent.</summary>
-    /// <returns>Null: closed.</returns>
+    /// <summary>Waits for the next batch of frames. The caller releases the batch after sending it.</summary>
+    /// <returns>Null if the queue is closed.</returns>
     public async ValueTask<FrameBatch?> TakeAsync()
     {
         while (true)
@@ -113,7 +116,7 @@ internal sealed class OutgoingFrames(LinkScope scope)
         }
     }
 
-    /// <summary>What waits is not sent any more; nothing more is taken.</summary>
+    /// <summary>Discards the queued frames and rejects new ones.</summary>
     public void Close()
     {
         lock (_gate)
@@ -165,7 +168,7 @@ internal sealed class OutgoingFrames(LinkScope scope)
             {
                 _bytes += bytes;
                 _waiting.Enqueue(alone);
-                _open = null; // what follows goes behind it
+                _open = null; // later frames must not overtake this one
                 return true;
             }
         }

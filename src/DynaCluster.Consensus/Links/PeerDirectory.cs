@@ -10,7 +10,7 @@ public sealed class PeerDirectory
 {
     private ImmutableDictionary<ulong, PeerEntry> _entries = ImmutableDictionary<ulong, PeerEntry>.Empty;
 
-    /// <summary>After a change.</summary>
+    /// <summary>Raised after the mapping has changed.</summary>
     internal event Action? Changed;
 
     public NodeAddress? Find(ulong replica) => FindEntry(replica)?.Address;

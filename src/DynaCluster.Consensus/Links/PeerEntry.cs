@@ -7,7 +7,7 @@ internal sealed class PeerEntry(NodeAddress address)
 
     public NodeAddress Address => address;
 
-    /// <summary>The link to that address once it was used: a call then finds it without a lock.</summary>
+    /// <summary>The link to the address, cached on first use so that later calls find it without a lock.</summary>
     public PeerLink? Link
     {
         get => _link;

@@ -34,10 +34,10 @@ internal sealed class PeerLink : IAsyncDisposable
         _pending = new PendingCalls(scope.Time);
     }
 
-    /// <summary>Connects, and connects again until disposal.</summary>
+    /// <summary>Connects, and keeps reconnecting until the link is disposed.</summary>
     public void Start() => _running = RunAsync();
 
-    /// <summary>Ends the link; calls that wait end as unavailable.</summary>
+    /// <summary>Closes the link. Pending calls end as unavailable.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelAsync();
@@ -46,7 +46,10 @@ internal sealed class PeerLink : IAsyncDisposable
         _stopping.Dispose();
     }
 
-    /// <summary>A peer was heard, maybe this one: a link that pauses tries again at once.</summary>
+    /// <summary>
+    /// Called when any peer connects to this node. It may be this link's peer, so a link that is waiting to reconnect
+    /// retries immediately.
+    /// </summary>
     public void Hear()
     {
         lock (_gate)
@@ -103,8 +106,8 @@ internal sealed class PeerLink : IAsyncDisposable
         return outcome;
     }
 
-    /// <summary>What the present connection sends, or the next one will; null: the last attempt failed, and the next
-    /// one is not due.</summary>
+    /// <summary>Returns the send queue of the current connection, or of the next one.</summary>
+    /// <returns>Null if the link is stopping, or if the last attempt failed and the next is not due yet.</returns>
     private OutgoingFrames? Outgoing()
     {
         if (_outgoing is { } outgoing)
@@ -126,7 +129,7 @@ internal sealed class PeerLink : IAsyncDisposable
     /// <summary>Never faults.</summary>
     private async Task RunAsync()
     {
-        await Task.Yield(); // connecting is none of the first caller's work
+        await Task.Yield(); // the first caller must not do the work of connecting
         Outage outage = new(_scope.Time);
         while (!_stopping.IsCancellationRequested)
         {
@@ -135,7 +138,7 @@ internal sealed class PeerLink : IAsyncDisposable
                 await ConnectAndExchangeAsync();
                 Tell(outage, "the peer closed the connection");
             }
-            catch (Exception e) // whatever it was: the link tries again, and says so once
+            catch (Exception e) // after any failure, the link retries and logs the outage once
             {
                 Tell(outage, (e as RpcException)?.Status.Detail is { Length: > 0 } detail ? detail : e.Message);
             }
@@ -198,7 +201,7 @@ internal sealed class PeerLink : IAsyncDisposable
         }
 
         outgoing?.Close();
-        var pause = Task.Delay(delay, _scope.Time, _stopping.Token); // begins before anybody learns of the failure
+        var pause = Task.Delay(delay, _scope.Time, _stopping.Token); // starts before callers see the failure
         _pending.FailAll();
         await Task.WhenAny(pause, heard.Task);
         lock (_gate)
@@ -256,7 +259,7 @@ internal sealed class PeerLink : IAsyncDisposable
             Settle(correlation, null, reason == RefusalReason.None ? PeerReply.Confirmed : PeerReply.Refused(reason));
         }
 
-        _outgoing?.NoteAnswered(); // behind them: what they let begin goes together
+        _outgoing?.NoteAnswered(); // last, so that the requests of resumed callers share a frame
     }
 
     private void Settle(ulong correlation, FrameRoute? route, PeerReply reply)
@@ -264,7 +267,7 @@ internal sealed class PeerLink : IAsyncDisposable
         _answered = true;
         if (!_pending.TryComplete(correlation, route, reply))
         {
-            reply.Dispose(); // too late, or not this call's
+            reply.Dispose(); // the response is late or belongs to no pending call
         }
     }
 

@@ -20,7 +20,7 @@ public sealed class PeerLinks : IAsyncDisposable
     private readonly LinkScope _scope;
     private bool _stopped;
 
-    /// <param name="node">This node's id; told to the peers. No two nodes of a cluster have the same.</param>
+    /// <param name="node">This node's id, which is sent to the peers. It is unique in the cluster.</param>
     public PeerLinks(Guid cluster, ulong node, TimeProvider time, ILogger log, NodeCertificates? certificates = null)
         : this(cluster, node, time, log, new GrpcPeers(node, ChannelTls.BetweenNodes(certificates)).ConnectAsync)
         => Certificates = certificates;
@@ -35,7 +35,7 @@ public sealed class PeerLinks : IAsyncDisposable
 
     public ulong Node { get; }
 
-    /// <summary>Of links in both directions; null: clear text.</summary>
+    /// <summary>The certificates for incoming and outgoing links, or null for plaintext.</summary>
     public NodeCertificates? Certificates { get; }
 
     public PeerDirectory Directory { get; } = new();
@@ -44,21 +44,22 @@ public sealed class PeerLinks : IAsyncDisposable
 
     internal HeldBytes Held => _scope.Held;
 
-    /// <summary>From now on frames to this replica of the group are handed to the receiver. One replica of a group runs
-    /// on a node.</summary>
+    /// <summary>
+    /// Starts dispatching the frames for this replica to the receiver. A node runs at most one replica of each group.
+    /// </summary>
     public void Register(uint group, ulong replica, FrameReceiver receiver) => _groups.Open(group, replica, receiver);
 
-    /// <summary>Frames of the group are refused from now on; completes when those being handled have ended.</summary>
+    /// <summary>Starts rejecting the group's frames, and waits for the running handlers to finish.</summary>
     public ValueTask UnregisterAsync(uint group) => _groups.CloseAsync(group);
 
     /// <summary>
-    /// Sends one frame and waits for its answer. It ends at once as unavailable when the peer is known to be
-    /// unreachable, when the connection breaks, or when a queue is full. Frames that are sent one after the other to
-    /// one replica arrive in that order, or not at all.
+    /// Sends one frame and waits for its response. The call ends immediately as unavailable if the peer is known to be
+    /// unreachable, the connection breaks, or a queue is full. Frames sent one after another to one replica arrive in
+    /// that order or not at all.
     /// </summary>
-    /// <param name="token">Ends the waiting (OperationCanceledException); the frame may be handled all the
-    /// same.</param>
-    /// <returns>To be awaited, once: until then the call is not given back.</returns>
+    /// <param name="token">Cancels the wait with an OperationCanceledException. The peer may still handle the
+    /// frame.</param>
+    /// <returns>A task that must be awaited exactly once. Only then is the call's slot reused.</returns>
     public ValueTask<PeerReply> CallAsync<TBody>(
         FrameRoute route, FrameKind kind, TBody body, TimeSpan timeout, CancellationToken token)
         where TBody : IFrameBody
@@ -67,9 +68,9 @@ public sealed class PeerLinks : IAsyncDisposable
             : ValueTask.FromResult(PeerReply.Unavailable);
 
     /// <summary>
-    /// Asks the receiver whether its term is not higher than the sender's. The questions of all groups to one node
-    /// travel in one frame. <see cref="CallOutcome.Answered"/> means confirmed; nothing else does. Whoever awaits it
-    /// goes on where answers are received, and must not keep that waiting.
+    /// Asks the receiver to confirm that its term is not higher than the sender's. The requests of all groups to one
+    /// node share a frame. Only <see cref="CallOutcome.Answered"/> is a confirmation. The caller's continuation runs on
+    /// the link's receive loop and must not block it.
     /// </summary>
     /// <inheritdoc cref="CallAsync"/>
     public ValueTask<PeerReply> ConfirmAsync(FrameRoute route, long term, TimeSpan timeout, CancellationToken token)
@@ -77,7 +78,7 @@ public sealed class PeerLinks : IAsyncDisposable
             ? link.ConfirmAsync(route, term, timeout, token)
             : ValueTask.FromResult(PeerReply.Unavailable);
 
-    /// <summary>Ends all links and the handling of all groups. The node port is closed before.</summary>
+    /// <summary>Closes all links and all group inboxes. The node port must be closed first.</summary>
     public async ValueTask DisposeAsync()
     {
         Directory.Changed -= CloseUnnamed;
@@ -93,8 +94,8 @@ public sealed class PeerLinks : IAsyncDisposable
         await _groups.CloseAllAsync();
     }
 
-    /// <summary>Serves the stream that a node opened; an earlier one of the same node is ended first.</summary>
-    /// <exception cref="FrameException">The node sent what cannot be read.</exception>
+    /// <summary>Serves a stream that another node opened, after closing any earlier stream from that node.</summary>
+    /// <exception cref="FrameException">The node sent an unreadable frame.</exception>
     internal async Task ServeAsync(PeerConnection connection, CancellationToken token)
     {
         InboundLink link = new(_scope, _groups);
@@ -137,7 +138,8 @@ public sealed class PeerLinks : IAsyncDisposable
         {
             if (!_links.TryGetValue(entry.Address, out PeerLink? link) && !_stopped && Directory.Names(entry.Address))
             {
-                Random random = new(unchecked((int)Node)); // nodes that lost the same one differ in when they try again
+                // The seed differs by node, so nodes that lost the same peer retry at different times.
+                Random random = new(unchecked((int)Node));
                 link = new PeerLink(_scope, entry.Address, random);
                 _links.Add(entry.Address, link);
                 link.Start();

@@ -13,7 +13,7 @@ internal static class PeerMethods
 {
     public const string Service = "dynacluster.v1.Peers";
 
-    /// <summary>The header that carries the caller's node id, and the callee's in the answer.</summary>
+    /// <summary>The header that carries the caller's node id in the request and the callee's in the response.</summary>
     public const string NodeHeader = "dyna-node";
 
     /// <summary>Largest message: the largest frame, and its tag and length.</summary>

@@ -23,14 +23,14 @@ public readonly struct PeerReply : IDisposable
     /// <summary>Why the peer did not handle the frame; None if it did, or did not say.</summary>
     public RefusalReason Refusal { get; }
 
-    /// <summary>Of the outcome <see cref="CallOutcome.Answered"/>; valid until disposal.</summary>
+    /// <summary>The body if the outcome is <see cref="CallOutcome.Answered"/>. Valid until disposal.</summary>
     public ReadOnlyMemory<byte> Body { get; }
 
     internal static PeerReply Unavailable => new(CallOutcome.Unavailable, RefusalReason.None);
 
     internal static PeerReply TimedOut => new(CallOutcome.TimedOut, RefusalReason.None);
 
-    /// <summary>A read barrier's yes.</summary>
+    /// <summary>A positive response to a read barrier request.</summary>
     internal static PeerReply Confirmed => new(CallOutcome.Answered, RefusalReason.None);
 
     public void Dispose() => _batch?.Release();

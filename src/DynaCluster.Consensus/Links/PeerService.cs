@@ -36,7 +36,8 @@ internal sealed class PeerService(PeerLinks links, IHostApplicationLifetime life
         }
         catch (Exception e) when (e is OperationCanceledException or IOException)
         {
-            // The peer went, this node stops, or another stream of the same node took over: the other end knows.
+            // The peer disconnected, this node is stopping, or a newer stream from the same node replaced this one. The
+            // other end needs no error in these cases.
         }
     }
 }

@@ -19,10 +19,10 @@ internal sealed class PendingCall : IValueTaskSource<PeerReply>
         Timer = owner.CreateTimer(this);
     }
 
-    /// <summary>Names this use of the slot: an answer to an earlier use does not fit.</summary>
+    /// <summary>Identifies this use of the slot, so that a response to an earlier use does not match.</summary>
     public ulong Correlation => ((ulong)_use << 32) | _slot;
 
-    /// <summary>The rest is guarded by the owner's lock.</summary>
+    /// <summary>The owner's lock guards this property and the mutable ones below it.</summary>
     public bool IsWaiting { get; private set; }
 
     public bool EndsInPlace
@@ -36,7 +36,7 @@ internal sealed class PendingCall : IValueTaskSource<PeerReply>
 
     public ITimer Timer { get; }
 
-    /// <summary>When the timer fires next; long.MaxValue: it does not.</summary>
+    /// <summary>The timestamp at which the timer fires next, or long.MaxValue if it is not set.</summary>
     public long FiresAt { get; set; } = long.MaxValue;
 
     public ValueTask<PeerReply> Outcome => new(this, _core.Version);
@@ -49,11 +49,14 @@ internal sealed class PendingCall : IValueTaskSource<PeerReply>
         IsWaiting = true;
     }
 
-    /// <summary>Not under the lock: a token that is cancelled already ends the call here.</summary>
+    /// <summary>
+    /// Makes the token cancel the call. Must not be called under the owner's lock, because a token that is already
+    /// cancelled ends the call synchronously.
+    /// </summary>
     public void EndWith(CancellationToken token)
     {
         _token = token;
-        _cancelling = token.UnsafeRegister(static state => ((PendingCall)state!).Cancel(), this); // given as state
+        _cancelling = token.UnsafeRegister(static state => ((PendingCall)state!).Cancel(), this); // passed as state
     }
 
     public void End() => IsWaiting = false;
@@ -68,7 +71,7 @@ internal sealed class PendingCall : IValueTaskSource<PeerReply>
         }
         finally
         {
-            _cancelling.Dispose(); // a late cancellation must not meet the next use
+            _cancelling.Dispose(); // a late cancellation must not affect the next use
             _cancelling = default;
             _core.Reset();
             _owner.Return(this);

@@ -13,8 +13,9 @@ internal sealed class PendingCalls(TimeProvider time) : IDisposable
     private readonly Stack<PendingCall> _free = new();
     private readonly Lock _gate = new();
 
-    /// <param name="endsInPlace">Whoever waits goes on where the answer was received; it must do little.</param>
-    /// <returns>Null: too many calls wait.</returns>
+    /// <param name="endsInPlace">Whether the caller's continuation runs on the receive loop. If so, it must be
+    /// short.</param>
+    /// <returns>Null if too many calls are pending.</returns>
     public PendingCall? TryBegin(FrameRoute route, TimeSpan timeout, bool endsInPlace = false)
     {
         Invariant.That(timeout > TimeSpan.Zero);
@@ -36,16 +37,18 @@ internal sealed class PendingCalls(TimeProvider time) : IDisposable
             call.Begin(route, now + (long)(timeout.TotalSeconds * time.TimestampFrequency));
             if (call.FiresAt > call.Deadline)
             {
-                SetTimer(call, timeout); // else it fires earlier and looks again: most calls never touch the timer
+                SetTimer(call, timeout); // an earlier timer re-arms itself, so most calls never set one
             }
 
             return call;
         }
     }
 
-    /// <summary>Ends the call that waits under this number, if the answer came on its way.</summary>
-    /// <param name="route">The way of the answer; null: not checked.</param>
-    /// <returns>False: no such call waits; the reply was not taken.</returns>
+    /// <summary>
+    /// Completes the pending call with this correlation id, if the response came on the expected route.
+    /// </summary>
+    /// <param name="route">The route of the response, or null to skip the check.</param>
+    /// <returns>False if no such call is pending. The caller still owns the reply in that case.</returns>
     public bool TryComplete(ulong correlation, FrameRoute? route, in PeerReply reply)
     {
         PendingCall call;
@@ -70,7 +73,7 @@ internal sealed class PendingCalls(TimeProvider time) : IDisposable
         return true;
     }
 
-    /// <returns>False: another one ended it.</returns>
+    /// <returns>False if the call had already ended.</returns>
     public bool TryEnd(PendingCall call)
     {
         lock (_gate)
@@ -81,7 +84,7 @@ internal sealed class PendingCalls(TimeProvider time) : IDisposable
         }
     }
 
-    /// <summary>Ends all calls that wait as unavailable.</summary>
+    /// <summary>Ends all pending calls as unavailable.</summary>
     public void FailAll()
     {
         List<PendingCall> failed = [];
@@ -108,7 +111,10 @@ internal sealed class PendingCalls(TimeProvider time) : IDisposable
         }
     }
 
-    /// <summary>A timer for one call, not running. It serves many callers and keeps the context of none.</summary>
+    /// <summary>
+    /// Creates a stopped timer for one call slot. Many callers reuse the slot, so the timer captures no execution
+    /// context.
+    /// </summary>
     public ITimer CreateTimer(PendingCall call)
     {
         if (ExecutionContext.IsFlowSuppressed())
@@ -132,7 +138,7 @@ internal sealed class PendingCalls(TimeProvider time) : IDisposable
     }
 
     private ITimer CreateTimerHere(PendingCall call) => time.CreateTimer(
-        state => OnTimer((PendingCall)state!), // given as state
+        state => OnTimer((PendingCall)state!), // passed as state
         call,
         Timeout.InfiniteTimeSpan,
         Timeout.InfiniteTimeSpan);

@@ -8,24 +8,24 @@ public enum RefusalReason : byte
 {
     None = 0,
 
-    /// <summary>The frame is of another cluster.</summary>
+    /// <summary>The frame belongs to another cluster.</summary>
     OtherCluster = 1,
 
-    /// <summary>No replica of this group runs there.</summary>
+    /// <summary>The peer has no replica of this group.</summary>
     UnknownGroup = 2,
 
-    /// <summary>Another replica of this group runs there than the one that was asked.</summary>
+    /// <summary>The peer's replica of this group is not the one that the frame is addressed to.</summary>
     OtherReplica = 3,
 
     /// <summary>The peer's version does not know this kind of frame.</summary>
     UnknownKind = 4,
 
-    /// <summary>Too many frames of this group wait there.</summary>
+    /// <summary>The group's inbox on the peer is full.</summary>
     Busy = 5,
 
-    /// <summary>The handling failed there.</summary>
+    /// <summary>The peer's handler failed.</summary>
     Failed = 6,
 
-    /// <summary>Only to <see cref="FrameKind.Confirm"/>: the replica is in a higher term.</summary>
+    /// <summary>The replica has a higher term. Used only in response to <see cref="FrameKind.Confirm"/>.</summary>
     HigherTerm = 7,
 }

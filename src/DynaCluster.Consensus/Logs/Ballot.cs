@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 namespace DynaCluster.Consensus.Logs;
 
 /// <summary>The current term and the vote given in it.</summary>
-/// <param name="VotedFor">Replica id; 0: nobody yet.</param>
+/// <param name="VotedFor">The id of the replica voted for, or 0 if no vote has been cast.</param>
 public readonly record struct Ballot(long Term, ulong VotedFor)
 {
     private const byte Format = 1;
@@ -21,7 +21,7 @@ public readonly record struct Ballot(long Term, ulong VotedFor)
         return bytes;
     }
 
-    /// <returns>Null: not a ballot of this format.</returns>
+    /// <returns>Null if the bytes are not a ballot in this format.</returns>
     public static Ballot? Decode(ReadOnlySpan<byte> bytes)
         => bytes.Length == EncodedBytes && bytes[0] == Format
             ? new Ballot(

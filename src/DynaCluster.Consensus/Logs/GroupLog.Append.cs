@@ -12,13 +12,13 @@ public sealed partial class GroupLog
     private int _tail;
     private long _unappliedBytes;
 
-    /// <summary>The current term, as durable as the log.</summary>
+    /// <summary>The current term, which is always durable.</summary>
     public long Term => Volatile.Read(ref _term);
 
     /// <summary>Whether this replica leads in the current term.</summary>
     public bool IsLeading => Read(() => _leadingTerm != 0 && _leadingTerm == _ballot.Term);
 
-    /// <summary>From now on this replica may append application entries under the term.</summary>
+    /// <summary>Allows this replica to append application entries in the term.</summary>
     public void BeginLeadership(long term)
     {
         lock (_gate)
@@ -44,11 +44,14 @@ public sealed partial class GroupLog
         }
     }
 
-    /// <summary><see cref="IReplicatedLog.TryAppend"/>; also refused while too much is queued or not applied.</summary>
+    /// <summary>
+    /// Implements <see cref="IReplicatedLog.TryAppend"/>. Also rejects the entry while too much data is queued or not
+    /// yet applied.
+    /// </summary>
     public LogPosition? TryAppend(long term, long after, ReadOnlySpan<byte> payload)
     {
         Invariant.That(payload.Length <= Limits.LogEntryBytesMax);
-        byte[] buffer = RecentEntries.Rent(payload); // outside the lock: the one copy
+        byte[] buffer = RecentEntries.Rent(payload); // the only copy, made outside the lock
         LogPosition? position = null;
         lock (_gate)
         {
@@ -68,12 +71,12 @@ public sealed partial class GroupLog
         return position;
     }
 
-    /// <summary>An entry without content, by which a new leader's term gets an entry of its own.</summary>
-    /// <returns>Null: the term is not the current one.</returns>
+    /// <summary>Appends the empty entry that gives a new leader an entry in its own term.</summary>
+    /// <returns>Null if the term is not the current one.</returns>
     public LogPosition? TryAppendEmpty(long term) => TryAppendOwn(term, LogEntryKind.Empty, default);
 
-    /// <summary>Term of the entry, or of the start's place.</summary>
-    /// <returns>Null: no longer or not yet there.</returns>
+    /// <summary>Returns the term at an index, which may be that of <see cref="Start"/>.</summary>
+    /// <returns>Null if the entry was truncated or has not been appended yet.</returns>
     public long? TermAt(long index)
     {
         lock (_gate)
@@ -82,14 +85,14 @@ public sealed partial class GroupLog
         }
     }
 
-    /// <summary>Called for each commit of the node that held entries of this group, in their order.</summary>
+    /// <summary>Called, in order, after each write of the node log that contained entries of this group.</summary>
     internal void OnDurable(LogEnd end)
     {
         lock (_gate)
         {
             if (end.Tail != _tail)
             {
-                return; // cut off meanwhile: the commit that replaces it follows
+                return; // the suffix was truncated meanwhile, and a later write replaces it
             }
 
             Invariant.That(end.Index > _durable && end.Index <= _last);
@@ -100,7 +103,7 @@ public sealed partial class GroupLog
         CommitAgreed();
     }
 
-    /// <summary>Appends an entry of consensus itself; a full queue does not refuse it.</summary>
+    /// <summary>Appends an entry that Raft itself needs. It is accepted even if the queue is full.</summary>
     private LogPosition? TryAppendOwn(long term, LogEntryKind kind, ReadOnlySpan<byte> payload)
     {
         byte[] buffer = RecentEntries.Rent(payload);
@@ -138,7 +141,7 @@ public sealed partial class GroupLog
         return position;
     }
 
-    /// <summary>Takes an entry that is queued for the disk into what is known in memory.</summary>
+    /// <summary>Updates the in-memory state for an entry that has been queued for writing.</summary>
     private void Note(LogPosition position, LogEntryKind kind, byte[] buffer, int length)
     {
         Invariant.That(position.Index == _last + 1);

@@ -14,14 +14,14 @@ public sealed partial class GroupLog
     private readonly PriorityQueue<TaskCompletionSource, long> _waiters = new();
     private Task _applying = Task.CompletedTask;
 
-    /// <summary>Record bytes of the newest entries that are held in memory.</summary>
+    /// <summary>The total record size of the newest entries, which are cached in memory.</summary>
     public long RecentBytes => Read(() => _recent.Bytes);
 
-    /// <summary>The state cannot take the next committed entry for now.</summary>
+    /// <summary>Whether the state is temporarily unable to apply the next committed entry.</summary>
     public bool IsStalled { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Completes when the state has applied the index.</summary>
-    /// <exception cref="OperationCanceledException">The token, or this log is closed.</exception>
+    /// <exception cref="OperationCanceledException">The token was cancelled, or the log was closed.</exception>
     public ValueTask WaitForAppliedAsync(long index, CancellationToken token)
     {
         if (Volatile.Read(ref _applied) >= index)
@@ -45,7 +45,7 @@ public sealed partial class GroupLog
         return new ValueTask(token.CanBeCanceled ? waiter.Task.OnContext().WaitAsync(token) : waiter.Task);
     }
 
-    /// <summary>The one flow that calls the state.</summary>
+    /// <summary>The apply loop, which is the only task that applies entries to the state.</summary>
     private async Task ApplyCommittedAsync()
     {
         try
@@ -82,7 +82,9 @@ public sealed partial class GroupLog
 
     private bool IsClosed => Read(() => _disposed);
 
-    /// <summary>The next committed entries, from memory or from the store.</summary>
+    /// <summary>
+    /// Loads the next batch of committed entries from memory or from the store, and returns its size.
+    /// </summary>
     private int TakeTurn()
     {
         long from, to;

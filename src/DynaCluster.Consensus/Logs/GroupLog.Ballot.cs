@@ -8,24 +8,30 @@ public sealed partial class GroupLog
 {
     private Task _balloting = Task.CompletedTask;
 
-    /// <summary>Begins the next term with a vote in it, when no promise forbids one. Durable when it completes; then
-    /// only it is the current term.</summary>
+    /// <summary>
+    /// Increments the term and casts a vote in it, after waiting for any vote promise to expire. The new term becomes
+    /// current only when it is durable, and the task completes after that.
+    /// </summary>
     public async ValueTask<long> IncrementTermAsync(ulong votedFor)
         => (await ChangeBallotAsync(current => new Ballot(checked(current.Term + 1), votedFor))).Term;
 
-    /// <summary>Takes over a term seen elsewhere; an older one than the current is passed over. Durable when it
-    /// completes.</summary>
+    /// <summary>
+    /// Adopts a term seen on another replica, unless it is not higher than the current one. The change is durable when
+    /// the task completes.
+    /// </summary>
     public async ValueTask UpdateTermAsync(long term, bool resetVote)
         => await ChangeBallotAsync(current => term > current.Term
             ? new Ballot(term, resetVote ? 0 : current.VotedFor)
-            : current); // whoever voted in a term has voted in it for good
+            : current); // a vote is never reset within its term
 
-    /// <summary>Votes in the current term, when no promise forbids it. Durable when it completes, so before the vote
-    /// can be told.</summary>
+    /// <summary>
+    /// Votes in the current term, after waiting for any vote promise to expire. The vote is durable when the task
+    /// completes, and therefore before it can be sent.
+    /// </summary>
     public async ValueTask VoteAsync(ulong replica)
         => await ChangeBallotAsync(current => current with { VotedFor = replica });
 
-    /// <summary>One change after the other, each made upon the durable one before it.</summary>
+    /// <summary>Serializes ballot changes. Each one starts from the durable result of the previous one.</summary>
     private Task<Ballot> ChangeBallotAsync(Func<Ballot, Ballot> change)
     {
         lock (_gate)
@@ -44,7 +50,7 @@ public sealed partial class GroupLog
         }
         catch (InvariantBrokenException)
         {
-            // told to whoever asked for it
+            // The caller of the previous change has received this exception.
         }
 
         Ballot current = Ballot;

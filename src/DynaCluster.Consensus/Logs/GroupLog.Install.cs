@@ -7,30 +7,38 @@ namespace DynaCluster.Consensus.Logs;
 /// <summary>Installs a snapshot: a group's state received from another replica instead of log entries.</summary>
 public sealed partial class GroupLog
 {
-    /// <summary>Which of the group's folders holds its state: start-up follows it and nothing else.</summary>
-    /// <returns>Empty: the one that a new group begins with.</returns>
+    /// <summary>Returns the name of the directory that holds the group's state. Startup relies only on this.</summary>
+    /// <returns>An empty string for the directory that a new group starts with.</returns>
     public static string StateFolder(ILogStore store, uint group)
         => store.ReadMetadata(group, LogMetadataKey.Folder) is { } name ? Encoding.UTF8.GetString(name) : "";
 
-    /// <summary>Whose log the node keeps for a group; null: nobody's, or that of a replica that was given up.</summary>
-    /// <exception cref="LogStoreException">It cannot be read.</exception>
+    /// <summary>
+    /// Returns the replica whose log the node has for a group, or null if there is none or that replica was retired.
+    /// </summary>
+    /// <exception cref="LogStoreException">The stored identity cannot be read.</exception>
     public static ReplicaIdentity? FindIdentity(ILogStore store, uint group)
         => StoredIdentity(store, group) is { } stored
             ? ReplicaIdentity.Decode(stored) ?? throw Unreadable(group, "identity")
             : null;
 
-    /// <summary>Whether the last replica of the group here was given up: what its folder holds is nobody's.</summary>
+    /// <summary>
+    /// Whether the group's last replica on this node was retired, so that the files in its directory have no owner.
+    /// </summary>
     public static bool IsRetired(ILogStore store, uint group)
         => store.ReadMetadata(group, LogMetadataKey.Retired) is not null && StoredIdentity(store, group) is null;
 
-    /// <summary>Whether this very replica was given up here, or one with a later id: it may not come back.</summary>
+    /// <summary>
+    /// Whether this replica, or one with a higher id, was retired on this node. If so, it must not return.
+    /// </summary>
     public static bool IsRetired(ILogStore store, ReplicaIdentity identity)
         => store.ReadMetadata(identity.Group, LogMetadataKey.Retired) is { } stored
             && (ReplicaIdentity.Decode(stored) ?? throw Unreadable(identity.Group, "identity")).Replica
                 >= identity.Replica;
 
-    /// <summary>Gives a replica up for good, while the group is not open: its log is gone, and none of its id or of an
-    /// earlier one is opened here again. Then its folder may go.</summary>
+    /// <summary>
+    /// Retires a replica permanently. The group must not be open. The replica's log is removed, and this node never
+    /// again opens a replica of the group with the same or a lower id. The directory may be deleted afterwards.
+    /// </summary>
     public static async ValueTask RetireAsync(NodeLog node, ReplicaIdentity identity)
     {
         if (StoredIdentity(node.Store, identity.Group) is { } stored)
@@ -45,14 +53,14 @@ public sealed partial class GroupLog
     }
 
     /// <summary>
-    /// Makes a fetched state the group's, while the group is not open: its place in the log, its membership and its
-    /// folder become valid at once, durably, or not at all. Entries behind the place stay if the log agrees with it
-    /// there; else the log begins anew. A replica that is new here gets its identity in the same write. Then the old
-    /// folder may go.
+    /// Installs a fetched state. The group must not be open. The state's log position, membership and directory take
+    /// effect in one atomic, durable write, which also stores the identity of a replica that is new on this node. If
+    /// the log contains the snapshot's position, the entries after it are kept; otherwise all entries are removed. The
+    /// old directory may be deleted afterwards.
     /// </summary>
-    /// <param name="snapshot">The last entry that the state has applied, and who votes there.</param>
-    /// <param name="folder">Name of the folder, whose files are durable already.</param>
-    /// <exception cref="LogStoreException">Another replica's log, or a damaged one.</exception>
+    /// <param name="snapshot">The last entry that the state has applied, and the membership at that entry.</param>
+    /// <param name="folder">The name of the directory, whose files must already be durable.</param>
+    /// <exception cref="LogStoreException">The log is damaged or belongs to another replica.</exception>
     public static async ValueTask InstallAsync(
         NodeLog node, ReplicaIdentity identity, LogStart snapshot, string folder)
     {
@@ -82,7 +90,7 @@ public sealed partial class GroupLog
     /// <summary>Makes a copy of the group's own state the current one, while the group is not open. The log stays as it
     /// is, and the entries after the copy are applied again, as after a crash.</summary>
     /// <param name="applied">The last entry that the copy has applied.</param>
-    /// <param name="folder">Name of the folder, whose files are durable already.</param>
+    /// <param name="folder">The name of the directory, whose files must already be durable.</param>
     /// <returns>False if some of those entries are gone. Nothing has changed then.</returns>
     public static async ValueTask<bool> TrySwitchFolderAsync(NodeLog node, uint group, long applied, string folder)
     {
@@ -104,7 +112,10 @@ public sealed partial class GroupLog
         return stored is not null && retired is not null && stored.AsSpan().SequenceEqual(retired) ? null : stored;
     }
 
-    /// <summary>Ids only grow. One that was given up here may have voted, and forgot it.</summary>
+    /// <summary>
+    /// Rejects a retired replica, because it may have cast a vote that it no longer remembers. Replica ids only
+    /// increase, so lower ids are rejected too.
+    /// </summary>
     private static void CheckNotRetired(ILogStore store, ReplicaIdentity identity)
     {
         if (IsRetired(store, identity))
@@ -128,7 +139,9 @@ public sealed partial class GroupLog
             ?? throw Unreadable(identity.Group, "ballot");
     }
 
-    /// <summary>Whether the log has the very entry of the place, so that what follows it may stay.</summary>
+    /// <summary>
+    /// Whether the log has an entry with this index and term, so that the entries after it may be kept.
+    /// </summary>
     private static bool Agrees(LogContents contents, LogPosition place)
     {
         if (place.Index < contents.First || place.Index > contents.Last)

@@ -9,20 +9,24 @@ namespace DynaCluster.Consensus.Logs;
 /// </summary>
 public sealed partial class GroupLog
 {
-    /// <summary>Configuration entries that are still in the log, ascending; before the first, the start's
-    /// holds.</summary>
+    /// <summary>
+    /// The configuration entries that are still in the log, in ascending order. Before the first of them, the
+    /// membership of the log's start applies.
+    /// </summary>
     private readonly List<(long Index, Membership Members)> _memberships = [];
-    private volatile Membership _newest; // read for every strong read: without the lock
+    private volatile Membership _newest; // every strongly consistent read reads it, without the lock
 
-    /// <summary>The newest membership in the log, committed or not.</summary>
+    /// <summary>The latest membership in the log, committed or not.</summary>
     public Membership Members => _newest;
 
-    /// <summary>Called after the newest membership became another one. On the flow that changed the log: return
-    /// soon.</summary>
+    /// <summary>
+    /// Raised after the latest membership has changed. Handlers run on the task that changed the log and must return
+    /// quickly.
+    /// </summary>
     public event Action? MembersChanged;
 
     /// <summary>Appends a membership that adds or removes one voter.</summary>
-    /// <returns>Why not, or <see cref="MembershipRefusal.None"/> and its place.</returns>
+    /// <returns>The reason for a rejection, or <see cref="MembershipRefusal.None"/> and the entry's position.</returns>
     public (MembershipRefusal Refusal, LogPosition Place) TryAppendMembership(long term, Membership next)
     {
         LogPosition? place = null;
@@ -102,8 +106,8 @@ public sealed partial class GroupLog
         }
     }
 
-    /// <summary>Who votes as of the entry.</summary>
-    /// <returns>Null: it was cut off.</returns>
+    /// <summary>Returns the membership in effect at an index.</summary>
+    /// <returns>Null if the log has been truncated beyond the index.</returns>
     public Membership? FindMembersAt(long index)
     {
         lock (_gate)

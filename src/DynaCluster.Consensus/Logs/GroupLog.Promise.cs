@@ -10,16 +10,18 @@ namespace DynaCluster.Consensus.Logs;
 /// </summary>
 public sealed partial class GroupLog
 {
-    /// <summary>Timers may be early by less than this.</summary>
+    /// <summary>Added to delays, because a timer may fire early by less than this.</summary>
     private static readonly TimeSpan s_timerStep = TimeSpan.FromMilliseconds(1);
 
-    private long _forgottenUntil; // what was promised before the start is not known
+    private long _forgottenUntil; // promises made before a restart are unknown and may last until then
     private (long Term, long Until) _promise;
     private long _releasedTerm;
-    private long _votingTerm; // of the newest vote, given or waiting
+    private long _votingTerm; // the term of the latest vote, cast or still waiting
 
-    /// <summary>A leader asks whether anybody leads, or is about to, under a later term than its own. That this replica
-    /// knows of none is also its promise to give no vote in a later one for <see cref="Limits.VotePromiseDuration"/>.
+    /// <summary>
+    /// Responds to a leader's read barrier. Returns true if this replica has not seen a higher term and is not about to
+    /// vote in one. A true result is also a promise not to vote in a higher term for
+    /// <see cref="Limits.VotePromiseDuration"/>.
     /// </summary>
     public bool Confirm(long term)
     {
@@ -39,7 +41,10 @@ public sealed partial class GroupLog
         }
     }
 
-    /// <summary>The leader of the term has no lease any more, because it hands over: votes need not wait.</summary>
+    /// <summary>
+    /// Releases the promise to the leader of the term. That leader has given up its lease to transfer leadership, so
+    /// votes need not wait.
+    /// </summary>
     public void ReleasePromise(long term)
     {
         lock (_gate)
@@ -61,8 +66,10 @@ public sealed partial class GroupLog
         }
     }
 
-    /// <summary>Before a vote in a term. From here on no leader of an earlier one is promised anything. Whoever votes
-    /// alone has nobody to keep a promise to.</summary>
+    /// <summary>
+    /// Waits until no promise forbids a vote in the term. From the start of the call, leaders of earlier terms get no
+    /// new promises. A single voter does not wait, because it has no other leader to keep a promise to.
+    /// </summary>
     private async Task OutlastPromiseAsync(long term)
     {
         while (true)

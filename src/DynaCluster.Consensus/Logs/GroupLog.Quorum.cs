@@ -12,11 +12,13 @@ public sealed partial class GroupLog
 {
     private readonly Dictionary<ulong, Acknowledgement> _acknowledged = [];
 
-    /// <summary>Notes a voter's answer to this leader's entries, and commits what a majority of the newest membership
-    /// has. Answers may come late or twice.</summary>
-    /// <param name="term">Of the leadership that the entries were sent under.</param>
-    /// <param name="durable">Up to here the replica holds this leader's log on its disk.</param>
-    /// <param name="applied">Up to here its state has applied.</param>
+    /// <summary>
+    /// Records a voter's acknowledgement, and commits the entries that a majority of the latest membership has.
+    /// Acknowledgements may be late or duplicated.
+    /// </summary>
+    /// <param name="term">The term in which the entries were sent.</param>
+    /// <param name="durable">The index up to which the replica has this leader's log on disk.</param>
+    /// <param name="applied">The replica's applied index.</param>
     public void Acknowledged(ulong replica, long term, long durable, long applied)
     {
         lock (_gate)
@@ -36,7 +38,9 @@ public sealed partial class GroupLog
         CommitAgreed();
     }
 
-    /// <summary>What a voter is known to have under the current leadership; zeros: nothing yet.</summary>
+    /// <summary>
+    /// Returns the indexes that a voter has acknowledged in the current term, or zeros if there are none.
+    /// </summary>
     public (long Durable, long Applied) AcknowledgedBy(ulong replica)
     {
         lock (_gate)
@@ -45,9 +49,11 @@ public sealed partial class GroupLog
         }
     }
 
-    /// <summary>Copies entries to send: from <paramref name="first"/> to at most <paramref name="last"/>, whose
-    /// payloads together stay within <paramref name="bytesMax"/>, and at least one.</summary>
-    /// <returns>False: the first of them was cut off, or is not there yet.</returns>
+    /// <summary>
+    /// Copies entries for sending, from <paramref name="first"/> to at most <paramref name="last"/>. Their payloads
+    /// total at most <paramref name="bytesMax"/>, but at least one entry is always copied.
+    /// </summary>
+    /// <returns>False if the first entry was truncated or is not available yet.</returns>
     public bool TryRead(long first, long last, int bytesMax, List<LogEntry> entries)
     {
         lock (_gate)
@@ -62,7 +68,8 @@ public sealed partial class GroupLog
                 return true;
             }
 
-            // Only what is on the disk can be read from there, and nothing of a tail that is about to be cut off.
+            // Read only durable entries from the store. Beyond them, it may still hold a suffix that is about to be
+            // truncated.
             last = Math.Min(last, _recent.Count > 0 ? Math.Min(_durable, _recent.First - 1) : _durable);
         }
 
@@ -86,7 +93,7 @@ public sealed partial class GroupLog
     }
 
     /// <summary>Like <see cref="TryRead"/>, but on a thread that may wait for the disk.</summary>
-    /// <returns>Empty if the first entry was cut off, or is not there yet.</returns>
+    /// <returns>Empty if the first entry was truncated or is not available yet.</returns>
     public Task<List<LogEntry>> ReadAsync(long first, int bytesMax) => _node.DiskReads.RunAsync(0, () =>
     {
         List<LogEntry> entries = [];
@@ -94,8 +101,10 @@ public sealed partial class GroupLog
         return entries;
     });
 
-    /// <summary>Commits by the rule of Raft: what a majority of the newest membership holds durably, if the newest of
-    /// it is of the current term. A lone voter is its own majority, whatever the term.</summary>
+    /// <summary>
+    /// Applies Raft's commit rule: commits up to the highest index that a majority of the latest membership has on
+    /// disk, if that entry is from the current term. A single voter commits its durable entries of any term.
+    /// </summary>
     private void CommitAgreed()
     {
         long agreed;
@@ -117,7 +126,7 @@ public sealed partial class GroupLog
         RaiseCommit(agreed);
     }
 
-    /// <summary>The highest index that a majority of the voters has on its disks.</summary>
+    /// <summary>The highest index that a majority of the voters has on disk.</summary>
     private long AgreedIndex(Membership members)
     {
         Span<long> durable = stackalloc long[members.Voters.Count];
@@ -163,7 +172,7 @@ public sealed partial class GroupLog
     {
         if (first > last)
         {
-            return false; // recovered but not yet readable: it is on its way to the disk
+            return false; // the entry is not readable yet, because it is still being written
         }
 
         int count = entries.Count;
@@ -173,7 +182,7 @@ public sealed partial class GroupLog
         }
         catch (LogStoreException) when (IsCut(first))
         {
-            entries.RemoveRange(count, entries.Count - count); // cut off in front while it was read
+            entries.RemoveRange(count, entries.Count - count); // the prefix was truncated during the read
             return false;
         }
 

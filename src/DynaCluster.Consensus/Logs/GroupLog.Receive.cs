@@ -9,15 +9,17 @@ namespace DynaCluster.Consensus.Logs;
 public sealed partial class GroupLog
 {
     private readonly PriorityQueue<TaskCompletionSource<bool>, long> _receiving = new();
-    private LogPosition _matched; // a term, and the index up to which this log equals that of the term's leader
+    private LogPosition _matched; // a term, and the index up to which this log matches that term's leader
 
     public LogPosition Last => Read(() => new LogPosition(_last, TermOf(_last)));
 
     /// <summary>The last committed entry.</summary>
     public LogPosition Committed => Read(() => new LogPosition(_commit, TermOf(_commit)));
 
-    /// <summary>Whether the entry at the place is in this log; what was cut off in front was committed, so any leader
-    /// has it.</summary>
+    /// <summary>
+    /// Whether this log contains the position. An index before the log's start counts as contained, because truncated
+    /// entries were committed and every leader has them.
+    /// </summary>
     public bool Contains(LogPosition place)
     {
         lock (_gate)
@@ -27,12 +29,14 @@ public sealed partial class GroupLog
     }
 
     /// <summary>
-    /// Takes over a leader's entries: an identical prefix is kept, a conflicting tail is replaced as one with what
-    /// comes in its place. Completes when everything up to the last of them is durable, so it may be acknowledged then.
+    /// Appends a leader's entries. Entries that the log already has are kept, and a conflicting suffix is replaced in
+    /// one atomic write. Completes when the log is durable up to the last entry, so the caller may then acknowledge
+    /// them.
     /// </summary>
-    /// <param name="term">The leader's, already taken over by the ballot.</param>
-    /// <param name="previous">The place before the first entry.</param>
-    /// <param name="entries">Contiguous; none: the leader only tells how far the logs should match.</param>
+    /// <param name="term">The leader's term, which this replica must already have adopted.</param>
+    /// <param name="previous">The log position before the first entry.</param>
+    /// <param name="entries">Contiguous entries. If empty, the call only checks that the logs match up to
+    /// <paramref name="previous"/>.</param>
     public async ValueTask<ReceiveVerdict> ReceiveAsync(
         long term, LogPosition previous, IReadOnlyList<LogEntry> entries)
     {
@@ -66,17 +70,18 @@ public sealed partial class GroupLog
         return await durable.OnContext() ? ReceiveVerdict.Accepted : ReceiveVerdict.OtherTerm;
     }
 
-    /// <summary>Raises the commit index as far as this replica knows by itself that it is right: a follower, up to
-    /// what it has durably and in common with the current term's leader; a leader, by what its voters
-    /// acknowledged.</summary>
-    /// <param name="index">What somebody else says is committed.</param>
-    /// <returns>The commit index now.</returns>
+    /// <summary>
+    /// Raises the commit index as far as this replica can verify it. A follower commits only durable entries that match
+    /// the log of the current term's leader. A leader commits according to its voters' acknowledgements.
+    /// </summary>
+    /// <param name="index">The commit index that another replica has reported.</param>
+    /// <returns>The resulting commit index.</returns>
     public long Commit(long index)
     {
         long matched;
         lock (_gate)
         {
-            // A lone voter is its own majority, also before it is told that it leads.
+            // A single voter is its own majority, even before it is notified that it leads.
             matched = Members.IsAlone(Identity.Replica) ? index
                 : _matched.Term == _ballot.Term ? _matched.Index : 0;
         }
@@ -115,7 +120,7 @@ public sealed partial class GroupLog
         return Holds(previous) ? null : ReceiveVerdict.Mismatch;
     }
 
-    /// <summary>How many of the entries are here already.</summary>
+    /// <summary>Counts the leading entries that are already in the log.</summary>
     private int CountKnown(long previous, IReadOnlyList<LogEntry> entries)
     {
         for (int i = 0; i < entries.Count; i++)
@@ -131,7 +136,7 @@ public sealed partial class GroupLog
         return entries.Count;
     }
 
-    /// <summary>Queues the entries from <paramref name="known"/> on, in place of any tail that stands there.</summary>
+    /// <summary>Queues the entries from <paramref name="known"/> on, replacing any suffix at their indexes.</summary>
     private bool TryTakeOver(IReadOnlyList<LogEntry> entries, int known)
     {
         long first = entries[known].Index;
@@ -184,7 +189,7 @@ public sealed partial class GroupLog
         return true;
     }
 
-    /// <summary>Takes back everything that is known of the entries from an index on.</summary>
+    /// <summary>Discards the in-memory state of all entries from an index on.</summary>
     private void ForgetTail(long first)
     {
         _tail++;

@@ -4,25 +4,30 @@ namespace DynaCluster.Consensus.Logs;
 
 public sealed partial class GroupLog
 {
-    /// <summary>Every so many bytes one place at which the log may be cut, with the bytes appended up to it.</summary>
+    /// <summary>
+    /// The indexes at which the log's prefix may be truncated, one for every <see cref="Limits.LogCutBytes"/>, each
+    /// with the total bytes appended up to it.
+    /// </summary>
     private readonly Queue<(long Index, long Bytes)> _cuts = new();
 
-    /// <summary>First entries that readers still need, and how many do.</summary>
+    /// <summary>The number of holds, by the first index that they keep in the log.</summary>
     private readonly SortedDictionary<long, int> _held = [];
 
     private long _appendedBytes;
     private long _heldBytesMax = Limits.GroupLogHeldBytesMax;
-    private long _flushAsked; // what was applied then
-    private long _floor; // every voter was known to have everything up to here
+    private long _flushAsked; // the applied index at the last flush request
+    private long _floor; // the last common index that a leader reported: all voters have the log up to it
     private long _pinned;
     private long _spareBytes;
     private long _truncatedBytes;
 
-    /// <summary>Bytes of the log that only a flush of the state makes superfluous.</summary>
+    /// <summary>The bytes of the log that cannot be truncated until the state is flushed.</summary>
     public long PinnedBytes => Volatile.Read(ref _pinned);
 
-    /// <summary>As the leader: up to here every voter has the log on its disk, as far as it was told under this term,
-    /// or the leader before knew.</summary>
+    /// <summary>
+    /// On a leader, the index up to which every voter has the log on disk. For a voter that has acknowledged nothing in
+    /// this term, the index that the previous leader reported is used.
+    /// </summary>
     public long CommonIndex
     {
         get
@@ -41,8 +46,10 @@ public sealed partial class GroupLog
         }
     }
 
-    /// <summary>Takes over from the leader up to where every voter has the log: what is behind is kept for the others,
-    /// within a bound, because this replica may be the next to lead.</summary>
+    /// <summary>
+    /// Records the common index that the leader reported. Later entries are retained for the other voters, up to a
+    /// limit, because this replica may become the next leader.
+    /// </summary>
     public void KeepBehind(long common)
     {
         lock (_gate)
@@ -51,9 +58,11 @@ public sealed partial class GroupLog
         }
     }
 
-    /// <summary>Keeps the entries from an index on while a learner fetches them, until the hold is disposed of; what it
-    /// pins beyond a bound of bytes is cut off all the same, and the learner begins again.</summary>
-    /// <returns>Null: the first of them is gone already.</returns>
+    /// <summary>
+    /// Keeps the entries from an index on while a learner fetches them, until the hold is disposed. If the retained log
+    /// exceeds a byte limit, it is truncated anyway and the learner has to start again.
+    /// </summary>
+    /// <returns>Null if the first entry has already been truncated.</returns>
     public IDisposable? TryHold(long first)
     {
         lock (_gate)
@@ -86,8 +95,9 @@ public sealed partial class GroupLog
         }
     }
 
-    /// <summary>Asks the state to flush, unless it has nothing to flush or has not yet done what it was asked
-    /// before.</summary>
+    /// <summary>
+    /// Asks the state to flush, unless it has nothing to flush or has not finished the previous request.
+    /// </summary>
     internal void RequestFlush()
     {
         lock (_gate)
@@ -115,8 +125,10 @@ public sealed partial class GroupLog
         NoteKept();
     }
 
-    /// <summary>Keeps the places at which the log may be cut in front ascending. The bytes of a tail that was cut off
-    /// count until the front passes its place.</summary>
+    /// <summary>
+    /// Removes the truncation points from an index on, so that the queue stays in ascending order. The bytes of a
+    /// removed suffix still count as retained until prefix truncation passes its position.
+    /// </summary>
     private void ForgetCuts(long first)
     {
         (long Index, long Bytes)[] kept = _cuts.Where(c => c.Index < first).ToArray();
@@ -144,14 +156,16 @@ public sealed partial class GroupLog
         Volatile.Write(ref _pinned, _appendedBytes - Math.Max(_truncatedBytes, _spareBytes));
     }
 
-    /// <summary>Removes what is behind flushed state, and asks for a flush when that is too little.</summary>
+    /// <summary>
+    /// Truncates the prefix that the flushed state covers, and requests a flush if too much of the log is still pinned.
+    /// </summary>
     internal void TruncateFlushed()
     {
         long pinned;
         lock (_gate)
         {
             long cut = 0;
-            long flushed = Math.Min(_state.FlushedIndex, _applied); // the entries of a turn are still in use
+            long flushed = Math.Min(_state.FlushedIndex, _applied); // the batch being applied is still in use
             long unneeded = _held.Count > 0 && _appendedBytes - _truncatedBytes <= _heldBytesMax
                 ? Math.Min(flushed, _held.First().Key - 1)
                 : flushed;
@@ -180,7 +194,10 @@ public sealed partial class GroupLog
         }
     }
 
-    /// <summary>What is kept for somebody else is no reason to flush.</summary>
+    /// <summary>
+    /// Excludes flushed entries from the pinned bytes. They are retained only for other replicas, so a flush would not
+    /// free them.
+    /// </summary>
     private void NoteSpare(long flushed)
     {
         foreach ((long index, long bytes) in _cuts)

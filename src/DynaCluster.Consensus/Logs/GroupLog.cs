@@ -39,15 +39,15 @@ public sealed partial class GroupLog : IAsyncDisposable
     /// <inheritdoc cref="NodeLog.Time"/>
     public TimeProvider Time => _node.Time;
 
-    /// <summary>The place before the first entry that is still there.</summary>
+    /// <summary>The position before the first entry that is still in the log.</summary>
     public LogPosition Start => Read(() => _start.Position);
 
     public long LastIndex => Volatile.Read(ref _last);
 
-    /// <summary>Everything up to it is on this disk.</summary>
+    /// <summary>The index up to which the log is on this node's disk.</summary>
     public long DurableIndex => Volatile.Read(ref _durable);
 
-    /// <summary>Everything up to it is agreed on. Never above the durable index, never moves back.</summary>
+    /// <summary>The index up to which the log is committed. It never exceeds the durable index or decreases.</summary>
     public long CommitIndex => Volatile.Read(ref _commit);
 
     public long AppliedIndex => Volatile.Read(ref _applied);
@@ -59,11 +59,12 @@ public sealed partial class GroupLog : IAsyncDisposable
     public Ballot Ballot => Read(() => _ballot);
 
     /// <summary>
-    /// Opens a replica's log and checks it against its state. A log that does not exist yet is created, its identity
-    /// and founding membership durable before this returns and so before the first vote.
+    /// Opens a replica's log and checks it against the state. If the log does not exist, it is created. Its identity
+    /// and initial membership are then durable before this method returns, and therefore before the first vote.
     /// </summary>
-    /// <param name="founding">The membership of a log that does not exist yet.</param>
-    /// <exception cref="LogStoreException">Damaged, of another identity, or not the log of this state.</exception>
+    /// <param name="founding">The initial membership, used only if the log does not exist yet.</param>
+    /// <exception cref="LogStoreException">The log is damaged, belongs to another replica, or does not match the
+    /// state.</exception>
     public static async ValueTask<GroupLog> OpenAsync(
         NodeLog node, ReplicaIdentity identity, Membership founding, ReplicatedState state)
     {
@@ -98,7 +99,9 @@ public sealed partial class GroupLog : IAsyncDisposable
         return log;
     }
 
-    /// <summary>Stops applying and ends all waiting; what is queued still becomes durable.</summary>
+    /// <summary>
+    /// Stops applying entries and ends all waits. Entries that are already queued still become durable.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         lock (_gate)
@@ -198,9 +201,10 @@ public sealed partial class GroupLog : IAsyncDisposable
     }
 
     /// <summary>
-    /// Finds the first entry that fits into no frame and cannot be committed. No other voter has it or any entry behind
-    /// it, so only a voter that was alone, then or later, can have committed them. Otherwise discarding them is the
-    /// same as never having appended them, while keeping them would stop every term that this replica wins.
+    /// Finds the first entry that is too large for a frame and cannot have been committed. No other voter has such an
+    /// entry or any entry after it, so they can be committed only if the group had a single voter, then or later.
+    /// Otherwise, discarding them is the same as never having appended them, while keeping them would block every term
+    /// that this replica wins.
     /// </summary>
     private long? FindUnreplicableTail(LogContents contents)
     {

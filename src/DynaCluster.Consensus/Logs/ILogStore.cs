@@ -8,30 +8,37 @@ namespace DynaCluster.Consensus.Logs;
 /// </summary>
 public interface ILogStore : IDisposable
 {
-    /// <summary>Reads all entries of a group once and checks each checksum and that no index is missing.</summary>
-    /// <exception cref="LogStoreException">The group's log is damaged: its replica is lost, never
-    /// shortened.</exception>
+    /// <summary>Reads all entries of a group once, and verifies every checksum and that no index is missing.</summary>
+    /// <exception cref="LogStoreException">The group's log is damaged. The replica counts as lost, because a damaged
+    /// log is never truncated.</exception>
     LogContents Recover(uint group);
 
     /// <summary>The bytes last written under the key, or null. The array belongs to the caller.</summary>
     byte[]? ReadMetadata(uint group, LogMetadataKey key);
 
-    /// <summary>Adds the entries from <paramref name="first"/> to at most <paramref name="last"/> whose payloads
-    /// together stay within <paramref name="bytesMax"/>, and at least one. The payloads belong to the caller.</summary>
+    /// <summary>
+    /// Adds the entries from <paramref name="first"/> to at most <paramref name="last"/> to the list. Their payloads
+    /// total at most <paramref name="bytesMax"/>, but at least one entry is always added. The payloads belong to the
+    /// caller.
+    /// </summary>
     /// <exception cref="LogStoreException">An entry is missing or damaged.</exception>
     void Read(uint group, long first, long last, int bytesMax, List<LogEntry> entries);
 
-    /// <summary>Makes all operations durable, in order, or after a crash none of them. A failure is final for the
-    /// node: the caller ends the process, because the system may have dropped the bytes and a retry would
-    /// lie.</summary>
+    /// <summary>
+    /// Makes the operations durable in order and atomically: a crash leaves all of them or none. After a failure, the
+    /// caller must end the process, because the operating system may have dropped the data and a retry could falsely
+    /// report success.
+    /// </summary>
     ValueTask CommitAsync(LogBatch batch);
 
-    /// <summary>Called now and then, between two commits: the moment to give space back.</summary>
+    /// <summary>Called periodically between two commits, so that the store can release disk space.</summary>
     void Tidy()
     {
     }
 
-    /// <summary>Called between two commits: takes one step towards having every entry under the newest key.</summary>
+    /// <summary>
+    /// Called between two commits. Takes one step towards encrypting every entry with the newest key.
+    /// </summary>
     void Renew()
     {
     }

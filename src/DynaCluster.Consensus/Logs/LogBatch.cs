@@ -26,10 +26,10 @@ public sealed class LogBatch
 
     public int Count => _operations.Count;
 
-    /// <summary>Bytes of records and values.</summary>
+    /// <summary>The total size of the records and metadata values.</summary>
     public long Bytes { get; private set; }
 
-    /// <param name="record">Written by <see cref="LogRecord"/> for this group and index.</param>
+    /// <param name="record">A record that <see cref="LogRecord"/> encoded for this group and index.</param>
     public void Append(uint group, long index, ReadOnlyMemory<byte> record)
         => Add(new LogOperation(LogOperationKind.Append, group, index, default, record));
 

@@ -9,7 +9,8 @@ namespace DynaCluster.Consensus.Logs;
 public sealed record LogContents(
     long First, long Last, long Bytes, IReadOnlyList<LogPosition> Terms, IReadOnlyList<long> Configurations)
 {
-    /// <summary>Indexes of the entries that fit into no frame, ascending. Only earlier versions wrote such entries.
+    /// <summary>
+    /// Indexes of the entries that are too large for a frame, ascending. Only earlier versions wrote such entries.
     /// </summary>
     public IReadOnlyList<long> Oversized { get; init; } = [];
 

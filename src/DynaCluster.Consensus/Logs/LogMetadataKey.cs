@@ -6,18 +6,18 @@ namespace DynaCluster.Consensus.Logs;
 /// </summary>
 public enum LogMetadataKey : byte
 {
-    /// <summary>Cluster, group and replica: whose log this is.</summary>
+    /// <summary>The cluster, group and replica that the log belongs to.</summary>
     Identity = 1,
 
     /// <summary>Current term and the vote given in it.</summary>
     Ballot = 2,
 
-    /// <summary>Index, term and membership at which the log was cut off in front.</summary>
+    /// <summary>The index, term and membership at which the log's prefix was truncated.</summary>
     Start = 3,
 
-    /// <summary>Name of the folder that holds the state, since a snapshot was installed.</summary>
+    /// <summary>The name of the directory that holds the state. Absent while the group uses its initial one.</summary>
     Folder = 4,
 
-    /// <summary>The last replica of the group that was given up here.</summary>
+    /// <summary>The last replica of the group that was retired on this node.</summary>
     Retired = 5,
 }

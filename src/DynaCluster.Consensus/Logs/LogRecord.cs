@@ -21,7 +21,7 @@ public static class LogRecord
     private const int ChecksumOffset = 4;
     private const int TermOffset = 8;
 
-    /// <summary>Writes the header in front of a payload that already stands at <see cref="HeaderBytes"/>.</summary>
+    /// <summary>Writes the header in front of a payload that is already at offset <see cref="HeaderBytes"/>.</summary>
     public static void Seal(Span<byte> record, uint group, long index, long term, LogEntryKind kind)
     {
         Invariant.That(record.Length >= HeaderBytes);
@@ -33,7 +33,7 @@ public static class LogRecord
         BinaryPrimitives.WriteUInt32LittleEndian(record[ChecksumOffset..], Checksum(record, group, index));
     }
 
-    /// <summary>A new sealed record.</summary>
+    /// <summary>Encodes an entry as a new record, including its header and checksum.</summary>
     public static byte[] Create(uint group, in LogEntry entry)
     {
         byte[] record = new byte[HeaderBytes + entry.Payload.Length];
@@ -42,7 +42,7 @@ public static class LogRecord
         return record;
     }
 
-    /// <summary>The entry, its payload a part of <paramref name="record"/>.</summary>
+    /// <summary>Verifies and decodes a record. The entry's payload is a slice of <paramref name="record"/>.</summary>
     /// <exception cref="LogStoreException">The bytes are not what was written for this group and index.</exception>
     public static LogEntry Open(ReadOnlyMemory<byte> record, uint group, long index)
     {

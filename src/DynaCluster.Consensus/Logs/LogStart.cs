@@ -26,7 +26,7 @@ public sealed record LogStart(LogPosition Position, Membership Members)
         return bytes;
     }
 
-    /// <returns>Null: not a start of this format.</returns>
+    /// <returns>Null if the bytes are not a log start in this format.</returns>
     public static LogStart? Decode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.Length < MembersOffset || bytes[0] != Format

@@ -2,19 +2,19 @@ namespace DynaCluster.Consensus.Logs;
 
 public enum LogStoreFault
 {
-    /// <summary>Entries are missing or changed: the replica is lost and must come back under a new id.</summary>
+    /// <summary>Entries are missing or corrupt. The replica is lost and must rejoin with a new id.</summary>
     Damaged,
 
-    /// <summary>Written by a newer version of the program.</summary>
+    /// <summary>A newer version wrote the log.</summary>
     NewerFormat,
 
-    /// <summary>Another process has the folder open.</summary>
+    /// <summary>Another process has the directory open.</summary>
     InUse,
 
-    /// <summary>The folder belongs to another cluster, group or replica.</summary>
+    /// <summary>The directory belongs to another cluster, group or replica.</summary>
     WrongIdentity,
 
-    /// <summary>The operating system refused a read or a write.</summary>
+    /// <summary>The operating system failed a read or a write.</summary>
     Device,
 }
 

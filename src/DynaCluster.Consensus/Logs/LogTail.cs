@@ -11,13 +11,13 @@ internal readonly ref struct LogTail
 {
     public required long First { get; init; }
 
-    /// <summary>Sealed for their indexes.</summary>
+    /// <summary>The encoded records, with the headers and checksums for their indexes.</summary>
     public required ReadOnlySpan<ReadOnlyMemory<byte>> Records { get; init; }
 
-    /// <summary>Of all records.</summary>
+    /// <summary>The total size of the records.</summary>
     public required long Bytes { get; init; }
 
-    /// <summary>Whether everything from <see cref="First"/> on is removed first, as one with the records.</summary>
+    /// <summary>Whether the same atomic write first removes all entries from <see cref="First"/> on.</summary>
     public bool Replaces { get; init; }
 
     /// <summary>Number of the tail that the records belong to.</summary>

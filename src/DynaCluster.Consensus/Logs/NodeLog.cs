@@ -34,16 +34,16 @@ public sealed class NodeLog
 
     public ILogStore Store { get; }
 
-    /// <summary>The clock by which voters keep what they promise.</summary>
+    /// <summary>The clock that times the voters' promises not to vote.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Runs the reads of entries that are no longer in memory.</summary>
     public ReadScheduler DiskReads { get; init; } = ReadScheduler.Inline;
 
-    /// <summary>Writes with their sync since the start.</summary>
+    /// <summary>The number of commits since startup. A commit is one write and one sync.</summary>
     public long CommitCount { get; private set; }
 
-    /// <summary>For how long the commit that is under way has waited for the disk; zero: none is.</summary>
+    /// <summary>How long the current commit has been waiting for the disk, or zero if none is running.</summary>
     public TimeSpan CommitAge
         => Volatile.Read(ref _commitBegunAt) is var at and not 0 ? Time.GetElapsedTime(at) : TimeSpan.Zero;
 
@@ -51,7 +51,7 @@ public sealed class NodeLog
 
     public long ByteCount { get; private set; }
 
-    /// <param name="wake">Called, under no lock, whenever the log that was empty has something to commit.</param>
+    /// <param name="wake">Called without the node log's lock whenever work is added to an empty queue.</param>
     public void Drive(Action wake)
     {
         lock (_gate)
@@ -62,8 +62,8 @@ public sealed class NodeLog
         wake();
     }
 
-    /// <summary>Commits everything that waits. Never called again before it has ended.</summary>
-    /// <returns>Whether anything waited.</returns>
+    /// <summary>Commits everything that is queued. Calls must not overlap.</summary>
+    /// <returns>Whether anything was queued.</returns>
     public async ValueTask<bool> CommitOnceAsync()
     {
         if (!TryTakeTurn(out Turn? turn))
@@ -143,8 +143,9 @@ public sealed class NodeLog
     }
 
     /// <summary>Queues contiguous records of a group, all or none, so that they become durable together.</summary>
-    /// <param name="bounded">Whether a full queue refuses them: false for the few records of consensus itself.</param>
-    /// <returns>False: not queued, because the queue is full or the node stops.</returns>
+    /// <param name="bounded">Whether a full queue rejects the records. False for the few records that Raft itself
+    /// needs.</param>
+    /// <returns>False if the records were not queued, because the queue is full or the node is stopping.</returns>
     internal bool TryAppend(GroupLog group, in LogTail tail, bool bounded)
     {
         Action? wake;
@@ -176,8 +177,10 @@ public sealed class NodeLog
         return true;
     }
 
-    /// <summary>Completes when everything that is queued so far is in the store, and never when the node stops first.
-    /// Who reads a group's log that was open before waits for it.</summary>
+    /// <summary>
+    /// Completes when everything queued so far is in the store. It never completes if the node stops first. Await it
+    /// before reading the log of a group that was open earlier.
+    /// </summary>
     internal Task SettleAsync()
     {
         lock (_gate)
@@ -193,8 +196,10 @@ public sealed class NodeLog
         return waiter.Task;
     }
 
-    /// <summary>Queues values that become durable at once or not at all; completes when they are, and never when the
-    /// node stops first.</summary>
+    /// <summary>
+    /// Queues metadata values for one atomic write and completes when they are durable. It never completes if the node
+    /// stops first.
+    /// </summary>
     internal Task WriteAsync(GroupLog group, params (LogMetadataKey Key, byte[] Value)[] values)
     {
         var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -210,9 +215,11 @@ public sealed class NodeLog
         return waiter.Task;
     }
 
-    /// <summary>Queues the values of a snapshot together with what becomes of the entries; completes when all is
-    /// durable, and never when the node stops first. The group must not be open.</summary>
-    /// <param name="keepsTail">Whether the entries behind <paramref name="index"/> stay.</param>
+    /// <summary>
+    /// Queues a snapshot's metadata together with the truncation of the log, and completes when both are durable. It
+    /// never completes if the node stops first. The group must not be open.
+    /// </summary>
+    /// <param name="keepsTail">Whether the entries after <paramref name="index"/> are kept.</param>
     internal Task InstallAsync(
         uint group, bool keepsTail, long index, params (LogMetadataKey Key, byte[] Value)[] values)
     {
@@ -239,8 +246,10 @@ public sealed class NodeLog
         return waiter.Task;
     }
 
-    /// <summary>Removes the entries from <paramref name="first"/> on; completes when that is durable, and never when
-    /// the node stops first. The group must not be open.</summary>
+    /// <summary>
+    /// Removes the entries from <paramref name="first"/> on and completes when that is durable. It never completes if
+    /// the node stops first. The group must not be open.
+    /// </summary>
     internal Task TruncateSuffixAsync(uint group, long first)
     {
         Invariant.That(!IsOpen(group));
@@ -253,7 +262,7 @@ public sealed class NodeLog
         return waiter.Task;
     }
 
-    /// <summary>Queues the removal of the entries up to the start's place, together with the new start.</summary>
+    /// <summary>Queues the removal of the entries up to the new start, together with the new start itself.</summary>
     internal void TruncatePrefix(GroupLog group, LogStart start)
         => Queue(turn =>
         {
@@ -261,7 +270,9 @@ public sealed class NodeLog
             turn.Batch.SetMetadata(group.Identity.Group, LogMetadataKey.Start, start.Encode());
         });
 
-    /// <summary>Ends the process; a test double of the fatal stop returns, then nothing is accepted any more.</summary>
+    /// <summary>
+    /// Ends the process. If the fatal stop is a test double that returns, the log accepts no more writes.
+    /// </summary>
     internal void Stop(string message, Exception cause)
     {
         lock (_gate)
@@ -346,13 +357,15 @@ public sealed class NodeLog
         }
     }
 
-    /// <summary>Those that keep most are asked to flush, until the others together keep no more than they may: few
-    /// large flushes cost less than many small ones.</summary>
+    /// <summary>
+    /// Asks the groups that pin the most log to flush, until the remaining groups together are within the limit. A few
+    /// large flushes cost less than many small ones.
+    /// </summary>
     private static void Relieve(GroupLog[] groups, long max)
     {
         foreach (GroupLog group in groups)
         {
-            group.TruncateFlushed(); // one that applies nothing does not come to it by itself
+            group.TruncateFlushed(); // an idle group would never truncate by itself
         }
 
         (GroupLog Log, long Bytes)[] kept = Array.ConvertAll(
@@ -406,7 +419,7 @@ public sealed class NodeLog
     {
         public LogBatch Batch { get; } = new();
 
-        /// <summary>Each group's last place in the batch, in the order of their first.</summary>
+        /// <summary>The last entry of each group in the batch, in the order of the groups' first appends.</summary>
         public Dictionary<GroupLog, LogEnd> Appended { get; } = [];
 
         public List<TaskCompletionSource> Waiters { get; } = [];

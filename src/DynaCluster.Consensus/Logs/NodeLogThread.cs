@@ -17,7 +17,7 @@ public sealed class NodeLogThread : IDisposable
         log.Drive(Wake);
     }
 
-    /// <summary>Commits what still waits, then ends the thread.</summary>
+    /// <summary>Commits everything that is still queued, then ends the thread.</summary>
     public void Dispose()
     {
         lock (_gate)

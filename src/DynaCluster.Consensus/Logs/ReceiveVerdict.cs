@@ -3,15 +3,15 @@ namespace DynaCluster.Consensus.Logs;
 /// <summary>The result of offering a leader's entries to a follower's log.</summary>
 public enum ReceiveVerdict
 {
-    /// <summary>The log holds them all, and they are durable.</summary>
+    /// <summary>The log contains all of the entries, and they are durable.</summary>
     Accepted,
 
     /// <summary>The term is not this replica's current one.</summary>
     OtherTerm,
 
-    /// <summary>The entry before them is missing here, or is another one.</summary>
+    /// <summary>The preceding entry is missing from this log or has a different term.</summary>
     Mismatch,
 
-    /// <summary>Too much is queued or not applied yet: the same entries may be sent again later.</summary>
+    /// <summary>Too much data is queued or not yet applied. The leader may resend the entries later.</summary>
     Busy,
 }

@@ -12,16 +12,18 @@ internal sealed class RecentEntries
     private int _head;
     private int _count;
 
-    /// <summary>Index of the oldest entry held; meaningless when none is.</summary>
+    /// <summary>The index of the oldest cached entry. Meaningless if the cache is empty.</summary>
     public long First { get; private set; }
 
     public int Count => _count;
 
-    /// <summary>Record bytes held.</summary>
+    /// <summary>The total size of the cached records.</summary>
     public long Bytes { get; private set; }
 
-    /// <summary>Copies a payload behind room for its record header. The memory becomes the ring's by <see
-    /// cref="Add"/>, or goes back by <see cref="Return"/>.</summary>
+    /// <summary>
+    /// Rents a buffer and copies the payload into it, leaving space for the record header. The caller must pass the
+    /// buffer to <see cref="Add"/>, which takes ownership, or to <see cref="Return"/>.
+    /// </summary>
     public static byte[] Rent(ReadOnlySpan<byte> payload)
     {
         byte[] buffer = ArrayPool<byte>.Shared.Rent(checked(LogRecord.HeaderBytes + payload.Length));
@@ -49,7 +51,7 @@ internal sealed class RecentEntries
         Bytes += length;
     }
 
-    /// <summary>The sealed record; valid until it is evicted.</summary>
+    /// <summary>Returns the encoded record, which is valid until it is evicted.</summary>
     public ReadOnlyMemory<byte> Record(long index)
     {
         ref readonly Entry entry = ref At(index);
@@ -63,7 +65,9 @@ internal sealed class RecentEntries
             index, LogRecord.Term(record.Span), LogRecord.Kind(record.Span), record[LogRecord.HeaderBytes..]);
     }
 
-    /// <summary>Drops the oldest entry; nobody may look at it any more.</summary>
+    /// <summary>
+    /// Drops the oldest entry and returns its buffer to the pool, so the entry must no longer be in use.
+    /// </summary>
     public void Evict()
     {
         ref Entry entry = ref At(First);
@@ -75,9 +79,11 @@ internal sealed class RecentEntries
         First++;
     }
 
-    /// <summary>Drops the entries from an index on. Their memory may still be on its way to the disk, so it is left to
-    /// the collector.</summary>
-    /// <returns>Record bytes dropped.</returns>
+    /// <summary>
+    /// Drops the entries from an index on. A pending write may still use their buffers, so these are left to the
+    /// garbage collector instead of being returned to the pool.
+    /// </summary>
+    /// <returns>The total size of the dropped records.</returns>
     public long RemoveFrom(long index)
     {
         long before = Bytes;

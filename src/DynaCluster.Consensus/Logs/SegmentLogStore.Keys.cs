@@ -6,8 +6,8 @@ using DynaCluster.Model.Files;
 namespace DynaCluster.Consensus.Logs;
 
 /// <summary>
-/// The keys of segments. A file has one key for its whole life, whose generation is in its name, as in
-/// <c>000003.2.log</c>. The name of a plain file has no generation.
+/// The encryption keys of segments. A file keeps one key for its whole lifetime, and its name contains the key's
+/// generation, as in <c>000003.2.log</c>. The name of a plaintext file has no generation.
 /// </summary>
 public sealed partial class SegmentLogStore
 {
@@ -15,8 +15,10 @@ public sealed partial class SegmentLogStore
     public IEnumerable<(string Path, uint Generation)> Files
         => Directory.EnumerateFiles(_folder, "*" + SegmentSuffix).Select(static path => (path, GenerationOf(path)));
 
-    /// <summary>Moves the entries of one segment that has an older key. Once there are none, it begins a new segment,
-    /// which deletes the old ones that are free.</summary>
+    /// <summary>
+    /// Moves the entries of one segment that has an older key. When no such segment has live entries, starts a new
+    /// segment, which deletes the old ones that are free.
+    /// </summary>
     public void Renew()
     {
         if (_keys.NewestLogKey is not { } key)
@@ -35,7 +37,7 @@ public sealed partial class SegmentLogStore
 
         if (_segments.TrueForAll(s => s.Key == key))
         {
-            DurableFile.SyncFolder(_folder); // no file may come back after its key is gone
+            DurableFile.SyncFolder(_folder); // a deleted file must not reappear after its key is gone
             _keys.ForgetLogKeysBefore(key.Generation);
         }
     }

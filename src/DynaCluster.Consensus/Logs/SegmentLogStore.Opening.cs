@@ -14,10 +14,12 @@ namespace DynaCluster.Consensus.Logs;
 /// </summary>
 public sealed partial class SegmentLogStore
 {
-    /// <summary>Opens the folder or creates it.</summary>
-    /// <param name="sync">Without it nothing is durable: for measurements only.</param>
-    /// <param name="segmentBytes">Of new files; whole pages.</param>
-    /// <exception cref="LogStoreException">In use, damaged, of a newer format, or the device refuses.</exception>
+    /// <summary>Opens the log directory, creating it if necessary.</summary>
+    /// <param name="sync">Whether to sync writes. If false, nothing is durable, so use that only for
+    /// benchmarks.</param>
+    /// <param name="segmentBytes">The size of new segment files, a multiple of the page size.</param>
+    /// <exception cref="LogStoreException">The log is in use, is damaged or has a newer format, or an I/O operation
+    /// failed.</exception>
     public static SegmentLogStore Open(
         string folder, bool sync = true, int segmentBytes = Limits.LogSegmentBytes, NodeKeys? keys = null)
     {
@@ -47,7 +49,10 @@ public sealed partial class SegmentLogStore
         }
     }
 
-    /// <summary>A folder that bears its name is complete: a crash on the way leaves one that nobody has used.</summary>
+    /// <summary>
+    /// Builds the directory under a temporary name and then renames it, so a directory with the final name is always
+    /// complete. A crash leaves only a temporary directory that was never used.
+    /// </summary>
     private static void Create(string folder, int segmentBytes, LogKey? key)
     {
         string parent = Path.GetDirectoryName(Path.GetFullPath(folder))!; // a log folder has a parent
@@ -79,7 +84,7 @@ public sealed partial class SegmentLogStore
             return new FileStream(
                 Path.Combine(folder, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
-        catch (IOException e) when (e.GetType() == typeof(IOException)) // those of paths have types of their own
+        catch (IOException e) when (e.GetType() == typeof(IOException)) // path errors are derived types
         {
             throw new LogStoreException(LogStoreFault.InUse,
                 $"The log directory {folder} is in use. Stop the other process that uses this data directory. "
@@ -130,7 +135,7 @@ public sealed partial class SegmentLogStore
 
         newest.End = contents.End;
         SegmentWindow window = newest.Read();
-        int last = 0; // the head
+        int last = 0; // the offset of the last write; 0 is the segment header
         for (int at = newest.End; TakeFrame(newest, window); at = newest.End)
         {
             last = at;
@@ -139,19 +144,24 @@ public sealed partial class SegmentLogStore
         WriteAgain(newest, last);
     }
 
-    /// <summary>What was found counts as durable from here on, but the last write may stand in the system's memory
-    /// alone: the process that made it may have ended before its sync, or because that failed. Then only writing it
-    /// again brings it to the disk.</summary>
+    /// <summary>
+    /// Repeats the last write. Everything recovered is treated as durable from now on, but the last write may exist
+    /// only in the page cache: the previous process may have ended before its sync, or because the sync failed. In that
+    /// case, only writing the data again gets it to the disk.
+    /// </summary>
     private void WriteAgain(LogSegment newest, int offset)
     {
         newest.Write(newest.Read(offset, PageEnd(newest.End) - offset), offset, _sync);
         if (_sync)
         {
-            DurableFile.SyncFolder(_folder); // a new segment's name, too
+            DurableFile.SyncFolder(_folder); // a new segment's directory entry may not be durable either
         }
     }
 
-    /// <summary>Its head was not whole when the node ended: then nothing was written behind it.</summary>
+    /// <summary>
+    /// Checks a segment without a readable header. If the header write was torn, no frame can follow it, so a frame
+    /// means that the header was damaged later.
+    /// </summary>
     private void CheckNeverUsed(LogSegment segment)
     {
         if (FindFrame(segment.Read(), SegmentHead.FixedBytes, Newest.Number + 1) is not null)
@@ -160,8 +170,8 @@ public sealed partial class SegmentLogStore
         }
     }
 
-    /// <summary>The groups as they were when the newest segment was begun.</summary>
-    /// <returns>The segments that held their entries, and how far those are written.</returns>
+    /// <summary>Restores the groups as they were when the newest segment was started.</summary>
+    /// <returns>The segments that held their entries, each with the offset up to which it is written.</returns>
     private List<(long Number, int End)> TakeContents(SegmentHead head)
     {
         var listed = new List<(long Number, int End)>();
@@ -185,8 +195,10 @@ public sealed partial class SegmentLogStore
         return listed;
     }
 
-    /// <summary>Notes the entries of an earlier segment that were still there when the newest was begun. Segments come
-    /// in the order in which they were written: the last record of an index is the one that counts.</summary>
+    /// <summary>
+    /// Locates the entries in an earlier segment that were still live when the newest segment was started. Segments are
+    /// processed in the order in which they were written, so the last record for an index wins.
+    /// </summary>
     private void FindEntries(LogSegment segment, int first, int end)
     {
         segment.IsListed = true;
@@ -213,7 +225,7 @@ public sealed partial class SegmentLogStore
         }
     }
 
-    /// <returns>False: the log ends here.</returns>
+    /// <returns>False if the log ends here.</returns>
     private bool TakeFrame(LogSegment newest, SegmentWindow window)
     {
         int offset = newest.End + SegmentFrame.HeadBytes;
@@ -229,7 +241,7 @@ public sealed partial class SegmentLogStore
             : false;
     }
 
-    /// <summary>Reads the frame at the segment's end, and moves that behind it.</summary>
+    /// <summary>Reads the frame at the segment's end offset, and advances that offset past the frame.</summary>
     private bool TryReadFrame(LogSegment segment, SegmentWindow window, out ReadOnlySpan<byte> operations)
     {
         operations = default;
@@ -253,8 +265,10 @@ public sealed partial class SegmentLogStore
         return true;
     }
 
-    /// <summary>Where the first frame of a segment's life was begun, from a place on, however the bytes between
-    /// look.</summary>
+    /// <summary>
+    /// Finds the first frame header of the given segment number at or after an offset, regardless of the bytes in
+    /// between.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)] // runs once, over a whole segment, before the first request
     private int? FindFrame(SegmentWindow window, int from, long number)
     {

@@ -38,11 +38,10 @@ public sealed partial class SegmentLogStore : ILogStore
         _segmentBytes = segmentBytes;
     }
 
-    /// <summary>Bytes of all commits since the start.</summary>
+    /// <summary>The bytes that all commits have written since startup.</summary>
     public long WrittenBytes { get; private set; }
 
-    /// <summary>Bytes of entries that were written once more since the start, to give the room around them
-    /// back.</summary>
+    /// <summary>The bytes of entries that were rewritten since startup to free their old segments.</summary>
     public long MovedBytes { get; private set; }
 
     private LogSegment Newest => _newest ?? throw new InvariantBrokenException("an open log has a newest segment");
@@ -82,14 +81,16 @@ public sealed partial class SegmentLogStore : ILogStore
         return ValueTask.CompletedTask;
     }
 
-    /// <summary>Moves the entries of the segment that holds the fewest, where there are more segments than what counts
-    /// asks for. One at a time: commits wait for it.</summary>
+    /// <summary>
+    /// If more segments are in use than the live entries justify, moves the entries out of the emptiest one. Handles
+    /// one segment per call, because commits wait meanwhile.
+    /// </summary>
     public void Tidy()
     {
         LogSegment[] full = _segments.Where(s => s != _newest && s.LiveBytes > 0).ToArray();
         if (full.Length > Limits.LogSegmentsMin + (2 * full.Sum(static s => s.LiveBytes) / _segmentBytes))
         {
-            Move(full.MinBy(static s => s.LiveBytes)!); // there are more than none
+            Move(full.MinBy(static s => s.LiveBytes)!); // the array is not empty
         }
     }
 
@@ -99,7 +100,9 @@ public sealed partial class SegmentLogStore : ILogStore
         _lock.Dispose();
     }
 
-    /// <summary>Reads records within the bytes, and at least one; their segments stay as they are meanwhile.</summary>
+    /// <summary>
+    /// Reads records up to the byte limit, but at least one. Their segments are not reused or deleted during the read.
+    /// </summary>
     private void Read(uint group, long first, long last, long bytesMax, Action<long, ReadOnlyMemory<byte>> take)
     {
         List<RecordLocation> places = Hold(group, first, last, bytesMax);
@@ -114,7 +117,7 @@ public sealed partial class SegmentLogStore : ILogStore
         {
             lock (_gate)
             {
-                places.ForEach(static place => place.Segment!.Readers--); // each that is held has one
+                places.ForEach(static place => place.Segment!.Readers--); // every held one has a segment
             }
         }
     }
@@ -143,7 +146,7 @@ public sealed partial class SegmentLogStore : ILogStore
                 places.Add(place);
             }
 
-            places.ForEach(static place => place.Segment!.Readers++); // seen above
+            places.ForEach(static place => place.Segment!.Readers++); // checked above
         }
 
         return places;
@@ -213,8 +216,8 @@ public sealed partial class SegmentLogStore : ILogStore
 
     private static int PageEnd(int offset) => checked(offset + Limits.LogPageBytes - 1) & -Limits.LogPageBytes;
 
-    /// <summary>Takes over what a frame of the newest segment says.</summary>
-    /// <param name="offset">Of the operations in the segment.</param>
+    /// <summary>Applies the operations in a frame of the newest segment to the in-memory index.</summary>
+    /// <param name="offset">The offset of the operations in the segment.</param>
     private void Apply(ReadOnlySpan<byte> frame, LogSegment segment, int offset)
     {
         var operations = new SegmentOperations(frame);
@@ -250,7 +253,9 @@ public sealed partial class SegmentLogStore : ILogStore
         return entries;
     }
 
-    /// <summary>Writes a segment's entries that count once more: then nothing in it does.</summary>
+    /// <summary>
+    /// Rewrites a segment's live entries to the newest segment, which leaves the old one without any.
+    /// </summary>
     private void Move(LogSegment segment)
     {
         var batch = new LogBatch();
@@ -270,8 +275,10 @@ public sealed partial class SegmentLogStore : ILogStore
         Invariant.That(segment.LiveBytes == 0);
     }
 
-    /// <summary>Begins a segment with room for a frame: one that the newest head does not name, or a new
-    /// file.</summary>
+    /// <summary>
+    /// Starts a segment with enough space for a frame. Reuses a segment that the newest header does not list, or
+    /// creates a file.
+    /// </summary>
     private void BeginSegment(int frameBytes, LogKey? key)
     {
         LogSegment before = Newest;
@@ -292,7 +299,8 @@ public sealed partial class SegmentLogStore : ILogStore
 
         _newest = segment;
 
-        // The one before stays until there is a further one: were the new head damaged, its number would tell.
+        // The previous segment is kept until another one is started. If the new header gets damaged, recovery needs the
+        // previous segment's number to detect that.
         // A segment with an older key is never reused, because its old entries would stay in it.
         LogSegment[] free = [.. Free().Where(s => s != before)];
         foreach (LogSegment? spare in free.Except(free.Where(s => s.Key == key).Take(Limits.LogSegmentsSpare)))
@@ -303,7 +311,7 @@ public sealed partial class SegmentLogStore : ILogStore
         }
     }
 
-    /// <summary>What the log holds now, for a segment's head.</summary>
+    /// <summary>Adds a description of the log's current contents to the segment header being built.</summary>
     private void AddContents()
     {
         foreach (LogSegment? segment in _segments.Where(static s => s.LiveBytes > 0))

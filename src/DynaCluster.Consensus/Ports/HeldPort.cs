@@ -17,18 +17,18 @@ public sealed class HeldPort : IPEndPoint, IAsyncDisposable
     private HeldPort(Socket socket, IPEndPoint bound)
         : base(bound.Address, bound.Port) => Socket = socket;
 
-    /// <summary>It listens, and belongs to the first door's transport when there is one.</summary>
+    /// <summary>The listening socket. Once a server uses the port, the first server's transport owns it.</summary>
     internal Socket Socket { get; }
 
-    /// <param name="wanted">Port 0: any free one.</param>
-    /// <exception cref="SocketException">It cannot be had.</exception>
+    /// <param name="wanted">The endpoint to bind. Port 0 selects any free port.</param>
+    /// <exception cref="SocketException">The endpoint cannot be bound.</exception>
     public static HeldPort Take(IPEndPoint wanted)
     {
         Socket socket = Listen(wanted);
         return new HeldPort(socket, (IPEndPoint)socket.LocalEndPoint!); // it is bound
     }
 
-    /// <summary>Listening keeps others away; being bound alone does not.</summary>
+    /// <summary>Binds a socket and listens on it. Binding alone would not keep other processes off the port.</summary>
     /// <inheritdoc cref="Take"/>
     public static Socket Listen(IPEndPoint wanted)
     {
@@ -45,20 +45,20 @@ public sealed class HeldPort : IPEndPoint, IAsyncDisposable
         }
     }
 
-    /// <summary>Gives the port up: whoever calls is refused at once. Those that are inside stay.</summary>
+    /// <summary>Releases the port. New connections are refused immediately, and existing ones stay open.</summary>
     public async ValueTask CloseAsync()
     {
         await (_listener?.UnbindAsync() ?? ValueTask.CompletedTask);
         Socket.Dispose();
     }
 
-    /// <summary>When its doors are closed.</summary>
+    /// <summary>Releases the port and its listener. Call this after all servers on the port have stopped.</summary>
     public async ValueTask DisposeAsync()
     {
         await CloseAsync();
         if (_accepting is { } accepting && await accepting is { } late)
         {
-            await late.DisposeAsync(); // it came when the last door was closed
+            await late.DisposeAsync(); // it arrived after the last server had stopped
         }
 
         await (_listener?.DisposeAsync() ?? ValueTask.CompletedTask);
@@ -87,7 +87,9 @@ public sealed class HeldPort : IPEndPoint, IAsyncDisposable
 
         public EndPoint EndPoint => port;
 
-        /// <summary>What is accepted when this door is closed belongs to the next.</summary>
+        /// <summary>
+        /// Accepts a connection. If this listener closes first, the pending accept passes to the next one.
+        /// </summary>
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
         {
             Task<ConnectionContext?> accepting =

@@ -32,20 +32,21 @@ public sealed class NodePort : IAsyncDisposable
         EndPoint = endPoint;
     }
 
-    /// <summary>Where it listens, with the port that was picked for 0.</summary>
+    /// <summary>The listening endpoint. If port 0 was requested, this has the port that was assigned.</summary>
     public IPEndPoint EndPoint { get; }
 
-    /// <summary>Opens it for the links of Raft.</summary>
-    /// <param name="address">A <see cref="HeldPort"/> stays taken when this door closes.</param>
-    /// <param name="shelf">What is given to replicas that are new or too far behind; null: nothing.</param>
-    /// <param name="more">Further services between nodes.</param>
-    /// <exception cref="IOException">The address cannot be had.</exception>
+    /// <summary>Opens the port for the Raft links.</summary>
+    /// <param name="address">The endpoint to listen on. A <see cref="HeldPort"/> stays bound after this listener
+    /// closes.</param>
+    /// <param name="shelf">Serves snapshots to replicas that are new or too far behind; null to serve none.</param>
+    /// <param name="more">Additional node-to-node services.</param>
+    /// <exception cref="IOException">The address cannot be bound.</exception>
     public static Task<NodePort> OpenAsync(
         IPEndPoint address, PeerLinks links, ILoggerFactory logging, SnapshotStore? shelf = null,
         params IReadOnlyList<NodePortService> more)
         => OpenAsync(address, logging, ServicesOf(links, shelf, more), links.Certificates);
 
-    /// <summary>The services of Raft and of snapshots, and the given ones.</summary>
+    /// <summary>Returns the Raft service, the given services and, if there is a store, the snapshot service.</summary>
     public static List<NodePortService> ServicesOf(
         PeerLinks links, SnapshotStore? shelf, IReadOnlyList<NodePortService> more)
     {
@@ -85,7 +86,7 @@ public sealed class NodePort : IAsyncDisposable
             static transport => transport.CreateBoundListenSocket = static at => at is HeldPort held
                 ? held.Socket
                 : SocketTransportOptions.CreateDefaultBoundListenSocket(at));
-        builder.Services.AddSingleton<IMemoryPoolFactory<byte>, LinkMemory.Factory>(); // in place of the server's own
+        builder.Services.AddSingleton<IMemoryPoolFactory<byte>, LinkMemory.Factory>(); // replaces Kestrel's pool
         foreach (NodePortService service in services)
         {
             service.Add(builder.Services);
@@ -99,7 +100,7 @@ public sealed class NodePort : IAsyncDisposable
         return new NodePort(application, new IPEndPoint(address.Address, new Uri(url).Port));
     }
 
-    /// <summary>Ends the streams of the peers at once, and stops listening.</summary>
+    /// <summary>Closes the peers' streams immediately and stops listening.</summary>
     public async ValueTask DisposeAsync()
     {
         await _application.StopAsync();
@@ -110,7 +111,7 @@ public sealed class NodePort : IAsyncDisposable
     {
         kestrel.AddServerHeader = false;
         kestrel.Limits.MaxConcurrentConnections = Limits.NodePortConnectionsMax;
-        kestrel.Limits.MinRequestBodyDataRate = null; // a stream rests for as long as there is nothing to say
+        kestrel.Limits.MinRequestBodyDataRate = null; // a stream may be idle indefinitely
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Limits.MaxRequestBodySize = null;
         kestrel.Limits.Http2.InitialConnectionWindowSize = Limits.LinkWindowBytes;

@@ -10,12 +10,12 @@ namespace DynaCluster.Consensus.Ports;
 /// <param name="Map">Maps its methods.</param>
 public sealed record NodePortService(Action<IServiceCollection> Add, Action<IEndpointRouteBuilder> Map)
 {
-    /// <summary>What gRPC finds by reflection, which a native program must be told to keep.</summary>
+    /// <summary>The members that gRPC finds by reflection, which a native build must not trim.</summary>
     private const DynamicallyAccessedMemberTypes Found = DynamicallyAccessedMemberTypes.PublicConstructors
         | DynamicallyAccessedMemberTypes.PublicMethods | DynamicallyAccessedMemberTypes.NonPublicMethods;
 
-    /// <typeparam name="TService">Derives from the generated base; made for each call.</typeparam>
-    /// <param name="part">What it is given.</param>
+    /// <typeparam name="TService">A class derived from the generated base. It is instantiated per call.</typeparam>
+    /// <param name="part">The dependency that is injected into the service.</param>
     public static NodePortService Of<[DynamicallyAccessedMembers(Found)] TService>(object part)
         where TService : class
         => new(

@@ -4,10 +4,10 @@ using Microsoft.AspNetCore.Routing;
 
 namespace DynaCluster.Consensus.Ports;
 
-/// <summary>Maps gRPC services, which takes more than half of the native server's start.</summary>
+/// <summary>Maps gRPC services, which takes more than half of the native server's startup time.</summary>
 public static class ServiceRoutes
 {
-    /// <param name="onFirstCall">Moves that time to the first call, which a database for tests may never get.</param>
+    /// <param name="onFirstCall">Defers the mapping to the first call, which a test database may never receive.</param>
     public static void Map(WebApplication application, bool onFirstCall, Action<IEndpointRouteBuilder> map)
     {
         if (!onFirstCall)

@@ -16,16 +16,19 @@ namespace DynaCluster.Consensus.Ports;
 /// <summary>Enables TLS on a listener, using the certificates that are current when each connection arrives.</summary>
 public static class TlsListener
 {
-    /// <summary>The first byte of a handshake (RFC 8446, 5.1), and of no HTTP.</summary>
+    /// <summary>The first byte of a TLS handshake (RFC 8446, 5.1). No HTTP request starts with it.</summary>
     private const byte HandshakeRecord = 22;
 
-    /// <param name="optionsFor">By the server's name that the client has asked for.</param>
-    /// <param name="passesClearText">Connections that begin otherwise go on without TLS; else they are closed.</param>
+    /// <param name="optionsFor">Returns the TLS options for the server name that the client requested.</param>
+    /// <param name="passesClearText">Whether connections that do not start with a TLS handshake continue in plaintext.
+    /// If false, they are closed.</param>
     public static void Use(
         ListenOptions listen, Func<string, SslServerAuthenticationOptions> optionsFor, bool passesClearText)
     {
         ConnectionDelegate clear = null!; // set when the chain is built, before any connection
-        listen.KestrelServerOptions.AllowAlternateSchemes = true; // who may fall back says http in any case
+
+        // A client that may fall back to plaintext sends the scheme "http" even over TLS.
+        listen.KestrelServerOptions.AllowAlternateSchemes = true;
         if (passesClearText)
         {
             listen.Use(tls => async connection =>
@@ -42,14 +45,16 @@ public static class TlsListener
             HandshakeTimeout = Limits.HandshakeDuration,
             OnConnection = async hello =>
             {
-                await Task.Yield(); // on a thread that receives, one handshake would hold up many reads
+                await Task.Yield(); // on a receive thread, one handshake would delay many reads
                 return optionsFor(hello.ClientHelloInfo.ServerName);
             },
         });
         listen.Use(next => clear = next);
     }
 
-    /// <summary>By the connection: the scheme of a request is what its sender says.</summary>
+    /// <summary>
+    /// Whether the connection uses TLS. The request's scheme is no evidence, because the sender sets it.
+    /// </summary>
     public static bool IsEncrypted(HttpContext context) => context.Features.Get<ITlsHandshakeFeature>() is not null;
 
     /// <summary>Whether secrets may travel on the request's connection.</summary>
@@ -62,7 +67,7 @@ public static class TlsListener
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
     };
 
-    /// <returns>Null: nothing came.</returns>
+    /// <returns>The connection's first byte, or null if none arrived.</returns>
     private static async Task<byte?> PeekAsync(ConnectionContext connection)
     {
         using CancellationTokenSource late = CancellationTokenSource.CreateLinkedTokenSource(

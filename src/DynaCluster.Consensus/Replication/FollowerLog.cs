@@ -8,8 +8,10 @@ namespace DynaCluster.Consensus.Replication;
 /// <param name="hear">Durably adopts the given leader's higher term; it may also decline to.</param>
 public sealed class FollowerLog(GroupLog log, Func<ulong, long, ValueTask> hear)
 {
-    /// <summary>Takes the entries, and answers when they are durable. Until the first wait it runs on the caller's
-    /// flow, so that entries which are handed over in order are taken in order.</summary>
+    /// <summary>
+    /// Appends the entries and responds when they are durable. The method runs synchronously until its first wait, so
+    /// entries that are passed in order are appended in order.
+    /// </summary>
     /// <param name="request">Its payloads must stay valid until this completes.</param>
     public async ValueTask<EntriesAnswer> TakeAsync(ulong leader, EntriesRequest request)
     {
@@ -39,8 +41,10 @@ public sealed class FollowerLog(GroupLog log, Func<ulong, long, ValueTask> hear)
         return new EntriesAnswer(verdict, log.Term, IndexOf(verdict, request), log.AppliedIndex);
     }
 
-    /// <summary>Learns from a leader's sign of life what is committed, if this log has that very entry. A replica that
-    /// was started anew misses no entry and is sent none: without this it would not apply its last ones.</summary>
+    /// <summary>
+    /// Takes the commit index from a leader's heartbeat, if this log contains the committed entry. A restarted replica
+    /// that lacks no entries is sent none, so without this it would not apply its last entries.
+    /// </summary>
     /// <param name="committed">The last committed entry, with its own term.</param>
     public async ValueTask LearnAsync(long term, LogPosition committed)
     {
@@ -50,8 +54,10 @@ public sealed class FollowerLog(GroupLog log, Func<ulong, long, ValueTask> hear)
         }
     }
 
-    /// <summary>After a mismatch inside this log the leader goes back to what is committed, which it has too: what was
-    /// not committed by somebody is little.</summary>
+    /// <summary>
+    /// Computes the index for the response. After a mismatch within this log, the leader goes back to the follower's
+    /// commit index. The leader has those entries too, and the uncommitted suffix is short.
+    /// </summary>
     private long IndexOf(EntriesVerdict verdict, EntriesRequest request)
     {
         if (verdict == EntriesVerdict.Taken)

@@ -26,11 +26,13 @@ internal sealed class FollowerProgress(ulong replica, long next)
 
     public ulong Replica => replica;
 
-    /// <summary>It does not have the place before this log's first entry: only a snapshot helps, and it is asked now
-    /// and then whether one came.</summary>
+    /// <summary>
+    /// Whether the follower lacks the position before the first entry of the leader's log. It then needs a snapshot,
+    /// and is probed periodically to see whether it has installed one.
+    /// </summary>
     public bool IsBehindStart { get; private set; }
 
-    /// <summary>If entries cannot carry the commit index to it, an empty request may.</summary>
+    /// <summary>Allows an empty request to carry the commit index if there are no entries to send.</summary>
     public void AskNotice()
     {
         lock (_gate)
@@ -51,7 +53,7 @@ internal sealed class FollowerProgress(ulong replica, long next)
             }
 
             long start = log.Start.Index;
-            _next = Math.Max(_next, start + 1); // what is before is cut off; the place itself it may have
+            _next = Math.Max(_next, start + 1); // earlier entries are truncated; the follower may have the start
             long commit = log.CommitIndex;
             long last = log.LastIndex;
             bool hasNotice = _isNoticeDue && commit > _commitSent;
@@ -93,8 +95,8 @@ internal sealed class FollowerProgress(ulong replica, long next)
         }
     }
 
-    /// <summary>Notes what came of a request.</summary>
-    /// <returns>False: nothing more is sent before <see cref="Resume"/>.</returns>
+    /// <summary>Records the outcome of a request.</summary>
+    /// <returns>False if nothing more is sent until <see cref="Resume"/> is called.</returns>
     public bool Note(in Sending sending, in EntriesAnswer? answer)
     {
         lock (_gate)
@@ -103,7 +105,9 @@ internal sealed class FollowerProgress(ulong replica, long next)
             if (answer is { Verdict: EntriesVerdict.Taken } taken)
             {
                 _matched = Math.Max(_matched, taken.Index);
-                _next = Math.Max(_next, _matched + 1); // also when it was taken for lost, and what it is may be cut off
+
+                // Advance even if the request was presumed lost, because its entries may have been truncated since.
+                _next = Math.Max(_next, _matched + 1);
                 _isProbing &= sending.Turn != _turn;
                 IsBehindStart = false;
                 return true;
@@ -113,14 +117,14 @@ internal sealed class FollowerProgress(ulong replica, long next)
             long retried = sending.Request.Previous.Index + 1;
             if (sending.Turn != _turn)
             {
-                GoBackTo(isMismatch ? _next : retried); // failures are noted in any order
+                GoBackTo(isMismatch ? _next : retried); // failures arrive in any order
                 return true;
             }
 
             _turn++;
             _isProbing = true;
             _commitSent = 0;
-            GoBackTo(isMismatch ? Math.Min(retried - 1, answer!.Value.Index + 1) : retried); // an answer, then
+            GoBackTo(isMismatch ? Math.Min(retried - 1, answer!.Value.Index + 1) : retried); // not null on mismatch
             IsBehindStart = isMismatch && sending.Request.Previous.Index <= sending.Start;
             _isPaused = !isMismatch || IsBehindStart;
             return !_isPaused;

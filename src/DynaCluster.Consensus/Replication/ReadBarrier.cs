@@ -31,20 +31,22 @@ public sealed class ReadBarrier : IAsyncDisposable
         _ask = ask;
     }
 
-    /// <summary>For how long after the begin of a round its confirmation holds.</summary>
+    /// <summary>How long a round's confirmation is valid, measured from the start of the round.</summary>
     public TimeSpan LeaseDuration { get; init; } = Limits.ReadLeaseDuration;
 
-    /// <summary>Rounds begun.</summary>
+    /// <summary>The number of rounds started.</summary>
     public long RoundCount { get; private set; }
 
     public void Start() => _running = RunAsync();
 
-    /// <summary>Whether at this moment nobody can have been elected after the leader of the term, which is this
-    /// replica. Then it has committed everything that anybody was told of before the call.</summary>
+    /// <summary>
+    /// Whether this replica, the leader of the term, holds a valid lease, so that no later leader can have been
+    /// elected. If so, it has committed every write that was acknowledged before the call.
+    /// </summary>
     public bool HoldsLease(long term)
     {
         if (_lease is not { } lease || lease.Term != term || !ReferenceEquals(lease.Members, _log.Members)
-            || _log.Term != term) // it may have voted for another itself
+            || _log.Term != term) // this replica may itself have voted for another candidate
         {
             return false;
         }
@@ -58,8 +60,10 @@ public sealed class ReadBarrier : IAsyncDisposable
         return now < lease.End;
     }
 
-    /// <summary>For the rest of the term there is no lease: the leader asks another replica to stand for election, and
-    /// the voters do not wait for it.</summary>
+    /// <summary>
+    /// Disables the lease for the rest of the term. The leader is about to ask another replica to stand for election,
+    /// and the voters will not wait for the lease to expire.
+    /// </summary>
     public void GiveUpLease(long term)
     {
         lock (_gate)
@@ -69,8 +73,10 @@ public sealed class ReadBarrier : IAsyncDisposable
         }
     }
 
-    /// <summary>It ends by itself within the time that two rounds of unanswered questions take.</summary>
-    /// <returns>The term that was confirmed, this replica's own; 0: none, for lack of a majority.</returns>
+    /// <summary>
+    /// Joins the next confirmation round. Completes within the timeouts of two rounds, even if no voter responds.
+    /// </summary>
+    /// <returns>This replica's term if a majority confirmed it; otherwise 0.</returns>
     public Task<long> ConfirmAsync()
     {
         Task<long> told;
@@ -83,7 +89,7 @@ public sealed class ReadBarrier : IAsyncDisposable
                 _told = TellAsync(_joined.Task);
             }
 
-            told = _told!; // set with the first of each few
+            told = _told!; // set by the first reader of each batch
         }
 
         if (isFirst)
@@ -94,7 +100,7 @@ public sealed class ReadBarrier : IAsyncDisposable
         return told.OnContext();
     }
 
-    /// <summary>Ends all waiting, unconfirmed.</summary>
+    /// <summary>Stops the barrier. Readers that are still waiting get no confirmation.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stopping.CancelOnContextAsync();
@@ -105,8 +111,10 @@ public sealed class ReadBarrier : IAsyncDisposable
 
     private static TaskCompletionSource<long> NewRound() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>A few readers go on one after the other on one thread, the next few beside them: to go on is little
-    /// work, and waking a thread for each would be more.</summary>
+    /// <summary>
+    /// Creates the task that one small batch of readers awaits. A batch resumes sequentially on one thread, in parallel
+    /// with other batches, because waking a thread costs more than resuming a reader.
+    /// </summary>
     private static async Task<long> TellAsync(Task<long> round) => await round;
 
     private async Task RunAsync()
@@ -114,7 +122,7 @@ public sealed class ReadBarrier : IAsyncDisposable
         while (true)
         {
             await _work.WaitAsync();
-            await Task.Yield(); // readers that are about to come share the round: it costs the same for one as for all
+            await Task.Yield(); // let arriving readers join: a round costs the same for one as for many
             if (_stopping.IsCancellationRequested)
             {
                 break;
@@ -193,7 +201,7 @@ public sealed class ReadBarrier : IAsyncDisposable
         round.Note(voter, isConfirmed);
     }
 
-    /// <summary>A replica that does not answer is not asked without end.</summary>
+    /// <summary>Reserves a request to the voter. Limits the outstanding requests to an unresponsive replica.</summary>
     private bool TryBegin(ulong voter)
     {
         lock (_gate)
@@ -228,7 +236,7 @@ public sealed class ReadBarrier : IAsyncDisposable
     {
         private readonly VoteCount _count = new(members);
 
-        // Whoever waits goes on where the decision is made: it does little, and a change of threads would cost more.
+        // The continuation runs inline, because it does little work and a thread switch would cost more.
         private readonly TaskCompletionSource<bool> _decision = new();
 
         public Task<bool> Decision => _decision.Task;

@@ -9,6 +9,6 @@ internal sealed record ReadLease(long Term, Membership Members, long RenewAt, lo
 {
     private int _isRenewing;
 
-    /// <summary>True for the first that asks.</summary>
+    /// <summary>Returns true only for the first caller, which then starts the renewal.</summary>
     public bool TryRenew() => Interlocked.Exchange(ref _isRenewing, 1) == 0;
 }

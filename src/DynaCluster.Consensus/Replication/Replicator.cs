@@ -40,10 +40,10 @@ public sealed class Replicator : IAsyncDisposable
 
     public long Term { get; }
 
-    /// <summary>Voters for whom the log no longer begins early enough: only a snapshot helps them.</summary>
+    /// <summary>The voters that lack entries which the log no longer has, and so need a snapshot.</summary>
     public IEnumerable<ulong> Behind => _followers.Where(static f => f.IsBehindStart).Select(static f => f.Replica);
 
-    /// <summary>Ends when the term does; with an exception only for a bug.</summary>
+    /// <summary>Completes when the term ends or replication is stopped. It faults only because of a bug.</summary>
     public Task Running => _running;
 
     /// <summary>Called once with the exception that ends replication.</summary>
@@ -56,10 +56,12 @@ public sealed class Replicator : IAsyncDisposable
         _telling = TellCommitsAsync();
     }
 
-    /// <summary>There may be something to send. Costs next to nothing while nobody is there to send to.</summary>
+    /// <summary>Signals that there may be something to send. Almost free if there are no followers.</summary>
     public void Wake()
     {
-        Interlocked.MemoryBarrier(); // who does not see the followers yet has appended before they look at the log
+        // If the caller sees no followers yet, the barrier ensures that the send loop sees the caller's append when it
+        // adds them.
+        Interlocked.MemoryBarrier();
         if (_followers.Length > 0)
         {
             _work.Set();
@@ -97,7 +99,7 @@ public sealed class Replicator : IAsyncDisposable
 
     private bool IsOver => _stopping.IsCancellationRequested || _log.Term != Term;
 
-    /// <summary>The one flow that sends.</summary>
+    /// <summary>The send loop, which is the only task that starts requests.</summary>
     private async Task ReplicateAsync()
     {
         try
@@ -199,8 +201,10 @@ public sealed class Replicator : IAsyncDisposable
         _work.Set();
     }
 
-    /// <summary>When nothing more is sent, the last entries' commit is told by itself, but not at once: mostly the next
-    /// entries tell it.</summary>
+    /// <summary>
+    /// Sends the commit index in an empty request when no more entries follow. It waits briefly first, because the next
+    /// entries usually carry the commit index.
+    /// </summary>
     private async Task TellCommitsAsync()
     {
         try

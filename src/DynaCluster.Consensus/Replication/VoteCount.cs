@@ -10,10 +10,10 @@ public sealed class VoteCount(Membership members)
     /// <summary>A majority has granted its vote.</summary>
     public bool IsWon => _granted.Count > members.Voters.Count / 2;
 
-    /// <summary>So many refused or did not answer that no majority is left.</summary>
+    /// <summary>So many voters have denied their vote or failed to respond that a majority is impossible.</summary>
     public bool IsLost => members.Voters.Count - _refused.Count <= members.Voters.Count / 2;
 
-    /// <summary>Notes an answer; only a voter's first one counts.</summary>
+    /// <summary>Records a response. Only the first response from each voter is counted.</summary>
     public void Note(ulong replica, bool isGranted)
     {
         if (members.Voters.Contains(replica) && !_granted.Contains(replica) && !_refused.Contains(replica))

@@ -3,15 +3,15 @@ namespace DynaCluster.Consensus.Snapshots;
 /// <summary>How a step of catching up ended.</summary>
 public enum CatchUpOutcome
 {
-    /// <summary>Something was fetched, and there may be more.</summary>
+    /// <summary>Some entries were fetched, and there may be more.</summary>
     Advanced,
 
-    /// <summary>Everything that was committed at the leader is here.</summary>
+    /// <summary>This replica has every entry that the leader had committed.</summary>
     CaughtUp,
 
-    /// <summary>The entries are gone at the leader, or the logs differ: a snapshot is needed.</summary>
+    /// <summary>The leader has truncated the entries, or the logs conflict, so a snapshot is needed.</summary>
     SnapshotNeeded,
 
-    /// <summary>The node that was asked does not lead the group, or was not reached.</summary>
+    /// <summary>The node does not lead the group or is unreachable.</summary>
     AskAnother,
 }

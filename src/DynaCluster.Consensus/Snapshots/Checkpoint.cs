@@ -33,7 +33,8 @@ internal sealed class Checkpoint(string id, uint group, ulong asker, string fold
         return manifest;
     }
 
-    /// <returns>Null: it has no such file. A path that leads out of the folder is none of its files.</returns>
+    /// <returns>The file's full path, or null if the checkpoint has no such file. A path that leads outside the
+    /// directory never matches.</returns>
     public string? Find(string path)
         => Manifest().Files.Any(file => file.Path == path) ? Path.Combine(folder, path) : null;
 

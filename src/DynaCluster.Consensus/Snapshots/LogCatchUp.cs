@@ -10,8 +10,8 @@ namespace DynaCluster.Consensus.Snapshots;
 /// </summary>
 public static class LogCatchUp
 {
-    /// <summary>Fetches once from the node that is thought to lead.</summary>
-    /// <returns>What to do next, and how many committed entries were missing before.</returns>
+    /// <summary>Fetches one batch of entries from the node of the presumed leader.</summary>
+    /// <returns>What to do next, and how many committed entries were missing before this step.</returns>
     public static async Task<(CatchUpOutcome Outcome, long Lag)> StepAsync(
         GroupLog log, ILogSource leader, CancellationToken token)
     {
@@ -37,9 +37,11 @@ public static class LogCatchUp
         }
     }
 
-    /// <summary>Asks who founded the group, while its leader has the whole log: a replica that has nothing can then
-    /// begin with the first entry.</summary>
-    /// <returns>The members with <see cref="CatchUpOutcome.Advanced"/> only.</returns>
+    /// <summary>
+    /// Fetches the group's initial membership. This works while the leader has the whole log, and lets an empty replica
+    /// start at the first entry.
+    /// </summary>
+    /// <returns>The outcome, and the membership only if the outcome is <see cref="CatchUpOutcome.Advanced"/>.</returns>
     public static async Task<(CatchUpOutcome Outcome, Membership? Founding)> FindFoundingAsync(
         ILogSource leader, uint group, ulong asker, CancellationToken token)
     {

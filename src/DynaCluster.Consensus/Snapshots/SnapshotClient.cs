@@ -43,12 +43,12 @@ public sealed class SnapshotClient : ILogSource, IDisposable
     public void Dispose() => _channel.Dispose();
 
     /// <summary>
-    /// Copies the group's state into a folder that does not exist yet, every chunk checked, and makes its files
-    /// durable. A broken transfer goes on where it was for as long as the other node keeps the snapshot.
+    /// Copies the group's state into a directory that does not exist yet, verifies every chunk, and makes the files
+    /// durable. An interrupted transfer resumes where it stopped, as long as the other node keeps the snapshot.
     /// </summary>
     /// <param name="asker">The replica that the copy is for.</param>
-    /// <exception cref="SnapshotException">The other node gives none, keeps it no longer, or made no progress in many
-    /// attempts. The folder is to be deleted.</exception>
+    /// <exception cref="SnapshotException">The other node provides no snapshot or no longer has it, or repeated
+    /// attempts made no progress. The caller must delete the directory.</exception>
     public async Task FetchStateAsync(
         uint group, ulong asker, string folder, IProgress<SnapshotProgress>? progress, CancellationToken token)
     {
@@ -85,8 +85,8 @@ public sealed class SnapshotClient : ILogSource, IDisposable
         await ReleaseAsync(manifest.Id, token);
     }
 
-    /// <summary>Committed entries behind a place.</summary>
-    /// <exception cref="IOException">The other node was not reached, or did not answer.</exception>
+    /// <summary>Fetches the committed entries after a position.</summary>
+    /// <exception cref="IOException">The other node was unreachable or did not respond.</exception>
     public Task<LogResponse> FetchLogAsync(uint group, ulong asker, LogPosition place, CancellationToken token)
         => FetchLogAsync(group, asker, place, isMembersOnly: false, token);
 
@@ -113,8 +113,9 @@ public sealed class SnapshotClient : ILogSource, IDisposable
         }
     }
 
-    /// <summary>Who votes at the place that a fetched state has applied.</summary>
-    /// <exception cref="SnapshotException">The other node was not reached, or its log begins behind it.</exception>
+    /// <summary>Fetches the membership at the position that a fetched state has applied.</summary>
+    /// <exception cref="SnapshotException">The other node was unreachable, or its log starts after the
+    /// position.</exception>
     public async Task<Membership> FetchMembersAsync(
         uint group, ulong asker, LogPosition place, CancellationToken token)
     {
@@ -212,7 +213,7 @@ public sealed class SnapshotClient : ILogSource, IDisposable
         }
         catch (RpcException)
         {
-            // The other node drops it by itself after a while.
+            // The other node deletes the snapshot when it expires.
         }
     }
 

@@ -10,7 +10,7 @@ namespace DynaCluster.Consensus.Snapshots;
 /// <summary>Encodes and decodes the committed entries in messages to learners.</summary>
 internal static class SnapshotEntries
 {
-    /// <summary>Adds the committed entries from <paramref name="first"/> on, up to a bound of bytes.</summary>
+    /// <summary>Adds the committed entries from <paramref name="first"/> on, up to a byte limit.</summary>
     public static void Read(GroupLog log, long first, LogResponse response)
     {
         List<LogEntry> entries = [];
@@ -22,7 +22,8 @@ internal static class SnapshotEntries
 
         if (!entries.TrueForAll(static entry => EntriesRequest.FitsFrame(entry)))
         {
-            response.Answer = LogAnswer.CutOff; // a lone voter of an earlier version committed it; a snapshot covers it
+            // A single voter running an earlier version committed an oversized entry. A snapshot covers it.
+            response.Answer = LogAnswer.CutOff;
             return;
         }
 

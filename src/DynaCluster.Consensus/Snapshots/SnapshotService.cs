@@ -12,7 +12,7 @@ internal sealed class SnapshotService(SnapshotStore shelf) : Protocol.Snapshots.
 {
     public override async Task<SnapshotManifest> Prepare(SnapshotRequest request, ServerCallContext call)
     {
-        // The flush of a state blocks: not on a thread that serves streams.
+        // Flushing the state blocks, so it must not run on a thread that serves streams.
         SnapshotManifest? manifest = await Task.Factory.StartNew(
             () => shelf.Prepare(request), call.CancellationToken, TaskCreationOptions.LongRunning,
             TaskScheduler.Default);
@@ -42,7 +42,7 @@ internal sealed class SnapshotService(SnapshotStore shelf) : Protocol.Snapshots.
                     },
                     call.CancellationToken);
                 offset += bytes;
-                shelf.FindCheckpoint(request.Id); // it is in use
+                shelf.FindCheckpoint(request.Id); // keeps the checkpoint from expiring
             }
         }
         finally

@@ -21,7 +21,8 @@ public sealed class SnapshotStore : IDisposable
     private readonly TimeProvider _time;
     private long _number;
 
-    /// <param name="folder">On the file system of the states, for hard links; emptied here.</param>
+    /// <param name="folder">The directory for checkpoints, which the constructor empties. It must be on the same file
+    /// system as the states, because checkpoints use hard links.</param>
     public SnapshotStore(
         Guid cluster, string folder, TimeProvider time, TransferThrottle throttle, ReadScheduler? diskReads = null)
     {
@@ -32,7 +33,7 @@ public sealed class SnapshotStore : IDisposable
         Throttle = throttle;
         if (Directory.Exists(folder))
         {
-            Directory.Delete(folder, recursive: true); // of a process that ended: nobody can ask for it any more
+            Directory.Delete(folder, recursive: true); // left by an earlier process, and no longer fetchable
         }
 
         _expiry = time.CreateTimer(_ => Expire(), null, Limits.SnapshotIdleDuration, Limits.SnapshotIdleDuration / 4);
@@ -51,7 +52,10 @@ public sealed class SnapshotStore : IDisposable
         }
     }
 
-    /// <summary>Copies of the group that are there stay; completes when none is being made any more.</summary>
+    /// <summary>
+    /// Stops serving the group, and completes when no checkpoint of it is being created any more. Existing checkpoints
+    /// are kept.
+    /// </summary>
     public Task UnregisterAsync(uint group)
     {
         lock (_gate)
@@ -66,8 +70,10 @@ public sealed class SnapshotStore : IDisposable
         }
     }
 
-    /// <summary>Committed entries that a learner misses which has a log of its own and asked for more a moment ago;
-    /// null: there is none. One that still fetches its state counts for nothing, however new that is.</summary>
+    /// <summary>
+    /// Returns how many committed entries a learner lacks, if it has its own log and has fetched recently. Otherwise
+    /// returns null, also for a learner that is still fetching its state, however recent that state is.
+    /// </summary>
     public long? LagOf(uint group, ulong learner)
     {
         lock (_gate)
@@ -100,9 +106,10 @@ public sealed class SnapshotStore : IDisposable
         }
     }
 
-    /// <summary>Makes a checkpoint for the asker, in place of one that it had. Blocks while the state is
-    /// flushed.</summary>
-    /// <returns>Null: this node has no such group, or gives out too many checkpoints already.</returns>
+    /// <summary>
+    /// Creates a checkpoint for the requester, replacing any that it already has. Blocks while the state is flushed.
+    /// </summary>
+    /// <returns>Null if this node has no such group or is already serving too many checkpoints.</returns>
     internal SnapshotManifest? Prepare(SnapshotRequest request)
     {
         Offer? offer;
@@ -117,7 +124,7 @@ public sealed class SnapshotStore : IDisposable
                 return null;
             }
 
-            // Before the checkpoint: it may hold more than this, never less.
+            // Hold the log first: the checkpoint may include more than the current applied index, but never less.
             Keep(offer.Origin, (request.Group, request.Replica), offer.Origin.Log.AppliedIndex + 1, hasLog: false);
             string id = Checkpoint.IdOf(request.Group, request.Replica, ++_number);
             folder = Path.Combine(_folder, id);
@@ -142,7 +149,7 @@ public sealed class SnapshotStore : IDisposable
         }
     }
 
-    /// <returns>Null: there is none, any more.</returns>
+    /// <returns>Null if the checkpoint does not exist or has expired.</returns>
     internal Checkpoint? FindCheckpoint(string id)
     {
         lock (_gate)
@@ -155,7 +162,7 @@ public sealed class SnapshotStore : IDisposable
             found.UsedAt = _time.GetTimestamp();
             if (_holds.TryGetValue((found.Group, found.Asker), out HeldLog held))
             {
-                _holds[(found.Group, found.Asker)] = held with { UsedAt = found.UsedAt }; // it needs the log then
+                _holds[(found.Group, found.Asker)] = held with { UsedAt = found.UsedAt }; // needed after the copy
             }
 
             return found;
@@ -170,8 +177,10 @@ public sealed class SnapshotStore : IDisposable
         }
     }
 
-    /// <summary>Committed entries behind a place, if this node leads the group. Who votes there any replica
-    /// knows.</summary>
+    /// <summary>
+    /// Returns the committed entries after a position, if this node leads the group. Any replica can serve a request
+    /// for only the membership at that position.
+    /// </summary>
     public LogResponse FetchLog(LogRequest request)
     {
         SnapshotOrigin? origin;
@@ -273,7 +282,7 @@ public sealed class SnapshotStore : IDisposable
 
         public SnapshotOrigin Origin => origin;
 
-        /// <summary>Copies that are being made.</summary>
+        /// <summary>The number of checkpoints that are being created.</summary>
         public int Copies { get; set; }
 
         public Task EndAsync()

@@ -10,7 +10,7 @@ public sealed class TransferThrottle(long bytesPerSecond, TimeProvider time)
     private readonly Lock _gate = new();
     private long _freeAt = time.GetTimestamp();
 
-    /// <summary>Completes when so many bytes may be sent.</summary>
+    /// <summary>Waits until the given number of bytes may be sent.</summary>
     public async ValueTask WaitAsync(int bytes, CancellationToken token)
     {
         TimeSpan wait;

@@ -12,17 +12,17 @@ internal sealed class FrameBuffer
 
     public int Length { get; private set; }
 
-    /// <summary>The frame without what it is filled up with.</summary>
+    /// <summary>The frame without its padding.</summary>
     public Span<byte> Frame => _bytes.AsSpan(0, Length);
 
     public ReadOnlySpan<byte> Operations => _bytes.AsSpan(_head, Length - _head);
 
-    /// <param name="head">Bytes that are left free for the head.</param>
+    /// <param name="head">The number of bytes to reserve for the header.</param>
     public void Begin(int head)
     {
         if (_bytes.Length > Limits.LogFrameKeptBytesMax)
         {
-            _bytes = new byte[Limits.LogPageBytes]; // one large commit does not hold its memory for ever
+            _bytes = new byte[Limits.LogPageBytes]; // do not keep the memory of one large commit forever
         }
 
         (_head, Length) = (head, head);
@@ -42,7 +42,7 @@ internal sealed class FrameBuffer
         LogRecord.Encrypt(append.Bytes.Span, append.Group, append.Index, cipher, Take(length));
     }
 
-    /// <summary>A group's or a segment's line in a head.</summary>
+    /// <summary>Adds the description of a group or a segment to a segment header.</summary>
     public void Add(SegmentOperation kind, uint group, long index, long value)
     {
         var operation = new LogOperation(default, group, index, default, default);
@@ -50,8 +50,10 @@ internal sealed class FrameBuffer
         BinaryPrimitives.WriteInt64LittleEndian(Take(sizeof(long)), value);
     }
 
-    /// <summary>The frame, filled with zeros up to the end of its last page in the file: what lay there before need not
-    /// be read from the disk.</summary>
+    /// <summary>
+    /// Returns the frame, padded with zeros to the end of its last page in the file. The operating system then does not
+    /// need to read that page's old content from the disk.
+    /// </summary>
     public ReadOnlySpan<byte> Fill(int offset)
     {
         int length = Length;

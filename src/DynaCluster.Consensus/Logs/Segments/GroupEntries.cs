@@ -8,18 +8,18 @@ namespace DynaCluster.Consensus.Logs.Segments;
 internal sealed class GroupEntries
 {
     private readonly List<RecordLocation> _places = [];
-    private int _gone; // places in front that no longer count
+    private int _gone; // the number of truncated locations still at the front of the list
 
     public SortedDictionary<LogMetadataKey, byte[]> Metadata { get; } = [];
 
-    /// <summary>0: no entries.</summary>
+    /// <summary>The index of the first entry, or 0 if there are no entries.</summary>
     public long First { get; private set; }
 
     public long Last => First + Count - 1;
 
     public int Count => _places.Count - _gone;
 
-    /// <summary>Takes over what a segment's head says, before the places are found.</summary>
+    /// <summary>Sets the index range from a segment header. Recovery fills in the locations afterwards.</summary>
     public void Expect(long first, long last)
     {
         Invariant.That(Count == 0);
@@ -34,7 +34,7 @@ internal sealed class GroupEntries
 
     public bool Holds(long index) => Count > 0 && index >= First && index <= Last;
 
-    /// <summary>An entry behind the last one, or the new place of one that is there.</summary>
+    /// <summary>Adds an entry after the last one, or updates the location of an existing entry.</summary>
     public void Put(long index, in RecordLocation place)
     {
         if (Holds(index))
@@ -49,7 +49,7 @@ internal sealed class GroupEntries
             _places.Add(place);
         }
 
-        place.Segment!.LiveBytes += SegmentOperations.HeadBytes + place.Bytes; // a place that is put has a segment
+        place.Segment!.LiveBytes += SegmentOperations.HeadBytes + place.Bytes; // callers always pass a segment
     }
 
     /// <summary>Removes the entries from an index on.</summary>
@@ -91,7 +91,7 @@ internal sealed class GroupEntries
     {
         if (_gone > _places.Count / 2)
         {
-            _places.RemoveRange(0, _gone); // each place is moved once on average
+            _places.RemoveRange(0, _gone); // each location is moved once on average
             _gone = 0;
         }
 

@@ -24,25 +24,27 @@ internal sealed class LogSegment : IDisposable
 
     public int Capacity { get; }
 
-    /// <summary>The key of every entry that was ever written to the file; null if they are plain.</summary>
+    /// <summary>The key of every entry that was ever written to the file, or null if they are plaintext.</summary>
     public LogKey? Key { get; set; }
 
-    /// <summary>Of its present life; 0: it was never begun.</summary>
+    /// <summary>The segment number of the file's current use, or 0 if it has never been used.</summary>
     public long Number { get; set; }
 
     /// <summary>Where the next frame begins.</summary>
     public int End { get; set; }
 
-    /// <summary>What the entries in it that count take of a frame.</summary>
+    /// <summary>The bytes that the segment's live entries occupy in their frames.</summary>
     public long LiveBytes { get; set; }
 
-    /// <summary>The newest head names it: its bytes are needed until there is a newer one.</summary>
+    /// <summary>
+    /// Whether the newest segment header lists this segment. If so, its data is needed until a newer header is written.
+    /// </summary>
     public bool IsListed { get; set; }
 
-    /// <summary>Reads that go on: their bytes stay.</summary>
+    /// <summary>The number of reads in progress. The segment is not reused or deleted while there are any.</summary>
     public int Readers { get; set; }
 
-    /// <summary>The room is there when this returns; the file's name is not yet durable.</summary>
+    /// <summary>Creates the file and preallocates its space. The directory entry is not durable yet.</summary>
     public static LogSegment Create(string path, int capacity)
     {
         SafeFileHandle file = File.OpenHandle(
@@ -59,7 +61,7 @@ internal sealed class LogSegment : IDisposable
 
     public SegmentWindow Read() => new(_file, Capacity);
 
-    /// <returns>A record that is shorter where the file ends: its checksum will say so.</returns>
+    /// <returns>The bytes, padded with zeros if the file ends early. A record's checksum detects that.</returns>
     public byte[] Read(int offset, int count)
     {
         byte[] bytes = new byte[count];

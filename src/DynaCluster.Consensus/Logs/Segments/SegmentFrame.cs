@@ -12,13 +12,13 @@ internal static class SegmentFrame
 {
     public const int HeadBytes = 16;
 
-    /// <summary>Frames begin at multiples of it.</summary>
+    /// <summary>Frames begin at multiples of this many bytes.</summary>
     public const int Alignment = 8;
 
     private const int LengthOffset = 8;
     private const int ChecksumOffset = 12;
 
-    /// <summary>Writes the head in front of the operations that already stand behind it.</summary>
+    /// <summary>Writes the header in front of the operations, which are already in the frame.</summary>
     public static void Seal(Span<byte> frame, in FramePosition place)
     {
         Span<byte> operations = frame[HeadBytes..];
@@ -27,14 +27,14 @@ internal static class SegmentFrame
         BinaryPrimitives.WriteUInt64LittleEndian(frame, Check(frame[LengthOffset..HeadBytes], place));
     }
 
-    /// <summary>Whether the length is one that a frame could have: most places are ruled out by it.</summary>
-    /// <param name="room">From the head to the segment's end.</param>
+    /// <summary>Whether the length field is plausible for a frame. This cheap check rules out most offsets.</summary>
+    /// <param name="room">The number of bytes from the header to the end of the segment.</param>
     public static bool MayBegin(ReadOnlySpan<byte> head, int room)
         => BinaryPrimitives.ReadInt32LittleEndian(head[LengthOffset..]) is > 0 and var length
             && length <= room - HeadBytes;
 
-    /// <summary>Whether a frame was begun here, however much of it got to the disk.</summary>
-    /// <param name="length">Of the operations.</param>
+    /// <summary>Whether a valid frame header is here, regardless of how much of the frame reached the disk.</summary>
+    /// <param name="length">The length of the operations.</param>
     public static bool IsBegun(ReadOnlySpan<byte> head, in FramePosition place, out int length)
     {
         length = BinaryPrimitives.ReadInt32LittleEndian(head[LengthOffset..]);

@@ -24,7 +24,7 @@ internal sealed record SegmentHead(long Number, long Secret, byte[] Operations)
     /// <summary>Where the first frame begins.</summary>
     public int End => SegmentFrame.Align(FixedBytes + Operations.Length);
 
-    /// <summary>Writes it in front of the operations that already stand behind it.</summary>
+    /// <summary>Writes the fixed fields in front of the operations, which are already in the buffer.</summary>
     public static void Seal(Span<byte> head, long number, long secret)
     {
         BinaryPrimitives.WriteUInt64LittleEndian(head, Magic);
@@ -36,8 +36,8 @@ internal sealed record SegmentHead(long Number, long Secret, byte[] Operations)
         BinaryPrimitives.WriteUInt32LittleEndian(head[ChecksumOffset..], SegmentFrame.Checksum(head));
     }
 
-    /// <returns>Null: there is none that is whole.</returns>
-    /// <exception cref="LogStoreException">It is of a newer format.</exception>
+    /// <returns>Null if the segment has no intact header.</returns>
+    /// <exception cref="LogStoreException">The segment has a newer format.</exception>
     public static SegmentHead? Read(SegmentWindow window, string path)
     {
         ReadOnlySpan<byte> head = window.At(0, FixedBytes);

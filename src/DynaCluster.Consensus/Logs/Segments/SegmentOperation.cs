@@ -10,9 +10,9 @@ internal enum SegmentOperation : byte
     TruncatePrefix = 3,
     SetMetadata = 4,
 
-    /// <summary>In a segment's head: first and last entry of a group.</summary>
+    /// <summary>In a segment header: the first and last index of a group.</summary>
     Group = 5,
 
-    /// <summary>In a segment's head: an earlier segment that is still needed, and how far it is written.</summary>
+    /// <summary>In a segment header: an earlier segment that is still needed, and its end offset.</summary>
     Segment = 6,
 }

@@ -5,7 +5,7 @@ namespace DynaCluster.Consensus.Logs.Segments;
 /// <summary>Reads a segment from front to back through one buffer.</summary>
 internal sealed class SegmentWindow(SafeFileHandle file, int capacity)
 {
-    /// <summary>Read at once.</summary>
+    /// <summary>The number of bytes read from the file at a time.</summary>
     public const int Bytes = 256 * 1024;
 
     private byte[] _buffer = [];
@@ -14,7 +14,9 @@ internal sealed class SegmentWindow(SafeFileHandle file, int capacity)
 
     public int Capacity => capacity;
 
-    /// <summary>The bytes from a place on, valid until the next call; fewer where the file ends.</summary>
+    /// <summary>
+    /// Returns the bytes at an offset, or fewer if the file ends early. They are valid until the next call.
+    /// </summary>
     public ReadOnlySpan<byte> At(int offset, int count)
     {
         if (offset < _start || offset + count > _start + _filled)
