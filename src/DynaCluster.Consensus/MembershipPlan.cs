@@ -38,8 +38,8 @@ public static class MembershipPlan
     {
         ulong[] ready = [.. missing.Where(caughtUp.Contains)];
         bool becomesEven = current.Voters.Count % 2 == 1;
-        bool canGoOn = ready.Length > 1 || (ready.Length == missing.Length && extra.Length > 0);
-        return ready.Length == 0 || (becomesEven && !canGoOn)
+        bool canContinue = ready.Length > 1 || (ready.Length == missing.Length && extra.Length > 0);
+        return ready.Length == 0 || (becomesEven && !canContinue)
             ? new MembershipStep(MembershipAction.Wait)
             : new MembershipStep(MembershipAction.AddVoter, ready[0]);
     }

@@ -17,12 +17,12 @@ public static partial class ProcessEnd
     /// </summary>
     public static void Now(string message, Exception cause)
     {
-        string said = Describe(message, cause);
-        Console.Error.WriteLine($"dynacluster: {said}");
+        string description = Describe(message, cause);
+        Console.Error.WriteLine($"dynacluster: {description}");
         Console.Error.Flush();
         if (OperatingSystem.IsWindows())
         {
-            Environment.FailFast(said, cause);
+            Environment.FailFast(description, cause);
         }
 
         Exit(ExitCode); // skips exit handlers: they would wait for threads that wait for this one

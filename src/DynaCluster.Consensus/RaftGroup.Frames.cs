@@ -10,14 +10,14 @@ public sealed partial class RaftGroup
 {
     internal ValueTask HandleAsync(InboundFrame frame) => frame.Kind switch
     {
-        FrameKind.AppendEntries => TakeEntriesAsync(frame),
+        FrameKind.AppendEntries => HandleEntriesAsync(frame),
         FrameKind.Heartbeat => HearAsync(frame),
         FrameKind.Vote or FrameKind.PreVote => VoteAsync(frame),
         FrameKind.TimeoutNow => StandAsync(frame),
         _ => ValueTask.CompletedTask,
     };
 
-    private async ValueTask TakeEntriesAsync(InboundFrame frame)
+    private async ValueTask HandleEntriesAsync(InboundFrame frame)
     {
         if (EntriesRequest.Decode(frame.Body) is { } request)
         {
@@ -25,7 +25,7 @@ public sealed partial class RaftGroup
             EntriesAnswer answer = await _follower!.TakeAsync(leader, request); // set before frames arrive
             if (answer.Verdict == EntriesVerdict.Taken)
             {
-                HearLeader(leader, request.Term);
+                RecordLeader(leader, request.Term);
                 _freshness.Heard(request.CommitIndex, Log.AppliedIndex);
             }
 
@@ -40,7 +40,7 @@ public sealed partial class RaftGroup
             TermAnswer answer = await engine.Cluster.HearAsync(frame.Route.Sender, heartbeat.Term);
             if (answer.IsYes)
             {
-                HearLeader(frame.Route.Sender, heartbeat.Term);
+                RecordLeader(frame.Route.Sender, heartbeat.Term);
                 Log.KeepBehind(heartbeat.CommonIndex);
                 NeedsSnapshot = !Log.Contains(heartbeat.Start);
                 _freshness.Heard(heartbeat.Committed.Index, Log.AppliedIndex);
@@ -61,7 +61,7 @@ public sealed partial class RaftGroup
             ulong candidate = frame.Route.Sender;
             frame.Reply(frame.Kind == FrameKind.Vote
                 ? await engine.Cluster.VoteAsync(candidate, request)
-                : await engine.Cluster.VoteBeforehandAsync(candidate, request));
+                : await engine.Cluster.HandlePreVoteAsync(candidate, request));
         }
     }
 
@@ -70,16 +70,16 @@ public sealed partial class RaftGroup
     {
         if (TimeoutNow.Decode(frame.Body.Span) is { } request && _engine is { } engine)
         {
-            bool isFit = _node.MayLead() && !Log.IsStalled && request.Term == Log.Term && Log.Last == request.Last;
-            frame.Reply(new TermAnswer(isFit, Log.Term, Log.AppliedIndex));
-            if (isFit)
+            bool canLead = _node.MayLead() && !Log.IsStalled && request.Term == Log.Term && Log.Last == request.Last;
+            frame.Reply(new TermAnswer(canLead, Log.Term, Log.AppliedIndex));
+            if (canLead)
             {
                 await engine.Cluster.StandAsync(request.Term);
             }
         }
     }
 
-    private async ValueTask TakeOverTermAsync(ulong leader, long term)
+    private async ValueTask AdoptTermAsync(ulong leader, long term)
     {
         if (_engine is { } engine)
         {

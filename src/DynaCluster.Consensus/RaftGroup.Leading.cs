@@ -5,10 +5,10 @@ namespace DynaCluster.Consensus;
 /// <summary>Tracks leadership and monitors the Raft engine's progress.</summary>
 public sealed partial class RaftGroup
 {
-    private CancellationTokenSource? _holding;
+    private CancellationTokenSource? _leadershipCancellation;
     private volatile LeaderHint _leader = new(0, 0);
     private volatile Leadership? _leadership;
-    private TaskCompletionSource<Leadership> _next = NewGain();
+    private TaskCompletionSource<Leadership> _nextLeadership = NewLeadershipSource();
 
     public ValueTask<Leadership> WaitForLeadershipAsync(CancellationToken token)
     {
@@ -16,11 +16,11 @@ public sealed partial class RaftGroup
         {
             return _leadership is { } held
                 ? ValueTask.FromResult(held)
-                : new ValueTask<Leadership>(_next.Task.WaitAsync(token));
+                : new ValueTask<Leadership>(_nextLeadership.Task.WaitAsync(token));
         }
     }
 
-    private static TaskCompletionSource<Leadership> NewGain()
+    private static TaskCompletionSource<Leadership> NewLeadershipSource()
         => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     private bool Holds(Leadership leadership)
@@ -55,7 +55,7 @@ public sealed partial class RaftGroup
             while (true)
             {
                 await LeadAsync(engine);
-                Lose(engine);
+                LoseLeadership(engine);
                 await engine.DisposeAsync();
                 await Task.Delay(EngineTiming.Watch, _node.Time, _stopping.Token);
                 engine = await StartEngineAsync(_stopping.Token);
@@ -83,8 +83,8 @@ public sealed partial class RaftGroup
             while (alive)
             {
                 CancellationToken lost = await WaitForEngineAsync(engine);
-                Gain(engine, lost);
-                await using (lost.Register(() => Lose(engine)))
+                GainLeadership(engine, lost);
+                await using (lost.Register(() => LoseLeadership(engine)))
                 {
                     alive = await WatchAsync(engine, lost);
                 }
@@ -130,7 +130,7 @@ public sealed partial class RaftGroup
             {
                 return await leading.WaitAsync(EngineTiming.Patience, _node.Time, _stopping.Token);
             }
-            catch (TimeoutException) when (IsAtWork(engine) || Log.AppliedIndex > applied)
+            catch (TimeoutException) when (IsHealthyNonLeader(engine) || Log.AppliedIndex > applied)
             {
                 CollectorMode.Restore(); // the engine is a follower, or a long log is still being applied
             }
@@ -138,9 +138,10 @@ public sealed partial class RaftGroup
     }
 
     /// <summary>Whether an engine that does not lead is healthy. A single voter's engine should always lead.</summary>
-    private bool IsAtWork(EngineRun engine) => engine.Cluster.IsAlive && !Log.Members.IsAlone(_identity.Replica);
+    private bool IsHealthyNonLeader(EngineRun engine)
+        => engine.Cluster.IsAlive && !Log.Members.IsAlone(_identity.Replica);
 
-    private void Gain(EngineRun engine, CancellationToken lost)
+    private void GainLeadership(EngineRun engine, CancellationToken lost)
     {
         lock (_gate)
         {
@@ -151,40 +152,40 @@ public sealed partial class RaftGroup
 
             long term = engine.LedTerm;
             Log.BeginLeadership(term);
-            HearLeader(_identity.Replica, term);
+            RecordLeader(_identity.Replica, term);
             _engineLost = lost;
-            _holding = new CancellationTokenSource();
-            _leadership = new Leadership(term, _holding.Token);
-            _next.TrySetResult(_leadership);
+            _leadershipCancellation = new CancellationTokenSource();
+            _leadership = new Leadership(term, _leadershipCancellation.Token);
+            _nextLeadership.TrySetResult(_leadership);
         }
     }
 
-    private void Lose(EngineRun engine)
+    private void LoseLeadership(EngineRun engine)
     {
         engine.StopReplication();
-        Withdraw();
+        RevokeLeadership();
     }
 
     /// <summary>Ends the leadership. It stops being handed out before its current holders are notified.</summary>
-    private void Withdraw()
+    private void RevokeLeadership()
     {
         CancellationTokenSource? held;
         lock (_gate)
         {
             Log.EndLeadership();
-            held = _holding;
-            _holding = null;
+            held = _leadershipCancellation;
+            _leadershipCancellation = null;
             _leadership = null;
-            if (_next.Task.IsCompleted)
+            if (_nextLeadership.Task.IsCompleted)
             {
-                _next = NewGain();
+                _nextLeadership = NewLeadershipSource();
             }
         }
 
         held?.Cancel();
     }
 
-    private void HearLeader(ulong replica, long term)
+    private void RecordLeader(ulong replica, long term)
     {
         LeaderHint? before = null;
         lock (_gate)

@@ -43,7 +43,7 @@ public sealed partial class RaftGroup
         finally
         {
             await ending.CancelAsync();
-            Gain(engine, _engineLost); // does nothing when the leadership is gone
+            GainLeadership(engine, _engineLost); // does nothing when the leadership is gone
             Volatile.Write(ref _isTransferring, 0);
         }
     }
@@ -89,7 +89,7 @@ public sealed partial class RaftGroup
         Replicator replicator, ulong replica, CancellationToken token)
     {
         LeaderHint hint = _leader;
-        Withdraw();
+        RevokeLeadership();
         _barrier!.GiveUpLease(replicator.Term); // set by StartAsync
         LogPosition last = Log.Last;
         await replicator.WaitForAcknowledgedAsync(replica, last.Index, token)
@@ -117,7 +117,7 @@ public sealed partial class RaftGroup
             return MembershipRefusal.NotLeading;
         }
 
-        (MembershipRefusal refusal, LogPosition place) = Log.TryAppendMembership(leadership.Term, next);
+        (MembershipRefusal refusal, LogPosition position) = Log.TryAppendMembership(leadership.Term, next);
         if (refusal != MembershipRefusal.None)
         {
             return refusal;
@@ -127,8 +127,8 @@ public sealed partial class RaftGroup
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(token, leadership.Lost);
         try
         {
-            await Log.WaitForAppliedAsync(place.Index, ending.Token);
-            bool isOther = Log.TermAt(place.Index) is { } term && term != place.Term;
+            await Log.WaitForAppliedAsync(position.Index, ending.Token);
+            bool isOther = Log.TermAt(position.Index) is { } term && term != position.Term;
             return isOther ? MembershipRefusal.LeadershipLost : MembershipRefusal.None;
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)

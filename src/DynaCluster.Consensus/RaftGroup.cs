@@ -85,7 +85,7 @@ public sealed partial class RaftGroup : IReplicatedLog
             _node.Events.OversizedEntryDiscarded(Group, _log.DiscardedFrom);
         }
 
-        _follower = new FollowerLog(_log, TakeOverTermAsync);
+        _follower = new FollowerLog(_log, AdoptTermAsync);
         _barrier = new ReadBarrier(_log, AskConfirmationAsync);
         _barrier.Start();
         EngineRun engine = await StartEngineAsync(token);
@@ -96,16 +96,16 @@ public sealed partial class RaftGroup : IReplicatedLog
 
     public LogPosition? TryAppend(Leadership leadership, long after, ReadOnlyMemory<byte> payload)
     {
-        LogPosition? place;
+        LogPosition? position;
         lock (_gate)
         {
             // The check and the append must be atomic. A leadership may be followed by another in the same term, and a
             // stale append would take a position that belongs to the new one.
-            place = Holds(leadership) ? Log.TryAppend(leadership.Term, after, payload.Span) : null;
+            position = Holds(leadership) ? Log.TryAppend(leadership.Term, after, payload.Span) : null;
         }
 
         _engine?.Wake();
-        return place;
+        return position;
     }
 
     public async ValueTask<bool> ConfirmLeadershipAsync(Leadership leadership, CancellationToken token)
@@ -145,9 +145,9 @@ public sealed partial class RaftGroup : IReplicatedLog
             return;
         }
 
-        if (_node.Snapshots is { } shelf)
+        if (_node.Snapshots is { } snapshots)
         {
-            await shelf.UnregisterAsync(Group);
+            await snapshots.UnregisterAsync(Group);
         }
 
         await _node.Links.UnregisterAsync(Group);
@@ -155,7 +155,7 @@ public sealed partial class RaftGroup : IReplicatedLog
         await _running;
         lock (_gate)
         {
-            _next.TrySetCanceled();
+            _nextLeadership.TrySetCanceled();
         }
 
         await _barrier!.DisposeAsync(); // set by StartAsync

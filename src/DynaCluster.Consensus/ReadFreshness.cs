@@ -21,7 +21,7 @@ public sealed class ReadFreshness(TimeProvider time)
         long now = time.GetTimestamp();
         lock (_gate)
         {
-            Settle(applied);
+            CheckAwaited(applied);
             if (applied >= leaderCommit)
             {
                 _freshAt = now;
@@ -38,12 +38,12 @@ public sealed class ReadFreshness(TimeProvider time)
     {
         lock (_gate)
         {
-            Settle(applied);
+            CheckAwaited(applied);
             return _freshAt is { } at && time.GetElapsedTime(at) < Limits.FollowerLagMax;
         }
     }
 
-    private void Settle(long applied)
+    private void CheckAwaited(long applied)
     {
         if (_awaited is { } awaited && applied >= awaited.Index)
         {

@@ -8,7 +8,7 @@ namespace DynaCluster.Consensus.Engine;
 /// </summary>
 internal static class CollectorMode
 {
-    private static readonly GCLatencyMode s_own = GCSettings.LatencyMode;
+    private static readonly GCLatencyMode s_originalMode = GCSettings.LatencyMode;
 
     /// <summary>
     /// Restores the mode that was set before the first engine started. Called before an engine starts, after each of
@@ -16,9 +16,9 @@ internal static class CollectorMode
     /// </summary>
     public static void Restore()
     {
-        if (GCSettings.LatencyMode != s_own)
+        if (GCSettings.LatencyMode != s_originalMode)
         {
-            GCSettings.LatencyMode = s_own;
+            GCSettings.LatencyMode = s_originalMode;
         }
     }
 }

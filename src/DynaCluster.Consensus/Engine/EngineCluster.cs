@@ -19,12 +19,12 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     private readonly AsyncSignal _membersChanged = new();
     private readonly ITimer _roundEnded = parts.Time.CreateTimer(
         static _ => CollectorMode.Restore(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-    private long _biddenTerm;
-    private long _bidUntil;
-    private int _electionTimeout;
-    private Task _following = Task.CompletedTask;
-    private long _ledAt = parts.Time.GetTimestamp();
-    private long _signOfLife = parts.Time.GetTimestamp();
+    private long _requestedTerm;
+    private long _requestExpiresAt;
+    private int _normalElectionTimeout;
+    private Task _memberSync = Task.CompletedTask;
+    private long _leaderSeenAt = parts.Time.GetTimestamp();
+    private long _lastActivityAt = parts.Time.GetTimestamp();
     private long _wonTerm;
 
     public EngineParts Parts => parts;
@@ -50,17 +50,17 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             }
 
             return !parts.Log.Members.Voters.Contains(parts.Replica)
-                || parts.Time.GetElapsedTime(Volatile.Read(ref _signOfLife)) < EngineTiming.Patience;
+                || parts.Time.GetElapsedTime(Volatile.Read(ref _lastActivityAt)) < EngineTiming.Patience;
         }
     }
 
     public override async Task StartAsync(CancellationToken token = default)
     {
         parts.Log.MembersChanged += _membersChanged.Set;
-        await FollowMembersAsync(stranger: 0, token);
+        await SyncMembersAsync(extraMember: 0, token);
         await base.StartAsync(token);
         StartFollowing();
-        _following = FollowMembersAsync();
+        _memberSync = SyncMembersAsync();
     }
 
     public override async Task StopAsync(CancellationToken token = default)
@@ -69,7 +69,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         await base.StopAsync(token);
         await _roundEnded.DisposeAsync();
         _membersChanged.Set();
-        await _following;
+        await _memberSync;
         foreach (VoteRound round in _rounds)
         {
             await round.Ended;
@@ -81,20 +81,20 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     {
         Result<ReplicationStatus> result = await AppendEntriesAsync(
             ReplicaEndPoint.MemberId(leader), term, NoEntries.Instance, 0, 0, 0, 0, LifecycleToken);
-        bool isHeard = result.Value.Result != HeartbeatResult.Rejected;
-        if (isHeard)
+        bool isAccepted = result.Value.Result != HeartbeatResult.Rejected;
+        if (isAccepted)
         {
-            NoteLife();
-            NoteLed();
+            RecordActivity();
+            RecordLeaderSeen();
         }
 
-        return new TermAnswer(isHeard, parts.Log.Term, parts.Log.AppliedIndex);
+        return new TermAnswer(isAccepted, parts.Log.Term, parts.Log.AppliedIndex);
     }
 
     /// <summary>Handles a candidate's vote request.</summary>
     public async ValueTask<TermAnswer> VoteAsync(ulong candidate, VoteRequest request)
     {
-        await KnowAsync(candidate);
+        await EnsureMemberAsync(candidate);
         if (request.IsBidden)
         {
             EngineFields.LeaderHeard(this) = default;
@@ -108,9 +108,9 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     }
 
     /// <summary>Handles a pre-vote request, which asks whether this replica would grant its vote.</summary>
-    public async ValueTask<TermAnswer> VoteBeforehandAsync(ulong candidate, VoteRequest request)
+    public async ValueTask<TermAnswer> HandlePreVoteAsync(ulong candidate, VoteRequest request)
     {
-        await KnowAsync(candidate);
+        await EnsureMemberAsync(candidate);
         Result<PreVoteResult> result = await PreVoteAsync(
             ReplicaEndPoint.MemberId(candidate), request.Term, request.Last.Index, request.Last.Term, 0,
             LifecycleToken);
@@ -121,12 +121,12 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     /// <summary>
     /// Returns the round that decides the engine's vote request to the member, starting one if needed.
     /// </summary>
-    public VoteRound AskVotes(long term, ulong member)
+    public VoteRound RequestVotes(long term, ulong member)
     {
         lock (_gate)
         {
             VoteRound round = VoteRoundFor(FrameKind.Vote, term, member);
-            EndBid();
+            ClearElectionRequest();
             return round;
         }
     }
@@ -137,35 +137,35 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     /// Runs a pre-vote and returns whether a majority would vote for this replica. The engine calls this once for each
     /// member.
     /// </summary>
-    public async Task<bool> AskBeforehandAsync(long term, ulong member, CancellationToken token)
+    public async Task<bool> RequestPreVotesAsync(long term, ulong member, CancellationToken token)
     {
-        NoteLife();
+        RecordActivity();
         VoteRound round;
         if (!parts.Log.Members.Voters.Contains(parts.Replica))
         {
             return false; // only voters stand for election
         }
 
-        if (!parts.MayLead() && parts.Time.GetElapsedTime(Volatile.Read(ref _ledAt)) < EngineTiming.Deference)
+        if (!parts.MayLead() && parts.Time.GetElapsedTime(Volatile.Read(ref _leaderSeenAt)) < EngineTiming.Deference)
         {
             return false;
         }
 
         lock (_gate)
         {
-            if (_biddenTerm == term + 1 && parts.Time.GetTimestamp() < _bidUntil)
+            if (_requestedTerm == term + 1 && parts.Time.GetTimestamp() < _requestExpiresAt)
             {
                 return true; // the leader requested this election
             }
 
-            EndBid();
+            ClearElectionRequest();
             round = VoteRoundFor(FrameKind.PreVote, term + 1, member);
         }
 
         bool isWon = await round.Decision.WaitAsync(token);
         if (round.HigherTerm > 0)
         {
-            await FollowTermAsync(round.HigherTerm, token);
+            await AdoptTermAsync(round.HigherTerm, token);
         }
 
         return isWon;
@@ -173,9 +173,9 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
 
     /// <summary>Sends this leader's heartbeat to a member.</summary>
     /// <returns>Null if no response arrived in time.</returns>
-    public async ValueTask<TermAnswer?> TellAliveAsync(ulong member, long term, CancellationToken token)
+    public async ValueTask<TermAnswer?> SendHeartbeatAsync(ulong member, long term, CancellationToken token)
     {
-        NoteLife();
+        RecordActivity();
         GroupLog log = parts.Log;
         if (!log.Members.Voters.Contains(member))
         {
@@ -187,7 +187,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         _roundEnded.Change(EngineTiming.RoundEnd, Timeout.InfiniteTimeSpan);
         if (answer is { IsYes: true } alive)
         {
-            NoteLed();
+            RecordLeaderSeen();
             log.Acknowledged(member, term, durable: 0, alive.Applied);
         }
 
@@ -205,13 +205,13 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         parts.Log.ReleasePromise(term);
         lock (_gate)
         {
-            if (_biddenTerm == 0)
+            if (_requestedTerm == 0)
             {
-                _electionTimeout = EngineFields.ElectionTimeout(this);
+                _normalElectionTimeout = EngineFields.ElectionTimeout(this);
             }
 
-            _biddenTerm = term + 1;
-            _bidUntil = parts.Time.GetTimestamp()
+            _requestedTerm = term + 1;
+            _requestExpiresAt = parts.Time.GetTimestamp()
                 + (long)(EngineTiming.Answer.TotalSeconds * parts.Time.TimestampFrequency);
             EngineFields.ElectionTimeout(this) = 1;
         }
@@ -230,9 +230,9 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     {
         lock (_gate)
         {
-            if (_biddenTerm != 0)
+            if (_requestedTerm != 0)
             {
-                EngineFields.ElectionTimeout(this) = _electionTimeout;
+                EngineFields.ElectionTimeout(this) = _normalElectionTimeout;
             }
         }
     }
@@ -262,17 +262,17 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         return null;
     }
 
-    private void NoteLife() => Volatile.Write(ref _signOfLife, parts.Time.GetTimestamp());
+    private void RecordActivity() => Volatile.Write(ref _lastActivityAt, parts.Time.GetTimestamp());
 
     /// <summary>Records that the group has a leader now, either this replica or another.</summary>
-    private void NoteLed() => Volatile.Write(ref _ledAt, parts.Time.GetTimestamp());
+    private void RecordLeaderSeen() => Volatile.Write(ref _leaderSeenAt, parts.Time.GetTimestamp());
 
-    private void EndBid()
+    private void ClearElectionRequest()
     {
-        if (_biddenTerm != 0)
+        if (_requestedTerm != 0)
         {
-            _biddenTerm = 0;
-            EngineFields.ElectionTimeout(this) = _electionTimeout;
+            _requestedTerm = 0;
+            EngineFields.ElectionTimeout(this) = _normalElectionTimeout;
         }
     }
 
@@ -284,7 +284,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
 
         _rounds.RemoveAll(c => c.Ended.IsCompleted);
-        var request = new VoteRequest(term, parts.Log.Last, IsBidden: term == _biddenTerm);
+        var request = new VoteRequest(term, parts.Log.Last, IsBidden: term == _requestedTerm);
         var round = VoteRound.Begin(parts, kind, request, LifecycleToken);
         Invariant.That(round.Serves(kind, term, member));
         _rounds.Add(round);
@@ -295,7 +295,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     /// Adopts a higher term that a pre-vote has revealed. A voter rejects every request with a lower term. Without
     /// this, two replicas would reject each other forever if one has the longer log and the other the higher term.
     /// </summary>
-    private async Task FollowTermAsync(long term, CancellationToken token)
+    private async Task AdoptTermAsync(long term, CancellationToken token)
     {
         // This scope locks out every engine operation that depends on the term.
         await using ConfigurationChangeScope change = await ChangeConfigurationAsync(token);
@@ -309,22 +309,22 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     /// Adds the candidate to the engine's member list if it is missing. The candidate may belong to a newer membership
     /// than this replica knows. Raft allows a vote for it, but the engine rejects candidates that it does not list.
     /// </summary>
-    private async ValueTask KnowAsync(ulong candidate)
+    private async ValueTask EnsureMemberAsync(ulong candidate)
     {
         if (TryGetMember(ReplicaEndPoint.MemberId(candidate)) is null)
         {
-            await FollowMembersAsync(candidate, LifecycleToken);
+            await SyncMembersAsync(candidate, LifecycleToken);
         }
     }
 
-    private async Task FollowMembersAsync()
+    private async Task SyncMembersAsync()
     {
         try
         {
             while (true)
             {
                 await _membersChanged.WaitAsync();
-                await FollowMembersAsync(stranger: 0, LifecycleToken);
+                await SyncMembersAsync(extraMember: 0, LifecycleToken);
             }
         }
         catch (Exception e) when (LifecycleToken.IsCancellationRequested
@@ -333,19 +333,19 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
     }
 
-    private async Task FollowMembersAsync(ulong stranger, CancellationToken token)
+    private async Task SyncMembersAsync(ulong extraMember, CancellationToken token)
     {
         await using ConfigurationChangeScope change = await ChangeConfigurationAsync(token);
         IReadOnlyList<ulong> voters = parts.Log.Members.Voters;
         foreach (EngineMember member in change.Members.Values)
         {
-            if (!voters.Contains(member.Replica) && member.Replica != stranger)
+            if (!voters.Contains(member.Replica) && member.Replica != extraMember)
             {
                 change.MarkAsRemoved(member);
             }
         }
 
-        foreach (ulong voter in voters.Append(stranger))
+        foreach (ulong voter in voters.Append(extraMember))
         {
             if (voter != 0 && !change.Members.ContainsKey(ReplicaEndPoint.MemberId(voter)))
             {

@@ -21,7 +21,7 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
 
     /// <param name="folder">The directory for the engine's own, unused log files. The constructor empties it.</param>
     public EngineLog(GroupLog log, string folder)
-        : base(ShellOptions(folder), IStateMachine.CreateNoOp()) => _log = log;
+        : base(UnusedLogOptions(folder), IStateMachine.CreateNoOp()) => _log = log;
 
     /// <summary>
     /// Called when the engine has won the election for a term. Appends the term's first entry and returns its position,
@@ -91,8 +91,8 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
             throw new NotSupportedException("The Raft engine may append only the empty first entry of a term.");
         }
 
-        return Elected(entry.Term) is { } place
-            ? ValueTask.FromResult(place.Index)
+        return Elected(entry.Term) is { } position
+            ? ValueTask.FromResult(position.Index)
             : throw new NotLeaderException();
     }
 
@@ -124,7 +124,7 @@ internal sealed class EngineLog : WriteAheadLog, IPersistentState, IAuditTrail<I
         return reader.ReadAsync<NoEntries.Entry, NoEntries.Entry[]>([new NoEntries.Entry(term)], null, token);
     }
 
-    private static Options ShellOptions(string folder)
+    private static Options UnusedLogOptions(string folder)
     {
         if (Directory.Exists(folder))
         {

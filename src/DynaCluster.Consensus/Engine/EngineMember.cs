@@ -44,7 +44,7 @@ internal sealed class EngineMember(EngineCluster cluster, ulong replica) : IRaft
     /// </summary>
     public async Task<Result<bool>> VoteAsync(long term, long lastLogIndex, long lastLogTerm, CancellationToken token)
     {
-        VoteRound round = cluster.AskVotes(term, replica);
+        VoteRound round = cluster.RequestVotes(term, replica);
         bool isWon = await round.Decision.WaitAsync(token);
         if (isWon)
         {
@@ -57,7 +57,7 @@ internal sealed class EngineMember(EngineCluster cluster, ulong replica) : IRaft
     public async Task<Result<PreVoteResult>> PreVoteAsync(
         long term, long lastLogIndex, long lastLogTerm, CancellationToken token)
     {
-        bool isWon = await cluster.AskBeforehandAsync(term, replica, token);
+        bool isWon = await cluster.RequestPreVotesAsync(term, replica, token);
         return new Result<PreVoteResult>
         {
             Term = term,
@@ -68,7 +68,7 @@ internal sealed class EngineMember(EngineCluster cluster, ulong replica) : IRaft
     async Task<Result<ReplicationStatus>> IRaftClusterMember.AppendEntriesAsync<TEntry, TList>(
         long term, TList entries, long prevLogIndex, long prevLogTerm, long commitIndex, CancellationToken token)
     {
-        TermAnswer answer = await cluster.TellAliveAsync(replica, term, token)
+        TermAnswer answer = await cluster.SendHeartbeatAsync(replica, term, token)
             ?? throw new MemberUnavailableException(this);
         return new Result<ReplicationStatus>
         {

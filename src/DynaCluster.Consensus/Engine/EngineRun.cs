@@ -19,7 +19,11 @@ internal sealed class EngineRun : IAsyncDisposable
     private EngineRun(EngineParts parts)
     {
         _parts = parts;
-        _log = new EngineLog(parts.Log, parts.Folder) { Elected = Begin, Standing = () => _cluster?.NoteCandidacy() };
+        _log = new EngineLog(parts.Log, parts.Folder)
+        {
+            Elected = BeginTerm,
+            Standing = () => _cluster?.NoteCandidacy(),
+        };
         _cluster = new EngineCluster(parts) { AuditTrail = _log };
     }
 
@@ -118,7 +122,7 @@ internal sealed class EngineRun : IAsyncDisposable
     /// Appends the first entry of a term and starts replication, provided that a <see cref="VoteRound"/> won the term
     /// and this replica is still a voter.
     /// </summary>
-    private LogPosition? Begin(long term)
+    private LogPosition? BeginTerm(long term)
     {
         bool isWon = _cluster.WonTerm == term && _parts.Log.Members.Voters.Contains(_parts.Replica);
         if (isWon)
@@ -126,13 +130,13 @@ internal sealed class EngineRun : IAsyncDisposable
             FailPoints.Reach(FailPoint.ElectedBeforeFirstEntry);
         }
 
-        LogPosition? place = isWon ? _parts.Log.TryAppendEmpty(term) : null;
-        if (place is not null)
+        LogPosition? position = isWon ? _parts.Log.TryAppendEmpty(term) : null;
+        if (position is not null)
         {
             Replicate(term);
         }
 
-        return place;
+        return position;
     }
 
     private void Replicate(long term)

@@ -11,7 +11,7 @@ namespace DynaCluster.Consensus.Engine;
 /// </summary>
 internal sealed class VoteRound
 {
-    private readonly HashSet<ulong> _askedFor = [];
+    private readonly HashSet<ulong> _servedMembers = [];
     private readonly VoteCount _count;
     private readonly TaskCompletionSource<bool> _decision = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
@@ -43,7 +43,7 @@ internal sealed class VoteRound
         round.Note(parts.Replica, isGranted: true);
         round.Ended = Task.WhenAll(parts.Log.Members.Voters
             .Where(v => v != parts.Replica)
-            .Select(v => round.AskAsync(v, token)));
+            .Select(v => round.RequestVoteAsync(v, token)));
         return round;
     }
 
@@ -56,11 +56,11 @@ internal sealed class VoteRound
     {
         lock (_gate)
         {
-            return kind == _kind && term == _request.Term && _askedFor.Add(member);
+            return kind == _kind && term == _request.Term && _servedMembers.Add(member);
         }
     }
 
-    private async Task AskAsync(ulong voter, CancellationToken token)
+    private async Task RequestVoteAsync(ulong voter, CancellationToken token)
     {
         bool isGranted = false;
         try
@@ -70,7 +70,7 @@ internal sealed class VoteRound
             if (reply.Outcome == CallOutcome.Answered && TermAnswer.Decode(reply.Body.Span) is { } answer)
             {
                 isGranted = answer.IsYes;
-                NoteTerm(answer.Term);
+                RecordTerm(answer.Term);
             }
         }
         catch (OperationCanceledException)
@@ -80,7 +80,7 @@ internal sealed class VoteRound
         Note(voter, isGranted);
     }
 
-    private void NoteTerm(long term)
+    private void RecordTerm(long term)
     {
         lock (_gate)
         {

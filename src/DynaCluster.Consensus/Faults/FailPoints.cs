@@ -24,7 +24,7 @@ internal static partial class FailPoints
             if (armed.Point == point && Interlocked.Decrement(ref armed.Left) == 0)
             {
                 Console.Error.WriteLine($"fail point {point}");
-                Act(armed.Deed);
+                Act(armed.Action);
             }
         }
 #endif
@@ -44,13 +44,13 @@ internal static partial class FailPoints
         .Select(static parts => new Armed
         {
             Point = Enum.Parse<FailPoint>(parts[0]),
-            Deed = parts[1],
+            Action = parts[1],
             Left = long.Parse(parts[2], CultureInfo.InvariantCulture),
         })];
 
-    private static void Act(string deed)
+    private static void Act(string action)
     {
-        switch (deed)
+        switch (action)
         {
             case "kill":
                 _ = SendSignal(Environment.ProcessId, SigKill);
@@ -74,7 +74,7 @@ internal static partial class FailPoints
 
         public required FailPoint Point { get; init; }
 
-        public required string Deed { get; init; }
+        public required string Action { get; init; }
     }
 #endif
 }

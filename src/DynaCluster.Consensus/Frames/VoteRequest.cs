@@ -20,8 +20,8 @@ internal readonly record struct VoteRequest(long Term, LogPosition Last, bool Is
         }
 
         var fields = new FieldReader(body[1..]);
-        bool bidden = fields.Byte() != 0;
-        return new VoteRequest(fields.Int64(), fields.Position(), bidden);
+        bool isRequested = fields.Byte() != 0;
+        return new VoteRequest(fields.Int64(), fields.Position(), isRequested);
     }
 
     public void Write(Span<byte> body)

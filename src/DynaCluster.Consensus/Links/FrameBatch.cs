@@ -46,9 +46,9 @@ internal sealed class FrameBatch
             Grow(Length + bytes);
         }
 
-        Span<byte> room = _bytes.AsSpan(Length, bytes);
+        Span<byte> added = _bytes.AsSpan(Length, bytes);
         Length += bytes;
-        return room;
+        return added;
     }
 
     /// <summary>The bytes added so far, as a writable span.</summary>

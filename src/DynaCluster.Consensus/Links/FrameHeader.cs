@@ -39,13 +39,13 @@ internal readonly record struct FrameHeader(Guid Cluster, FrameRoute Route, Fram
             throw FrameException.Damaged("it has no header");
         }
 
-        uint asked = BinaryPrimitives.ReadUInt32LittleEndian(bytes[LengthOffset..]);
-        if (asked < EncodedBytes || asked > bytes.Length)
+        uint declared = BinaryPrimitives.ReadUInt32LittleEndian(bytes[LengthOffset..]);
+        if (declared < EncodedBytes || declared > bytes.Length)
         {
-            throw FrameException.Damaged($"its header declares {asked} bytes, but {bytes.Length} were received");
+            throw FrameException.Damaged($"its header declares {declared} bytes, but {bytes.Length} were received");
         }
 
-        length = (int)asked;
+        length = (int)declared;
         if (BinaryPrimitives.ReadUInt32LittleEndian(bytes[ChecksumOffset..]) != Checksum(bytes[..length]))
         {
             throw FrameException.Damaged("its checksum does not match");

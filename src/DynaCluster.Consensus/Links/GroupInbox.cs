@@ -16,8 +16,8 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
     private readonly Queue<InboundFrame> _waiting = new();
     private int _bytes;
     private bool _closed;
-    private int _held;
-    private bool _isLate;
+    private int _heldFrames;
+    private bool _hasLoggedLateFrame;
     private Task _running = Task.CompletedTask;
 
     public ulong Replica => replica;
@@ -34,13 +34,13 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
                 return RefusalReason.UnknownGroup;
             }
 
-            if (_held == Limits.GroupInboxFramesMax
-                || (_held > 0 && _bytes + frame.Body.Length > Limits.GroupInboxBytesMax))
+            if (_heldFrames == Limits.GroupInboxFramesMax
+                || (_heldFrames > 0 && _bytes + frame.Body.Length > Limits.GroupInboxBytesMax))
             {
                 return RefusalReason.Busy;
             }
 
-            _held++;
+            _heldFrames++;
             _bytes += frame.Body.Length;
             _waiting.Enqueue(frame);
         }
@@ -71,7 +71,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
         lock (_gate)
         {
             _closed = true;
-            if (_held == 0)
+            if (_heldFrames == 0)
             {
                 _idle.TrySetResult();
             }
@@ -96,7 +96,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
                 }
                 else
                 {
-                    Hand(frame);
+                    Dispatch(frame);
                 }
             }
 
@@ -123,7 +123,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
     /// Starts the handler without awaiting it. The frame is counted until the handler finishes, and
     /// <see cref="DisposeAsync"/> waits for that count to reach 0.
     /// </summary>
-    private void Hand(in InboundFrame frame)
+    private void Dispatch(in InboundFrame frame)
     {
         try
         {
@@ -135,7 +135,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
             }
 
             handling.GetAwaiter().GetResult(); // returns a pooled task source to its pool
-            _isLate = false;
+            _hasLoggedLateFrame = false;
         }
         catch (Exception e)
         {
@@ -150,7 +150,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
         try
         {
             await handling;
-            _isLate = false;
+            _hasLoggedLateFrame = false;
         }
         catch (Exception e)
         {
@@ -166,11 +166,11 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
         {
             log.FrameFailed(fault, group, frame.Kind);
         }
-        else if (!_isLate)
+        else if (!_hasLoggedLateFrame)
         {
             // The engine cancels frames that arrive while it changes between follower, candidate and leader. Log that
             // only once, until a frame is handled again.
-            _isLate = true;
+            _hasLoggedLateFrame = true;
             log.FrameLate(group, frame.Kind);
         }
 
@@ -182,9 +182,9 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
         frame.Release();
         lock (_gate)
         {
-            _held--;
+            _heldFrames--;
             _bytes -= frame.Body.Length;
-            if (_closed && _held == 0)
+            if (_closed && _heldFrames == 0)
             {
                 _idle.TrySetResult();
             }

@@ -34,14 +34,14 @@ internal sealed class GrpcPeers(ulong node, ChannelTls? tls = null)
             Metadata headers = new() { { PeerMethods.NodeHeader, node.ToString(CultureInfo.InvariantCulture) } };
             call = channel.CreateCallInvoker()
                 .AsyncDuplexStreamingCall(_exchange, null, new CallOptions(headers));
-            Metadata answered = await call.ResponseHeadersAsync.WaitAsync(token);
-            ulong peer = ulong.Parse(answered.GetValue(PeerMethods.NodeHeader) ?? "0", CultureInfo.InvariantCulture);
+            Metadata response = await call.ResponseHeadersAsync.WaitAsync(token);
+            ulong peer = ulong.Parse(response.GetValue(PeerMethods.NodeHeader) ?? "0", CultureInfo.InvariantCulture);
             return new PeerConnection(peer, call.ResponseStream, call.RequestStream, () => Abort(call, channel));
         }
         catch (Exception e)
         {
             Abort(call, channel);
-            throw e is RpcException refused ? new IOException(refused.Status.Detail, refused) : e;
+            throw e is RpcException failure ? new IOException(failure.Status.Detail, failure) : e;
         }
     }
 

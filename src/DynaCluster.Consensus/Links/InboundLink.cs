@@ -72,7 +72,7 @@ internal sealed class InboundLink
     {
         if (header.Kind == FrameKind.Confirm)
         {
-            AnswerConfirms(header, body.Span);
+            RespondToConfirms(header, body.Span);
             return;
         }
 
@@ -100,9 +100,9 @@ internal sealed class InboundLink
             return PostOwned(new InboundFrame(this, header, batch, body));
         }
 
-        FrameBatch own = new(body.Length);
-        body.Span.CopyTo(own.Add(body.Length));
-        return PostOwned(new InboundFrame(this, header, own, own.Memory));
+        FrameBatch copy = new(body.Length);
+        body.Span.CopyTo(copy.Add(body.Length));
+        return PostOwned(new InboundFrame(this, header, copy, copy.Memory));
     }
 
     private RefusalReason PostOwned(in InboundFrame frame)
@@ -116,7 +116,7 @@ internal sealed class InboundLink
         return refusal;
     }
 
-    private void AnswerConfirms(in FrameHeader header, ReadOnlySpan<byte> questions)
+    private void RespondToConfirms(in FrameHeader header, ReadOnlySpan<byte> questions)
     {
         int count = questions.Length / ConfirmQuestion.EncodedBytes;
         byte[] answers = ArrayPool<byte>.Shared.Rent(count * ConfirmQuestion.AnswerBytes);

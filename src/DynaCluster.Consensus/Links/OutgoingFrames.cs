@@ -14,12 +14,12 @@ internal sealed class OutgoingFrames(LinkScope scope)
     private readonly Lock _gate = new();
     private readonly AsyncSignal _signal = new();
     private readonly Queue<FrameBatch> _waiting = new();
-    private long _askedAt;
+    private long _confirmsSentAt;
     private int _bytes;
     private bool _closed;
-    private bool _isAsking;
-    private FrameBatch? _open;
-    private FrameBatch? _questions;
+    private bool _hasConfirmsInFlight;
+    private FrameBatch? _openBatch;
+    private FrameBatch? _confirms;
 
     /// <summary>Completes when the queue is closed, which ends the connection.</summary>
     public Task Closed => _closing.Task;
@@ -31,8 +31,8 @@ internal sealed class OutgoingFrames(LinkScope scope)
         int bytes = FrameHeader.EncodedBytes + body.Bytes;
         Invariant.That(bytes <= Limits.FrameBytesMax);
         bool added = bytes >= Limits.LinkFrameAloneBytes
-            ? TryAddAlone(header, body, bytes)
-            : TryAddTogether(header, body, bytes);
+            ? TryAddAsOwnBatch(header, body, bytes)
+            : TryAddToOpenBatch(header, body, bytes);
         if (added)
         {
             _signal.Set();
@@ -49,25 +49,25 @@ internal sealed class OutgoingFrames(LinkScope scope)
     /// <returns>False if the queue is closed or full.</returns>
     public bool TryAsk(in ConfirmQuestion question)
     {
-        bool goes;
+        bool wakesSender;
         lock (_gate)
         {
-            if (_closed || _questions?.Length >= Limits.LinkConfirmsMax * ConfirmQuestion.EncodedBytes)
+            if (_closed || _confirms?.Length >= Limits.LinkConfirmsMax * ConfirmQuestion.EncodedBytes)
             {
                 return false;
             }
 
-            if (_questions is null)
+            if (_confirms is null)
             {
-                _questions = new FrameBatch(FrameHeader.EncodedBytes + ConfirmQuestion.EncodedBytes);
-                _questions.AddFrame(FrameHeader.EncodedBytes);
+                _confirms = new FrameBatch(FrameHeader.EncodedBytes + ConfirmQuestion.EncodedBytes);
+                _confirms.AddFrame(FrameHeader.EncodedBytes);
             }
 
-            question.Write(_questions.Add(ConfirmQuestion.EncodedBytes));
-            goes = MayAsk();
+            question.Write(_confirms.Add(ConfirmQuestion.EncodedBytes));
+            wakesSender = MaySendConfirms();
         }
 
-        if (goes)
+        if (wakesSender)
         {
             _signal.Set();
         }
@@ -78,14 +78,14 @@ internal sealed class OutgoingFrames(LinkScope scope)
     /// <summary>Records that the read barrier requests in flight have their responses.</summary>
     public void NoteAnswered()
     {
-        bool goes;
+        bool wakesSender;
         lock (_gate)
         {
-            _isAsking = false;
-            goes = _questions is not null;
+            _hasConfirmsInFlight = false;
+            wakesSender = _confirms is not null;
         }
 
-        if (goes)
+        if (wakesSender)
         {
             _signal.Set();
         }
@@ -122,9 +122,9 @@ internal sealed class OutgoingFrames(LinkScope scope)
         lock (_gate)
         {
             _closed = true;
-            _open = null;
-            _questions?.Release();
-            _questions = null;
+            _openBatch = null;
+            _confirms?.Release();
+            _confirms = null;
             while (_waiting.TryDequeue(out FrameBatch? batch))
             {
                 batch.Release();
@@ -135,40 +135,40 @@ internal sealed class OutgoingFrames(LinkScope scope)
         _signal.Set();
     }
 
-    private bool TryAddTogether<TBody>(in FrameHeader header, TBody body, int bytes)
+    private bool TryAddToOpenBatch<TBody>(in FrameHeader header, TBody body, int bytes)
         where TBody : IFrameBody
     {
         lock (_gate)
         {
-            if (!HasRoom(bytes))
+            if (!HasCapacity(bytes))
             {
                 return false;
             }
 
-            if (_open is null || _open.Length + bytes > Limits.LinkBatchBytesMax)
+            if (_openBatch is null || _openBatch.Length + bytes > Limits.LinkBatchBytesMax)
             {
-                _open = new FrameBatch(bytes);
-                _waiting.Enqueue(_open);
+                _openBatch = new FrameBatch(bytes);
+                _waiting.Enqueue(_openBatch);
             }
 
             _bytes += bytes;
-            header.Write(_open.AddFrame(bytes), body);
+            header.Write(_openBatch.AddFrame(bytes), body);
             return true;
         }
     }
 
-    private bool TryAddAlone<TBody>(in FrameHeader header, TBody body, int bytes)
+    private bool TryAddAsOwnBatch<TBody>(in FrameHeader header, TBody body, int bytes)
         where TBody : IFrameBody
     {
         var alone = new FrameBatch(bytes);
         header.Write(alone.AddFrame(bytes), body);
         lock (_gate)
         {
-            if (HasRoom(bytes))
+            if (HasCapacity(bytes))
             {
                 _bytes += bytes;
                 _waiting.Enqueue(alone);
-                _open = null; // later frames must not overtake this one
+                _openBatch = null; // later frames must not overtake this one
                 return true;
             }
         }
@@ -177,30 +177,31 @@ internal sealed class OutgoingFrames(LinkScope scope)
         return false;
     }
 
-    private bool HasRoom(int bytes)
+    private bool HasCapacity(int bytes)
     {
-        int most = bytes > Limits.LinkFrameLongBytes ? Limits.LinkQueueLongBytesMax : Limits.LinkQueueBytesMax;
-        return !_closed && (_bytes + bytes <= most || _bytes == 0);
+        int limit = bytes > Limits.LinkFrameLongBytes ? Limits.LinkQueueLongBytesMax : Limits.LinkQueueBytesMax;
+        return !_closed && (_bytes + bytes <= limit || _bytes == 0);
     }
 
-    private bool MayAsk() => !_isAsking || scope.Time.GetElapsedTime(_askedAt) >= Limits.LinkConfirmPatience;
+    private bool MaySendConfirms()
+        => !_hasConfirmsInFlight || scope.Time.GetElapsedTime(_confirmsSentAt) >= Limits.LinkConfirmPatience;
 
     private FrameBatch? Take()
     {
-        if (_questions is { } questions && (_waiting.Count > 0 || MayAsk()))
+        if (_confirms is { } confirms && (_waiting.Count > 0 || MaySendConfirms()))
         {
-            _questions = null;
-            _isAsking = true;
-            _askedAt = scope.Time.GetTimestamp();
-            new FrameHeader(scope.Cluster, default, FrameKind.Confirm, 0).Seal(questions.Written);
-            if (!_waiting.TryPeek(out FrameBatch? next) || next.Length + questions.Length > Limits.LinkBatchBytesMax)
+            _confirms = null;
+            _hasConfirmsInFlight = true;
+            _confirmsSentAt = scope.Time.GetTimestamp();
+            new FrameHeader(scope.Cluster, default, FrameKind.Confirm, 0).Seal(confirms.Written);
+            if (!_waiting.TryPeek(out FrameBatch? next) || next.Length + confirms.Length > Limits.LinkBatchBytesMax)
             {
-                return questions;
+                return confirms;
             }
 
-            questions.Written.CopyTo(next.AddFrame(questions.Length));
-            _bytes += questions.Length;
-            questions.Release();
+            confirms.Written.CopyTo(next.AddFrame(confirms.Length));
+            _bytes += confirms.Length;
+            confirms.Release();
         }
 
         if (!_waiting.TryDequeue(out FrameBatch? batch))
@@ -208,7 +209,7 @@ internal sealed class OutgoingFrames(LinkScope scope)
             return null;
         }
 
-        _open = ReferenceEquals(_open, batch) ? null : _open;
+        _openBatch = ReferenceEquals(_openBatch, batch) ? null : _openBatch;
         _bytes -= batch.Length;
         return batch;
     }

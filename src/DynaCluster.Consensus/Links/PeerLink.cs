@@ -19,7 +19,7 @@ internal sealed class PeerLink : IAsyncDisposable
     private readonly LinkScope _scope;
     private readonly CancellationTokenSource _stopping = new();
 
-    private bool _answered;
+    private bool _peerResponded;
     private bool _connected;
     private volatile OutgoingFrames? _outgoing;
     private TaskCompletionSource? _pausing;
@@ -80,7 +80,7 @@ internal sealed class PeerLink : IAsyncDisposable
             _pending.TryComplete(correlation, null, PeerReply.Unavailable);
         }
 
-        call.EndWith(token);
+        call.RegisterCancellation(token);
         return outcome;
     }
 
@@ -91,7 +91,7 @@ internal sealed class PeerLink : IAsyncDisposable
             return ValueTask.FromCanceled<PeerReply>(token);
         }
 
-        if (Outgoing() is not { } outgoing || _pending.TryBegin(route, timeout, endsInPlace: true) is not { } call)
+        if (Outgoing() is not { } outgoing || _pending.TryBegin(route, timeout, continuesInline: true) is not { } call)
         {
             return ValueTask.FromResult(PeerReply.Unavailable);
         }
@@ -102,7 +102,7 @@ internal sealed class PeerLink : IAsyncDisposable
             _pending.TryComplete(call.Correlation, null, PeerReply.Unavailable);
         }
 
-        call.EndWith(token);
+        call.RegisterCancellation(token);
         return outcome;
     }
 
@@ -136,14 +136,14 @@ internal sealed class PeerLink : IAsyncDisposable
             try
             {
                 await ConnectAndExchangeAsync();
-                Tell(outage, "the peer closed the connection");
+                LogOutage(outage, "the peer closed the connection");
             }
             catch (Exception e) // after any failure, the link retries and logs the outage once
             {
-                Tell(outage, (e as RpcException)?.Status.Detail is { Length: > 0 } detail ? detail : e.Message);
+                LogOutage(outage, (e as RpcException)?.Status.Detail is { Length: > 0 } detail ? detail : e.Message);
             }
 
-            if (_answered)
+            if (_peerResponded)
             {
                 _backoff.Reset();
             }
@@ -154,7 +154,7 @@ internal sealed class PeerLink : IAsyncDisposable
 
     private async Task ConnectAndExchangeAsync()
     {
-        _answered = false;
+        _peerResponded = false;
         _connected = false;
         lock (_gate)
         {
@@ -176,13 +176,13 @@ internal sealed class PeerLink : IAsyncDisposable
 
     private async Task<PeerConnection> ConnectAsync()
     {
-        using var late = new CancellationTokenSource(Limits.LinkConnectDuration, _scope.Time);
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, _stopping.Token);
+        using var timeout = new CancellationTokenSource(Limits.LinkConnectDuration, _scope.Time);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, _stopping.Token);
         try
         {
             return await _scope.Connect(_address, ending.Token);
         }
-        catch (Exception) when (late.IsCancellationRequested)
+        catch (Exception) when (timeout.IsCancellationRequested)
         {
             throw new TimeoutException($"no response within {Limits.LinkConnectDuration.TotalSeconds} s");
         }
@@ -190,20 +190,20 @@ internal sealed class PeerLink : IAsyncDisposable
 
     private async Task PauseAsync(TimeSpan delay)
     {
-        TaskCompletionSource heard = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource peerConnected = new(TaskCreationOptions.RunContinuationsAsynchronously);
         OutgoingFrames? outgoing;
         lock (_gate)
         {
             outgoing = _outgoing;
             _outgoing = null;
             _retryAt = _scope.Time.GetTimestamp() + (long)(delay.TotalSeconds * _scope.Time.TimestampFrequency);
-            _pausing = heard;
+            _pausing = peerConnected;
         }
 
         outgoing?.Close();
         var pause = Task.Delay(delay, _scope.Time, _stopping.Token); // starts before callers see the failure
         _pending.FailAll();
-        await Task.WhenAny(pause, heard.Task);
+        await Task.WhenAny(pause, peerConnected.Task);
         lock (_gate)
         {
             _pausing = null;
@@ -237,10 +237,10 @@ internal sealed class PeerLink : IAsyncDisposable
         {
             case FrameKind.Reply:
                 batch.Retain();
-                Settle(header.Correlation, header.Route, new PeerReply(batch, body));
+                CompleteCall(header.Correlation, header.Route, new PeerReply(batch, body));
                 break;
             case FrameKind.Refusal when body.Length == RefusalBody.EncodedBytes:
-                Settle(header.Correlation, header.Route, PeerReply.Refused((RefusalReason)body.Span[0]));
+                CompleteCall(header.Correlation, header.Route, PeerReply.Refused((RefusalReason)body.Span[0]));
                 break;
             case FrameKind.ConfirmReply:
                 ReceiveConfirms(body.Span);
@@ -256,22 +256,23 @@ internal sealed class PeerLink : IAsyncDisposable
         for (; answers.Length >= ConfirmQuestion.AnswerBytes; answers = answers[ConfirmQuestion.AnswerBytes..])
         {
             (ulong correlation, RefusalReason reason) = ConfirmQuestion.ReadAnswer(answers);
-            Settle(correlation, null, reason == RefusalReason.None ? PeerReply.Confirmed : PeerReply.Refused(reason));
+            PeerReply reply = reason == RefusalReason.None ? PeerReply.Confirmed : PeerReply.Refused(reason);
+            CompleteCall(correlation, null, reply);
         }
 
         _outgoing?.NoteAnswered(); // last, so that the requests of resumed callers share a frame
     }
 
-    private void Settle(ulong correlation, FrameRoute? route, PeerReply reply)
+    private void CompleteCall(ulong correlation, FrameRoute? route, PeerReply reply)
     {
-        _answered = true;
+        _peerResponded = true;
         if (!_pending.TryComplete(correlation, route, reply))
         {
             reply.Dispose(); // the response is late or belongs to no pending call
         }
     }
 
-    private void Tell(Outage outage, string reason)
+    private void LogOutage(Outage outage, string reason)
     {
         if (_stopping.IsCancellationRequested)
         {

@@ -30,7 +30,7 @@ public sealed class PeerLinks : IAsyncDisposable
         Node = node;
         _scope = new LinkScope { Cluster = cluster, Connect = connect, Time = time, Log = log };
         _groups = new GroupInboxes(log);
-        Directory.Changed += CloseUnnamed;
+        Directory.Changed += CloseUnlistedLinks;
     }
 
     public ulong Node { get; }
@@ -81,7 +81,7 @@ public sealed class PeerLinks : IAsyncDisposable
     /// <summary>Closes all links and all group inboxes. The node port must be closed first.</summary>
     public async ValueTask DisposeAsync()
     {
-        Directory.Changed -= CloseUnnamed;
+        Directory.Changed -= CloseUnlistedLinks;
         List<Task> ending;
         lock (_gate)
         {
@@ -114,7 +114,7 @@ public sealed class PeerLinks : IAsyncDisposable
                 await earlier.CloseAsync();
             }
 
-            HearPeer();
+            RetryPausedLinks();
             await link.RunAsync(connection, token);
         }
         finally
@@ -150,7 +150,7 @@ public sealed class PeerLinks : IAsyncDisposable
         }
     }
 
-    private void CloseUnnamed()
+    private void CloseUnlistedLinks()
     {
         lock (_gate)
         {
@@ -170,7 +170,7 @@ public sealed class PeerLinks : IAsyncDisposable
         }
     }
 
-    private void HearPeer()
+    private void RetryPausedLinks()
     {
         lock (_gate)
         {

@@ -8,7 +8,7 @@ internal sealed class PendingCall : IValueTaskSource<PeerReply>
     private readonly PendingCalls _owner;
     private readonly uint _slot;
     private ManualResetValueTaskSourceCore<PeerReply> _core = new() { RunContinuationsAsynchronously = true };
-    private uint _use;
+    private uint _generation;
     private CancellationTokenRegistration _cancelling;
     private CancellationToken _token;
 
@@ -20,12 +20,12 @@ internal sealed class PendingCall : IValueTaskSource<PeerReply>
     }
 
     /// <summary>Identifies this use of the slot, so that a response to an earlier use does not match.</summary>
-    public ulong Correlation => ((ulong)_use << 32) | _slot;
+    public ulong Correlation => ((ulong)_generation << 32) | _slot;
 
     /// <summary>The owner's lock guards this property and the mutable ones below it.</summary>
     public bool IsWaiting { get; private set; }
 
-    public bool EndsInPlace
+    public bool ContinuesInline
     {
         set => _core.RunContinuationsAsynchronously = !value;
     }
@@ -43,7 +43,7 @@ internal sealed class PendingCall : IValueTaskSource<PeerReply>
 
     public void Begin(FrameRoute route, long deadline)
     {
-        _use = unchecked(_use + 1);
+        _generation = unchecked(_generation + 1);
         Route = route;
         Deadline = deadline;
         IsWaiting = true;
@@ -53,7 +53,7 @@ internal sealed class PendingCall : IValueTaskSource<PeerReply>
     /// Makes the token cancel the call. Must not be called under the owner's lock, because a token that is already
     /// cancelled ends the call synchronously.
     /// </summary>
-    public void EndWith(CancellationToken token)
+    public void RegisterCancellation(CancellationToken token)
     {
         _token = token;
         _cancelling = token.UnsafeRegister(static state => ((PendingCall)state!).Cancel(), this); // passed as state

@@ -13,10 +13,10 @@ internal sealed class PendingCalls(TimeProvider time) : IDisposable
     private readonly Stack<PendingCall> _free = new();
     private readonly Lock _gate = new();
 
-    /// <param name="endsInPlace">Whether the caller's continuation runs on the receive loop. If so, it must be
+    /// <param name="continuesInline">Whether the caller's continuation runs on the receive loop. If so, it must be
     /// short.</param>
     /// <returns>Null if too many calls are pending.</returns>
-    public PendingCall? TryBegin(FrameRoute route, TimeSpan timeout, bool endsInPlace = false)
+    public PendingCall? TryBegin(FrameRoute route, TimeSpan timeout, bool continuesInline = false)
     {
         Invariant.That(timeout > TimeSpan.Zero);
         lock (_gate)
@@ -33,7 +33,7 @@ internal sealed class PendingCalls(TimeProvider time) : IDisposable
             }
 
             long now = time.GetTimestamp();
-            call.EndsInPlace = endsInPlace;
+            call.ContinuesInline = continuesInline;
             call.Begin(route, now + (long)(timeout.TotalSeconds * time.TimestampFrequency));
             if (call.FiresAt > call.Deadline)
             {
@@ -61,7 +61,8 @@ internal sealed class PendingCalls(TimeProvider time) : IDisposable
             }
 
             call = _all[(int)slot];
-            if (!call.IsWaiting || call.Correlation != correlation || (route is { } way && call.Route.Back != way))
+            if (!call.IsWaiting || call.Correlation != correlation
+                || (route is { } responseRoute && call.Route.Back != responseRoute))
             {
                 return false;
             }

@@ -9,7 +9,7 @@ public sealed partial class GroupLog
     private long _lastApplication;
     private long _leadingTerm;
     private long _replicatingTerm;
-    private int _tail;
+    private int _tailNumber;
     private long _unappliedBytes;
 
     /// <summary>The current term, which is always durable.</summary>
@@ -33,7 +33,7 @@ public sealed partial class GroupLog
             _lastApplication = 0;
         }
 
-        CommitAgreed();
+        AdvanceLeaderCommit();
     }
 
     public void EndLeadership()
@@ -73,7 +73,7 @@ public sealed partial class GroupLog
 
     /// <summary>Appends the empty entry that gives a new leader an entry in its own term.</summary>
     /// <returns>Null if the term is not the current one.</returns>
-    public LogPosition? TryAppendEmpty(long term) => TryAppendOwn(term, LogEntryKind.Empty, default);
+    public LogPosition? TryAppendEmpty(long term) => TryAppendRaftEntry(term, LogEntryKind.Empty, default);
 
     /// <summary>Returns the term at an index, which may be that of <see cref="Start"/>.</summary>
     /// <returns>Null if the entry was truncated or has not been appended yet.</returns>
@@ -90,21 +90,21 @@ public sealed partial class GroupLog
     {
         lock (_gate)
         {
-            if (end.Tail != _tail)
+            if (end.Tail != _tailNumber)
             {
                 return; // the suffix was truncated meanwhile, and a later write replaces it
             }
 
             Invariant.That(end.Index > _durable && end.Index <= _last);
             Volatile.Write(ref _durable, end.Index);
-            EndReceiving();
+            CompleteDurableWaiters();
         }
 
-        CommitAgreed();
+        AdvanceLeaderCommit();
     }
 
     /// <summary>Appends an entry that Raft itself needs. It is accepted even if the queue is full.</summary>
-    private LogPosition? TryAppendOwn(long term, LogEntryKind kind, ReadOnlySpan<byte> payload)
+    private LogPosition? TryAppendRaftEntry(long term, LogEntryKind kind, ReadOnlySpan<byte> payload)
     {
         byte[] buffer = RecentEntries.Rent(payload);
         LogPosition? position = null;
@@ -131,18 +131,18 @@ public sealed partial class GroupLog
         int length = LogRecord.HeaderBytes + payloadBytes;
         LogRecord.Seal(buffer.AsSpan(0, length), Identity.Group, position.Index, term, kind);
         ReadOnlyMemory<byte> record = buffer.AsMemory(0, length);
-        var tail = new LogTail { First = position.Index, Records = new(in record), Bytes = length, Tail = _tail };
+        var tail = new LogTail { First = position.Index, Records = new(in record), Bytes = length, Tail = _tailNumber };
         if (!_node.TryAppend(this, tail, bounded: kind == LogEntryKind.Application))
         {
             return null;
         }
 
-        Note(position, kind, buffer, length);
+        TrackEntry(position, kind, buffer, length);
         return position;
     }
 
     /// <summary>Updates the in-memory state for an entry that has been queued for writing.</summary>
-    private void Note(LogPosition position, LogEntryKind kind, byte[] buffer, int length)
+    private void TrackEntry(LogPosition position, LogEntryKind kind, byte[] buffer, int length)
     {
         Invariant.That(position.Index == _last + 1);
         _recent.Add(position.Index, buffer, length);
@@ -153,8 +153,8 @@ public sealed partial class GroupLog
             _terms.Add(position);
         }
 
-        NoteSize(position.Index, length);
-        NoteMembership(position.Index, kind, buffer.AsSpan(LogRecord.HeaderBytes, length - LogRecord.HeaderBytes));
+        TrackSize(position.Index, length);
+        TrackMembership(position.Index, kind, buffer.AsSpan(LogRecord.HeaderBytes, length - LogRecord.HeaderBytes));
         Volatile.Write(ref _last, position.Index);
     }
 

@@ -10,7 +10,7 @@ public sealed partial class GroupLog
     private static readonly TimeSpan s_stallPause = TimeSpan.FromMilliseconds(500);
     private readonly AsyncSignal _applySignal = new();
     private readonly List<LogEntry> _stored = [];
-    private readonly LogEntry[] _turn = new LogEntry[Limits.ApplyEntriesMax];
+    private readonly LogEntry[] _applyBatch = new LogEntry[Limits.ApplyEntriesMax];
     private readonly PriorityQueue<TaskCompletionSource, long> _waiters = new();
     private Task _applying = Task.CompletedTask;
 
@@ -53,10 +53,10 @@ public sealed partial class GroupLog
             while (!IsClosed)
             {
                 await _applySignal.WaitAsync();
-                while (TakeTurn() is var count && count > 0)
+                while (TakeApplyBatch() is var count && count > 0)
                 {
                     FailPoints.Reach(FailPoint.CommittedBeforeApplied);
-                    count = await _state.PrepareAsync(_turn.AsMemory(0, count));
+                    count = await _state.PrepareAsync(_applyBatch.AsMemory(0, count));
                     IsStalled = count == 0;
                     if (IsStalled)
                     {
@@ -64,10 +64,10 @@ public sealed partial class GroupLog
                         continue;
                     }
 
-                    _state.Apply(_turn.AsSpan(0, count));
+                    _state.Apply(_applyBatch.AsSpan(0, count));
                     Invariant.That(_state.FlushedIndex <= _state.AppliedIndex);
                     TruncateFlushed();
-                    EndTurn(_turn[count - 1].Index);
+                    FinishApplyBatch(_applyBatch[count - 1].Index);
                 }
             }
         }
@@ -85,7 +85,7 @@ public sealed partial class GroupLog
     /// <summary>
     /// Loads the next batch of committed entries from memory or from the store, and returns its size.
     /// </summary>
-    private int TakeTurn()
+    private int TakeApplyBatch()
     {
         long from, to;
         lock (_gate)
@@ -105,10 +105,10 @@ public sealed partial class GroupLog
             to = _recent.Count > 0 ? Math.Min(to, _recent.First - 1) : to;
         }
 
-        to = Math.Min(to, from + _turn.Length - 1);
+        to = Math.Min(to, from + _applyBatch.Length - 1);
         _stored.Clear();
         _node.Store.Read(Identity.Group, from, to, Limits.ApplyBytesMax, _stored);
-        _stored.CopyTo(_turn);
+        _stored.CopyTo(_applyBatch);
         return _stored.Count;
     }
 
@@ -116,7 +116,7 @@ public sealed partial class GroupLog
     {
         int count = 0;
         long bytes = 0;
-        while (from + count <= to && count < _turn.Length)
+        while (from + count <= to && count < _applyBatch.Length)
         {
             LogEntry entry = _recent.Get(from + count);
             bytes += entry.Payload.Length;
@@ -125,13 +125,13 @@ public sealed partial class GroupLog
                 break;
             }
 
-            _turn[count++] = entry;
+            _applyBatch[count++] = entry;
         }
 
         return count;
     }
 
-    private void EndTurn(long applied)
+    private void FinishApplyBatch(long applied)
     {
         Invariant.That(_state.AppliedIndex == applied);
         lock (_gate)

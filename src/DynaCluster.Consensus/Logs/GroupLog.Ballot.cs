@@ -6,7 +6,7 @@ namespace DynaCluster.Consensus.Logs;
 
 public sealed partial class GroupLog
 {
-    private Task _balloting = Task.CompletedTask;
+    private Task _ballotChange = Task.CompletedTask;
 
     /// <summary>
     /// Increments the term and casts a vote in it, after waiting for any vote promise to expire. The new term becomes
@@ -36,8 +36,8 @@ public sealed partial class GroupLog
     {
         lock (_gate)
         {
-            Task<Ballot> changing = WriteBallotAsync(_balloting, change);
-            _balloting = changing;
+            Task<Ballot> changing = WriteBallotAsync(_ballotChange, change);
+            _ballotChange = changing;
             return changing;
         }
     }
@@ -63,7 +63,7 @@ public sealed partial class GroupLog
         Invariant.That(next.Term > current.Term || (next.Term == current.Term && current.VotedFor == 0));
         if (next.VotedFor != 0)
         {
-            await OutlastPromiseAsync(next.Term);
+            await WaitForPromiseExpiryAsync(next.Term);
         }
 
         await _node.WriteAsync(this, (LogMetadataKey.Ballot, next.Encode())).OnContext();

@@ -79,7 +79,7 @@ public sealed partial class GroupLog
             ballot = new Ballot(snapshot.Position.Term, 0);
         }
 
-        await node.InstallAsync(identity.Group, Agrees(contents, snapshot.Position), snapshot.Position.Index,
+        await node.InstallAsync(identity.Group, ContainsPosition(contents, snapshot.Position), snapshot.Position.Index,
             (LogMetadataKey.Identity, identity.Encode()),
             (LogMetadataKey.Ballot, ballot.Encode()),
             (LogMetadataKey.Start, snapshot.Encode()),
@@ -142,9 +142,9 @@ public sealed partial class GroupLog
     /// <summary>
     /// Whether the log has an entry with this index and term, so that the entries after it may be kept.
     /// </summary>
-    private static bool Agrees(LogContents contents, LogPosition place)
+    private static bool ContainsPosition(LogContents contents, LogPosition position)
     {
-        if (place.Index < contents.First || place.Index > contents.Last)
+        if (position.Index < contents.First || position.Index > contents.Last)
         {
             return false;
         }
@@ -152,9 +152,9 @@ public sealed partial class GroupLog
         long term = 0;
         foreach (LogPosition first in contents.Terms)
         {
-            term = first.Index <= place.Index ? first.Term : term;
+            term = first.Index <= position.Index ? first.Term : term;
         }
 
-        return term == place.Term;
+        return term == position.Term;
     }
 }

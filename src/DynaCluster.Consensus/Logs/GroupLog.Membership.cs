@@ -14,10 +14,10 @@ public sealed partial class GroupLog
     /// membership of the log's start applies.
     /// </summary>
     private readonly List<(long Index, Membership Members)> _memberships = [];
-    private volatile Membership _newest; // every strongly consistent read reads it, without the lock
+    private volatile Membership _latestMembers; // every strongly consistent read reads it, without the lock
 
     /// <summary>The latest membership in the log, committed or not.</summary>
-    public Membership Members => _newest;
+    public Membership Members => _latestMembers;
 
     /// <summary>
     /// Raised after the latest membership has changed. Handlers run on the task that changed the log and must return
@@ -29,7 +29,7 @@ public sealed partial class GroupLog
     /// <returns>The reason for a rejection, or <see cref="MembershipRefusal.None"/> and the entry's position.</returns>
     public (MembershipRefusal Refusal, LogPosition Place) TryAppendMembership(long term, Membership next)
     {
-        LogPosition? place = null;
+        LogPosition? position = null;
         lock (_gate)
         {
             if (MembershipRefusalOf(term, next) is var refusal and not MembershipRefusal.None)
@@ -37,17 +37,17 @@ public sealed partial class GroupLog
                 return (refusal, default);
             }
 
-            place = TryAppendOwn(term, LogEntryKind.Configuration, next.Encode());
+            position = TryAppendRaftEntry(term, LogEntryKind.Configuration, next.Encode());
         }
 
-        if (place is null)
+        if (position is null)
         {
             return (MembershipRefusal.NotLeading, default);
         }
 
         MembersChanged?.Invoke();
-        CommitAgreed();
-        return (MembershipRefusal.None, place.Value);
+        AdvanceLeaderCommit();
+        return (MembershipRefusal.None, position.Value);
     }
 
     private MembershipRefusal MembershipRefusalOf(long term, Membership next)
@@ -91,18 +91,18 @@ public sealed partial class GroupLog
             Membership members = Membership.Decode(entries[0].Payload.Span)
                 ?? throw LogStoreException.Damaged(Identity.Group, index, "its membership cannot be read");
             _memberships.Add((index, members));
-            _newest = members;
+            _latestMembers = members;
         }
     }
 
-    private void NoteMembership(long index, LogEntryKind kind, ReadOnlySpan<byte> payload)
+    private void TrackMembership(long index, LogEntryKind kind, ReadOnlySpan<byte> payload)
     {
         if (kind == LogEntryKind.Configuration)
         {
             var members = Membership.Decode(payload);
             Invariant.That(members is not null);
             _memberships.Add((index, members));
-            _newest = members;
+            _latestMembers = members;
         }
     }
 

@@ -13,7 +13,7 @@ public sealed partial class GroupLog
     /// <summary>Added to delays, because a timer may fire early by less than this.</summary>
     private static readonly TimeSpan s_timerStep = TimeSpan.FromMilliseconds(1);
 
-    private long _forgottenUntil; // promises made before a restart are unknown and may last until then
+    private long _startupPromiseUntil; // promises made before a restart are unknown and may last until then
     private (long Term, long Until) _promise;
     private long _releasedTerm;
     private long _votingTerm; // the term of the latest vote, cast or still waiting
@@ -62,7 +62,7 @@ public sealed partial class GroupLog
     {
         lock (_gate)
         {
-            _forgottenUntil = 0;
+            _startupPromiseUntil = 0;
         }
     }
 
@@ -70,7 +70,7 @@ public sealed partial class GroupLog
     /// Waits until no promise forbids a vote in the term. From the start of the call, leaders of earlier terms get no
     /// new promises. A single voter does not wait, because it has no other leader to keep a promise to.
     /// </summary>
-    private async Task OutlastPromiseAsync(long term)
+    private async Task WaitForPromiseExpiryAsync(long term)
     {
         while (true)
         {
@@ -78,7 +78,7 @@ public sealed partial class GroupLog
             lock (_gate)
             {
                 _votingTerm = term;
-                long until = Math.Max(_forgottenUntil, _promise.Term < term ? _promise.Until : 0);
+                long until = Math.Max(_startupPromiseUntil, _promise.Term < term ? _promise.Until : 0);
                 left = Members.IsAlone(Identity.Replica) ? 0 : until - Time.GetTimestamp();
             }
 

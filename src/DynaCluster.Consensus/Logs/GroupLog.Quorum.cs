@@ -35,7 +35,7 @@ public sealed partial class GroupLog
             ReachReplicated(durable);
         }
 
-        CommitAgreed();
+        AdvanceLeaderCommit();
     }
 
     /// <summary>
@@ -105,9 +105,9 @@ public sealed partial class GroupLog
     /// Applies Raft's commit rule: commits up to the highest index that a majority of the latest membership has on
     /// disk, if that entry is from the current term. A single voter commits its durable entries of any term.
     /// </summary>
-    private void CommitAgreed()
+    private void AdvanceLeaderCommit()
     {
-        long agreed;
+        long quorumIndex;
         lock (_gate)
         {
             if (_replicatingTerm == 0 || _replicatingTerm != _ballot.Term)
@@ -116,18 +116,18 @@ public sealed partial class GroupLog
             }
 
             Membership members = Members;
-            agreed = members.IsAlone(Identity.Replica) ? _durable : AgreedIndex(members);
-            if (agreed <= _commit || (!members.IsAlone(Identity.Replica) && TermOf(agreed) != _ballot.Term))
+            quorumIndex = members.IsAlone(Identity.Replica) ? _durable : QuorumIndex(members);
+            if (quorumIndex <= _commit || (!members.IsAlone(Identity.Replica) && TermOf(quorumIndex) != _ballot.Term))
             {
                 return;
             }
         }
 
-        RaiseCommit(agreed);
+        RaiseCommit(quorumIndex);
     }
 
     /// <summary>The highest index that a majority of the voters has on disk.</summary>
-    private long AgreedIndex(Membership members)
+    private long QuorumIndex(Membership members)
     {
         Span<long> durable = stackalloc long[members.Voters.Count];
         for (int i = 0; i < durable.Length; i++)
@@ -180,7 +180,7 @@ public sealed partial class GroupLog
         {
             _node.Store.Read(Identity.Group, first, last, bytesMax, entries);
         }
-        catch (LogStoreException) when (IsCut(first))
+        catch (LogStoreException) when (IsTruncated(first))
         {
             entries.RemoveRange(count, entries.Count - count); // the prefix was truncated during the read
             return false;
@@ -189,7 +189,7 @@ public sealed partial class GroupLog
         return true;
     }
 
-    private bool IsCut(long index) => Read(() => index <= _start.Position.Index);
+    private bool IsTruncated(long index) => Read(() => index <= _start.Position.Index);
 
     private readonly record struct Acknowledgement(long Term, long Durable, long Applied);
 }

@@ -8,7 +8,7 @@ namespace DynaCluster.Consensus.Logs;
 /// <summary>The follower's side.</summary>
 public sealed partial class GroupLog
 {
-    private readonly PriorityQueue<TaskCompletionSource<bool>, long> _receiving = new();
+    private readonly PriorityQueue<TaskCompletionSource<bool>, long> _durableWaiters = new();
     private LogPosition _matched; // a term, and the index up to which this log matches that term's leader
 
     public LogPosition Last => Read(() => new LogPosition(_last, TermOf(_last)));
@@ -45,13 +45,13 @@ public sealed partial class GroupLog
         lock (_gate)
         {
             Membership before = Members;
-            if (Refusal(term, previous) is { } refusal)
+            if (CheckReceive(term, previous) is { } refusal)
             {
                 return refusal;
             }
 
             int known = CountKnown(previous.Index, entries);
-            if (known < entries.Count && !TryTakeOver(entries, known))
+            if (known < entries.Count && !TryQueueReceived(entries, known))
             {
                 return ReceiveVerdict.Busy;
             }
@@ -86,7 +86,7 @@ public sealed partial class GroupLog
                 : _matched.Term == _ballot.Term ? _matched.Index : 0;
         }
 
-        CommitAgreed();
+        AdvanceLeaderCommit();
         return RaiseCommit(Math.Min(index, matched));
     }
 
@@ -110,7 +110,7 @@ public sealed partial class GroupLog
     private bool Holds(LogPosition place)
         => place.Index < _start.Position.Index || (place.Index <= _last && TermOf(place.Index) == place.Term);
 
-    private ReceiveVerdict? Refusal(long term, LogPosition previous)
+    private ReceiveVerdict? CheckReceive(long term, LogPosition previous)
     {
         if (_disposed || term != _ballot.Term || term == _replicatingTerm)
         {
@@ -137,7 +137,7 @@ public sealed partial class GroupLog
     }
 
     /// <summary>Queues the entries from <paramref name="known"/> on, replacing any suffix at their indexes.</summary>
-    private bool TryTakeOver(IReadOnlyList<LogEntry> entries, int known)
+    private bool TryQueueReceived(IReadOnlyList<LogEntry> entries, int known)
     {
         long first = entries[known].Index;
         bool replaces = first <= _last;
@@ -167,7 +167,7 @@ public sealed partial class GroupLog
             Records = records,
             Bytes = bytes,
             Replaces = replaces,
-            Tail = replaces ? _tail + 1 : _tail,
+            Tail = replaces ? _tailNumber + 1 : _tailNumber,
         };
         if (full || !_node.TryAppend(this, tail, bounded: true))
         {
@@ -183,7 +183,7 @@ public sealed partial class GroupLog
         for (int i = 0; i < buffers.Length; i++)
         {
             LogEntry entry = entries[known + i];
-            Note(new LogPosition(entry.Index, entry.Term), entry.Kind, buffers[i], records[i].Length);
+            TrackEntry(new LogPosition(entry.Index, entry.Term), entry.Kind, buffers[i], records[i].Length);
         }
 
         return true;
@@ -192,18 +192,18 @@ public sealed partial class GroupLog
     /// <summary>Discards the in-memory state of all entries from an index on.</summary>
     private void ForgetTail(long first)
     {
-        _tail++;
+        _tailNumber++;
         _unappliedBytes -= _recent.RemoveFrom(first);
         _terms.RemoveAll(t => t.Index >= first);
         _memberships.RemoveAll(m => m.Index >= first);
-        _newest = MembersAt(first - 1);
-        ForgetCuts(first);
+        _latestMembers = MembersAt(first - 1);
+        RemoveTruncationPoints(first);
         _matched = _matched with { Index = Math.Min(_matched.Index, first - 1) };
         Volatile.Write(ref _last, first - 1);
         Volatile.Write(ref _durable, Math.Min(_durable, first - 1));
         (TaskCompletionSource<bool> Element, long Priority)[] kept =
-            _receiving.UnorderedItems.Where(w => w.Priority < first).ToArray();
-        foreach ((TaskCompletionSource<bool>? waiter, long index) in _receiving.UnorderedItems)
+            _durableWaiters.UnorderedItems.Where(w => w.Priority < first).ToArray();
+        foreach ((TaskCompletionSource<bool>? waiter, long index) in _durableWaiters.UnorderedItems)
         {
             if (index >= first)
             {
@@ -211,8 +211,8 @@ public sealed partial class GroupLog
             }
         }
 
-        _receiving.Clear();
-        _receiving.EnqueueRange(kept);
+        _durableWaiters.Clear();
+        _durableWaiters.EnqueueRange(kept);
     }
 
     private Task<bool> WhenDurable(long index)
@@ -223,26 +223,26 @@ public sealed partial class GroupLog
         }
 
         var waiter = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
-        _receiving.Enqueue(waiter, index);
+        _durableWaiters.Enqueue(waiter, index);
         return waiter.Task;
     }
 
-    private void CancelReceiving()
+    private void CancelDurableWaiters()
     {
         lock (_gate)
         {
-            while (_receiving.TryDequeue(out TaskCompletionSource<bool>? waiter, out _))
+            while (_durableWaiters.TryDequeue(out TaskCompletionSource<bool>? waiter, out _))
             {
                 waiter.TrySetResult(false);
             }
         }
     }
 
-    private void EndReceiving()
+    private void CompleteDurableWaiters()
     {
-        while (_receiving.TryPeek(out TaskCompletionSource<bool>? waiter, out long index) && index <= _durable)
+        while (_durableWaiters.TryPeek(out TaskCompletionSource<bool>? waiter, out long index) && index <= _durable)
         {
-            _receiving.Dequeue();
+            _durableWaiters.Dequeue();
             waiter.TrySetResult(true);
         }
     }

@@ -8,17 +8,17 @@ public sealed partial class GroupLog
     /// The indexes at which the log's prefix may be truncated, one for every <see cref="Limits.LogCutBytes"/>, each
     /// with the total bytes appended up to it.
     /// </summary>
-    private readonly Queue<(long Index, long Bytes)> _cuts = new();
+    private readonly Queue<(long Index, long Bytes)> _truncationPoints = new();
 
     /// <summary>The number of holds, by the first index that they keep in the log.</summary>
-    private readonly SortedDictionary<long, int> _held = [];
+    private readonly SortedDictionary<long, int> _holdCounts = [];
 
     private long _appendedBytes;
     private long _heldBytesMax = Limits.GroupLogHeldBytesMax;
-    private long _flushAsked; // the applied index at the last flush request
-    private long _floor; // the last common index that a leader reported: all voters have the log up to it
+    private long _flushRequestedIndex; // the applied index at the last flush request
+    private long _reportedCommonIndex; // the last common index that a leader reported: all voters have the log up to it
     private long _pinned;
-    private long _spareBytes;
+    private long _flushedBytes;
     private long _truncatedBytes;
 
     /// <summary>The bytes of the log that cannot be truncated until the state is flushed.</summary>
@@ -38,7 +38,9 @@ public sealed partial class GroupLog
                 foreach (ulong voter in Members.Voters)
                 {
                     long durable = AcknowledgementOf(voter).Durable;
-                    common = voter == Identity.Replica ? common : Math.Min(common, durable > 0 ? durable : _floor);
+                    common = voter == Identity.Replica
+                        ? common
+                        : Math.Min(common, durable > 0 ? durable : _reportedCommonIndex);
                 }
 
                 return common;
@@ -54,7 +56,7 @@ public sealed partial class GroupLog
     {
         lock (_gate)
         {
-            _floor = common;
+            _reportedCommonIndex = common;
         }
     }
 
@@ -72,13 +74,13 @@ public sealed partial class GroupLog
                 return null;
             }
 
-            if (_held.Count == 0 && !_disposed)
+            if (_holdCounts.Count == 0 && !_disposed)
             {
                 // A larger state takes longer to copy (hazard E32).
                 _heldBytesMax = Math.Max(Limits.GroupLogHeldBytesMax, _state.MeasureBytes() / 8);
             }
 
-            _held[first] = _held.GetValueOrDefault(first) + 1;
+            _holdCounts[first] = _holdCounts.GetValueOrDefault(first) + 1;
         }
 
         return new Hold(this, first);
@@ -88,9 +90,9 @@ public sealed partial class GroupLog
     {
         lock (_gate)
         {
-            if (--_held[first] == 0)
+            if (--_holdCounts[first] == 0)
             {
-                _held.Remove(first);
+                _holdCounts.Remove(first);
             }
         }
     }
@@ -103,12 +105,12 @@ public sealed partial class GroupLog
         lock (_gate)
         {
             long flushed = _state.FlushedIndex;
-            if (flushed < _flushAsked || flushed >= _applied)
+            if (flushed < _flushRequestedIndex || flushed >= _applied)
             {
                 return;
             }
 
-            _flushAsked = _applied;
+            _flushRequestedIndex = _applied;
         }
 
         _state.RequestFlush();
@@ -119,41 +121,41 @@ public sealed partial class GroupLog
         if (contents.Last != 0)
         {
             _appendedBytes = contents.Bytes;
-            _cuts.Enqueue((contents.Last, contents.Bytes));
+            _truncationPoints.Enqueue((contents.Last, contents.Bytes));
         }
 
-        NoteKept();
+        UpdatePinnedBytes();
     }
 
     /// <summary>
     /// Removes the truncation points from an index on, so that the queue stays in ascending order. The bytes of a
     /// removed suffix still count as retained until prefix truncation passes its position.
     /// </summary>
-    private void ForgetCuts(long first)
+    private void RemoveTruncationPoints(long first)
     {
-        (long Index, long Bytes)[] kept = _cuts.Where(c => c.Index < first).ToArray();
-        _cuts.Clear();
+        (long Index, long Bytes)[] kept = _truncationPoints.Where(c => c.Index < first).ToArray();
+        _truncationPoints.Clear();
         foreach ((long Index, long Bytes) cut in kept)
         {
-            _cuts.Enqueue(cut);
+            _truncationPoints.Enqueue(cut);
         }
     }
 
-    private void NoteSize(long index, int bytes)
+    private void TrackSize(long index, int bytes)
     {
         long before = _appendedBytes / Limits.LogCutBytes;
         _appendedBytes += bytes;
         if (_appendedBytes / Limits.LogCutBytes > before)
         {
-            _cuts.Enqueue((index, _appendedBytes));
+            _truncationPoints.Enqueue((index, _appendedBytes));
         }
 
-        NoteKept();
+        UpdatePinnedBytes();
     }
 
-    private void NoteKept()
+    private void UpdatePinnedBytes()
     {
-        Volatile.Write(ref _pinned, _appendedBytes - Math.Max(_truncatedBytes, _spareBytes));
+        Volatile.Write(ref _pinned, _appendedBytes - Math.Max(_truncatedBytes, _flushedBytes));
     }
 
     /// <summary>
@@ -166,15 +168,15 @@ public sealed partial class GroupLog
         {
             long cut = 0;
             long flushed = Math.Min(_state.FlushedIndex, _applied); // the batch being applied is still in use
-            long unneeded = _held.Count > 0 && _appendedBytes - _truncatedBytes <= _heldBytesMax
-                ? Math.Min(flushed, _held.First().Key - 1)
+            long unneeded = _holdCounts.Count > 0 && _appendedBytes - _truncatedBytes <= _heldBytesMax
+                ? Math.Min(flushed, _holdCounts.First().Key - 1)
                 : flushed;
             long common = Members.Voters.Count == 1 ? long.MaxValue
-                : _replicatingTerm != 0 && _replicatingTerm == _ballot.Term ? CommonIndex : _floor;
-            while (_cuts.TryPeek(out (long Index, long Bytes) next) && next.Index <= unneeded
+                : _replicatingTerm != 0 && _replicatingTerm == _ballot.Term ? CommonIndex : _reportedCommonIndex;
+            while (_truncationPoints.TryPeek(out (long Index, long Bytes) next) && next.Index <= unneeded
                 && (next.Index <= common || _appendedBytes - next.Bytes >= Limits.GroupLogTailBytesMax))
             {
-                _cuts.Dequeue();
+                _truncationPoints.Dequeue();
                 (cut, _truncatedBytes) = (next.Index, next.Bytes);
             }
 
@@ -183,8 +185,8 @@ public sealed partial class GroupLog
                 TruncatePrefix(cut);
             }
 
-            NoteSpare(flushed);
-            NoteKept();
+            UpdateFlushedBytes(flushed);
+            UpdatePinnedBytes();
             pinned = PinnedBytes;
         }
 
@@ -198,16 +200,16 @@ public sealed partial class GroupLog
     /// Excludes flushed entries from the pinned bytes. They are retained only for other replicas, so a flush would not
     /// free them.
     /// </summary>
-    private void NoteSpare(long flushed)
+    private void UpdateFlushedBytes(long flushed)
     {
-        foreach ((long index, long bytes) in _cuts)
+        foreach ((long index, long bytes) in _truncationPoints)
         {
             if (index > flushed)
             {
                 break;
             }
 
-            _spareBytes = bytes;
+            _flushedBytes = bytes;
         }
     }
 

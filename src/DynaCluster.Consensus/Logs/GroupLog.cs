@@ -30,7 +30,7 @@ public sealed partial class GroupLog : IAsyncDisposable
         _start = start;
         _ballot = ballot;
         _term = ballot.Term;
-        _newest = start.Members;
+        _latestMembers = start.Members;
         Identity = identity;
     }
 
@@ -118,7 +118,7 @@ public sealed partial class GroupLog : IAsyncDisposable
         _applySignal.Set();
         await _applying;
         CancelWaiters();
-        CancelReceiving();
+        CancelDurableWaiters();
     }
 
     private static GroupLog OpenExisting(
@@ -133,7 +133,7 @@ public sealed partial class GroupLog : IAsyncDisposable
             state,
             LogStart.Decode(start) ?? throw Unreadable(identity.Group, "start"),
             Logs.Ballot.Decode(ballot) ?? throw Unreadable(identity.Group, "ballot"));
-        log._forgottenUntil = log.PromiseEnd();
+        log._startupPromiseUntil = log.PromiseEnd();
         return log;
     }
 

@@ -20,10 +20,10 @@ public sealed class NodeLog
     private readonly List<GroupLog> _groups = [];
     private bool _committing;
     private long _commitBegunAt;
-    private Turn _filling = new();
-    private Turn _spare = new();
+    private PendingCommit _filling = new();
+    private PendingCommit _spare = new();
     private bool _stopped;
-    private long _weighedBytes;
+    private long _bytesSinceRetentionCheck;
     private Action _wake = static () => { };
 
     public NodeLog(ILogStore store, FatalStop fatal)
@@ -66,22 +66,22 @@ public sealed class NodeLog
     /// <returns>Whether anything was queued.</returns>
     public async ValueTask<bool> CommitOnceAsync()
     {
-        if (!TryTakeTurn(out Turn? turn))
+        if (!TryTakeCommit(out PendingCommit? commit))
         {
             return false;
         }
 
         try
         {
-            if (turn.Batch.Count > 0)
+            if (commit.Batch.Count > 0)
             {
-                ReachBeforeSync(turn.Batch);
+                ReachBeforeSync(commit.Batch);
                 Volatile.Write(ref _commitBegunAt, Time.GetTimestamp());
-                await Store.CommitAsync(turn.Batch);
+                await Store.CommitAsync(commit.Batch);
                 Volatile.Write(ref _commitBegunAt, 0);
             }
 
-            if (turn.Renews)
+            if (commit.Renews)
             {
                 Store.Renew();
             }
@@ -96,21 +96,21 @@ public sealed class NodeLog
 
         FailPoints.Reach(FailPoint.SyncedBeforeTold);
         CommitCount++;
-        OperationCount += turn.Batch.Count;
-        ByteCount += turn.Batch.Bytes;
-        foreach ((GroupLog? group, LogEnd end) in turn.Appended)
+        OperationCount += commit.Batch.Count;
+        ByteCount += commit.Batch.Bytes;
+        foreach ((GroupLog? group, LogEnd end) in commit.Appended)
         {
             group.OnDurable(end);
         }
 
-        foreach (TaskCompletionSource waiter in turn.Waiters)
+        foreach (TaskCompletionSource waiter in commit.Waiters)
         {
             waiter.TrySetResult();
         }
 
-        long written = turn.Batch.Bytes;
-        GiveBack(turn);
-        WeighPinned(written);
+        long written = commit.Batch.Bytes;
+        Recycle(commit);
+        CheckRetention(written);
         return true;
     }
 
@@ -118,10 +118,10 @@ public sealed class NodeLog
     public Task RenewAsync()
     {
         var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Queue(turn =>
+        Queue(commit =>
         {
-            turn.Renews = true;
-            turn.Waiters.Add(waiter);
+            commit.Renews = true;
+            commit.Waiters.Add(waiter);
         });
         return waiter.Task;
     }
@@ -192,7 +192,7 @@ public sealed class NodeLog
         }
 
         var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Queue(turn => turn.Waiters.Add(waiter));
+        Queue(commit => commit.Waiters.Add(waiter));
         return waiter.Task;
     }
 
@@ -203,14 +203,14 @@ public sealed class NodeLog
     internal Task WriteAsync(GroupLog group, params (LogMetadataKey Key, byte[] Value)[] values)
     {
         var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Queue(turn =>
+        Queue(commit =>
         {
             foreach ((LogMetadataKey key, byte[]? value) in values)
             {
-                turn.Batch.SetMetadata(group.Identity.Group, key, value);
+                commit.Batch.SetMetadata(group.Identity.Group, key, value);
             }
 
-            turn.Waiters.Add(waiter);
+            commit.Waiters.Add(waiter);
         });
         return waiter.Task;
     }
@@ -225,23 +225,23 @@ public sealed class NodeLog
     {
         Invariant.That(!IsOpen(group));
         var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Queue(turn =>
+        Queue(commit =>
         {
             if (keepsTail)
             {
-                turn.Batch.TruncatePrefix(group, index);
+                commit.Batch.TruncatePrefix(group, index);
             }
             else
             {
-                turn.Batch.TruncateSuffix(group, 1);
+                commit.Batch.TruncateSuffix(group, 1);
             }
 
             foreach ((LogMetadataKey key, byte[]? value) in values)
             {
-                turn.Batch.SetMetadata(group, key, value);
+                commit.Batch.SetMetadata(group, key, value);
             }
 
-            turn.Waiters.Add(waiter);
+            commit.Waiters.Add(waiter);
         });
         return waiter.Task;
     }
@@ -254,20 +254,20 @@ public sealed class NodeLog
     {
         Invariant.That(!IsOpen(group));
         var waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Queue(turn =>
+        Queue(commit =>
         {
-            turn.Batch.TruncateSuffix(group, first);
-            turn.Waiters.Add(waiter);
+            commit.Batch.TruncateSuffix(group, first);
+            commit.Waiters.Add(waiter);
         });
         return waiter.Task;
     }
 
     /// <summary>Queues the removal of the entries up to the new start, together with the new start itself.</summary>
     internal void TruncatePrefix(GroupLog group, LogStart start)
-        => Queue(turn =>
+        => Queue(commit =>
         {
-            turn.Batch.TruncatePrefix(group.Identity.Group, start.Position.Index);
-            turn.Batch.SetMetadata(group.Identity.Group, LogMetadataKey.Start, start.Encode());
+            commit.Batch.TruncatePrefix(group.Identity.Group, start.Position.Index);
+            commit.Batch.SetMetadata(group.Identity.Group, LogMetadataKey.Start, start.Encode());
         });
 
     /// <summary>
@@ -311,7 +311,7 @@ public sealed class NodeLog
         }
     }
 
-    private void Queue(Action<Turn> add)
+    private void Queue(Action<PendingCommit> add)
     {
         Action? wake;
         lock (_gate)
@@ -330,12 +330,12 @@ public sealed class NodeLog
 
     private Action? WakeIfEmpty() => _filling.Batch.Count == 0 ? _wake : null;
 
-    private bool TryTakeTurn(out Turn turn)
+    private bool TryTakeCommit(out PendingCommit commit)
     {
         lock (_gate)
         {
-            turn = _filling;
-            if (_stopped || (turn.Batch.Count == 0 && turn.Waiters.Count == 0))
+            commit = _filling;
+            if (_stopped || (commit.Batch.Count == 0 && commit.Waiters.Count == 0))
             {
                 return false;
             }
@@ -347,12 +347,12 @@ public sealed class NodeLog
         }
     }
 
-    private void GiveBack(Turn turn)
+    private void Recycle(PendingCommit commit)
     {
-        turn.Clear();
+        commit.Clear();
         lock (_gate)
         {
-            _spare = turn;
+            _spare = commit;
             _committing = false;
         }
     }
@@ -361,7 +361,7 @@ public sealed class NodeLog
     /// Asks the groups that pin the most log to flush, until the remaining groups together are within the limit. A few
     /// large flushes cost less than many small ones.
     /// </summary>
-    private static void Relieve(GroupLog[] groups, long max)
+    private static void FlushLargestGroups(GroupLog[] groups, long max)
     {
         foreach (GroupLog group in groups)
         {
@@ -383,15 +383,15 @@ public sealed class NodeLog
         }
     }
 
-    private void WeighPinned(long written)
+    private void CheckRetention(long written)
     {
-        _weighedBytes += written;
-        if (_weighedBytes < Limits.NodeLogWeighBytes)
+        _bytesSinceRetentionCheck += written;
+        if (_bytesSinceRetentionCheck < Limits.NodeLogWeighBytes)
         {
             return;
         }
 
-        _weighedBytes = 0;
+        _bytesSinceRetentionCheck = 0;
         GroupLog[] groups;
         lock (_gate)
         {
@@ -401,7 +401,7 @@ public sealed class NodeLog
         long max = Math.Max(Limits.NodeLogPinnedBytesMax, groups.Length * Limits.NodeLogPinnedBytesPerGroup);
         if (groups.Sum(static group => group.PinnedBytes) > max)
         {
-            Relieve(groups, max);
+            FlushLargestGroups(groups, max);
         }
 
         try
@@ -415,7 +415,7 @@ public sealed class NodeLog
     }
 
     /// <summary>The data that one commit makes durable, and its waiters.</summary>
-    private sealed class Turn
+    private sealed class PendingCommit
     {
         public LogBatch Batch { get; } = new();
 

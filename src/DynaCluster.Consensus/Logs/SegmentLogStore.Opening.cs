@@ -122,7 +122,7 @@ public sealed partial class SegmentLogStore
         _secret = contents.Secret;
         newest.IsListed = true;
         headless.ForEach(CheckNeverUsed);
-        List<(long Number, int End)> listed = TakeContents(contents);
+        List<(long Number, int End)> listed = RestoreFromHeader(contents);
         foreach ((long number, int end) in listed.OrderBy(static one => one.Number))
         {
             if (!heads.TryGetValue(number, out (LogSegment Segment, SegmentHead Head) found))
@@ -136,12 +136,12 @@ public sealed partial class SegmentLogStore
         newest.End = contents.End;
         SegmentWindow window = newest.Read();
         int last = 0; // the offset of the last write; 0 is the segment header
-        for (int at = newest.End; TakeFrame(newest, window); at = newest.End)
+        for (int at = newest.End; TryReplayFrame(newest, window); at = newest.End)
         {
             last = at;
         }
 
-        WriteAgain(newest, last);
+        RepeatLastWrite(newest, last);
     }
 
     /// <summary>
@@ -149,7 +149,7 @@ public sealed partial class SegmentLogStore
     /// only in the page cache: the previous process may have ended before its sync, or because the sync failed. In that
     /// case, only writing the data again gets it to the disk.
     /// </summary>
-    private void WriteAgain(LogSegment newest, int offset)
+    private void RepeatLastWrite(LogSegment newest, int offset)
     {
         newest.Write(newest.Read(offset, PageEnd(newest.End) - offset), offset, _sync);
         if (_sync)
@@ -172,7 +172,7 @@ public sealed partial class SegmentLogStore
 
     /// <summary>Restores the groups as they were when the newest segment was started.</summary>
     /// <returns>The segments that held their entries, each with the offset up to which it is written.</returns>
-    private List<(long Number, int End)> TakeContents(SegmentHead head)
+    private List<(long Number, int End)> RestoreFromHeader(SegmentHead head)
     {
         var listed = new List<(long Number, int End)>();
         var operations = new SegmentOperations(head.Operations);
@@ -218,15 +218,16 @@ public sealed partial class SegmentLogStore
                 if (operations.Kind == SegmentOperation.Append
                     && GroupOf(operations.Group) is var group && group.Holds(operations.Index))
                 {
-                    var place = new RecordLocation(segment, offset + operations.ValueOffset, operations.Value.Length);
-                    group.Put(operations.Index, place);
+                    var location = new RecordLocation(
+                        segment, offset + operations.ValueOffset, operations.Value.Length);
+                    group.Put(operations.Index, location);
                 }
             }
         }
     }
 
     /// <returns>False if the log ends here.</returns>
-    private bool TakeFrame(LogSegment newest, SegmentWindow window)
+    private bool TryReplayFrame(LogSegment newest, SegmentWindow window)
     {
         int offset = newest.End + SegmentFrame.HeadBytes;
         if (TryReadFrame(newest, window, out ReadOnlySpan<byte> frame))
@@ -235,9 +236,9 @@ public sealed partial class SegmentLogStore
             return true;
         }
 
-        return FindFrame(window, newest.End + SegmentFrame.Alignment, newest.Number) is { } behind
+        return FindFrame(window, newest.End + SegmentFrame.Alignment, newest.Number) is { } nextFrame
             ? throw LogStoreException.Damaged(
-                $"{newest.Path} cannot be read at offset {newest.End}, but valid data follows at offset {behind}")
+                $"{newest.Path} cannot be read at offset {newest.End}, but valid data follows at offset {nextFrame}")
             : false;
     }
 
@@ -245,9 +246,9 @@ public sealed partial class SegmentLogStore
     private bool TryReadFrame(LogSegment segment, SegmentWindow window, out ReadOnlySpan<byte> operations)
     {
         operations = default;
-        var place = new FramePosition(_secret, segment.Number, segment.End);
+        var position = new FramePosition(_secret, segment.Number, segment.End);
         ReadOnlySpan<byte> head = window.At(segment.End, SegmentFrame.HeadBytes);
-        if (head.Length < SegmentFrame.HeadBytes || !SegmentFrame.IsBegun(head, place, out int length)
+        if (head.Length < SegmentFrame.HeadBytes || !SegmentFrame.IsBegun(head, position, out int length)
             || length > segment.Capacity - segment.End - SegmentFrame.HeadBytes)
         {
             return false;

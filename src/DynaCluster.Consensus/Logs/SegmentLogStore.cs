@@ -105,64 +105,64 @@ public sealed partial class SegmentLogStore : ILogStore
     /// </summary>
     private void Read(uint group, long first, long last, long bytesMax, Action<long, ReadOnlyMemory<byte>> take)
     {
-        List<RecordLocation> places = Hold(group, first, last, bytesMax);
+        List<RecordLocation> locations = Hold(group, first, last, bytesMax);
         try
         {
-            for (int at = 0; at < places.Count; at++)
+            for (int at = 0; at < locations.Count; at++)
             {
-                take(first + at, ReadRecord(group, first + at, places[at]));
+                take(first + at, ReadRecord(group, first + at, locations[at]));
             }
         }
         finally
         {
             lock (_gate)
             {
-                places.ForEach(static place => place.Segment!.Readers--); // every held one has a segment
+                locations.ForEach(static location => location.Segment!.Readers--); // every held one has a segment
             }
         }
     }
 
     private List<RecordLocation> Hold(uint group, long first, long last, long bytesMax)
     {
-        var places = new List<RecordLocation>();
+        var locations = new List<RecordLocation>();
         lock (_gate)
         {
             GroupEntries? entries = _groups.GetValueOrDefault(group);
             long bytes = 0;
             for (long index = first; index <= last; index++)
             {
-                RecordLocation place = entries?.At(index) ?? default;
-                if (place.Segment is null)
+                RecordLocation location = entries?.At(index) ?? default;
+                if (location.Segment is null)
                 {
                     throw LogStoreException.Damaged(group, index, "the entry is missing");
                 }
 
-                bytes += place.Bytes;
+                bytes += location.Bytes;
                 if (bytes > bytesMax && index > first)
                 {
                     break;
                 }
 
-                places.Add(place);
+                locations.Add(location);
             }
 
-            places.ForEach(static place => place.Segment!.Readers++); // checked above
+            locations.ForEach(static location => location.Segment!.Readers++); // checked above
         }
 
-        return places;
+        return locations;
     }
 
-    private static byte[] ReadRecord(uint group, long index, in RecordLocation place)
+    private static byte[] ReadRecord(uint group, long index, in RecordLocation location)
     {
         try
         {
-            byte[] record = place.Segment?.Read(place.Offset, place.Bytes)
+            byte[] record = location.Segment?.Read(location.Offset, location.Bytes)
                 ?? throw LogStoreException.Damaged(group, index, "the entry is missing");
-            return place.Segment.Key is { } key ? LogRecord.Decrypt(record, group, index, key.Cipher) : record;
+            return location.Segment.Key is { } key ? LogRecord.Decrypt(record, group, index, key.Cipher) : record;
         }
         catch (IOException e)
         {
-            throw Device($"Entry {index} of group {group} cannot be read from {place.Segment?.Path}", e);
+            throw Device($"Entry {index} of group {group} cannot be read from {location.Segment?.Path}", e);
         }
     }
 
@@ -227,8 +227,9 @@ public sealed partial class SegmentLogStore : ILogStore
             switch (operations.Kind)
             {
                 case SegmentOperation.Append:
-                    var place = new RecordLocation(segment, offset + operations.ValueOffset, operations.Value.Length);
-                    group.Put(operations.Index, place);
+                    var location = new RecordLocation(
+                        segment, offset + operations.ValueOffset, operations.Value.Length);
+                    group.Put(operations.Index, location);
                     break;
                 case SegmentOperation.TruncateSuffix:
                     group.TruncateSuffix(operations.Index);
@@ -263,9 +264,9 @@ public sealed partial class SegmentLogStore : ILogStore
         {
             for (long index = entries.First; index <= entries.Last && entries.Count > 0; index++)
             {
-                if (entries.At(index) is var place && place.Segment == segment)
+                if (entries.At(index) is var location && location.Segment == segment)
                 {
-                    batch.Append(group, index, ReadRecord(group, index, place));
+                    batch.Append(group, index, ReadRecord(group, index, location));
                 }
             }
         }
@@ -286,7 +287,7 @@ public sealed partial class SegmentLogStore : ILogStore
         AddContents();
         int wanted = PageEnd(SegmentFrame.Align(_frame.Length) + frameBytes);
         LogSegment segment =
-            Free().FirstOrDefault(s => s.Capacity >= wanted && s.Key == key) ?? AddSegment(wanted, key);
+            FreeSegments().FirstOrDefault(s => s.Capacity >= wanted && s.Key == key) ?? AddSegment(wanted, key);
         long number = _segments.Max(static s => s.Number) + 1;
         SegmentHead.Seal(_frame.Frame, number, _secret);
         segment.Write(_frame.Fill(0), 0, _sync);
@@ -302,7 +303,7 @@ public sealed partial class SegmentLogStore : ILogStore
         // The previous segment is kept until another one is started. If the new header gets damaged, recovery needs the
         // previous segment's number to detect that.
         // A segment with an older key is never reused, because its old entries would stay in it.
-        LogSegment[] free = [.. Free().Where(s => s != before)];
+        LogSegment[] free = [.. FreeSegments().Where(s => s != before)];
         foreach (LogSegment? spare in free.Except(free.Where(s => s.Key == key).Take(Limits.LogSegmentsSpare)))
         {
             _segments.Remove(spare);
@@ -330,7 +331,7 @@ public sealed partial class SegmentLogStore : ILogStore
         }
     }
 
-    private IEnumerable<LogSegment> Free()
+    private IEnumerable<LogSegment> FreeSegments()
     {
         lock (_gate)
         {

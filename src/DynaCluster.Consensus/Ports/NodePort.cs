@@ -140,8 +140,8 @@ public sealed class NodePort : IAsyncDisposable
         options.AllowTlsResume = false;
         options.ClientCertificateRequired = true;
         options.CertificateChainPolicy = pair.Authorities.CreatePolicy();
-        options.RemoteCertificateValidationCallback = (_, shown, _, errors) => errors == SslPolicyErrors.None
-            && shown is X509Certificate2 node && NodeUri.RegionOf(node) == certificates.Region;
+        options.RemoteCertificateValidationCallback = (_, presented, _, errors) => errors == SslPolicyErrors.None
+            && presented is X509Certificate2 node && NodeUri.RegionOf(node) == certificates.Region;
         return options;
     }
 }

@@ -11,12 +11,12 @@ namespace DynaCluster.Consensus.Ports;
 public sealed record NodePortService(Action<IServiceCollection> Add, Action<IEndpointRouteBuilder> Map)
 {
     /// <summary>The members that gRPC finds by reflection, which a native build must not trim.</summary>
-    private const DynamicallyAccessedMemberTypes Found = DynamicallyAccessedMemberTypes.PublicConstructors
+    private const DynamicallyAccessedMemberTypes ReflectedMembers = DynamicallyAccessedMemberTypes.PublicConstructors
         | DynamicallyAccessedMemberTypes.PublicMethods | DynamicallyAccessedMemberTypes.NonPublicMethods;
 
     /// <typeparam name="TService">A class derived from the generated base. It is instantiated per call.</typeparam>
     /// <param name="part">The dependency that is injected into the service.</param>
-    public static NodePortService Of<[DynamicallyAccessedMembers(Found)] TService>(object part)
+    public static NodePortService Of<[DynamicallyAccessedMembers(ReflectedMembers)] TService>(object part)
         where TService : class
         => new(
             services => services.AddSingleton(part.GetType(), part),

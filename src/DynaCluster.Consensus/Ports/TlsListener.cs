@@ -25,7 +25,7 @@ public static class TlsListener
     public static void Use(
         ListenOptions listen, Func<string, SslServerAuthenticationOptions> optionsFor, bool passesClearText)
     {
-        ConnectionDelegate clear = null!; // set when the chain is built, before any connection
+        ConnectionDelegate plaintext = null!; // set when the chain is built, before any connection
 
         // A client that may fall back to plaintext sends the scheme "http" even over TLS.
         listen.KestrelServerOptions.AllowAlternateSchemes = true;
@@ -35,7 +35,7 @@ public static class TlsListener
             {
                 if (await PeekAsync(connection) is { } first)
                 {
-                    await (first == HandshakeRecord ? tls : clear)(connection);
+                    await (first == HandshakeRecord ? tls : plaintext)(connection);
                 }
             });
         }
@@ -49,7 +49,7 @@ public static class TlsListener
                 return optionsFor(hello.ClientHelloInfo.ServerName);
             },
         });
-        listen.Use(next => clear = next);
+        listen.Use(next => plaintext = next);
     }
 
     /// <summary>
@@ -70,13 +70,13 @@ public static class TlsListener
     /// <returns>The connection's first byte, or null if none arrived.</returns>
     private static async Task<byte?> PeekAsync(ConnectionContext connection)
     {
-        using CancellationTokenSource late = CancellationTokenSource.CreateLinkedTokenSource(
+        using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(
             connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
-        late.CancelAfter(Limits.HandshakeDuration);
+        timeout.CancelAfter(Limits.HandshakeDuration);
         try
         {
             PipeReader input = connection.Transport.Input;
-            ReadOnlySequence<byte> bytes = (await input.ReadAsync(late.Token)).Buffer;
+            ReadOnlySequence<byte> bytes = (await input.ReadAsync(timeout.Token)).Buffer;
             byte? first = bytes.IsEmpty ? null : bytes.FirstSpan[0];
             input.AdvanceTo(bytes.Start);
             return first;

@@ -22,7 +22,7 @@ internal sealed class FollowerProgress(ulong replica, long next)
     private bool _needsStored;
     private long _next = next;
     private List<LogEntry>? _stored;
-    private int _turn;
+    private int _probeRound;
 
     public ulong Replica => replica;
 
@@ -67,7 +67,7 @@ internal sealed class FollowerProgress(ulong replica, long next)
             _next = previous.Index + 1 + entries.Count;
             _commitSent = commit;
             var request = new EntriesRequest(term, previous, entries, commit) { CommonIndex = log.CommonIndex };
-            return new Sending(request, start, _turn);
+            return new Sending(request, start, _probeRound);
         }
     }
 
@@ -108,20 +108,20 @@ internal sealed class FollowerProgress(ulong replica, long next)
 
                 // Advance even if the request was presumed lost, because its entries may have been truncated since.
                 _next = Math.Max(_next, _matched + 1);
-                _isProbing &= sending.Turn != _turn;
+                _isProbing &= sending.ProbeRound != _probeRound;
                 IsBehindStart = false;
                 return true;
             }
 
             bool isMismatch = answer is { Verdict: EntriesVerdict.Mismatch };
             long retried = sending.Request.Previous.Index + 1;
-            if (sending.Turn != _turn)
+            if (sending.ProbeRound != _probeRound)
             {
                 GoBackTo(isMismatch ? _next : retried); // failures arrive in any order
                 return true;
             }
 
-            _turn++;
+            _probeRound++;
             _isProbing = true;
             _commitSent = 0;
             GoBackTo(isMismatch ? Math.Min(retried - 1, answer!.Value.Index + 1) : retried); // not null on mismatch
@@ -168,7 +168,7 @@ internal sealed class FollowerProgress(ulong replica, long next)
 
     /// <summary>A request in flight.</summary>
     /// <param name="Start">The index before the log's first entry when the request was sent.</param>
-    /// <param name="Turn">Increases when probing restarts. Responses from an earlier turn do not decide where to
+    /// <param name="ProbeRound">Increases when probing restarts. Responses from an earlier turn do not decide where to
     /// resume.</param>
-    public readonly record struct Sending(EntriesRequest Request, long Start, int Turn);
+    public readonly record struct Sending(EntriesRequest Request, long Start, int ProbeRound);
 }

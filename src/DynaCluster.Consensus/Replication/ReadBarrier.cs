@@ -11,24 +11,24 @@ namespace DynaCluster.Consensus.Replication;
 /// </summary>
 public sealed class ReadBarrier : IAsyncDisposable
 {
-    private readonly AskConfirmation _ask;
-    private readonly List<Task> _asking = [];
+    private readonly AskConfirmation _requestConfirmation;
+    private readonly List<Task> _requests = [];
     private readonly Lock _gate = new();
     private readonly GroupLog _log;
     private readonly CancellationTokenSource _stopping = new();
-    private readonly Dictionary<ulong, int> _unanswered = [];
+    private readonly Dictionary<ulong, int> _outstanding = [];
     private readonly AsyncSignal _work = new();
-    private TaskCompletionSource<long> _joined = NewRound();
-    private int _joinedCount;
+    private TaskCompletionSource<long> _nextRound = NewRound();
+    private int _nextRoundReaders;
     private volatile ReadLease? _lease;
     private Task _running = Task.CompletedTask;
-    private Task<long>? _told;
+    private Task<long>? _readerBatch;
     private long _unleasedTerm;
 
     public ReadBarrier(GroupLog log, AskConfirmation ask)
     {
         _log = log;
-        _ask = ask;
+        _requestConfirmation = ask;
     }
 
     /// <summary>How long a round's confirmation is valid, measured from the start of the round.</summary>
@@ -79,17 +79,17 @@ public sealed class ReadBarrier : IAsyncDisposable
     /// <returns>This replica's term if a majority confirmed it; otherwise 0.</returns>
     public Task<long> ConfirmAsync()
     {
-        Task<long> told;
+        Task<long> batch;
         bool isFirst;
         lock (_gate)
         {
-            isFirst = _joinedCount == 0;
-            if (_joinedCount++ % Limits.ConfirmationsToldTogether == 0)
+            isFirst = _nextRoundReaders == 0;
+            if (_nextRoundReaders++ % Limits.ConfirmationsToldTogether == 0)
             {
-                _told = TellAsync(_joined.Task);
+                _readerBatch = ResumeBatchAsync(_nextRound.Task);
             }
 
-            told = _told!; // set by the first reader of each batch
+            batch = _readerBatch!; // set by the first reader of each batch
         }
 
         if (isFirst)
@@ -97,7 +97,7 @@ public sealed class ReadBarrier : IAsyncDisposable
             _work.Set();
         }
 
-        return told.OnContext();
+        return batch.OnContext();
     }
 
     /// <summary>Stops the barrier. Readers that are still waiting get no confirmation.</summary>
@@ -106,7 +106,7 @@ public sealed class ReadBarrier : IAsyncDisposable
         await _stopping.CancelOnContextAsync();
         _work.Set();
         await _running;
-        _joined.TrySetResult(0);
+        _nextRound.TrySetResult(0);
     }
 
     private static TaskCompletionSource<long> NewRound() => new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -115,7 +115,7 @@ public sealed class ReadBarrier : IAsyncDisposable
     /// Creates the task that one small batch of readers awaits. A batch resumes sequentially on one thread, in parallel
     /// with other batches, because waking a thread costs more than resuming a reader.
     /// </summary>
-    private static async Task<long> TellAsync(Task<long> round) => await round;
+    private static async Task<long> ResumeBatchAsync(Task<long> round) => await round;
 
     private async Task RunAsync()
     {
@@ -131,19 +131,19 @@ public sealed class ReadBarrier : IAsyncDisposable
             TaskCompletionSource<long> round;
             lock (_gate)
             {
-                round = _joined;
-                _joined = NewRound();
-                _joinedCount = 0;
+                round = _nextRound;
+                _nextRound = NewRound();
+                _nextRoundReaders = 0;
             }
 
             RoundCount++;
             round.TrySetResult(await AskAsync(_log.Term, _log.Members));
-            await ForgetEndedAsync();
+            await RemoveCompletedRequestsAsync();
         }
 
-        foreach (Task asking in _asking)
+        foreach (Task request in _requests)
         {
-            await asking;
+            await request;
         }
     }
 
@@ -157,7 +157,7 @@ public sealed class ReadBarrier : IAsyncDisposable
         {
             if (voter != self)
             {
-                _asking.Add(AskAsync(voter, term, round));
+                _requests.Add(AskAsync(voter, term, round));
             }
         }
 
@@ -166,11 +166,11 @@ public sealed class ReadBarrier : IAsyncDisposable
             return 0;
         }
 
-        NoteLease(term, members, begun);
+        RecordLease(term, members, begun);
         return term;
     }
 
-    private void NoteLease(long term, Membership members, long begun)
+    private void RecordLease(long term, Membership members, long begun)
     {
         long duration = (long)(LeaseDuration.TotalSeconds * _log.Time.TimestampFrequency);
         lock (_gate)
@@ -187,7 +187,7 @@ public sealed class ReadBarrier : IAsyncDisposable
         {
             try
             {
-                isConfirmed = await _ask(voter, term, _stopping.Token);
+                isConfirmed = await _requestConfirmation(voter, term, _stopping.Token);
             }
             catch (OperationCanceledException) when (_stopping.IsCancellationRequested)
             {
@@ -206,9 +206,9 @@ public sealed class ReadBarrier : IAsyncDisposable
     {
         lock (_gate)
         {
-            int unanswered = _unanswered.GetValueOrDefault(voter);
-            _unanswered[voter] = unanswered < Limits.ConfirmationsUnansweredMax ? unanswered + 1 : unanswered;
-            return unanswered < Limits.ConfirmationsUnansweredMax;
+            int outstanding = _outstanding.GetValueOrDefault(voter);
+            _outstanding[voter] = outstanding < Limits.ConfirmationsUnansweredMax ? outstanding + 1 : outstanding;
+            return outstanding < Limits.ConfirmationsUnansweredMax;
         }
     }
 
@@ -216,18 +216,18 @@ public sealed class ReadBarrier : IAsyncDisposable
     {
         lock (_gate)
         {
-            _unanswered[voter]--;
+            _outstanding[voter]--;
         }
     }
 
-    private async Task ForgetEndedAsync()
+    private async Task RemoveCompletedRequestsAsync()
     {
-        for (int i = _asking.Count - 1; i >= 0; i--)
+        for (int i = _requests.Count - 1; i >= 0; i--)
         {
-            if (_asking[i].IsCompleted)
+            if (_requests[i].IsCompleted)
             {
-                await _asking[i];
-                _asking.RemoveAt(i);
+                await _requests[i];
+                _requests.RemoveAt(i);
             }
         }
     }

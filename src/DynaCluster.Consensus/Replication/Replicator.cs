@@ -28,7 +28,7 @@ public sealed class Replicator : IAsyncDisposable
     private volatile FollowerProgress[] _followers = [];
     private volatile ExceptionDispatchInfo? _sendFault;
     private Task _running = Task.CompletedTask;
-    private Task _telling = Task.CompletedTask;
+    private Task _notifying = Task.CompletedTask;
 
     public Replicator(GroupLog log, long term, SendEntries send, TimeProvider time)
     {
@@ -53,7 +53,7 @@ public sealed class Replicator : IAsyncDisposable
     {
         _log.MembersChanged += _work.Set;
         _running = ReplicateAsync();
-        _telling = TellCommitsAsync();
+        _notifying = NotifyCommitsAsync();
     }
 
     /// <summary>Signals that there may be something to send. Almost free if there are no followers.</summary>
@@ -94,7 +94,7 @@ public sealed class Replicator : IAsyncDisposable
     {
         Stop();
         await _running;
-        await _telling;
+        await _notifying;
     }
 
     private bool IsOver => _stopping.IsCancellationRequested || _log.Term != Term;
@@ -106,7 +106,7 @@ public sealed class Replicator : IAsyncDisposable
         {
             while (!IsOver)
             {
-                FollowMembers();
+                SyncFollowers();
                 Array.ForEach(_followers, SendDue);
                 _sending.RemoveAll(static sending => sending.IsCompleted);
                 _sendFault?.Throw();
@@ -128,7 +128,7 @@ public sealed class Replicator : IAsyncDisposable
         }
     }
 
-    private void FollowMembers()
+    private void SyncFollowers()
     {
         ulong[] others = _log.Members.Voters.Where(v => v != _log.Identity.Replica).ToArray();
         if (!others.SequenceEqual(_followers.Select(f => f.Replica)))
@@ -173,9 +173,9 @@ public sealed class Replicator : IAsyncDisposable
             Interlocked.Exchange(ref _acknowledged, null)?.TrySetResult();
         }
 
-        bool goesOn = follower.Note(sending, answer);
+        bool continues = follower.Note(sending, answer);
         _notice.Set();
-        if (!goesOn)
+        if (!continues)
         {
             _work.Set();
             await Task.Delay(s_retryDelay, _time, _stopping.Token);
@@ -205,7 +205,7 @@ public sealed class Replicator : IAsyncDisposable
     /// Sends the commit index in an empty request when no more entries follow. It waits briefly first, because the next
     /// entries usually carry the commit index.
     /// </summary>
-    private async Task TellCommitsAsync()
+    private async Task NotifyCommitsAsync()
     {
         try
         {

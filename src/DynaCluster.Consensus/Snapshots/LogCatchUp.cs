@@ -16,10 +16,10 @@ public static class LogCatchUp
         GroupLog log, ILogSource leader, CancellationToken token)
     {
         LogResponse response;
-        LogPosition place = log.Last;
+        LogPosition position = log.Last;
         try
         {
-            response = await leader.FetchLogAsync(log.Identity.Group, log.Identity.Replica, place, token);
+            response = await leader.FetchLogAsync(log.Identity.Group, log.Identity.Replica, position, token);
         }
         catch (IOException)
         {
@@ -29,9 +29,9 @@ public static class LogCatchUp
         switch (response.Answer)
         {
             case LogAnswer.Entries:
-                return await TakeAsync(log, place, response);
+                return await TakeAsync(log, position, response);
             case LogAnswer.CutOff or LogAnswer.Conflict:
-                return (CatchUpOutcome.SnapshotNeeded, response.CommitIndex - place.Index);
+                return (CatchUpOutcome.SnapshotNeeded, response.CommitIndex - position.Index);
             default:
                 return (CatchUpOutcome.AskAnother, 0);
         }
@@ -63,19 +63,19 @@ public static class LogCatchUp
     }
 
     private static async Task<(CatchUpOutcome Outcome, long Lag)> TakeAsync(
-        GroupLog log, LogPosition place, LogResponse response)
+        GroupLog log, LogPosition position, LogResponse response)
     {
         await log.UpdateTermAsync(response.Term, resetVote: true);
         List<LogEntry> entries = SnapshotEntries.Of(response);
-        ReceiveVerdict verdict = await log.ReceiveAsync(response.Term, place, entries);
+        ReceiveVerdict verdict = await log.ReceiveAsync(response.Term, position, entries);
         if (verdict is not ReceiveVerdict.Accepted)
         {
             return (verdict is ReceiveVerdict.Mismatch ? CatchUpOutcome.SnapshotNeeded : CatchUpOutcome.AskAnother, 0);
         }
 
         log.Commit(response.CommitIndex);
-        long lag = response.CommitIndex - place.Index;
-        return (place.Index + entries.Count >= response.CommitIndex ? CatchUpOutcome.CaughtUp : CatchUpOutcome.Advanced,
-            lag);
+        long lag = response.CommitIndex - position.Index;
+        bool isCaughtUp = position.Index + entries.Count >= response.CommitIndex;
+        return (isCaughtUp ? CatchUpOutcome.CaughtUp : CatchUpOutcome.Advanced, lag);
     }
 }

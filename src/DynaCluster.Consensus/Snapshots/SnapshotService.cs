@@ -8,13 +8,13 @@ using Microsoft.Win32.SafeHandles;
 namespace DynaCluster.Consensus.Snapshots;
 
 /// <summary>Serves checkpoints and committed entries to other nodes on the node port.</summary>
-internal sealed class SnapshotService(SnapshotStore shelf) : Protocol.Snapshots.SnapshotsBase
+internal sealed class SnapshotService(SnapshotStore store) : Protocol.Snapshots.SnapshotsBase
 {
     public override async Task<SnapshotManifest> Prepare(SnapshotRequest request, ServerCallContext call)
     {
         // Flushing the state blocks, so it must not run on a thread that serves streams.
         SnapshotManifest? manifest = await Task.Factory.StartNew(
-            () => shelf.Prepare(request), call.CancellationToken, TaskCreationOptions.LongRunning,
+            () => store.Prepare(request), call.CancellationToken, TaskCreationOptions.LongRunning,
             TaskScheduler.Default);
         return manifest ?? throw new RpcException(new Status(
             StatusCode.Unavailable,
@@ -31,9 +31,9 @@ internal sealed class SnapshotService(SnapshotStore shelf) : Protocol.Snapshots.
         {
             for (long offset = (long)request.Offset; offset < length;)
             {
-                int bytes = await shelf.DiskReads.RunAsync(
+                int bytes = await store.DiskReads.RunAsync(
                     0, () => RandomAccess.Read(file, buffer.AsSpan(0, Limits.SnapshotChunkBytes), offset));
-                await shelf.Throttle.WaitAsync(bytes, call.CancellationToken);
+                await store.Throttle.WaitAsync(bytes, call.CancellationToken);
                 await chunks.WriteAsync(
                     new FileChunk
                     {
@@ -42,7 +42,7 @@ internal sealed class SnapshotService(SnapshotStore shelf) : Protocol.Snapshots.
                     },
                     call.CancellationToken);
                 offset += bytes;
-                shelf.FindCheckpoint(request.Id); // keeps the checkpoint from expiring
+                store.FindCheckpoint(request.Id); // keeps the checkpoint from expiring
             }
         }
         finally
@@ -53,16 +53,16 @@ internal sealed class SnapshotService(SnapshotStore shelf) : Protocol.Snapshots.
 
     public override Task<SnapshotReleased> Release(SnapshotRelease request, ServerCallContext call)
     {
-        shelf.Release(request.Id);
+        store.Release(request.Id);
         return Task.FromResult(new SnapshotReleased());
     }
 
     public override Task<LogResponse> FetchLog(LogRequest request, ServerCallContext call)
-        => shelf.DiskReads.RunAsync(0, () => shelf.FetchLog(request));
+        => store.DiskReads.RunAsync(0, () => store.FetchLog(request));
 
     private Microsoft.Win32.SafeHandles.SafeFileHandle Open(FileRequest request)
     {
-        string? path = shelf.FindCheckpoint(request.Id)?.Find(request.Path);
+        string? path = store.FindCheckpoint(request.Id)?.Find(request.Path);
         try
         {
             return path is not null

@@ -17,7 +17,7 @@ public sealed class SnapshotStore : IDisposable
     private readonly string _folder;
     private readonly Lock _gate = new();
     private readonly Dictionary<(uint Group, ulong Asker), HeldLog> _holds = [];
-    private readonly Dictionary<uint, Offer> _offers = [];
+    private readonly Dictionary<uint, ServedGroup> _servedGroups = [];
     private readonly TimeProvider _time;
     private long _number;
 
@@ -48,7 +48,7 @@ public sealed class SnapshotStore : IDisposable
     {
         lock (_gate)
         {
-            _offers.Add(group, new Offer(origin));
+            _servedGroups.Add(group, new ServedGroup(origin));
         }
     }
 
@@ -60,13 +60,14 @@ public sealed class SnapshotStore : IDisposable
     {
         lock (_gate)
         {
-            foreach (((uint of, ulong asker), HeldLog held) in _holds.Where(one => one.Key.Group == group).ToArray())
+            foreach (((uint of, ulong requester), HeldLog held) in
+                _holds.Where(one => one.Key.Group == group).ToArray())
             {
-                _holds.Remove((of, asker));
+                _holds.Remove((of, requester));
                 held.Hold.Dispose();
             }
 
-            return _offers.Remove(group, out Offer? offer) ? offer.EndAsync() : Task.CompletedTask;
+            return _servedGroups.Remove(group, out ServedGroup? served) ? served.EndAsync() : Task.CompletedTask;
         }
     }
 
@@ -78,10 +79,10 @@ public sealed class SnapshotStore : IDisposable
     {
         lock (_gate)
         {
-            return _offers.TryGetValue(group, out Offer? offer)
+            return _servedGroups.TryGetValue(group, out ServedGroup? served)
                 && _holds.TryGetValue((group, learner), out HeldLog held)
                 && held.HasLog && _time.GetElapsedTime(held.UsedAt) <= Limits.LearnerSilenceMax
-                ? Math.Max(0, offer.Origin.Log.CommitIndex + 1 - held.First)
+                ? Math.Max(0, served.Origin.Log.CommitIndex + 1 - held.First)
                 : null;
         }
     }
@@ -112,39 +113,40 @@ public sealed class SnapshotStore : IDisposable
     /// <returns>Null if this node has no such group or is already serving too many checkpoints.</returns>
     internal SnapshotManifest? Prepare(SnapshotRequest request)
     {
-        Offer? offer;
+        ServedGroup? served;
         Checkpoint fresh;
         string folder;
         lock (_gate)
         {
-            offer = Find(request.Cluster.Span, request.Group);
+            served = Find(request.Cluster.Span, request.Group);
             Drop(old => old.Group == request.Group && old.Asker == request.Replica);
-            if (offer is null || _checkpoints.Count >= Limits.SnapshotsMax)
+            if (served is null || _checkpoints.Count >= Limits.SnapshotsMax)
             {
                 return null;
             }
 
             // Hold the log first: the checkpoint may include more than the current applied index, but never less.
-            Keep(offer.Origin, (request.Group, request.Replica), offer.Origin.Log.AppliedIndex + 1, hasLog: false);
+            long first = served.Origin.Log.AppliedIndex + 1;
+            TryHoldLog(served.Origin, (request.Group, request.Replica), first, hasLog: false);
             string id = Checkpoint.IdOf(request.Group, request.Replica, ++_number);
             folder = Path.Combine(_folder, id);
             fresh = new Checkpoint(id, request.Group, request.Replica, folder) { UsedAt = _time.GetTimestamp() };
             _checkpoints.Add(id, fresh);
-            offer.Copies++;
+            served.CheckpointsInProgress++;
         }
 
         try
         {
             Directory.CreateDirectory(_folder);
-            offer.Origin.Checkpoint(folder);
+            served.Origin.Checkpoint(folder);
             return fresh.Manifest();
         }
         finally
         {
             lock (_gate)
             {
-                offer.Copies--;
-                offer.NoteEnd();
+                served.CheckpointsInProgress--;
+                served.CompleteIfIdle();
             }
         }
     }
@@ -194,22 +196,22 @@ public sealed class SnapshotStore : IDisposable
             return new LogResponse { Answer = LogAnswer.NotLeading };
         }
 
-        var place = new LogPosition(request.Index, request.Term);
+        var position = new LogPosition(request.Index, request.Term);
         var response = new LogResponse { Term = log.Term, CommitIndex = log.CommitIndex };
         bool held;
         lock (_gate)
         {
-            bool hasLog = place.Index > 0 && !request.MembersOnly;
-            held = Keep(origin, (request.Group, request.Replica), place.Index + 1, hasLog);
+            bool hasLog = position.Index > 0 && !request.MembersOnly;
+            held = TryHoldLog(origin, (request.Group, request.Replica), position.Index + 1, hasLog);
         }
 
-        if (!held || log.FindMembersAt(place.Index) is not { } members)
+        if (!held || log.FindMembersAt(position.Index) is not { } members)
         {
             response.Answer = LogAnswer.CutOff;
             return response;
         }
 
-        if (!log.Contains(place))
+        if (!log.Contains(position))
         {
             response.Answer = LogAnswer.Conflict;
             return response;
@@ -219,30 +221,30 @@ public sealed class SnapshotStore : IDisposable
         response.Members = Google.Protobuf.ByteString.CopyFrom(members.Encode());
         if (!request.MembersOnly)
         {
-            SnapshotEntries.Read(log, place.Index + 1, response);
+            SnapshotEntries.Read(log, position.Index + 1, response);
         }
 
         return response;
     }
 
-    private Offer? Find(ReadOnlySpan<byte> cluster, uint group)
+    private ServedGroup? Find(ReadOnlySpan<byte> cluster, uint group)
         => cluster.Length == 16 && new Guid(cluster, bigEndian: true) == _cluster
-            ? _offers.GetValueOrDefault(group)
+            ? _servedGroups.GetValueOrDefault(group)
             : null;
 
-    private bool Keep(SnapshotOrigin origin, (uint Group, ulong Asker) asker, long first, bool hasLog)
+    private bool TryHoldLog(SnapshotOrigin origin, (uint Group, ulong Asker) requester, long first, bool hasLog)
     {
         if (origin.Log.TryHold(first) is not { } hold)
         {
             return false;
         }
 
-        if (_holds.Remove(asker, out HeldLog before))
+        if (_holds.Remove(requester, out HeldLog before))
         {
             before.Hold.Dispose();
         }
 
-        _holds.Add(asker, new HeldLog(hold, first, hasLog, _time.GetTimestamp()));
+        _holds.Add(requester, new HeldLog(hold, first, hasLog, _time.GetTimestamp()));
         return true;
     }
 
@@ -260,10 +262,10 @@ public sealed class SnapshotStore : IDisposable
         lock (_gate)
         {
             Drop(checkpoint => IsIdle(checkpoint.UsedAt));
-            foreach (((uint Group, ulong Asker) asker, HeldLog held) in _holds.Where(one
+            foreach (((uint Group, ulong Asker) requester, HeldLog held) in _holds.Where(one
                 => IsIdle(one.Value.UsedAt)).ToArray())
             {
-                _holds.Remove(asker);
+                _holds.Remove(requester);
                 held.Hold.Dispose();
             }
         }
@@ -276,25 +278,25 @@ public sealed class SnapshotStore : IDisposable
     private readonly record struct HeldLog(IDisposable Hold, long First, bool HasLog, long UsedAt);
 
     /// <summary>A group that may be copied. Guarded by the snapshot store's lock.</summary>
-    private sealed class Offer(SnapshotOrigin origin)
+    private sealed class ServedGroup(SnapshotOrigin origin)
     {
         private TaskCompletionSource? _ended;
 
         public SnapshotOrigin Origin => origin;
 
         /// <summary>The number of checkpoints that are being created.</summary>
-        public int Copies { get; set; }
+        public int CheckpointsInProgress { get; set; }
 
         public Task EndAsync()
         {
             _ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            NoteEnd();
+            CompleteIfIdle();
             return _ended.Task;
         }
 
-        public void NoteEnd()
+        public void CompleteIfIdle()
         {
-            if (Copies == 0)
+            if (CheckpointsInProgress == 0)
             {
                 _ended?.TrySetResult();
             }

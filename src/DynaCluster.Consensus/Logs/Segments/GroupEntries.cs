@@ -7,8 +7,8 @@ namespace DynaCluster.Consensus.Logs.Segments;
 /// </summary>
 internal sealed class GroupEntries
 {
-    private readonly List<RecordLocation> _places = [];
-    private int _gone; // the number of truncated locations still at the front of the list
+    private readonly List<RecordLocation> _locations = [];
+    private int _truncated; // the number of truncated locations still at the front of the list
 
     public SortedDictionary<LogMetadataKey, byte[]> Metadata { get; } = [];
 
@@ -17,7 +17,7 @@ internal sealed class GroupEntries
 
     public long Last => First + Count - 1;
 
-    public int Count => _places.Count - _gone;
+    public int Count => _locations.Count - _truncated;
 
     /// <summary>Sets the index range from a segment header. Recovery fills in the locations afterwards.</summary>
     public void Expect(long first, long last)
@@ -26,30 +26,30 @@ internal sealed class GroupEntries
         First = first;
         for (long index = first; index <= last && first > 0; index++)
         {
-            _places.Add(default);
+            _locations.Add(default);
         }
     }
 
-    public RecordLocation At(long index) => Holds(index) ? _places[Slot(index)] : default;
+    public RecordLocation At(long index) => Holds(index) ? _locations[Slot(index)] : default;
 
     public bool Holds(long index) => Count > 0 && index >= First && index <= Last;
 
     /// <summary>Adds an entry after the last one, or updates the location of an existing entry.</summary>
-    public void Put(long index, in RecordLocation place)
+    public void Put(long index, in RecordLocation location)
     {
         if (Holds(index))
         {
-            Release(_places[Slot(index)]);
-            _places[Slot(index)] = place;
+            Release(_locations[Slot(index)]);
+            _locations[Slot(index)] = location;
         }
         else
         {
             Invariant.That(Count == 0 || index == Last + 1);
             First = Count == 0 ? index : First;
-            _places.Add(place);
+            _locations.Add(location);
         }
 
-        place.Segment!.LiveBytes += SegmentOperations.HeadBytes + place.Bytes; // callers always pass a segment
+        location.Segment!.LiveBytes += SegmentOperations.HeadBytes + location.Bytes; // callers always pass a segment
     }
 
     /// <summary>Removes the entries from an index on.</summary>
@@ -57,11 +57,11 @@ internal sealed class GroupEntries
     {
         while (Count > 0 && Last >= first)
         {
-            Release(_places[^1]);
-            _places.RemoveAt(_places.Count - 1);
+            Release(_locations[^1]);
+            _locations.RemoveAt(_locations.Count - 1);
         }
 
-        Settle();
+        Compact();
     }
 
     /// <summary>Removes the entries up to an index.</summary>
@@ -69,30 +69,30 @@ internal sealed class GroupEntries
     {
         while (Count > 0 && First <= last)
         {
-            Release(_places[_gone]);
-            _places[_gone++] = default;
+            Release(_locations[_truncated]);
+            _locations[_truncated++] = default;
             First++;
         }
 
-        Settle();
+        Compact();
     }
 
-    private static void Release(in RecordLocation place)
+    private static void Release(in RecordLocation location)
     {
-        if (place.Segment is { } segment)
+        if (location.Segment is { } segment)
         {
-            segment.LiveBytes -= SegmentOperations.HeadBytes + place.Bytes;
+            segment.LiveBytes -= SegmentOperations.HeadBytes + location.Bytes;
         }
     }
 
-    private int Slot(long index) => _gone + checked((int)(index - First));
+    private int Slot(long index) => _truncated + checked((int)(index - First));
 
-    private void Settle()
+    private void Compact()
     {
-        if (_gone > _places.Count / 2)
+        if (_truncated > _locations.Count / 2)
         {
-            _places.RemoveRange(0, _gone); // each location is moved once on average
-            _gone = 0;
+            _locations.RemoveRange(0, _truncated); // each location is moved once on average
+            _truncated = 0;
         }
 
         First = Count == 0 ? 0 : First;

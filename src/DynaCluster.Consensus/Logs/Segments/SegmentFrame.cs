@@ -19,27 +19,27 @@ internal static class SegmentFrame
     private const int ChecksumOffset = 12;
 
     /// <summary>Writes the header in front of the operations, which are already in the frame.</summary>
-    public static void Seal(Span<byte> frame, in FramePosition place)
+    public static void Seal(Span<byte> frame, in FramePosition position)
     {
         Span<byte> operations = frame[HeadBytes..];
         BinaryPrimitives.WriteInt32LittleEndian(frame[LengthOffset..], operations.Length);
         BinaryPrimitives.WriteUInt32LittleEndian(frame[ChecksumOffset..], Checksum(operations));
-        BinaryPrimitives.WriteUInt64LittleEndian(frame, Check(frame[LengthOffset..HeadBytes], place));
+        BinaryPrimitives.WriteUInt64LittleEndian(frame, Check(frame[LengthOffset..HeadBytes], position));
     }
 
     /// <summary>Whether the length field is plausible for a frame. This cheap check rules out most offsets.</summary>
-    /// <param name="room">The number of bytes from the header to the end of the segment.</param>
-    public static bool MayBegin(ReadOnlySpan<byte> head, int room)
+    /// <param name="bytesLeft">The number of bytes from the header to the end of the segment.</param>
+    public static bool MayBegin(ReadOnlySpan<byte> head, int bytesLeft)
         => BinaryPrimitives.ReadInt32LittleEndian(head[LengthOffset..]) is > 0 and var length
-            && length <= room - HeadBytes;
+            && length <= bytesLeft - HeadBytes;
 
     /// <summary>Whether a valid frame header is here, regardless of how much of the frame reached the disk.</summary>
     /// <param name="length">The length of the operations.</param>
-    public static bool IsBegun(ReadOnlySpan<byte> head, in FramePosition place, out int length)
+    public static bool IsBegun(ReadOnlySpan<byte> head, in FramePosition position, out int length)
     {
         length = BinaryPrimitives.ReadInt32LittleEndian(head[LengthOffset..]);
         return length > 0
-            && BinaryPrimitives.ReadUInt64LittleEndian(head) == Check(head[LengthOffset..HeadBytes], place);
+            && BinaryPrimitives.ReadUInt64LittleEndian(head) == Check(head[LengthOffset..HeadBytes], position);
     }
 
     public static bool IsWhole(ReadOnlySpan<byte> head, ReadOnlySpan<byte> operations)
@@ -49,12 +49,12 @@ internal static class SegmentFrame
 
     internal static uint Checksum(ReadOnlySpan<byte> bytes) => ~Crc32C.Add(uint.MaxValue, bytes);
 
-    private static ulong Check(ReadOnlySpan<byte> lengthAndChecksum, in FramePosition place)
+    private static ulong Check(ReadOnlySpan<byte> lengthAndChecksum, in FramePosition position)
     {
         Span<byte> covered = stackalloc byte[sizeof(long) + sizeof(long) + sizeof(ulong)];
-        BinaryPrimitives.WriteInt64LittleEndian(covered, place.Number);
-        BinaryPrimitives.WriteInt64LittleEndian(covered[sizeof(long)..], place.Offset);
+        BinaryPrimitives.WriteInt64LittleEndian(covered, position.Number);
+        BinaryPrimitives.WriteInt64LittleEndian(covered[sizeof(long)..], position.Offset);
         lengthAndChecksum.CopyTo(covered[(2 * sizeof(long))..]);
-        return XxHash3.HashToUInt64(covered, place.Secret);
+        return XxHash3.HashToUInt64(covered, position.Secret);
     }
 }
