@@ -76,9 +76,7 @@ internal sealed class InboundLink
             return;
         }
 
-        RefusalReason refusal = header.Cluster != _scope.Cluster ? RefusalReason.OtherCluster
-            : !IsRequest(header.Kind) ? RefusalReason.UnknownKind
-            : Post(header, batch, body);
+        RefusalReason refusal = CheckAndPost(header, batch, body);
         if (refusal != RefusalReason.None)
         {
             // The response keeps the caller's cluster id, even a foreign one, because the caller accepts no other.
@@ -86,6 +84,16 @@ internal sealed class InboundLink
             Reply(
                 header with { Kind = FrameKind.Refusal, Route = header.Route.Back }, new RefusalBody(refusal));
         }
+    }
+
+    private RefusalReason CheckAndPost(in FrameHeader header, FrameBatch batch, ReadOnlyMemory<byte> body)
+    {
+        if (header.Cluster != _scope.Cluster)
+        {
+            return RefusalReason.OtherCluster;
+        }
+
+        return IsRequest(header.Kind) ? Post(header, batch, body) : RefusalReason.UnknownKind;
     }
 
     private static bool IsRequest(FrameKind kind)

@@ -78,12 +78,18 @@ public sealed partial class GroupLog
     /// <returns>The resulting commit index.</returns>
     public long Commit(long index)
     {
-        long matched;
+        long matched = 0;
         lock (_gate)
         {
             // A single voter is its own majority, even before it is notified that it leads.
-            matched = Members.IsAlone(Identity.Replica) ? index
-                : _matched.Term == _ballot.Term ? _matched.Index : 0;
+            if (Members.IsAlone(Identity.Replica))
+            {
+                matched = index;
+            }
+            else if (_matched.Term == _ballot.Term)
+            {
+                matched = _matched.Index;
+            }
         }
 
         AdvanceLeaderCommit();

@@ -37,10 +37,11 @@ public sealed partial class GroupLog
                 long common = _durable;
                 foreach (ulong voter in Members.Voters)
                 {
-                    long durable = AcknowledgementOf(voter).Durable;
-                    common = voter == Identity.Replica
-                        ? common
-                        : Math.Min(common, durable > 0 ? durable : _reportedCommonIndex);
+                    if (voter != Identity.Replica)
+                    {
+                        long durable = AcknowledgementOf(voter).Durable;
+                        common = Math.Min(common, durable > 0 ? durable : _reportedCommonIndex);
+                    }
                 }
 
                 return common;
@@ -171,8 +172,13 @@ public sealed partial class GroupLog
             long unneeded = _holdCounts.Count > 0 && _appendedBytes - _truncatedBytes <= _heldBytesMax
                 ? Math.Min(flushed, _holdCounts.First().Key - 1)
                 : flushed;
-            long common = Members.Voters.Count == 1 ? long.MaxValue
-                : _replicatingTerm != 0 && _replicatingTerm == _ballot.Term ? CommonIndex : _reportedCommonIndex;
+            long common = long.MaxValue;
+            if (Members.Voters.Count != 1)
+            {
+                bool isReplicating = _replicatingTerm != 0 && _replicatingTerm == _ballot.Term;
+                common = isReplicating ? CommonIndex : _reportedCommonIndex;
+            }
+
             while (_truncationPoints.TryPeek(out (long Index, long Bytes) next) && next.Index <= unneeded
                 && (next.Index <= common || _appendedBytes - next.Bytes >= Limits.GroupLogTailBytesMax))
             {
