@@ -101,7 +101,7 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
 
     private static string NoGroup(uint group) => $"there is no group {group}";
 
-    /// <returns>Why not; empty: done.</returns>
+    /// <returns>The reason why leadership was not transferred; empty on success.</returns>
     private async Task<string> TransferAsync(
         ClusterStatusResponse status, TransferLeadershipRequest request, CancellationToken token)
     {

@@ -6,12 +6,12 @@ namespace DynaCluster.Node.Cluster;
 /// <param name="Error">Uncertainty in either direction: half the round-trip time.</param>
 internal readonly record struct ClockReading(TimeSpan Ahead, TimeSpan Error)
 {
-    /// <summary>What is certain of it; zero: the two clocks may be equal.</summary>
+    /// <summary>The smallest offset that the uncertainty allows; zero if the two clocks may be equal.</summary>
     public TimeSpan Least
         => Ahead > Error ? Ahead - Error : Ahead < -Error ? Ahead + Error : TimeSpan.Zero;
 
-    /// <param name="asked">By this node's clock.</param>
-    /// <param name="told">By the other's.</param>
+    /// <param name="asked">When the request was sent, by this node's clock.</param>
+    /// <param name="told">The time that the other node reported, by its own clock.</param>
     public static ClockReading Of(DateTimeOffset asked, DateTimeOffset told, TimeSpan roundTrip)
         => new(asked + (roundTrip / 2) - told, roundTrip / 2);
 }

@@ -8,11 +8,11 @@ internal sealed record ClockState(TimeSpan Ahead, bool IsOff)
     public static readonly ClockState Right = new(TimeSpan.Zero, false);
 
     /// <summary>
-    /// The middle one of all clocks that were read, this node's own among them, is taken for the time. Where there are
-    /// two middle ones of which one is within the bound and one is not, nobody can say who is right, and it stays with
-    /// what was known before; so it does unless a majority was read.
+    /// Computes the next state, taking the median of all clocks that were read, including this node's, as the true
+    /// time. If there are two medians and only one is within the limit, it is unknown which is right, so
+    /// <see cref="IsOff"/> keeps its value. If no majority of the clocks was read, the whole state is kept.
     /// </summary>
-    /// <param name="others">How many other nodes there are.</param>
+    /// <param name="others">The number of other nodes.</param>
     public ClockState Next(IReadOnlyCollection<ClockReading> readings, int others, TimeSpan max)
     {
         if (2 * (readings.Count + 1) <= others + 1)

@@ -17,8 +17,9 @@ namespace DynaCluster.Node.Cluster;
 /// <param name="DataGroups">Number of data groups, if this node creates the cluster.</param>
 public sealed record ClusterEntrySettings(IReadOnlyList<string> Seeds, bool Bootstraps, int DataGroups)
 {
-    /// <summary>Adapts a new incarnation so that nodes that are among their own seeds come before all others. Seeds do
-    /// not ask the other nodes, so if one of those came first, both it and a seed would create a cluster.
+    /// <summary>
+    /// Adjusts a new incarnation so that nodes that are among their own seeds sort before all others. Seeds do not
+    /// contact the other nodes, so if one of those sorted first, both it and a seed would create a cluster.
     /// </summary>
     public Guid Rank(Guid incarnation, string ownAddress)
     {
@@ -36,14 +37,15 @@ public sealed record ClusterEntrySettings(IReadOnlyList<string> Seeds, bool Boot
 public sealed class ClusterEntry(
     string folder, NodeDefinition said, ClusterEntrySettings settings, ClusterEntryParts parts)
 {
-    /// <summary>Whether the node joins with the level that the cluster has, instead of its own.</summary>
+    /// <summary>Whether the node joins with the cluster's feature level instead of its own.</summary>
     public bool HoldsLevel { get; init; }
 
-    /// <summary>Completes when the node's identity is durable; asks and asks again as long as it has to wait for
-    /// others.</summary>
-    /// <param name="incarnation">Of a node whose folder is new.</param>
-    /// <exception cref="FolderRefusedException">The folder's identity cannot be used, or the cluster refuses the node;
-    /// the message says what to do.</exception>
+    /// <summary>
+    /// Completes when the node's identity is durable. Retries for as long as the node has to wait for other nodes.
+    /// </summary>
+    /// <param name="incarnation">The incarnation to use if the data directory is new.</param>
+    /// <exception cref="FolderRefusedException">The identity in the data directory cannot be used, or the cluster
+    /// rejects the node; the message says what to do.</exception>
     public async Task<NodeIdentity> FindAsync(Guid incarnation, CancellationToken token)
     {
         if (NodeIdentity.Find(folder) is { } known)
@@ -126,8 +128,10 @@ public sealed class ClusterEntry(
         return (null, allKnowNone, reason);
     }
 
-    /// <summary>Among nodes that would all make a cluster this order says which one does. It holds for as long as they
-    /// wait, and none of two that see each other can come before the other one for both.</summary>
+    /// <summary>
+    /// Decides which of two bootstrapping nodes creates the cluster. Incarnations do not change while the nodes wait,
+    /// and two nodes that see each other always agree on their order.
+    /// </summary>
     private static bool IsBefore(ByteString other, Guid own)
         => other.Span.SequenceCompareTo(ClusterClient.NameOf(own).Span) < 0;
 

@@ -8,7 +8,9 @@ namespace DynaCluster.Node.Cluster;
 internal sealed class ClusterSurvey(
     NodeIdentity identity, CatalogView view, ClusterClients clients, LastHeard heard)
 {
-    /// <summary>Asks every node that takes part; takes as long as the patience with a silent one.</summary>
+    /// <summary>
+    /// Queries every participating node. If one is unreachable, this takes as long as the request timeout.
+    /// </summary>
     public async Task<ClusterStatusResponse> TakeAsync(CancellationToken token)
     {
         CatalogSnapshot catalog = view.Current;
@@ -42,7 +44,7 @@ internal sealed class ClusterSurvey(
         return status;
     }
 
-    /// <summary>Everything but the nodes.</summary>
+    /// <summary>Builds the whole status except the node reports.</summary>
     internal static ClusterStatusResponse Compose(CatalogSnapshot catalog, IReadOnlyList<NodeStatus> answers)
     {
         ClusterStatusResponse status = new()
@@ -79,7 +81,7 @@ internal sealed class ClusterSurvey(
         (ulong Node, ReplicaState State)[] said = [.. answers.SelectMany(status => status.Replicas
             .Where(replica => replica.Group == placement.Group).Select(replica => (status.Node, replica)))];
 
-        // A deposed leader may not know it yet: the one that applied more is the newer one.
+        // A deposed leader may still report itself as the leader. The higher commit index marks the newer one.
         (ulong leader, ReplicaState? led) = said.Where(one => one.State.Role == ReplicaRole.Leader)
             .OrderByDescending(one => one.State.CommitIndex).FirstOrDefault();
         GroupReport report = new() { Group = placement.Group, Epoch = placement.Epoch, LeaderNode = leader };

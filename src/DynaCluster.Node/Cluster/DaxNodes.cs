@@ -3,15 +3,17 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Cluster;
 
-/// <summary>Finds the nodes that serve DAX clients by asking all nodes, so one that is down or stopping is left out.
-/// Nothing is asked while no client wants to know. Thread-safe.</summary>
+/// <summary>
+/// Finds the nodes that serve DAX clients by querying all nodes, so a node that is down or stopping is left out. The
+/// nodes are queried only when a client requests the list. Thread-safe.
+/// </summary>
 public sealed class DaxNodes(Func<CancellationToken, Task<IReadOnlyList<NodeStatus>>> askAsync, TimeProvider time)
 {
     private readonly Lock _lock = new();
     private Task<NodeStatus[]>? _latest;
     private long _askedAt;
 
-    /// <summary>What this node tells the others; empty while it serves no DAX clients.</summary>
+    /// <summary>The DAX address that this node reports to other nodes; empty while it serves no DAX clients.</summary>
     public string OwnAddress { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = "";
 
     public Task<NodeStatus[]> FindAsync()
@@ -29,7 +31,7 @@ public sealed class DaxNodes(Func<CancellationToken, Task<IReadOnlyList<NodeStat
 
     private async Task<NodeStatus[]> AskAsync()
     {
-        await Task.Yield(); // not under the lock
+        await Task.Yield(); // run the query outside the caller's lock
         return [.. (await askAsync(CancellationToken.None)).Where(static node => node.DaxAddress.Length > 0)];
     }
 }

@@ -7,8 +7,8 @@ using DynaCluster.Storage.Folders;
 namespace DynaCluster.Node.Cluster;
 
 /// <summary>
-/// Finds the files of a data directory that are plain or have old data keys, and converts the log and the small files.
-/// What is left always follows from the files themselves, so a plain snapshot that arrives late is found too.
+/// Finds the files of a data directory that are plaintext or have old data keys, and converts the log and the small
+/// files. The remaining work is always derived from the files, so a plaintext snapshot that arrives late is found too.
 /// </summary>
 internal sealed class DiskEncryption(
     DiskNodeSettings settings, NodeLog log, SegmentLogStore segments, StoreRebuilder rebuilder)
@@ -45,7 +45,7 @@ internal sealed class DiskEncryption(
     }
 
     /// <summary>Takes one step towards a log without older keys.</summary>
-    /// <returns>Whether there was anything to do.</returns>
+    /// <returns>False if there was nothing to do, or the disk is nearly full.</returns>
     public async Task<bool> RenewLogAsync(uint generation, CancellationToken token)
     {
         if (segments.Files.All(file => file.Generation >= generation) || rebuilder.RoomBytes() < 0)

@@ -25,10 +25,10 @@ namespace DynaCluster.Node.Cluster;
 /// </summary>
 public sealed class DiskNode : IAsyncDisposable
 {
-    /// <summary>Less for new data is worth a warning.</summary>
+    /// <summary>The node warns at startup if less space than this is free above the reserve.</summary>
     private const long LittleRoomBytes = 1024L * 1024 * 1024;
 
-    /// <summary>The node that makes a cluster.</summary>
+    /// <summary>The id of the node that creates a cluster.</summary>
     public const ulong FounderId = 1;
 
     private readonly NodeIdentity _identity;
@@ -90,7 +90,10 @@ public sealed class DiskNode : IAsyncDisposable
                 HostParts(settings, parts, (replicas, raft, shares), logging, fatal));
             Observe(_host.Metrics.Meter, log, settings.IsStorage);
             _host.Metrics.ObserveLinks(Links.Counters);
-            DurableFile.SyncFolder(folder); // the name of groups/: the log may forget what only lies there
+
+            // Make the directory entry of groups/ durable, because the log may trim entries once they are flushed
+            // there.
+            DurableFile.SyncFolder(folder);
         }
         catch
         {
@@ -99,10 +102,10 @@ public sealed class DiskNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Less is free on the disk than its reserve.</summary>
+    /// <summary>Whether the free disk space is below the reserve.</summary>
     public bool IsNearlyFull => _reserve.GrowingWritesRefused;
 
-    /// <summary>Half of the reserve is used up.</summary>
+    /// <summary>Whether more than half of the reserve is used up.</summary>
     public bool IsCritical => IsNearlyFull && _reserve.FreeBytes < _reserve.ReserveBytes / 2;
 
     /// <summary>Free space is at most twice the reserve, so backups must stop taking more of it.</summary>
@@ -114,10 +117,10 @@ public sealed class DiskNode : IAsyncDisposable
     /// <summary>The fair queue in which long pages are read and encoded.</summary>
     public ReadScheduler LargeReads { get; }
 
-    /// <summary>To the nodes of the other replicas.</summary>
+    /// <summary>The Raft connections to the nodes that host the other replicas.</summary>
     public PeerLinks Links { get; }
 
-    /// <summary>What other nodes fetch.</summary>
+    /// <summary>The snapshots that other nodes fetch from this one.</summary>
     public SnapshotStore Snapshots { get; }
 
     /// <summary>Limits the combined rate of snapshots and backups.</summary>
@@ -127,10 +130,13 @@ public sealed class DiskNode : IAsyncDisposable
 
     public NodeHost Host => _host!; // set by the constructor
 
-    /// <summary>Opens everything in the folder, or makes it in an empty one; nothing runs yet.</summary>
-    /// <param name="fatal">How the process ends when a part cannot go on rightly.</param>
-    /// <exception cref="FolderRefusedException">A group's folder; the message says what to do.</exception>
-    /// <exception cref="LogStoreException">The log; the message says what to do.</exception>
+    /// <summary>
+    /// Opens the stores in the data directory, or creates them if it is empty. Does not start the node.
+    /// </summary>
+    /// <param name="fatal">Ends the process when a component cannot continue safely.</param>
+    /// <exception cref="FolderRefusedException">A group's directory cannot be used; the message says what to
+    /// do.</exception>
+    /// <exception cref="LogStoreException">The log cannot be used; the message says what to do.</exception>
     public static DiskNode Open(
         DiskNodeSettings settings, DiskNodeParts parts, ILoggerFactory logging, FatalStop fatal)
         => new(settings, parts, logging, fatal);
@@ -151,8 +157,9 @@ public sealed class DiskNode : IAsyncDisposable
         }
     }
 
-    /// <summary>What is written but still in memory will take its room at the next flush: it is no longer
-    /// free.</summary>
+    /// <summary>
+    /// Measures the disk. Unflushed data does not count as free space, because the next flush will write it.
+    /// </summary>
     private DiskSpace SpaceFor(string folder)
     {
         DiskSpace space = DiskSpace.Of(folder);
@@ -221,7 +228,7 @@ public sealed class DiskNode : IAsyncDisposable
     {
         if (!settings.IsStorage)
         {
-            return; // nobody's items come here
+            return; // this node stores no items
         }
 
         ILogger<DiskNode> log = logging.CreateLogger<DiskNode>();
@@ -243,9 +250,11 @@ public sealed class DiskNode : IAsyncDisposable
         return settings.HasBallast && bytes > 0 ? new Ballast(Path.Combine(settings.Folder, "ballast"), bytes) : null;
     }
 
-    /// <summary>What the node has of a group when it starts: what its log knows; else, on the node that made the
-    /// cluster, a first replica, unless that was taken away. The catalog's counter of replica ids begins behind
-    /// those.</summary>
+    /// <summary>
+    /// Finds the node's replica of a group at startup. This is the replica that the log records, if any. Otherwise, the
+    /// node that created the cluster gets the group's first replica, unless that was retired. The catalog issues
+    /// replica ids above those of the first replicas.
+    /// </summary>
     private ReplicaPlacement? FindReplica(uint group, ReplicaFolders folders)
     {
         if (GroupLog.FindIdentity(_store, group) is { } known)
@@ -255,7 +264,7 @@ public sealed class DiskNode : IAsyncDisposable
 
         if (group > _identity.DataGroups)
         {
-            folders.Sweep(group); // the links of an interrupted split
+            folders.Sweep(group); // delete the hard links that an interrupted split left
             return null;
         }
 

@@ -12,13 +12,15 @@ public sealed record DiskNodeParts
 {
     public required NodeIdentity Identity { get; init; }
 
-    /// <summary>What the node says of itself when it makes the cluster.</summary>
+    /// <summary>The node's description of itself, used when it creates the cluster.</summary>
     public required NodeDefinition Definition { get; init; }
 
-    /// <summary>The node's copy, which its own replica of group 0 moves on.</summary>
+    /// <summary>The node's copy of the catalog, which its own replica of group 0 updates.</summary>
     public required CatalogView Catalog { get; init; }
 
-    /// <summary>Who should vote, given what learners have fetched.</summary>
+    /// <summary>
+    /// Creates the plan of desired voters. The snapshot store shows how much each learner has fetched.
+    /// </summary>
     public required Func<SnapshotStore, VoterPlan?> Voters { get; init; }
 
     /// <inheritdoc cref="RaftNode.MayLead"/>
@@ -27,8 +29,10 @@ public sealed record DiskNodeParts
     /// <inheritdoc cref="RaftNode.PausesFollower"/>
     public Func<ulong, bool> PausesFollower { get; init; } = static _ => false;
 
-    /// <summary>Whether a group with these voters has to refuse writes that grow, given whether this node's own disk is
-    /// nearly full.</summary>
+    /// <summary>
+    /// Whether a group with these voters must reject writes that add data, given whether this node's own disk is nearly
+    /// full.
+    /// </summary>
     public Func<Membership, bool, bool> LacksRoom { get; init; } = static (_, isNearlyFull) => isNearlyFull;
 
     /// <summary>Whether another node with one of these voters has reported that its disk is low.</summary>

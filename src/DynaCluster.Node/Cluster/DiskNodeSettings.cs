@@ -20,22 +20,26 @@ public sealed record DiskNodeSettings
     /// <summary>Where other nodes reach this one; port 0 picks a free one.</summary>
     public required IPEndPoint NodePort { get; init; }
 
-    /// <summary>False: when the port is taken another one is picked, since nobody typed it.</summary>
+    /// <summary>
+    /// False if the operator did not choose the port. The node then picks another port if this one is in use.
+    /// </summary>
     public bool IsNodePortFixed { get; init; } = true;
 
-    /// <summary>How the node comes to a cluster when its folder is new.</summary>
+    /// <summary>How the node joins or creates a cluster when its data directory is new.</summary>
     public required ClusterEntrySettings Entry { get; init; }
 
     /// <summary>The failure domain that the node is in.</summary>
     public string Zone { get; init; } = "zone-1";
 
-    /// <summary>The cluster is not to do what would end the way back to an older program.</summary>
+    /// <summary>
+    /// Keeps the cluster at its feature level, so that a rollback to an older version stays possible.
+    /// </summary>
     public bool HoldsLevel { get; init; }
 
     /// <summary>The node port prepares its services when it gets the first call, which shortens the start.</summary>
     public bool MapsOnFirstCall { get; init; }
 
-    /// <summary>Null: nodes speak clear text.</summary>
+    /// <summary>The certificates for TLS between nodes; null if nodes communicate in plaintext.</summary>
     public NodeCertificates? Certificates { get; init; }
 
     /// <inheritdoc cref="Certificates"/>
@@ -46,16 +50,16 @@ public sealed record DiskNodeSettings
     /// <summary>The path of the keyring, which is encrypted with the other files; null if there is none.</summary>
     public string? KeyringFile { get; init; }
 
-    /// <summary>A cluster that this node makes asks for credentials from its start.</summary>
+    /// <summary>Whether a cluster that this node creates requires authentication from the start.</summary>
     public bool RequiresCredentials { get; init; }
 
-    /// <summary>The mode of a cluster that this node creates.</summary>
+    /// <summary>The throughput mode of a cluster that this node creates.</summary>
     public Protocol.ThroughputMode Throughput { get; init; }
 
-    /// <summary>How other nodes name this one's host; null: by the address that it listens on.</summary>
+    /// <summary>The host name that other nodes use for this one; null to use the address that it listens on.</summary>
     public string? AdvertisedHost { get; init; }
 
-    /// <summary>Called when it is known who the node is, before anything in its folder is made.</summary>
+    /// <summary>Called once the node's identity is known, before its stores are created or opened.</summary>
     public Action<NodeIdentity> Identified { get; init; } = static _ => { };
 
     /// <summary>Called before the node takes a group that an earlier version would ignore (hazard E22).</summary>
@@ -66,7 +70,7 @@ public sealed record DiskNodeSettings
     /// <summary>The memory of the whole process, which bounds the number of its replicas.</summary>
     public long MemoryBytes { get; init; } = long.MaxValue;
 
-    /// <summary>host:port of the doors of applications, as they are told; empty: there is none.</summary>
+    /// <summary>The advertised host:port of the HTTP or gRPC API; empty if the node does not serve that API.</summary>
     public string HttpAddress { get; init; } = "";
 
     /// <inheritdoc cref="HttpAddress"/>
@@ -77,17 +81,19 @@ public sealed record DiskNodeSettings
 
     public required MemoryShares Memory { get; init; }
 
-    /// <summary>Other regions find a replicator at its gRPC door.</summary>
+    /// <summary>Whether the node has the replicator role. Other regions reach it through its gRPC API.</summary>
     public bool IsReplicator { get; init; }
 
     public GroupSettings Groups { get; init; } = new();
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Seeds everything that needs chance.</summary>
+    /// <summary>Seeds all randomness in the node.</summary>
     public required Random Random { get; init; }
 
-    /// <summary>Free space below which growing writes are refused; null: by the size of the disk.</summary>
+    /// <summary>
+    /// The free space below which writes that add data are rejected; null to derive it from the size of the disk.
+    /// </summary>
     public long? ReserveBytes { get; init; }
 
     public bool HasBallast { get; init; } = true;

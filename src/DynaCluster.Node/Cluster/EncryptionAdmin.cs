@@ -63,7 +63,7 @@ internal sealed class EncryptionAdmin(AdminServiceParts parts)
     private static string ObstacleOf(CatalogSnapshot catalog) => EncryptionFacts.ObstacleOf(catalog.Nodes.Values)
         ?? "This temporary database encrypts its files as soon as a table has an SSESpecification.";
 
-    /// <summary>Without a leader of the catalog, this node's copy has to do.</summary>
+    /// <summary>Returns the leader's latest catalog, or this node's copy if the catalog has no leader.</summary>
     private async Task<CatalogSnapshot> RefreshAsync(CancellationToken token)
     {
         CatalogResponse response = await parts.Cluster.AskAsync(new CatalogRequest { Refresh = new() }, token);

@@ -34,23 +34,28 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
 
     public bool MayLead => IsFit && !_isNodeStopping;
 
-    /// <summary>The other nodes, as of the last look.</summary>
+    /// <summary>The other active nodes and whether each was unreachable, as of the last poll.</summary>
     public IReadOnlyList<(string Address, bool IsSilent)> Peers => _peers;
 
-    /// <summary>One of them has said that it has no way to this node, or the first look has not ended.</summary>
+    /// <summary>
+    /// True if another node has reported that it cannot reach this one, or the first poll has not finished.
+    /// </summary>
     public bool IsUnreached => _isUnreached;
 
     private bool IsFit => !_clock.IsOff && !Disks.GivesWay
         && view.Current.Nodes.GetValueOrDefault(parts.Identity.Node)?.DeclinesLeadership(time.GetUtcNow()) != true;
 
-    /// <summary>The node takes no leadership any more: else it would get back what it has just given away.</summary>
+    /// <summary>
+    /// Makes the node decline leadership from now on. Otherwise it would regain the leaderships that it has just
+    /// transferred.
+    /// </summary>
     public void NoteNodeStop() => _isNodeStopping = true;
 
     protected override async Task ActAsync()
     {
         await LookAsync();
 
-        // What nobody took stays here for a while: each attempt stops the group's writes for a moment.
+        // If no other node took a leadership, wait before retrying: each attempt briefly stops the group's writes.
         if (!IsFit && (_handedOverAt is not { } at || time.GetElapsedTime(at) >= Limits.LeaderRest))
         {
             _handedOverAt = time.GetTimestamp();
@@ -64,7 +69,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         await Task.Delay(Limits.FitnessLookPause, time, Stopping);
     }
 
-    /// <summary>Takes as long as the patience with a silent node.</summary>
+    /// <summary>Polls the other nodes once. If one is unreachable, this takes as long as the request timeout.</summary>
     internal async Task LookAsync()
     {
         NodeDefinition[] others = [.. view.Current.Nodes.Values
@@ -119,7 +124,8 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         }
     }
 
-    /// <returns>Nulls: it is silent, is not who it was, or does not tell.</returns>
+    /// <returns>Both values are null if the node is unreachable or a different node responds at its address. The clock
+    /// alone is null if the node does not report it.</returns>
     private async Task<(ClockReading? Clock, HelloResponse? Hello)> AskAsync(NodeDefinition node)
     {
         DateTimeOffset asked = time.GetUtcNow();
@@ -153,9 +159,9 @@ internal sealed record FitnessMonitorParts(
     NodeIdentity Identity, Func<string, IClusterPeer> Peer, TimeSpan OffsetMax,
     Func<CancellationToken, Task> HandOverAsync, Action<Exception> Failed)
 {
-    /// <summary>This node's own disk.</summary>
+    /// <summary>Whether this node's own disk is nearly full.</summary>
     public required Func<bool> IsDiskNearlyFull { get; init; }
 
-    /// <summary>Told of each node that answers.</summary>
+    /// <summary>Called with the id of each node that responds.</summary>
     public Action<ulong> Heard { get; init; } = static _ => { };
 }

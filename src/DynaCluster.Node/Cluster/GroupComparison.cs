@@ -32,16 +32,17 @@ internal sealed class GroupComparison(NodeQuestions questions, GroupPlacement pl
                 return response;
             }
 
-            // Few writes do not reach a far index in time; many pass a near one before all replicas are asked.
+            // With few writes, the group does not reach a distant index in time. With many, it passes a near index
+            // before all replicas have received the request.
             lead = response.Replicas.Any(static one => one.Late) ? Math.Max(1, lead / 4) : lead * 4;
         }
 
         return response;
     }
 
-    /// <summary>At which index all replicas are to be read.</summary>
-    /// <param name="before">Applied indexes by replica a moment ago.</param>
-    /// <param name="after">The same now.</param>
+    /// <summary>Chooses the index at which all replicas compute their digests.</summary>
+    /// <param name="before">The applied index of each replica a moment ago.</param>
+    /// <param name="after">The applied index of each replica now.</param>
     internal static long IndexFor(
         IReadOnlyDictionary<ulong, long> before, IReadOnlyDictionary<ulong, long> after, long lead)
     {
@@ -50,12 +51,17 @@ internal sealed class GroupComparison(NodeQuestions questions, GroupPlacement pl
         return isWritten ? highest + lead : highest;
     }
 
-    /// <summary>Asking once more would change nothing: those that can answer met at one index, or nobody can.</summary>
+    /// <summary>
+    /// Whether a retry would change nothing: all replicas that can respond were read at the same index, or none can
+    /// respond.
+    /// </summary>
     internal static bool IsSettled(IReadOnlyList<ReplicaDigest> digests)
         => !digests.Any(static one => one.Late)
             && (CommonIndex(digests) != 0 || digests.All(static one => one.Refusal.Length > 0));
 
-    /// <summary>The index that all of those that answered were read at; 0: they were read at different ones.</summary>
+    /// <summary>
+    /// The index at which all responding replicas were read; 0 if their indexes differ or none responded.
+    /// </summary>
     internal static long CommonIndex(IReadOnlyList<ReplicaDigest> digests)
     {
         long[] indexes = [.. digests.Where(static one => one.Refusal.Length == 0)
@@ -63,7 +69,7 @@ internal sealed class GroupComparison(NodeQuestions questions, GroupPlacement pl
         return indexes is [var index] ? index : 0;
     }
 
-    /// <summary>Applied indexes by replica, of those whose nodes answer.</summary>
+    /// <summary>Returns the applied index of each open replica whose node responds, by replica id.</summary>
     private async Task<IReadOnlyDictionary<ulong, long>> LookAsync(CancellationToken token)
     {
         (NodeStatus? Status, string)[] answers = await Task.WhenAll(

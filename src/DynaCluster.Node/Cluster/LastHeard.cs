@@ -14,7 +14,7 @@ internal sealed class LastHeard(TimeProvider time)
     public TimeSpan SilenceOf(ulong node)
         => time.GetElapsedTime(_answered.GetValueOrDefault(node, (default, _begun)).Timestamp);
 
-    /// <returns>Null: never.</returns>
+    /// <returns>The time of the node's last response; null if it has not responded yet.</returns>
     public DateTimeOffset? Find(ulong node)
         => _answered.TryGetValue(node, out (DateTimeOffset At, long) last) ? last.At : null;
 }

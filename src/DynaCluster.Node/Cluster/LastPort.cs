@@ -12,7 +12,7 @@ internal static class LastPort
 {
     private const string FileName = "node.port";
 
-    /// <returns>Null: the folder has none, or none that can be read, which costs no more than another port.</returns>
+    /// <returns>Null if the file is missing or damaged. That is harmless: the node just picks another port.</returns>
     public static int? Find(string folder)
     {
         string file = Path.Combine(folder, FileName);
@@ -22,7 +22,7 @@ internal static class LastPort
             : null;
     }
 
-    /// <summary>Makes it durable, if it is another one than before.</summary>
+    /// <summary>Stores the port durably if it has changed.</summary>
     public static void Save(string folder, int port)
     {
         if (Find(folder) != port)

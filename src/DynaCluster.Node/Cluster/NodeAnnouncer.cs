@@ -24,11 +24,16 @@ internal sealed class NodeAnnouncer(
     private readonly TaskCompletionSource<long> _heard = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task _running = Task.CompletedTask;
 
-    /// <summary>Completes when the catalog has heard it, with a revision that shows all that was acknowledged before.
-    /// It fails with a <see cref="MasterKeyException"/> if the cluster rejects the node's master keys.</summary>
+    /// <summary>
+    /// Completes when the catalog has recorded the announcement, with a revision that includes every change
+    /// acknowledged before. Fails with a <see cref="MasterKeyException"/> if the cluster rejects the node's master
+    /// keys.
+    /// </summary>
     public Task<long> Heard => _heard.Task.OnContext();
 
-    /// <summary>Set for --hold-level: the node announces the level that the cluster has in this catalog.</summary>
+    /// <summary>
+    /// Set for --hold-level: the node announces the cluster's feature level according to this catalog.
+    /// </summary>
     public CatalogView? HeldBy { get; init; }
 
     public void Start() => _running = RunAsync();
@@ -77,12 +82,14 @@ internal sealed class NodeAnnouncer(
         }
         catch (OperationCanceledException)
         {
-            // it stops
+            // The announcer is being disposed.
         }
     }
 
-    /// <summary>The catalog on this node's disk may be older than the last change of a level, so the leader is asked
-    /// for the current revision first.</summary>
+    /// <summary>
+    /// The catalog on this node's disk may predate the last change of a feature level, so this first requests the
+    /// current revision from the leader.
+    /// </summary>
     private async Task<uint> FindLevelAsync(CatalogView catalog)
     {
         while (true)

@@ -19,8 +19,9 @@ public sealed record NodeIdentity(Guid Cluster, ulong Node, Guid Incarnation, in
 
     private const string Format = "dynacluster-node 1";
 
-    /// <summary>Null: the folder has none yet.</summary>
-    /// <exception cref="FolderRefusedException">It cannot be read, or was lost.</exception>
+    /// <summary>Reads the identity from a data directory; null if the directory has none yet.</summary>
+    /// <exception cref="FolderRefusedException">The file is damaged, or is missing although the directory contains
+    /// data.</exception>
     public static NodeIdentity? Find(string folder)
     {
         string file = Path.Combine(folder, FileName);
@@ -44,7 +45,7 @@ public sealed record NodeIdentity(Guid Cluster, ulong Node, Guid Incarnation, in
             : throw new FolderRefusedException($"The file {file} is damaged. {FolderRefusedException.Remedy}");
     }
 
-    /// <summary>Makes it durable.</summary>
+    /// <summary>Stores the identity durably.</summary>
     public void Save(string folder)
     {
         Directory.CreateDirectory(folder);

@@ -21,7 +21,7 @@ internal sealed class NodeMeter(DiskNode disk, DiskNodeSettings settings)
         (double processors, double requests) = (_process.PerSecond(), loads.Sum(static one => one.RequestsPerSecond));
         foreach (ReplicaLoad load in loads)
         {
-            // A request counts for a millisecond at most, so a trickle of them does not get a backup's CPU time.
+            // Charge at most 1 ms of CPU per request, so that a few requests are not charged a backup's CPU time.
             load.Processors = load.RequestsPerSecond * Math.Min(0.001, processors / Math.Max(1, requests));
         }
 

@@ -14,7 +14,7 @@ internal sealed record NodeQuestions(NodeIdentity Identity, CatalogSnapshot Cata
             NodeStatus status = await To(node).StatusAsync(Identity.Cluster, token);
             return status.Node == node
                 ? (status, "")
-                : (null, $"node {status.Node} now responds at its address"); // its disk was emptied
+                : (null, $"node {status.Node} now responds at its address"); // the old node's disk was wiped
         }
         catch (IOException e)
         {
@@ -22,13 +22,14 @@ internal sealed record NodeQuestions(NodeIdentity Identity, CatalogSnapshot Cata
         }
     }
 
-    /// <summary>Whether the node has a part in the cluster: a removed one votes until others have its replicas.
+    /// <summary>
+    /// Whether the node participates in the cluster. A removed node still votes until its replicas have moved.
     /// </summary>
     public bool TakesPart(NodeDefinition node)
         => node.State == NodeState.Active
             || Catalog.Placements.Values.Any(group => group.Replicas.Any(replica => replica.Node == node.Id));
 
-    /// <summary>What the nodes that take part say of themselves; silent ones are left out.</summary>
+    /// <summary>Returns the statuses of all participating nodes, leaving out the unreachable ones.</summary>
     public async Task<IReadOnlyList<NodeStatus>> StatusesAsync(CancellationToken token)
     {
         (NodeStatus? Status, string)[] answers = await Task.WhenAll(

@@ -22,15 +22,18 @@ internal sealed class ReadinessMonitor(
     private long? _caughtUpAt;
     private volatile bool _isReady;
 
-    /// <summary>Whether a node that answers has no way to this one, as while its DNS cache has the old address.
+    /// <summary>
+    /// Whether a responding node cannot reach this one, for example because its DNS cache still has the old address.
     /// </summary>
     public required Func<bool> IsUnreached { get; init; }
 
-    /// <summary>As of the last look; false before the start.</summary>
+    /// <summary>Whether the node was ready at the last check; false before the monitor starts.</summary>
     public bool IsReady => _isReady;
 
-    /// <summary>The catalog must have been heard since the start.</summary>
-    /// <returns>Null: it is ready.</returns>
+    /// <summary>
+    /// Checks readiness. Call it only after the node has received a current catalog since it started.
+    /// </summary>
+    /// <returns>The reason why the node is not ready; null if it is ready.</returns>
     public string? WhyNotReady()
     {
         lock (_gate)
@@ -51,7 +54,7 @@ internal sealed class ReadinessMonitor(
         }
     }
 
-    /// <summary>How each replica that is placed here is right now.</summary>
+    /// <summary>Reports whether each replica that the catalog places on this node is behind right now.</summary>
     public IEnumerable<(uint Group, bool IsBehind)> Look()
     {
         HashSet<ulong> current = [.. Current()];
@@ -68,7 +71,7 @@ internal sealed class ReadinessMonitor(
         List<uint> awaited =
             [.. Placed(catalog).Where(one => !_caughtUp.Contains(one.Replica)).Select(static one => one.Group)];
 
-        // A node with an emptied disk has nothing yet that could be behind, while groups lack its copies.
+        // A node with a wiped disk has no replicas yet that could be behind, but groups still need it to host some.
         if (PlacementPlan.NextRepair(new ClusterLoad(catalog)) is { } next && next.Nodes.Contains(node)
             && Placed(catalog).All(one => one.Group != next.Group))
         {

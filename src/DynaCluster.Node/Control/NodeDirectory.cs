@@ -18,10 +18,10 @@ internal sealed class NodeDirectory(
     private readonly Dictionary<ulong, NodeAddress> _replicas = [];
     private volatile RoutingTable _table = RoutingTable.Empty;
 
-    /// <summary>Who has which group, the nearest first.</summary>
+    /// <summary>The nodes that host each group, nearest first.</summary>
     public RoutingTable Table => _table;
 
-    /// <summary>Not to be called twice at a time.</summary>
+    /// <summary>Updates the addresses and routes from a catalog. Calls must not overlap.</summary>
     public async Task FollowAsync(CatalogSnapshot catalog)
     {
         SetPeers(catalog);
@@ -29,7 +29,7 @@ internal sealed class NodeDirectory(
         HashSet<ulong> needed = [.. catalog.Placements.Values.SelectMany(placement => placement.Replicas)
             .Select(replica => replica.Node)];
 
-        // A removed node may lead until others have taken its replicas.
+        // A removed node may still lead until its replicas have moved to other nodes.
         await setLinks(catalog.Nodes.Values
             .Where(node => node.Id != self && (node.State == NodeState.Active || needed.Contains(node.Id)))
             .ToDictionary(node => node.Id, node => node.NodeAddress));

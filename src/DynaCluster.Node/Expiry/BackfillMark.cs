@@ -8,7 +8,7 @@ namespace DynaCluster.Node.Expiry;
 /// <summary>
 /// A group's progress in creating expiry entries for items that existed before TTL was enabled. On-disk format,
 /// little-endian and pinned by a test:
-/// <code>format u8 = 1 | finished u8 | generation u32 | storage key of the last item that was looked at</code>
+/// <code>format u8 = 1 | finished u8 | generation u32 | storage key of the last item scanned</code>
 /// </summary>
 internal sealed record BackfillMark(uint Generation, bool IsFinished, ReadOnlyMemory<byte> LastKey)
 {
@@ -19,8 +19,8 @@ internal sealed record BackfillMark(uint Generation, bool IsFinished, ReadOnlyMe
 
     public static byte[] Key(uint table) => MetaKeys.Of(RecordKind.ExpiryBackfill, table);
 
-    /// <param name="stored">Null: nothing is stored.</param>
-    /// <returns>The beginning, when what is stored is of another generation.</returns>
+    /// <param name="stored">The stored mark; null if there is none.</param>
+    /// <returns>A mark at the start of the table if none is stored for this generation.</returns>
     public static BackfillMark Decode(ReadOnlyMemory<byte>? stored, uint generation)
     {
         if (stored is not { } bytes

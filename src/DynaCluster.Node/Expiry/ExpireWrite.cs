@@ -21,7 +21,7 @@ namespace DynaCluster.Node.Expiry;
 /// <param name="entry">Key of the entry.</param>
 internal sealed class ExpireWrite(TableVersion table, byte[] entry) : GroupWrite<ExpireAnswer>
 {
-    /// <summary>What it takes of the queue beside its own bytes.</summary>
+    /// <summary>The bytes that this write counts for in the queue, in addition to its entry key.</summary>
     private const int OverheadBytes = 128;
 
     private readonly byte[] _key = ExpiryKeys.ItemOf(entry).ToArray();
@@ -42,7 +42,7 @@ internal sealed class ExpireWrite(TableVersion table, byte[] entry) : GroupWrite
     public override void Evaluate(Evaluation evaluation)
     {
         Decide(new ExpireAnswer(null, Evaluate(evaluation, evaluation.ReadItem(_key, _item))));
-        _item.Value?.Dispose(); // nothing that is staged points into it
+        _item.Value?.Dispose(); // no staged mutation refers to this buffer
         _item = default;
     }
 
@@ -52,7 +52,7 @@ internal sealed class ExpireWrite(TableVersion table, byte[] entry) : GroupWrite
     {
         if (evaluation.Locks.IsHeld(_key))
         {
-            return ExpiryVerdict.Pending; // a transaction goes first
+            return ExpiryVerdict.Pending; // the transaction that holds the lock has priority
         }
 
         TableSchema schema = evaluation.Schema;
@@ -64,7 +64,7 @@ internal sealed class ExpireWrite(TableVersion table, byte[] entry) : GroupWrite
         byte[]? asked = item.Item.IsEmpty ? null : ExpiryKeys.KeyOf(schema, new MapView(item.Item.Span), _key);
         if (!entry.AsSpan().SequenceEqual(asked))
         {
-            // Whoever changed the item took the entry away: this deletes nothing, or what should not be there.
+            // The write that changed the item has deleted this entry. This delete is a no-op or removes a stray entry.
             evaluation.Delete(RecordKind.ExpiryEntry, entry);
             return ExpiryVerdict.Gone;
         }
@@ -80,7 +80,8 @@ internal sealed class ExpireWrite(TableVersion table, byte[] entry) : GroupWrite
         Invariant.That(SecondaryState.Stage(evaluation, images, collectionMetrics: false, sizes) is null);
         evaluation.Delete(RecordKind.Item, _key);
 
-        // All regions that delete this version make the same delete, and any real write of another region beats it.
+        // Every region that expires this version derives the same timestamp, so the deletes are identical and any real
+        // write from another region wins over them.
         var stamp = new VersionStamp(item.Stamp.Time + 1, RegionId.None);
         ChangeStaging.Stage(evaluation, images, stamp, ChangeFlags.Expired);
         Tombstones.Stage(evaluation, images, item.Stamp, stamp);
@@ -93,10 +94,10 @@ internal sealed record ExpireAnswer(RequestError? Error, ExpiryVerdict Verdict);
 
 internal enum ExpiryVerdict
 {
-    /// <summary>It has to be looked at again.</summary>
+    /// <summary>The entry must be checked again later.</summary>
     Pending,
     Deleted,
 
-    /// <summary>There is nothing to delete, for good.</summary>
+    /// <summary>There is nothing to delete, and the entry need not be checked again.</summary>
     Gone,
 }

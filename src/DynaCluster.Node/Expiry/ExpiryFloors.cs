@@ -11,7 +11,7 @@ internal sealed class ExpiryFloors
     private readonly Dictionary<uint, (uint Generation, long Seconds)> _floors = [];
     private readonly Dictionary<uint, uint> _backfilled = [];
 
-    /// <summary>Nothing is known: all of it has to be walked.</summary>
+    /// <summary>Forgets all progress, so that the next sweep scans every table from the start.</summary>
     public void Clear()
     {
         lock (_gate)
@@ -21,9 +21,12 @@ internal sealed class ExpiryFloors
         }
     }
 
-    /// <summary>Begins a walk up to a time; what comes below it from now on is for the next one.</summary>
-    /// <param name="end">Exclusive: seconds.</param>
-    /// <returns>Where to begin, in seconds.</returns>
+    /// <summary>
+    /// Begins a scan up to an expiry time. Entries that are added below that time from now on are left to the next
+    /// scan.
+    /// </summary>
+    /// <param name="end">The exclusive upper bound, in Unix seconds.</param>
+    /// <returns>The expiry time at which to start, in Unix seconds.</returns>
     public long Begin(uint table, uint generation, long end)
     {
         lock (_gate)
@@ -35,7 +38,7 @@ internal sealed class ExpiryFloors
         }
     }
 
-    /// <summary>An entry of this time is there that no walk has looked at.</summary>
+    /// <summary>Records that an entry with this expiry time exists and still has to be scanned.</summary>
     public void Lower(uint table, uint generation, long seconds)
     {
         lock (_gate)
@@ -48,7 +51,7 @@ internal sealed class ExpiryFloors
         }
     }
 
-    /// <summary>The items that were there before time to live have their entries.</summary>
+    /// <summary>Records that all items that existed before TTL was enabled have their expiry entries.</summary>
     public void NoteBackfilled(uint table, uint generation)
     {
         lock (_gate)

@@ -8,7 +8,9 @@ namespace DynaCluster.Node.Expiry;
 /// <summary>Generations of expiry entries: a new one begins each time TTL is enabled on a table.</summary>
 internal static class ExpiryGenerations
 {
-    /// <summary>The entries go with their generation; those of a dropped table go with the table.</summary>
+    /// <summary>
+    /// Deletes a generation's entries when it ends. The entries of a dropped table are deleted with the table.
+    /// </summary>
     public static void Change(EntryWriter writer, SchemaChange change)
     {
         if (change is { Before.Ttl.Generation: var ending, After: { } after } && after.Ttl?.Generation != ending)

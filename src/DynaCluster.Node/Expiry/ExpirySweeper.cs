@@ -21,8 +21,9 @@ internal sealed class ExpirySweeper : BackgroundTask
     private readonly ExpiryFloors _floors = new();
     private long _epoch;
 
-    /// <param name="catalog">Says which tables to look at; what the group has applied alone says what expires.</param>
-    /// <param name="interval">Between two sweeps.</param>
+    /// <param name="catalog">Selects the tables to scan. Only the schema that the group has applied determines which
+    /// items expire.</param>
+    /// <param name="interval">The pause between two sweeps.</param>
     public ExpirySweeper(GroupCore core, CatalogView catalog, TimeSpan interval)
         : base(core.Failed)
     {
@@ -49,14 +50,14 @@ internal sealed class ExpirySweeper : BackgroundTask
 
         if (epoch != _epoch)
         {
-            _floors.Clear(); // others may have led in between
+            _floors.Clear(); // other replicas may have led in the meantime
             _epoch = epoch;
         }
 
         await SweepAsync();
     }
 
-    /// <summary>Step by step through all tables, a step of each in turn, until none has more.</summary>
+    /// <summary>Sweeps the tables round robin, one step at a time, until none has work left.</summary>
     private async Task SweepAsync()
     {
         Queue<TableWalk> walks = new();
@@ -90,7 +91,7 @@ internal sealed class ExpirySweeper : BackgroundTask
         }
     }
 
-    /// <returns>True: there may be more to do, and this went well.</returns>
+    /// <returns>True if the step succeeded and the backfill is not finished.</returns>
     private async Task<bool> BackfillAsync(TableWalk walk)
     {
         walk.IsBackfilling = false;
@@ -110,7 +111,7 @@ internal sealed class ExpirySweeper : BackgroundTask
                 .WaitAsync(Stopping);
             if (answer.Error is not null)
             {
-                return false; // at the next sweep, if this replica still leads then
+                return false; // retried in the next sweep, if this replica still leads
             }
 
             mark = answer.Mark;
@@ -125,7 +126,7 @@ internal sealed class ExpirySweeper : BackgroundTask
         return walk.IsBackfilling;
     }
 
-    /// <returns>True: there is more to expire, and this went well.</returns>
+    /// <returns>True if the step succeeded and more entries may be due.</returns>
     private async Task<bool> ExpireAsync(TableWalk walk)
     {
         List<byte[]> entries = walk.IsOver ? [] : await _core.Reads.RunAsync(walk.Schema.Id, () => Next(walk));
@@ -155,7 +156,7 @@ internal sealed class ExpirySweeper : BackgroundTask
 
         if (answers.Any(static answer => answer.Error is not null))
         {
-            // The queue is full, or another replica leads: what is behind waits for the next sweep.
+            // The queue is full, or another replica leads. The remaining entries wait for the next sweep.
             walk.IsOver = true;
         }
 

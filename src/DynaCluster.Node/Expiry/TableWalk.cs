@@ -13,10 +13,10 @@ internal sealed class TableWalk(TableSchema schema, TtlSchema ttl, long begin, l
 
     public long End => end;
 
-    /// <summary>Time of expiry at which the newest step began.</summary>
+    /// <summary>The expiry time at which the latest step began, in Unix seconds.</summary>
     public long Seconds { get; set; } = begin;
 
-    /// <summary>The last entry that was looked at; null: none yet.</summary>
+    /// <summary>The key of the last entry that was scanned; null if there is none yet.</summary>
     public byte[]? Last { get; set; }
 
     public bool IsOver { get; set; }

@@ -9,11 +9,12 @@ namespace DynaCluster.Node.Hosting;
 
 /// <summary>A replica that a split creates from a copy of its parent's state.</summary>
 /// <param name="Start">The split's position, after which the child's log begins, and its voters.</param>
-/// <param name="Parent">Has applied everything before the split, and waits.</param>
+/// <param name="Parent">The parent's state. It has applied everything before the split, and applies no more until the
+/// child is created.</param>
 /// <param name="Entry">The child's part of the split.</param>
 public sealed record ChildReplica(ReplicaIdentity Identity, LogStart Start, PartitionState Parent, LogEntry Entry)
 {
-    /// <summary>Whether an earlier run has created it. A crash can make the parent apply its split again.</summary>
+    /// <summary>Whether the child has been created before. A crash can make the parent apply its split again.</summary>
     public bool IsKnownTo(ILogStore store)
         => GroupLog.FindIdentity(store, Identity.Group) is not null || GroupLog.IsRetired(store, Identity);
 

@@ -24,11 +24,11 @@ internal sealed class ChildReplicas(NodeParts parts, ReplicaTable replicas, ILog
     private readonly ConcurrentDictionary<uint, bool> _stalled = new();
     private readonly ChangeSignal _added = new();
 
-    /// <summary>Opens a replica, and returns null if it was open already. Set it before the start.</summary>
+    /// <summary>Opens a replica, or returns null if it was already open. Set it before this task starts.</summary>
     public Func<ReplicaPlacement, CancellationToken, Task<GroupReplica?>>? OpenAsync { get; set; }
 
     /// <summary>Called before a replica applies a split.</summary>
-    /// <returns>False if the replica must stay before the split for now (hazard E11).</returns>
+    /// <returns>False if the replica must not apply the split yet (hazard E11).</returns>
     public async Task<bool> CreateAsync(ReplicaIdentity parent, PartitionState state, LogEntry entry)
     {
         SplitTail tail = new EntryReader(entry.Payload.Span).Split;
@@ -64,7 +64,9 @@ internal sealed class ChildReplicas(NodeParts parts, ReplicaTable replicas, ILog
         return true;
     }
 
-    /// <summary>The parent does not wait for this, because closing the parent holds the lock that opening needs.
+    /// <summary>
+    /// Opens the created children. The parent does not wait for this, because closing the parent holds the lock that
+    /// opening needs.
     /// </summary>
     protected override async Task ActAsync()
     {

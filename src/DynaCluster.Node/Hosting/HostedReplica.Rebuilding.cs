@@ -7,7 +7,7 @@ namespace DynaCluster.Node.Hosting;
 /// <summary>Replaces the replica's store by a copy with the current data keys.</summary>
 internal sealed partial class HostedReplica
 {
-    /// <returns>How long to wait then.</returns>
+    /// <returns>How long to wait before the next iteration.</returns>
     private async Task<TimeSpan> RebuildAsync(StoreRebuilder rebuilder, GroupReplica old)
     {
         long begun = Parts.Time.GetTimestamp();
@@ -41,7 +41,10 @@ internal sealed partial class HostedReplica
         }
     }
 
-    /// <summary>It is not interrupted, and ends with an open replica whether or not the copy could be used.</summary>
+    /// <summary>
+    /// Closes the replica, switches to the copy and reopens the replica. This cannot be cancelled, and leaves the
+    /// replica open whether or not the copy could be used.
+    /// </summary>
     private async Task<bool> SwitchAsync(StoreRebuilder rebuilder, GroupReplica old, RebuiltStore copy)
     {
         using (copy.Hold)

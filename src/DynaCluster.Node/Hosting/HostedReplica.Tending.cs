@@ -10,7 +10,7 @@ namespace DynaCluster.Node.Hosting;
 /// <summary>Fetches snapshots and log entries for the replica from other nodes.</summary>
 internal sealed partial class HostedReplica
 {
-    /// <summary>Started only where there is a supply.</summary>
+    /// <summary>Runs only on a node that has a <see cref="ReplicaSupply"/>.</summary>
     protected override async Task ActAsync()
     {
         TimeSpan pause = await TryTendOnceAsync(Parts.Supply!);
@@ -20,7 +20,7 @@ internal sealed partial class HostedReplica
         }
     }
 
-    /// <returns>How long to wait then.</returns>
+    /// <returns>How long to wait before the next iteration.</returns>
     private async Task<TimeSpan> TryTendOnceAsync(ReplicaSupply supply)
     {
         try
@@ -64,7 +64,9 @@ internal sealed partial class HostedReplica
         return Limits.TendingPause;
     }
 
-    /// <summary>A new replica begins with the first entry if its leader has the whole log, else with a state.</summary>
+    /// <summary>
+    /// Initializes a new replica: from the first log entry if the leader has the whole log, otherwise from a snapshot.
+    /// </summary>
     private async Task<TimeSpan> BeginAsync(ReplicaSupply supply)
     {
         if (!supply.Knows(Identity))
@@ -108,9 +110,11 @@ internal sealed partial class HostedReplica
         }
     }
 
-    /// <summary>Fetches a state and puts it in the place of what is here. Up to its last line the old one lives; from
-    /// there on it is not interrupted any more.</summary>
-    /// <param name="old">Null: there is nothing here.</param>
+    /// <summary>
+    /// Fetches a snapshot and replaces the local state with it. The old replica keeps running until the download is
+    /// complete, and the steps after that cannot be cancelled.
+    /// </summary>
+    /// <param name="old">The open replica; null if there is no local state yet.</param>
     private async Task ReplaceAsync(ReplicaSupply supply, GroupReplica? old)
     {
         long begun = Parts.Time.GetTimestamp();
@@ -127,7 +131,7 @@ internal sealed partial class HostedReplica
 
             if (old is not null && fetched.Start.Position.Index <= old.Log.CommitIndex)
             {
-                supply.Discard(fetched); // entries came after all: what is here is newer
+                supply.Discard(fetched); // log entries arrived meanwhile, so the local state is at least as new
             }
             else
             {
@@ -147,7 +151,9 @@ internal sealed partial class HostedReplica
         }
     }
 
-    /// <summary>Whom to ask: who answered last, else one after the other.</summary>
+    /// <summary>
+    /// The replica to fetch from. It stays the same until a request fails; then the others are tried in turn.
+    /// </summary>
     private ulong Source()
     {
         if (_source == 0 || _source == Identity.Replica)

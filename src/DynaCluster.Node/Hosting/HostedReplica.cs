@@ -25,7 +25,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
 
     public ReplicaIdentity Identity => placement.Identity;
 
-    /// <summary>Null: closed for now.</summary>
+    /// <summary>The open replica; null while it is closed.</summary>
     public GroupReplica? Open => _open;
 
     public ReplicaStatus Status
@@ -58,7 +58,9 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
 
     private bool IsNew => placement.Founding is null && Parts.Supply is { } supply && !supply.Knows(Identity);
 
-    /// <summary>Opens the state, unless it has to come from elsewhere; nothing runs yet.</summary>
+    /// <summary>
+    /// Opens the state, unless it must first be fetched from another node. Does not start the replica.
+    /// </summary>
     public void Compose()
     {
         if (!IsNew)
@@ -77,7 +79,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
         _started = true;
     }
 
-    /// <summary>Begins to tend it, if anything can come from elsewhere.</summary>
+    /// <summary>Starts the background task, if the node can fetch snapshots and log entries from other nodes.</summary>
     public void Tend()
     {
         if (Parts.Supply is not null)
@@ -86,7 +88,9 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
         }
     }
 
-    /// <summary>Ends the tending, after a replacement that has begun, and closes the replica.</summary>
+    /// <summary>
+    /// Stops the background task, letting a state replacement in progress finish, and closes the replica.
+    /// </summary>
     public async Task CloseAsync()
     {
         await DisposeAsync();

@@ -30,7 +30,7 @@ public sealed class NodeHost : IAsyncDisposable
     private readonly CatalogAuthority _catalog;
     private readonly PartitionService _partitions;
 
-    /// <summary>In the order of their start.</summary>
+    /// <summary>The node's background tasks, in the order in which they start.</summary>
     private readonly IReadOnlyList<BackgroundTask> _duties;
 
     private readonly SemaphoreSlim _changing = new(1);
@@ -40,7 +40,8 @@ public sealed class NodeHost : IAsyncDisposable
     private volatile bool _defined;
     private volatile bool _stopped;
 
-    /// <summary>Gets a line for each change that this node decides as the catalog's leader. Set it before the start.
+    /// <summary>
+    /// Receives a record for each change that this node decides as the catalog's leader. Set it before the node starts.
     /// </summary>
     public AuditLog? Audit
     {
@@ -48,7 +49,7 @@ public sealed class NodeHost : IAsyncDisposable
         set => _catalog.Audit.Log = value;
     }
 
-    /// <summary>Opens the states; throws what the engine factory throws, and leaves nothing open then.</summary>
+    /// <summary>Opens the replicas' states. If the engine factory throws, closes them again and rethrows.</summary>
     public NodeHost(NodeSettings settings, NodeParts parts)
     {
         Invariant.That(settings.DataGroups is > 0 and <= Limits.DataGroupsMax);
@@ -108,7 +109,9 @@ public sealed class NodeHost : IAsyncDisposable
 
     public IPartitionChannel Partitions => _partitions;
 
-    /// <summary>The same for the requests of other nodes, which are shed while this one is overloaded.</summary>
+    /// <summary>
+    /// Like <see cref="Partitions"/>, but for requests from other nodes, which are shed while this node is overloaded.
+    /// </summary>
     public IPartitionChannel ForOtherNodes => new SheddingChannel(_partitions, Capacity.Requests);
 
     public NodeCapacity Capacity { get; }
@@ -120,18 +123,22 @@ public sealed class NodeHost : IAsyncDisposable
     /// <summary>The replicas that this node has, ascending by group.</summary>
     public IReadOnlyList<ReplicaStatus> Replicas => [.. _hosted.Values.Select(static hosted => hosted.Status)];
 
-    /// <summary>Replicas may come and go from now on.</summary>
+    /// <summary>Whether the node has started and not stopped, so that replicas can be opened and closed.</summary>
     public bool IsStarted => _defined && !_stopped;
 
     /// <summary>Whether the node has an open replica of the catalog.</summary>
     public bool HasCatalog => _composer.Replicas.Find(CatalogAuthority.Group) is not null;
 
-    /// <summary>Whether that replica leads, or has applied what the leader had committed a short while ago.</summary>
+    /// <summary>
+    /// Whether the local catalog replica leads, or has applied what the leader had committed a short while ago.
+    /// </summary>
     public bool IsCatalogFresh
         => _composer.Replicas.Find(CatalogAuthority.Group) is { } replica && (replica.IsServing || replica.Log.IsFresh);
 
-    /// <summary>The node that this node's own replica of a group takes for its leader; 0: it has none, or does not
-    /// know.</summary>
+    /// <summary>
+    /// The node that leads a group according to the local replica; 0 if there is no local replica or it knows no
+    /// leader.
+    /// </summary>
     public ulong LeaderOf(uint group)
         => _composer.Replicas.Find(group) is { } replica
             ? Catalog.Current.NodesByReplica.GetValueOrDefault(replica.Log.LeaderReplica)
@@ -142,14 +149,16 @@ public sealed class NodeHost : IAsyncDisposable
 
     public bool Leads(uint group) => _composer.Replicas.Find(group) is { IsServing: true };
 
-    /// <summary>Whether this node decides changes of the catalog now.</summary>
+    /// <summary>Whether this node is the catalog's leader and can decide catalog changes.</summary>
     public bool LeadsCatalog => _catalog.IsLed;
 
-    /// <summary>Applied by all groups and not on their disks yet.</summary>
+    /// <summary>The bytes that this node's replicas have applied but not yet flushed to disk.</summary>
     public long UnflushedBytes => _hosted.Values.Sum(static hosted => hosted.Open?.State.UnflushedBytes ?? 0);
 
-    /// <summary>Completes when the node knows its cluster, if it has a replica of the catalog, and serves what nobody
-    /// else can serve; a cancellation ends the waiting, and the node is then to be disposed of.</summary>
+    /// <summary>
+    /// Starts the node. Completes when it serves every group of which it is the only voter and, if it has a catalog
+    /// replica, when the cluster is defined. Cancellation ends the wait, and the caller must then dispose the node.
+    /// </summary>
     public async Task StartAsync(CancellationToken token)
     {
         _composer.Flusher.Start();
@@ -177,12 +186,13 @@ public sealed class NodeHost : IAsyncDisposable
     }
 
     /// <summary>
-    /// Gives this started node a replica. One that is new here and founds nothing is a learner: it gets state and log
-    /// from the others by and by, as <see cref="Replicas"/> shows, and goes on so until it is made a voter. Does
-    /// nothing when the node has this very replica, or gave it up for good: then who asks follows an old catalog.
+    /// Adds a replica to this started node. A new replica that does not found its group is a learner: it fetches the
+    /// state and the log from other replicas in the background until it becomes a voter, and <see cref="Replicas"/>
+    /// shows its progress. Does nothing if the node already has this replica, or has retired it, which means that the
+    /// caller follows an outdated catalog.
     /// </summary>
     /// <exception cref="InvalidOperationException">The node has another replica of the group, which must be closed
-    /// first, or it stops.</exception>
+    /// first, or the node is stopping.</exception>
     /// <exception cref="DynaCluster.Consensus.Logs.LogStoreException">The message says what to do.</exception>
     public Task OpenReplicaAsync(ReplicaPlacement placement, CancellationToken token)
         => OpenAsync(placement, isChild: false, token);
@@ -226,10 +236,12 @@ public sealed class NodeHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Takes a replica away from this node; what it is being asked ends as not applied or unknown. Does
-    /// nothing when there is none.</summary>
-    /// <param name="retires">For good: state and log are deleted, and the id may never come back here. Else the replica
-    /// can be opened again.</param>
+    /// <summary>
+    /// Removes a replica from this node. Its requests in progress end as not applied or unknown. Does nothing if the
+    /// node has no replica of the group.
+    /// </summary>
+    /// <param name="retires">True to remove the replica permanently: its state and log are deleted, and its id may
+    /// never be used on this node again. If false, the replica can be reopened.</param>
     public async Task CloseReplicaAsync(uint group, bool retires)
     {
         await _changing.WaitAsync();
@@ -254,14 +266,16 @@ public sealed class NodeHost : IAsyncDisposable
         }
     }
 
-    /// <summary>Hands the leadership of a group to another voter.</summary>
-    /// <returns>Null: the node has no open replica of the group.</returns>
+    /// <summary>Transfers the leadership of a group to another voter.</summary>
+    /// <returns>Null if the node has no open replica of the group.</returns>
     public async Task<TransferOutcome?> TransferLeadershipAsync(uint group, ulong replica, CancellationToken token)
         => _composer.Replicas.Find(group) is { } own ? await own.Log.TransferLeadershipAsync(replica, token) : null;
 
-    /// <summary>Gives the leadership of every group that is led here to another voter, so that nobody has to wait for
-    /// an election when this node stops. What cannot be given away in time stays.</summary>
-    /// <returns>For each such group whether it was taken.</returns>
+    /// <summary>
+    /// Transfers the leadership of every group that this node leads to another voter, so that no request has to wait
+    /// for an election when this node stops. The node keeps the leaderships that it cannot transfer in time.
+    /// </summary>
+    /// <returns>For each such group, whether the transfer succeeded.</returns>
     public Task<bool[]> HandOverAsync(CancellationToken token)
         => Task.WhenAll(_composer.Replicas.All
             .Where(static replica => replica.Log.LeaderReplica == replica.Identity.Replica && !replica.IsAlone)
@@ -270,10 +284,12 @@ public sealed class NodeHost : IAsyncDisposable
     /// <inheritdoc cref="CatalogAuthority.EndWaits"/>
     public void EndWaits() => _catalog.EndWaits();
 
-    /// <summary>Reads everything of a group's state that all replicas agree on, right now or at an index that is yet to
-    /// be applied. It takes its time; it sees the state at one moment.</summary>
-    /// <param name="patience">For the index to be applied.</param>
-    /// <returns>Null: the node has no open replica of the group.</returns>
+    /// <summary>
+    /// Computes a digest of the part of a group's state that must be equal on all replicas, now or at an index that is
+    /// not applied yet. This can take long, but reads a snapshot of one moment.
+    /// </summary>
+    /// <param name="patience">How long to wait for the index to be applied.</param>
+    /// <returns>Null if the node has no open replica of the group.</returns>
     /// <exception cref="TimeoutException">The index was not applied in time.</exception>
     public async Task<StateDigest?> DigestAsync(uint group, long index, TimeSpan patience, CancellationToken token)
     {
@@ -309,7 +325,7 @@ public sealed class NodeHost : IAsyncDisposable
         }
 
         _stopped = true;
-        await _changing.WaitAsync(); // and nothing changes any more
+        await _changing.WaitAsync(); // ends after the change in progress; later ones see that the node has stopped
         _changing.Release();
         ShutGates();
         foreach (BackgroundTask duty in _duties.Reverse())
@@ -356,7 +372,7 @@ public sealed class NodeHost : IAsyncDisposable
         {
             if (!_catalog.IsLed)
             {
-                // Whoever leads defines it, and it comes by the log.
+                // The catalog's leader defines the cluster, and the definition arrives through the log.
                 await Task.Delay(s_bootstrapPause, _parts.Time, token);
                 continue;
             }

@@ -13,7 +13,7 @@ namespace DynaCluster.Node.Hosting;
 /// <summary>A node's dependencies; the simulator supplies its own implementations.</summary>
 public sealed record NodeParts
 {
-    /// <summary>The node's copy of the catalog, which its replica of group 0 moves on.</summary>
+    /// <summary>The node's copy of the catalog, which its replica of group 0 updates.</summary>
     public CatalogView Catalog { get; init; } = new();
 
     /// <summary>Opens the state of a replica on its disk; the node disposes of it.</summary>
@@ -26,19 +26,22 @@ public sealed record NodeParts
     public Func<ChildReplica, Task<bool>> CreateChildAsync { get; init; } =
         static _ => throw new NotSupportedException("This node cannot copy a state.");
 
-    /// <summary>Where states and entries from other nodes come from; null: nothing comes from there.</summary>
+    /// <summary>Fetches snapshots and log entries from other nodes; null if the node never fetches any.</summary>
     public ReplicaSupply? Supply { get; init; }
 
     /// <summary>Gives stores new data keys; null if they are not on a disk.</summary>
     public StoreRebuilder? Rebuilder { get; init; }
 
-    /// <summary>Who should vote in the groups that are led here; null: who does.</summary>
+    /// <summary>The desired voters of the groups that this node leads; null to keep the current voters.</summary>
     public VoterPlan? Voters { get; init; }
 
-    /// <summary>The way to the leaders of all groups, given the way to this node's own: alone it is the same.</summary>
+    /// <summary>
+    /// Creates the channel to the leaders of all groups from the channel to this node's own replicas. On a single node,
+    /// the two are the same.
+    /// </summary>
     public Func<IPartitionChannel, IPartitionChannel> ReachCluster { get; init; } = static own => own;
 
-    /// <summary>How the nodes of the cluster are, as far as they answer; alone nobody has to be asked.</summary>
+    /// <summary>Returns the statuses of the nodes that respond. The default, for a single node, queries none.</summary>
     public Func<CancellationToken, Task<IReadOnlyList<NodeStatus>>> AskNodesAsync { get; init; }
         = static _ => Task.FromResult<IReadOnlyList<NodeStatus>>([]);
 
@@ -46,12 +49,12 @@ public sealed record NodeParts
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Seeds what each part has.</summary>
+    /// <summary>Seeds the random number generators of the node's components.</summary>
     public required Random Random { get; init; }
 
     public required ILoggerFactory Logging { get; init; }
 
-    /// <summary>A part of the node ended by a fault: the node may not go on.</summary>
+    /// <summary>Called when a component of the node ends with an exception. The node must then stop.</summary>
     public required Action<Exception> Failed { get; init; }
 
     /// <summary>Runs the flushes, which block.</summary>
@@ -64,14 +67,14 @@ public sealed record NodeParts
 
     public FlushLimits Flushing { get; init; } = new();
 
-    /// <summary>This node's own disk.</summary>
+    /// <summary>Whether this node's own disk is nearly full.</summary>
     public Func<bool> IsDiskNearlyFull { get; init; } = static () => false;
 
     /// <summary>Whether the free disk space of this node or of one of these voters is at most twice the reserve.
     /// </summary>
     public Func<Membership, bool> IsDiskLow { get; init; } = static _ => false;
 
-    /// <summary>Whether a group with these voters has to refuse writes that grow, for want of space.</summary>
+    /// <summary>Whether a group with these voters must reject writes that add data, for lack of disk space.</summary>
     public Func<Membership, bool> LacksRoom { get; init; } = static _ => false;
 }
 
@@ -84,11 +87,13 @@ public sealed record NodeSettings
 
     public required string Account { get; init; }
 
-    /// <summary>The node that makes a new cluster, with the first replicas; null: the replicas are placed by other
-    /// means than the catalog.</summary>
+    /// <summary>
+    /// The node that creates a new cluster and hosts its first replicas; null if the catalog does not place the
+    /// replicas.
+    /// </summary>
     public NodeDefinition? First { get; init; }
 
-    /// <summary>Of a cluster that this node makes.</summary>
+    /// <summary>Applies only to a cluster that this node creates.</summary>
     public bool RequiresCredentials { get; init; }
 
     /// <inheritdoc cref="RequiresCredentials"/>
@@ -97,8 +102,9 @@ public sealed record NodeSettings
     /// <summary>The number of data groups that the cluster was created with.</summary>
     public required int DataGroups { get; init; }
 
-    /// <summary>The replicas that the node has from its start on; others come by <see
-    /// cref="NodeHost.OpenReplicaAsync"/>.</summary>
+    /// <summary>
+    /// The replicas that the node has at startup. <see cref="NodeHost.OpenReplicaAsync"/> adds others.
+    /// </summary>
     public required IReadOnlyList<ReplicaPlacement> Replicas { get; init; }
 }
 

@@ -27,8 +27,8 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
     public IEnumerable<uint> Groups => (Directory.Exists(root) ? Directory.GetDirectories(root) : [])
         .Select(static folder => uint.TryParse(Path.GetFileName(folder).Split('.')[0], out uint group) ? group : 0);
 
-    /// <summary>The folder that holds the group's state.</summary>
-    /// <exception cref="LogStoreException">A replica ran here, and the node's log does not know of it any
+    /// <summary>The directory that holds the group's state.</summary>
+    /// <exception cref="LogStoreException">A replica has run on this node, but the node's log has no record of it any
     /// more.</exception>
     public string Current(uint group)
     {
@@ -42,8 +42,7 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
         return Path.Combine(root, name.Length > 0 ? name : NameOf(group, 0));
     }
 
-    /// <summary>Deletes what is left of transfers that did not end, of states that were replaced, and of replicas that
-    /// were given up.</summary>
+    /// <summary>Deletes the leftovers of interrupted transfers, replaced states and retired replicas.</summary>
     /// <inheritdoc cref="Current"/>
     public void Sweep(uint group)
     {
@@ -57,7 +56,7 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
         }
     }
 
-    /// <summary>Opens the state of this replica, or makes it when there is none.</summary>
+    /// <summary>Opens the replica's state, or creates it if there is none.</summary>
     /// <exception cref="FolderRefusedException">The message says what to do.</exception>
     /// <inheritdoc cref="Current"/>
     public RocksEngine OpenState(ReplicaIdentity identity)
@@ -66,10 +65,11 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
         return RocksEngine.Open(resources, Current(identity.Group), OwnerOf(identity));
     }
 
-    /// <summary>Fetches a group's state from a node that holds it, while this replica's own may be open.</summary>
-    /// <param name="leader">Of the node that leads the group.</param>
-    /// <exception cref="SnapshotException">It could not be had; nothing has changed, and it may be tried
-    /// again.</exception>
+    /// <summary>
+    /// Fetches a snapshot of a group's state from another node. The local replica may stay open meanwhile.
+    /// </summary>
+    /// <param name="leader">The client for the node that leads the group.</param>
+    /// <exception cref="SnapshotException">The fetch failed. Nothing has changed, and the caller may retry.</exception>
     public async Task<FetchedState> FetchAsync(
         ReplicaIdentity identity,
         SnapshotClient leader,
@@ -107,8 +107,10 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
         return new FetchedState(name, new LogStart(place, members), BytesIn(incoming));
     }
 
-    /// <summary>Puts a fetched state in the place of this replica's, which must not be open. A crash at any moment
-    /// leaves the old state or the new one.</summary>
+    /// <summary>
+    /// Replaces the replica's state, which must not be open, with a fetched one. A crash at any moment leaves either
+    /// the old state or the new one.
+    /// </summary>
     public async Task InstallAsync(ReplicaIdentity identity, FetchedState state)
     {
         Installing(identity.Group);
@@ -144,7 +146,7 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
 
     /// <summary>Copies a replica's own state into a new store with new data keys. It blocks.</summary>
     /// <inheritdoc cref="StateMoment.CopyTo" path="/param"/>
-    /// <returns>The name of its folder after <see cref="TrySwitchAsync"/>.</returns>
+    /// <returns>The name that the copy's directory has after <see cref="TrySwitchAsync"/>.</returns>
     public string Copy(ReplicaIdentity identity, StateMoment moment, Action<int> copied)
     {
         Sweep(identity.Group);
@@ -154,8 +156,10 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
         return name;
     }
 
-    /// <summary>Puts a copy in the place of this replica's state, which must not be open, or else deletes the copy. A
-    /// crash at any moment leaves the old state or the new one.</summary>
+    /// <summary>
+    /// Replaces the replica's state, which must not be open, with a copy, or deletes the copy if it cannot be used. A
+    /// crash at any moment leaves either the old state or the new one.
+    /// </summary>
     /// <inheritdoc cref="GroupLog.TrySwitchFolderAsync" path="/returns"/>
     public async Task<bool> TrySwitchAsync(uint group, string name, long applied)
     {
@@ -179,15 +183,17 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
     public void Discard(FetchedState state)
         => Directory.Delete(Path.Combine(root, state.Name + Incoming), recursive: true);
 
-    /// <summary>Gives a replica up, which must not be open: log and state are deleted, its id never comes back
-    /// here.</summary>
+    /// <summary>
+    /// Removes a replica permanently; it must not be open. Its log and state are deleted, and its id is never used on
+    /// this node again.
+    /// </summary>
     public async Task RetireAsync(ReplicaIdentity identity)
     {
         await GroupLog.RetireAsync(log, identity);
         Sweep(identity.Group);
     }
 
-    /// <summary>How a folder names the replica that it belongs to.</summary>
+    /// <summary>The identity under which a group directory records the replica that it belongs to.</summary>
     public static GroupIdentity OwnerOf(ReplicaIdentity identity)
         => new(identity.Cluster.ToString("N", CultureInfo.InvariantCulture), identity.Group, identity.Replica);
 

@@ -8,35 +8,40 @@ public sealed record ReplicaStatus
 {
     public required ReplicaIdentity Identity { get; init; }
 
-    /// <summary>Empty: it waits for its first state or log.</summary>
+    /// <summary>The group's voters; empty while the replica is closed or waits for its first state or log.</summary>
     public IReadOnlyList<ulong> Voters { get; init; } = [];
 
-    /// <summary>Its state and log are open; false for a short while when they are replaced, and until there are
-    /// any.</summary>
+    /// <summary>
+    /// Whether the replica's state and log are open. False until they exist, and briefly while they are replaced.
+    /// </summary>
     public bool IsOpen { get; init; }
 
-    /// <summary>It leads and serves writes and strong reads.</summary>
+    /// <summary>Whether the replica leads and serves writes and strongly consistent reads.</summary>
     public bool IsServing { get; init; }
 
-    /// <summary>It leads, or has applied what the leader had committed a short while ago.</summary>
+    /// <summary>Whether the replica leads, or has applied what the leader had committed a short while ago.</summary>
     public bool IsFresh { get; init; }
 
     public long AppliedIndex { get; init; }
 
     public long CommitIndex { get; init; }
 
-    /// <summary>Of a learner: the committed entries that it missed when it asked last; of a voter: what it has not
-    /// applied of what it knows to be committed.</summary>
+    /// <summary>
+    /// For a learner, the number of committed entries that it lacked at its last request. For a voter, the number of
+    /// entries that it knows to be committed but has not applied.
+    /// </summary>
     public long Lag { get; init; }
 
     public bool NeedsSnapshot { get; init; }
 
-    /// <summary>Of the state that it fetches now; null: it fetches none.</summary>
+    /// <summary>The progress of the current snapshot download; null if there is none.</summary>
     public SnapshotProgress? Fetching { get; init; }
 
-    /// <summary>States that were fetched and took the place of what was here, since the node started.</summary>
+    /// <summary>The number of fetched snapshots that were installed since the node started.</summary>
     public int Replacements { get; init; }
 
-    /// <summary>By the newest membership in its log; else it is a learner.</summary>
+    /// <summary>
+    /// Whether the replica votes according to the latest membership in its log. If not, it is a learner.
+    /// </summary>
     public bool IsVoter => Voters.Contains(Identity.Replica);
 }

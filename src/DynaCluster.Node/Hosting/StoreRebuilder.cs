@@ -18,7 +18,7 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
     private long _copiedBytes;
     private volatile RebuildProgress? _progress;
 
-    /// <summary>Whether the nodes before this one are done.</summary>
+    /// <summary>Whether this node may rebuild now, because all nodes with lower ids have finished.</summary>
     public required Func<bool> IsTurn { get; init; }
 
     /// <summary>The free disk space above the reserve.</summary>
@@ -33,7 +33,8 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
     /// <summary>Why the last attempt failed; null if it succeeded.</summary>
     public string? Problem { get => Volatile.Read(ref field); internal set => Volatile.Write(ref field, value); }
 
-    /// <returns>True if the replica needs a rebuild and may have it now. Then call <see cref="End"/>.</returns>
+    /// <returns>True if the replica needs a rebuild and may start it now. The caller must then call
+    /// <see cref="End"/>.</returns>
     internal bool TryBegin(GroupReplica replica)
         => IsStale(replica) && IsTurn() && Interlocked.CompareExchange(ref _isBusy, 1, 0) == 0;
 
@@ -43,8 +44,9 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
         Volatile.Write(ref _isBusy, 0);
     }
 
-    /// <param name="all">The node's replicas, which must all have room before the first one is copied.</param>
-    /// <exception cref="IOException">No copy was made, and it may be tried again.</exception>
+    /// <param name="all">The node's replicas. The disk must have space to rebuild all of them before the first one is
+    /// copied.</param>
+    /// <exception cref="IOException">No copy was made, and the caller may retry.</exception>
     internal async Task<RebuiltStore> CopyAsync(
         GroupReplica replica, IEnumerable<GroupReplica> all, CancellationToken token)
     {

@@ -23,7 +23,9 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
         await Task.Delay(Limits.VoterPause, parts.Time, Stopping);
     }
 
-    /// <summary>Steps follow each other at once: between two additions a group has an even number of voters.</summary>
+    /// <summary>
+    /// Takes the steps without a pause, because a group has an even number of voters between two additions.
+    /// </summary>
     private async Task DriveAsync(GroupReplica replica)
     {
         while (plan.FindWanted(replica.Group, replica.Log.Members.Voters) is { } wanted
@@ -47,9 +49,11 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
         }
     }
 
-    /// <summary>A voter that is to go and is silent for good stands in the way of every addition, because an addition
-    /// waits until all that stay have applied the change before (hazard 12): it goes first. The others had to agree
-    /// without it anyway, and the addition follows at once.</summary>
+    /// <summary>
+    /// Removes an unwanted voter that stays unreachable. Such a voter blocks every addition, because an addition waits
+    /// until all remaining voters have applied the previous change (hazard 12). Removing it first costs nothing: the
+    /// others had to form a quorum without it anyway, and the addition follows immediately.
+    /// </summary>
     private async Task<MembershipRefusal?> MakeWayAsync(GroupReplica replica, IReadOnlySet<ulong> wanted)
     {
         long since = _blocked.GetOrAdd(replica.Group, parts.Time.GetTimestamp());
@@ -60,7 +64,8 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
 
         foreach (ulong extra in replica.Log.Members.Voters.Except(wanted).Where(one => one != replica.Identity.Replica))
         {
-            // Whoever is not the silent one is refused: the silent one would stay.
+            // Only the removal of the unreachable voter succeeds. Any other is rejected, because that voter would
+            // remain.
             MembershipRefusal? refusal = await TakeAsync(
                 replica, new MembershipStep(MembershipAction.RemoveVoter, extra));
             if (refusal == MembershipRefusal.None)
@@ -88,8 +93,8 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
         return MembershipPlan.Next(members, wanted, ready, replica.Identity.Replica);
     }
 
-    /// <returns>None: done, and the next step may follow; null: it was not done for another reason than a refusal, or
-    /// somebody else leads now.</returns>
+    /// <returns><see cref="MembershipRefusal.None"/> if the step is done and the next may follow, otherwise the reason
+    /// for its rejection. Null after a leadership transfer, or if the step failed without being rejected.</returns>
     private async Task<MembershipRefusal?> TakeAsync(GroupReplica replica, MembershipStep step)
     {
         using var late = new CancellationTokenSource(Limits.VoterChangeDuration, parts.Time);
@@ -99,7 +104,7 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
         {
             if (step.Action == MembershipAction.TransferLeadership)
             {
-                // The one that the plan names may not lead: any other will do.
+                // The voter that the plan names may decline leadership, so transfer it to any other voter.
                 Tell(replica, step, isDone: await replica.HandOverAsync(token));
                 return null;
             }
@@ -112,7 +117,7 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
         }
         catch (OperationCanceledException) when (late.IsCancellationRequested || Stopping.IsCancellationRequested)
         {
-            return null; // it may happen all the same: what is the case then is looked at again
+            return null; // the change may still take effect; the next iteration rereads the membership
         }
         catch (ObjectDisposedException)
         {

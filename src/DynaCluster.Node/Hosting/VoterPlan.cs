@@ -6,10 +6,10 @@ namespace DynaCluster.Node.Hosting;
 /// </summary>
 public abstract class VoterPlan
 {
-    /// <summary>The replicas that should vote in the group; null: those that do.</summary>
-    /// <param name="voters">Those that do.</param>
+    /// <summary>The replicas that should vote in the group; null to keep the current voters.</summary>
+    /// <param name="voters">The current voters.</param>
     public abstract IReadOnlySet<ulong>? FindWanted(uint group, IReadOnlyList<ulong> voters);
 
-    /// <summary>Whether a learner's log is nearly that of the leader, which is on this node.</summary>
+    /// <summary>Whether a learner's log has nearly caught up with that of the leader, which is on this node.</summary>
     public abstract bool IsCaughtUp(uint group, ulong learner);
 }

@@ -5,7 +5,7 @@ namespace DynaCluster.Node.Indexes;
 
 /// <summary>
 /// A group's progress in backfilling a GSI with the items that existed before it. On-disk format, little-endian:
-/// <code>format u8 = 1 | finished u8 | items u64 | storage key of the last item looked at</code>
+/// <code>format u8 = 1 | finished u8 | items u64 | storage key of the last item scanned</code>
 /// </summary>
 /// <param name="Items">Number of items scanned so far.</param>
 /// <param name="Last">Storage key of the last item scanned; empty if there is none yet.</param>
@@ -14,7 +14,7 @@ internal readonly record struct BackfillState(bool Finished, ulong Items, ReadOn
     private const byte Format = 1;
     private const int HeaderBytes = 2 + sizeof(ulong);
 
-    /// <param name="value">Empty: not begun.</param>
+    /// <param name="value">The stored state; empty if the backfill has not begun.</param>
     public static BackfillState Decode(ReadOnlyMemory<byte> value)
     {
         if (value.IsEmpty)

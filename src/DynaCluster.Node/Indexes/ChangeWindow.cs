@@ -22,12 +22,15 @@ internal sealed class ChangeWindow(
     /// <summary>The latest chunks, and those that are being read.</summary>
     private readonly List<(ChangeOffset From, Task<ChangeChunk?> Chunk)> _chunks = [];
 
-    /// <summary>What comes behind a place; null: nothing is applied there yet, or the table has no index.</summary>
+    /// <summary>
+    /// Returns the chunk after an offset; null if no later change is applied yet, or the group no longer has the table.
+    /// </summary>
     public async ValueTask<ChangeChunk?> ReadAsync(ChangeOffset from)
     {
         while (true)
         {
-            long applied = state.AppliedIndex; // first: a change behind it may not be in the store yet
+            // Read the applied index first: changes up to it are certainly in the store, but later ones may not be.
+            long applied = state.AppliedIndex;
             ChangeOffset? newest = state.NewestChangeOf(table);
             if (newest <= from || schemas.Find(table) is null)
             {
@@ -43,7 +46,8 @@ internal sealed class ChangeWindow(
             // Another destination's read may have begun before the newest change was applied, so it is repeated.
             if (!isShared)
             {
-                // Trimmed, since every destination has it: one to which nothing of it went is as far as the others.
+                // The changes were trimmed, so every destination has them. A destination for which they had no entries
+                // is as far as the others, and skips them with an empty chunk.
                 return newest is { } last && last.Index <= applied
                     ? new ChangeChunk(from, last, 0, FrozenDictionary<uint, List<IndexEntryChange>>.Empty)
                     : null;

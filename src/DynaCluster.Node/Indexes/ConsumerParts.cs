@@ -9,13 +9,13 @@ internal sealed record ConsumerParts
 {
     public required ChangeRetention Retention { get; init; }
 
-    /// <summary>The way to the leaders of all groups.</summary>
+    /// <summary>The channel to the leaders of all groups.</summary>
     public required IPartitionChannel Cluster { get; init; }
 
-    /// <summary>The newest map; null before the cluster is defined.</summary>
+    /// <summary>Returns the latest partition map; null before the cluster is defined.</summary>
     public required Func<PartitionMap?> Map { get; init; }
 
-    /// <summary>Whether writes that grow are refused now.</summary>
+    /// <summary>Whether the group currently rejects writes that add data.</summary>
     public Func<bool> IsDiskNearlyFull { get; init; } = static () => false;
 
     public required Func<Random> NewRandom { get; init; }

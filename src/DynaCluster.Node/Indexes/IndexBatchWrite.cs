@@ -24,7 +24,7 @@ internal sealed class IndexBatchWrite : GroupWrite<IndexBatchResponse>
 
     private readonly bool _isWhole;
 
-    /// <param name="isWhole">False: more of the batch follows, which then stores the place.</param>
+    /// <param name="isWhole">False if more parts of the batch follow. Only the last part stores the offset.</param>
     public IndexBatchWrite(IndexBatchRequest request, bool isWhole = true)
     {
         _request = request;
@@ -47,8 +47,10 @@ internal sealed class IndexBatchWrite : GroupWrite<IndexBatchResponse>
         }
     }
 
-    /// <summary>Writes a batch in as many entries of the log as it takes: one item can have index entries of twenty
-    /// times its size. Parts whose end does not arrive do no harm: whoever goes on brings them again.</summary>
+    /// <summary>
+    /// Writes a batch in as many log entries as it needs, because an item's index entries can be twenty times its size.
+    /// If the last part never arrives, the earlier parts are harmless: the sender that resumes sends them again.
+    /// </summary>
     public static async Task<IndexBatchResponse> SubmitAsync(GroupSequencer sequencer, IndexBatchRequest request)
     {
         IndexBatchRequest part = PartOf(request);

@@ -13,7 +13,7 @@ internal sealed class IndexEntries(TableSchema table, PartitionMap map) : IDispo
     private readonly SortedDictionary<uint, List<IndexEntryChange>> _byGroup = [];
     private readonly ItemWriter _view = new(1024);
 
-    /// <summary>Of keys and entries made so far.</summary>
+    /// <summary>The size of the keys and entries produced so far.</summary>
     public int Bytes { get; private set; }
 
     public IReadOnlyDictionary<uint, List<IndexEntryChange>> ByGroup => _byGroup;
@@ -33,7 +33,7 @@ internal sealed class IndexEntries(TableSchema table, PartitionMap map) : IDispo
             GlobalIndexSchema index = table.GlobalIndexes[i];
             if (record.SchemaVersion < index.Since || (isBackfill && record.Index != index.Id))
             {
-                continue; // what was there before the index comes by its backfill
+                continue; // the backfill covers the changes from before the index existed
             }
 
             if (isBackfill)
@@ -49,7 +49,7 @@ internal sealed class IndexEntries(TableSchema table, PartitionMap map) : IDispo
 
     public void Dispose() => _view.Dispose();
 
-    /// <summary>All that the index may hold of the new item.</summary>
+    /// <summary>The attributes of the new item that the index may project.</summary>
     private static MapView HeldOf(GlobalIndexSchema index, ChangeRecord record, MapView named)
         => index.Projection == IndexProjection.All ? record.NewImage : named;
 
@@ -69,8 +69,8 @@ internal sealed class IndexEntries(TableSchema table, PartitionMap map) : IDispo
         Add(index, after, HeldOf(index, record, named));
     }
 
-    /// <param name="key">Null: there is no entry.</param>
-    /// <param name="item">Empty: the entry goes.</param>
+    /// <param name="key">The entry's key; null if the item has no entry in the index.</param>
+    /// <param name="item">The item to project; empty to delete the entry.</param>
     private void Add(GlobalIndexSchema index, byte[]? key, MapView item)
     {
         if (key is null)

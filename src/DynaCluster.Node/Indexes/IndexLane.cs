@@ -19,18 +19,18 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
 
     private volatile LaneProgress? _progress;
 
-    /// <summary>Null: the destination has not answered yet.</summary>
+    /// <summary>The destination's progress; null until it has responded.</summary>
     public LaneProgress? Progress => _progress;
 
-    /// <summary>Up to here no change is of interest to the table's indexes.</summary>
+    /// <summary>The offset after which shipping starts. Changes up to it do not concern the table's indexes.</summary>
     public ChangeOffset Begin { get; init; }
 
     /// <summary>Called when the destination has split, and the node's map shows it.</summary>
     public required Action Outdated { get; init; }
 
-    /// <summary>Runs until it is cancelled or the table is no more.</summary>
+    /// <summary>Runs until it is cancelled or the table is dropped.</summary>
     /// <param name="window">Shared by the table's lanes.</param>
-    /// <param name="moved">Pulsed with each step.</param>
+    /// <param name="moved">Pulsed whenever <see cref="Progress"/> changes.</param>
     public async Task RunAsync(ChangeWindow window, ChangeSignal moved, CancellationToken token)
     {
         ChangeOffset taken = default;
@@ -76,7 +76,8 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
                 asked = true;
             }
 
-            // Another leader may have brought it further, or not as far as this batch would have.
+            // The destination's offset may differ from the end of this batch, in either direction, if another leader
+            // has also sent to it.
             at = chunk is not null && (response is null || taken == chunk.To) ? chunk.To : Later(taken, at);
             Report(new LaneProgress(at, IsIdle: false), moved);
         }
@@ -93,7 +94,7 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
         }
     }
 
-    /// <param name="chunk">Null: only ask what the destination has.</param>
+    /// <param name="chunk">The changes to send; null to only request the destination's stored offset.</param>
     private async Task<IndexBatchResponse> SendAsync(ChangeChunk? chunk, ChangeOffset taken, CancellationToken token)
     {
         var request = new IndexBatchRequest

@@ -29,15 +29,17 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     private readonly ConcurrentDictionary<uint, long> _finishedAt = new();
     private volatile IndexLane[] _lanes = [];
 
-    /// <summary>Up to where every destination has the table's changes; null: not all have answered yet.</summary>
+    /// <summary>
+    /// The offset up to which every destination has the table's changes; null until all have responded.
+    /// </summary>
     public ChangeOffset? Confirmed => Least()?.Place;
 
-    /// <summary>Log index up to whose entries every destination has the table's changes; 0: not known.</summary>
+    /// <summary>The log index up to which every destination has the table's changes; 0 if it is unknown.</summary>
     public long ConfirmedIndex
     {
         get
         {
-            long applied = core.State.AppliedIndex; // first: what is applied later is not covered
+            long applied = core.State.AppliedIndex; // read first: entries that are applied later are not covered
             return Least() switch
             {
                 null => 0,
@@ -50,7 +52,10 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     /// <summary>Completes when <see cref="ConfirmedIndex"/> may have grown.</summary>
     public Task NextProgress => _moved.Next;
 
-    /// <summary>As long as a destination has not answered, it may be as old as this.</summary>
+    /// <summary>
+    /// How far the slowest destination is behind. Until all have responded, the age counts from the start of this
+    /// shipping.
+    /// </summary>
     public ChangeLag Lag
     {
         get
@@ -63,10 +68,13 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         }
     }
 
-    /// <summary>How far the group is with an index, and whether all destinations have what came of it.</summary>
+    /// <summary>
+    /// Reports the group's progress in backfilling an index. The backfill is finished only when all destinations have
+    /// received its entries.
+    /// </summary>
     public BackfillResponse Report(uint index)
     {
-        BackfillState state = Read(index); // after a cache miss, this is unfinished and changes nothing
+        BackfillState state = Read(index); // a cache miss reads as unfinished, which has no side effect below
         long finishedAt = state.Finished ? _finishedAt.GetOrAdd(index, core.State.AppliedIndex) : long.MaxValue;
         return new BackfillResponse
         {
@@ -75,7 +83,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         };
     }
 
-    /// <summary>The table may have a new index to fill.</summary>
+    /// <summary>Signals that the table may have a new index to backfill.</summary>
     public void NoteSchemaChange() => _schemaChanged.Pulse();
 
     public async Task RunAsync(CancellationToken token)
@@ -111,12 +119,12 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
             }
             catch (OperationCanceledException) when (!token.IsCancellationRequested)
             {
-                // Both halves of the destination know what it had received.
+                // A destination has split, so restart with the new map. Both halves know what it had received.
             }
         }
     }
 
-    /// <summary>A fault of one ends the others too.</summary>
+    /// <summary>Awaits a task, and cancels the others if it fails.</summary>
     private static async Task EndWithAsync(Task one, CancellationTokenSource others)
     {
         try
@@ -141,7 +149,10 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         return map;
     }
 
-    /// <summary>A stream may keep the changes of a day from before the first index: they need not be read.</summary>
+    /// <summary>
+    /// Finds the offset just before the first change that concerns an index. A stream may retain a day of changes from
+    /// before the first index, and those need not be read.
+    /// </summary>
     private ChangeOffset FindBegin()
     {
         uint since = core.Schemas.Find(table)?.GlobalIndexes.Min(static index => (uint?)index.Since) ?? 0;
@@ -152,7 +163,10 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
             : new ChangeOffset(first.Index - 1, 0);
     }
 
-    /// <summary>Tells the sequencer what is held back: at first what is left of earlier leaders.</summary>
+    /// <summary>
+    /// Keeps the sequencer's count of the unconfirmed backlog up to date, starting with the changes that earlier
+    /// leaders left.
+    /// </summary>
     private async Task CountAsync(CancellationToken token)
     {
         Task answered = _moved.Next;
@@ -172,7 +186,8 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         }
     }
 
-    /// <returns>The number of changes.</returns>
+    /// <summary>Adds the unconfirmed changes of earlier leaders to the backlog.</summary>
+    /// <returns>The number of those changes.</returns>
     private long CountFound(ChangeOffset confirmed)
     {
         if (confirmed.Index > core.Backlog.FoundIndex)
@@ -217,7 +232,9 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         }
     }
 
-    /// <summary>Looks at the next items, once what came of the last ones is at the destinations.</summary>
+    /// <summary>
+    /// Backfills the next items, then waits until all destinations have received their index entries.
+    /// </summary>
     private async Task StepAsync(GlobalIndexSchema index, CancellationToken token)
     {
         if (core.Schemas.Find(table) is not { } schema)
@@ -277,7 +294,9 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         return (items, false);
     }
 
-    /// <summary>The lane that is least far; idle only if all are.</summary>
+    /// <summary>
+    /// The progress of the slowest lane, which counts as idle only if all lanes are; null until all have responded.
+    /// </summary>
     private LaneProgress? Least()
     {
         LaneProgress? least = null;
@@ -296,7 +315,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         return least is null ? null : least with { IsIdle = allIdle };
     }
 
-    /// <summary>No change behind the place is applied.</summary>
+    /// <summary>Whether no change after the offset has been applied.</summary>
     private bool IsNewest(ChangeOffset place)
         => core.State.NewestChangeOf(table) is not { } newest || newest <= place;
 

@@ -8,7 +8,7 @@ using DynaCluster.Storage.Partitions;
 namespace DynaCluster.Node.Kinesis;
 
 /// <summary>The next changes of a feed, as many as fit into one request.</summary>
-/// <param name="Feed">As it was when the changes were read.</param>
+/// <param name="Feed">The feed as it was when the changes were read.</param>
 /// <param name="Next">The checkpoint after the batch.</param>
 internal sealed record KinesisBatch(KinesisFeed Feed, KinesisCheckpoint Next)
 {
@@ -20,7 +20,7 @@ internal sealed record KinesisBatch(KinesisFeed Feed, KinesisCheckpoint Next)
     /// <returns>Null if the feed has been removed.</returns>
     public static KinesisBatch? Read(PartitionState state, KinesisFeed known, KinesisCheckpoint from, string region)
     {
-        // The feed is read after the cursor is opened, so the cursor has no change beyond an end that is unknown here.
+        // Read the feed after opening the cursor: if the cursor has changes past the feed's end, the end is then known.
         using IStorageCursor cursor = state.OpenCursor(
             ColumnFamily.Changes,
             new ChangeOffset(from.Index, from.Ordinal).Key(known.Table),
@@ -34,7 +34,7 @@ internal sealed record KinesisBatch(KinesisFeed Feed, KinesisCheckpoint Next)
 
         KinesisBatch batch = new(feed, from.Clone());
 
-        // Only if the end was known before does the cursor have all changes up to it.
+        // The cursor has all changes up to the feed's end only if the end was known before the cursor was opened.
         if (batch.Fill(cursor, new KinesisJson(batch.Feed, region)) && known.EndIndex != 0)
         {
             (batch.Next.Index, batch.Next.Ordinal) = (known.EndIndex, 0);

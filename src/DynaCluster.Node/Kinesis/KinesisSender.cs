@@ -30,7 +30,7 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
 
     public string Table => _feed.TableName;
 
-    /// <summary>Any thread may read it.</summary>
+    /// <summary>The size and age of the undelivered changes. Any thread may read it.</summary>
     public ChangeLag Lag => Volatile.Read(ref _oldestMs) is > 0 and long oldest
         ? new ChangeLag(Volatile.Read(ref _backlogBytes), AgeOf(oldest))
         : default;
@@ -110,7 +110,10 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
         }
     }
 
-    /// <summary>A record is dropped only if the stream has just stated a lower limit.</summary>
+    /// <summary>
+    /// Drops the records that are too large, but only after the stream has just confirmed its limit. Returns whether
+    /// any were dropped.
+    /// </summary>
     private async Task<bool> DropOversizedAsync(List<KinesisRecord> records, CancellationToken token)
     {
         if (!records.Exists(record => record.Bytes > _recordBytesMax)
@@ -125,7 +128,10 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
         return count > 0;
     }
 
-    /// <summary>Also measures the backlog, and notices the end of the feed.</summary>
+    /// <summary>
+    /// Returns why the batch must be discarded, or null. Also measures the backlog, and rereads the feed to notice its
+    /// end.
+    /// </summary>
     private async Task<string?> FindReasonToDiscardAsync(KinesisCheckpoint from)
     {
         (TableTotals totals, _feed) = await core.Reads.RunAsync(_feed.Table, () => (

@@ -8,7 +8,7 @@ namespace DynaCluster.Node.Recovery;
 
 /// <summary>
 /// Writes a marker at regular intervals while this replica leads and a table is recorded. If the archive falls behind
-/// and disk space is low, it gives up the changes that are not archived: writes are never rejected to save a backup.
+/// and disk space is low, it discards the changes that are not archived: writes are never rejected to save a backup.
 /// </summary>
 internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times, Func<bool> isDiskLow)
     : BackgroundTask(core.Failed)
@@ -50,8 +50,10 @@ internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times, Func
         }
     }
 
-    /// <summary>Follows the newest marker until it is archived, so that an archive that advances too slowly counts as
-    /// well as one that is unreachable.</summary>
+    /// <summary>
+    /// Measures how long the newest marker waits until it is archived. This detects an archive that advances too slowly
+    /// as well as one that is unreachable.
+    /// </summary>
     private bool HasWaitedTooLong(JournalState? journal)
     {
         if (journal?.Pending is not [.., JournalMarker newest])

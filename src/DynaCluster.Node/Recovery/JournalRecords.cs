@@ -71,7 +71,7 @@ internal static class JournalRecords
     }
 
     /// <summary>Moves the archived position, and forgets the recordings that ended before it.</summary>
-    /// <param name="recordings">As applied at some time before the evaluation.</param>
+    /// <param name="recordings">The recordings, read from the applied state at some time before the evaluation.</param>
     public static void Advance(
         Evaluation evaluation, JournalState journal, JournalMarker marker, List<Recording> recordings)
     {
@@ -86,7 +86,7 @@ internal static class JournalRecords
         }
     }
 
-    /// <summary>Notes that a transaction counts at different times in different groups.</summary>
+    /// <summary>Records that a transaction has different commit times in different groups.</summary>
     public static void NoteInexact(Evaluation evaluation, ulong one, ulong other)
     {
         if (StateOf(evaluation) is { } journal)

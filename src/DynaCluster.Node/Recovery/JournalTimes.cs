@@ -3,7 +3,10 @@ namespace DynaCluster.Node.Recovery;
 /// <summary>How often a group's leader writes journal markers; tests use shorter times.</summary>
 public sealed record JournalTimes
 {
-    /// <summary>The time between markers while recorded tables change. It bounds what a lost cluster loses.</summary>
+    /// <summary>
+    /// The time between markers while recorded tables change. It bounds the changes that are lost if the whole cluster
+    /// is lost.
+    /// </summary>
     public TimeSpan MarkerInterval { get; init; } = TimeSpan.FromMinutes(1);
 
     public TimeSpan IdleMarkerInterval => 5 * MarkerInterval;

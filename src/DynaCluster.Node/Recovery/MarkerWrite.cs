@@ -9,12 +9,12 @@ using DynaCluster.Storage.Partitions;
 namespace DynaCluster.Node.Recovery;
 
 /// <summary>Writes a journal marker. It is a log entry, so its resolved time also binds every later leader.</summary>
-/// <param name="follow">The marker's time, and so that of every later change, is above this one.</param>
+/// <param name="follow">A timestamp that the marker's time, and so that of every later change, must exceed.</param>
 internal sealed class MarkerWrite(ulong follow) : GroupWrite<JournalResponse>
 {
     private List<Recording> _recordings = [];
 
-    /// <summary>Gives up the changes that are not archived, so that they can be trimmed.</summary>
+    /// <summary>Whether to discard the changes that are not archived, so that they can be trimmed.</summary>
     public bool GivesUp { get; init; }
 
     public override TableVersion Table => default;
@@ -40,7 +40,7 @@ internal sealed class MarkerWrite(ulong follow) : GroupWrite<JournalResponse>
             Index = evaluation.NextIndex,
             Id = (ulong)evaluation.Random.NextInt64(1, long.MaxValue),
             Time = evaluation.CommitTime,
-            Resolved = evaluation.ResolvedTime, // after the time is drawn, which advances the clock
+            Resolved = evaluation.ResolvedTime, // read after CommitTime, which advances the clock
         };
         JournalState journal = JournalRecords.StateOf(evaluation) ?? new JournalState();
         if (evaluation.IsFarAhead(marker.Time))

@@ -17,7 +17,9 @@ internal sealed class DetachWrite(TableVersion table, uint region, long begun) :
 
     public override int Bytes => sizeof(long);
 
-    /// <summary>So that all changes of earlier entries are in what is copied.</summary>
+    /// <summary>
+    /// This write must begin its entry, so that all earlier changes are in earlier entries, which the copy covers.
+    /// </summary>
     public override bool BeginsEntry => true;
 
     public override void Evaluate(Evaluation evaluation)

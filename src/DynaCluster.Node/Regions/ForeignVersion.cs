@@ -7,13 +7,15 @@ using Google.Protobuf;
 namespace DynaCluster.Node.Regions;
 
 /// <summary>A version of an item as another region has sent it.</summary>
-/// <param name="Key">Storage key of the item here.</param>
-/// <param name="Item">Encoded map; empty: the item is deleted.</param>
+/// <param name="Key">The item's storage key in this region.</param>
+/// <param name="Item">The encoded item; empty if it is deleted.</param>
 internal readonly record struct ForeignVersion(byte[] Key, VersionStamp Stamp, ByteString Item)
 {
     public int Bytes => Key.Length + Item.Length;
 
-    /// <summary>Of each key of a delivery the latest version: the others have lost already.</summary>
+    /// <summary>
+    /// Returns the latest version of each key in a delivery. The others have already lost by last-writer-wins.
+    /// </summary>
     public static IReadOnlyList<ForeignVersion> LatestOf(ReplicatedBatchRequest request)
     {
         List<ForeignVersion> versions = new(request.Changes.Count);

@@ -45,7 +45,7 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
         }
     }
 
-    /// <summary>Gives up regions that are too far behind, and purges tombstones that no region needs.</summary>
+    /// <summary>Detaches regions that are too far behind, and purges tombstones that no region needs.</summary>
     public async Task KeepAsync(CancellationToken token)
     {
         if (core.Sequencer.Leadership is not { } leadership)
@@ -58,7 +58,7 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
         await shipping.Tombstones.PurgeAsync(token);
     }
 
-    /// <summary>Ends the waiting of those who ask: the replica is closed.</summary>
+    /// <summary>Cancels the waiting requests when the replica is closed.</summary>
     public Task StopAsync() => _stop.CancelOnContextAsync();
 
     public void Dispose() => _stop.Dispose();
@@ -84,7 +84,7 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
             _ => throw new InvariantBrokenException("a replication request has a known kind"),
         };
 
-    /// <summary>What one leadership knows goes with it.</summary>
+    /// <summary>Returns the shipping state of a leadership. Each new leadership starts with a new one.</summary>
     private GroupShipping ShippingOf(Leadership leadership)
     {
         lock (_gate)
@@ -106,7 +106,8 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
                 .WaitAsync(token);
             if (answer.Error is { } error)
             {
-                return new ReplicationResponse { Error = error }; // what was taken is taken: all of it may come again
+                // Earlier parts stay applied. That is harmless, because the whole batch may be delivered again.
+                return new ReplicationResponse { Error = error };
             }
 
             done += answer.Done;

@@ -18,7 +18,7 @@ namespace DynaCluster.Node.Regions;
 /// </summary>
 internal sealed class GroupShipping(Leadership leadership, GroupCore core, RegionBounds bounds)
 {
-    /// <summary>Timers take whole milliseconds: waiting for less is no waiting.</summary>
+    /// <summary>Timers have a resolution of one millisecond, so a shorter wait would return immediately.</summary>
     private static readonly TimeSpan s_waitMin = TimeSpan.FromMilliseconds(1);
 
     private readonly ConcurrentDictionary<(uint Table, uint Region), RegionLane> _lanes = new();
@@ -27,13 +27,13 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
 
     public TombstonePurger Tombstones { get; } = new(core, bounds);
 
-    /// <summary>Answers when there is something to ship, or when the question has waited long enough.</summary>
+    /// <summary>Responds when there is something to ship, or when the request's wait time has passed.</summary>
     public async Task<ReplicationResponse> ShipAsync(ShipmentRequest request, CancellationToken token)
     {
         TableSchema? schema = core.Schemas.Find(request.Table);
         if (schema is null && !core.State.IsDropped(request.Table))
         {
-            return new ReplicationResponse { Error = RequestErrors.NotApplied() }; // it is about to learn the table
+            return new ReplicationResponse { Error = RequestErrors.NotApplied() }; // the table's schema is on its way
         }
 
         if (schema?.Replication?.Destinations.FirstOrDefault(one => one.Region == request.Region) is not { } destination
@@ -56,7 +56,7 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
         return new ReplicationResponse { Shipment = await ReadAsync(route, request, wait, token) };
     }
 
-    /// <summary>How far all regions are, ascending by table and region.</summary>
+    /// <summary>Reports the progress of all destination regions, ordered by table and region.</summary>
     public ShippingStatusResponse Report()
     {
         ShippingStatusResponse response = new();
@@ -64,7 +64,9 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
         {
             RegionLane lane = LaneOf(schema.Id, destination.Region);
             ShippingPlace place = lane.Follow(stored.Place);
-            TableTotals totals = TotalsOf(schema.Id); // behind the place: it counts what is in front of it, too
+
+            // Read the totals after the checkpoint, so that they include every change before it.
+            TableTotals totals = TotalsOf(schema.Id);
             long records = totals.Count(TableTotals.ChangeLog) - (long)place.PassedChanges;
             response.States.Add(new ShippingState
             {
@@ -86,7 +88,7 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
         return response;
     }
 
-    /// <summary>Gives up the places of regions for which too much would have to be kept.</summary>
+    /// <summary>Resets the checkpoint of each region whose backlog exceeds the limit.</summary>
     public async Task DetachAsync(CancellationToken token)
     {
         foreach ((TableSchema schema, DestinationSchema destination, ShippingRecord stored)
@@ -103,7 +105,7 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
         }
     }
 
-    /// <summary>By the applied state, ascending.</summary>
+    /// <summary>Lists the destinations in the applied state, ordered by table and region.</summary>
     private IEnumerable<(TableSchema Schema, DestinationSchema Destination, ShippingRecord Stored)> Destinations()
         => from schema in core.State.Tables.Known.Keys.Order().Select(core.Schemas.Find).OfType<TableSchema>()
            from destination in schema.Replication?.Destinations ?? []
@@ -123,8 +125,9 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
     private TableTotals TotalsOf(uint table)
         => TableTotals.Decode(core.State.Get(ColumnFamily.Meta, TableTotals.Key(table)));
 
-    /// <summary>Stores how far the region is, if it is time to. What is not applied is tried again with the next
-    /// question.</summary>
+    /// <summary>
+    /// Stores the region's checkpoint if that is due. If the write is not applied, the next request retries it.
+    /// </summary>
     private async Task StoreAsync(Route route, CancellationToken token)
     {
         (uint table, uint region) = (route.Schema.Id, route.Destination.Region);
@@ -163,13 +166,14 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
                 return response;
             }
 
-            // Only what no region is sent was passed over: the region has everything up to there.
+            // The read skipped only changes that are not sent to other regions, so the region has everything up to
+            // here.
             route.Lane.Follow(stored.Place, response.Next);
             if (isAtEnd)
             {
                 if (response.Next.PassedBytes > from.PassedBytes)
                 {
-                    await Task.Delay(Limits.ShipmentGather, core.Time, token); // more of the kind is likely to come
+                    await Task.Delay(Limits.ShipmentGather, core.Time, token); // more such changes are likely to follow
                 }
 
                 await WaitAsync(changed, left, token);
@@ -185,12 +189,14 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
         }
         catch (TimeoutException)
         {
-            // Whoever asked learns that there is nothing.
+            // The caller returns an empty shipment.
         }
     }
 
-    /// <summary>Commit time of the oldest change behind a place that the region is to get; where very many others stand
-    /// in front of it, of one of those.</summary>
+    /// <summary>
+    /// Returns the commit time of the oldest change after a checkpoint that the region must receive. If very many other
+    /// changes precede it, returns the commit time of one of those.
+    /// </summary>
     private long OldestBehind(uint table, ShippingPlace place)
     {
         long oldest = 0;

@@ -15,7 +15,7 @@ namespace DynaCluster.Node.Regions;
 /// </summary>
 internal static class RangeDigestRead
 {
-    /// <summary>Versions between two looks at whether the answer is still wanted.</summary>
+    /// <summary>The number of versions between two checks for cancellation.</summary>
     private const int CancellationStep = 4096;
 
     public static RangeDigestResponse Sum(PartitionState state, RangeDigestRequest request, CancellationToken token)
@@ -80,10 +80,12 @@ internal static class RangeDigestRead
         return response;
     }
 
-    /// <summary>XXH3-64 of the item, seeded with that of key, stamp's time u64 and region u32 (little-endian). Regions
-    /// compare it: held by a golden test.</summary>
-    /// <param name="key">Storage key behind the table.</param>
-    /// <param name="item">Encoded map; empty: a tombstone.</param>
+    /// <summary>
+    /// Computes the XXH3-64 of the item, seeded with the XXH3-64 of the key, the version timestamp's time (u64) and its
+    /// region (u32), both little-endian. Regions compare these digests, so a golden test pins them.
+    /// </summary>
+    /// <param name="key">The storage key without the table id.</param>
+    /// <param name="item">The encoded item; empty for a tombstone.</param>
     public static ulong DigestOf(ReadOnlySpan<byte> key, VersionStamp stamp, ReadOnlySpan<byte> item)
     {
         Span<byte> head = stackalloc byte[KeyBytesMax + sizeof(ulong) + sizeof(uint)];
@@ -94,7 +96,9 @@ internal static class RangeDigestRead
         return XxHash3.HashToUInt64(item, unchecked((long)seed));
     }
 
-    /// <summary>Hash, partition key with every byte escaped, its end, sort key.</summary>
+    /// <summary>
+    /// The size of the hash, a partition key with every byte escaped, its terminator, and a sort key.
+    /// </summary>
     private const int KeyBytesMax =
         sizeof(ulong) + (2 * Limits.PartitionKeyBytesMax) + 2 + Limits.SortKeyBytesMax;
 }

@@ -5,9 +5,13 @@ namespace DynaCluster.Node.Regions;
 /// <summary>Limits on what groups retain for other regions; tests use lower limits.</summary>
 public sealed record RegionBounds
 {
-    /// <summary>Of a table's change log in one group, for one region that does not take it.</summary>
+    /// <summary>
+    /// The most bytes of a table's change log that one group retains for a region that has not received them.
+    /// </summary>
     public long BacklogBytesMax { get; init; } = Limits.RegionBacklogBytesMax;
 
-    /// <summary>How much longer tombstones stay than all regions need them by their clocks.</summary>
+    /// <summary>
+    /// How long tombstones are kept beyond the time at which, by the regions' clocks, no region needs them.
+    /// </summary>
     public TimeSpan TombstoneHold { get; init; } = Limits.TombstoneHold;
 }

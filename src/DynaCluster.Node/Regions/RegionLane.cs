@@ -18,7 +18,7 @@ internal sealed class RegionLane(TimeProvider time)
     private ulong _mark;
     private long _markedBy;
 
-    /// <summary>The node that ships; 0: none does.</summary>
+    /// <summary>The node that holds the shipping lease; 0 if none does.</summary>
     public ulong Shipper
     {
         get
@@ -30,10 +30,10 @@ internal sealed class RegionLane(TimeProvider time)
         }
     }
 
-    /// <summary>Lets a node ship, unless another one does.</summary>
-    /// <param name="wait">How long its question may wait for an answer.</param>
-    /// <param name="isNear">It comes before all others.</param>
-    /// <returns>The other one; 0: it may.</returns>
+    /// <summary>Grants or renews a node's shipping lease, unless another node holds it.</summary>
+    /// <param name="wait">How long the node's request may wait for a response.</param>
+    /// <param name="isNear">The node leads the group, so it takes the lease from any other node.</param>
+    /// <returns>The other node that holds the lease; 0 if the lease was granted.</returns>
     public ulong TryLease(ulong shipper, TimeSpan wait, bool isNear)
     {
         lock (_gate)
@@ -48,9 +48,9 @@ internal sealed class RegionLane(TimeProvider time)
         }
     }
 
-    /// <summary>How far the region is by all that is known.</summary>
-    /// <param name="stored">As it is applied.</param>
-    /// <param name="confirmed">By a shipper; null: it knows nothing.</param>
+    /// <summary>Returns the region's furthest known checkpoint, and remembers it.</summary>
+    /// <param name="stored">The checkpoint in the applied state.</param>
+    /// <param name="confirmed">The checkpoint that a shipper has confirmed; null if there is none.</param>
     public ShippingPlace Follow(ShippingPlace stored, ShippingPlace? confirmed = null)
     {
         lock (_gate)
@@ -65,11 +65,13 @@ internal sealed class RegionLane(TimeProvider time)
         }
     }
 
-    /// <summary>What should be stored now: while changes go to the region about once a second, else so often that its
-    /// floor follows the time.</summary>
-    /// <param name="stored">As it is applied …</param>
-    /// <param name="applied">… when this or more was.</param>
-    /// <returns>The place, and the mark that the region has reached, or 0; null: nothing yet.</returns>
+    /// <summary>
+    /// Returns the checkpoint to store now. One is due about once a second while changes are shipped to the region, and
+    /// otherwise often enough for the region's floor to keep up with the clock.
+    /// </summary>
+    /// <param name="stored">The record in the applied state.</param>
+    /// <param name="applied">An applied index that was read after the record, so it covers the record's entry.</param>
+    /// <returns>The checkpoint, and the mark that the region has reached or 0; null if nothing is due yet.</returns>
     public (ShippingPlace Place, ulong Reached)? NextStored(ShippingRecord stored, long applied)
     {
         ShippingPlace place = Follow(stored.Place);
@@ -89,7 +91,7 @@ internal sealed class RegionLane(TimeProvider time)
                 return null;
             }
 
-            // All writes with stamps up to the mark are in entries in front of the index.
+            // All writes with timestamps up to the mark are in entries before the index that was noted for it.
             _storedAt = time.GetTimestamp();
             bool isReached = place.Copied && ShippingPositions.LogOf(place).Index >= _markedBy;
             return (place, isReached ? _mark : 0);

@@ -31,7 +31,9 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
     private int _taken;
     private int _ahead;
 
-    /// <summary>They are rows of an import, whose places in their files are their stamps.</summary>
+    /// <summary>
+    /// Whether the versions are rows of a bulk import, whose timestamps are their positions in their files.
+    /// </summary>
     public bool IsLoad { get; init; }
 
     public override TableVersion Table => new(target.Table, target.SchemaVersion);
@@ -62,7 +64,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
     {
         if (IsLoad ? !evaluation.Schema.IsLoading : evaluation.Schema.Replication is null)
         {
-            Refuse(ApiErrors.ResourceMissing()); // the load has ended, or one of the regions has left
+            Refuse(ApiErrors.ResourceMissing()); // the import has ended, or one of the regions has left
             return;
         }
 
@@ -75,7 +77,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
 
         foreach (PrefetchedVersion replaced in _replaced)
         {
-            replaced.Dispose(); // nothing that is staged points into it
+            replaced.Dispose(); // no staged mutation refers to its buffers
         }
 
         _replaced.Clear();
@@ -106,7 +108,9 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
     private void StageItem(Evaluation evaluation, in ItemImages images, in ForeignVersion version)
     {
         var sizes = new WriteResponse { SizeBefore = SizeOf(images.Before), SizeAfter = SizeOf(images.After) };
-        _ = SecondaryState.Stage(evaluation, images, collectionMetrics: false, sizes); // limits: the other region's
+
+        // Ignore a limit error, because the other region has already checked the limits.
+        _ = SecondaryState.Stage(evaluation, images, collectionMetrics: false, sizes);
         AddUnits(0, CapacityUnits.OfWrite(sizes.SizeBefore, sizes.SizeAfter));
         foreach (IndexUnits index in sizes.IndexUnits)
         {
@@ -137,6 +141,6 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
 /// <param name="Ahead">How many of those have timestamps too far ahead of this node's clock.</param>
 internal sealed record ReplicatedBatchAnswer(RequestError? Error, int Done, int Taken, int Ahead)
 {
-    /// <summary>What the applied versions consumed, by the id of the GSI; 0 is the table with its LSIs.</summary>
+    /// <summary>The write units that the applied versions consumed, by GSI id; 0 is the table with its LSIs.</summary>
     public Dictionary<uint, long> WriteUnits { get; init; } = [];
 }

@@ -21,7 +21,7 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
     private ShippingPlace _next = new();
     private long _bytes;
 
-    /// <summary>Everything of the change log was looked at.</summary>
+    /// <summary>Whether the read reached the end of the change log.</summary>
     public bool IsAtEnd { get; private set; }
 
     public ShipmentResponse Read(ShippingPlace from, ShipmentRequest request)
@@ -31,7 +31,7 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
         long most = request.MaxBytes == 0 ? Limits.ShipmentBytesMax : Math.Min(
             request.MaxBytes, Limits.ShipmentBytesMax);
         bool copies = request.MayCopy && !from.Copied;
-        ReadLog(copies ? most / 2 : most); // neither waits for the other
+        ReadLog(copies ? most / 2 : most); // share the budget, so that neither changes nor copying starves
         if (copies)
         {
             Copy(
@@ -44,7 +44,7 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
 
     private void ReadLog(long most)
     {
-        // In this order: what is in front of the end is seen by whoever looks later.
+        // Read the applied index first, so that the reads below see every change before the end.
         var end = new ChangeOffset(state.AppliedIndex + 1, 0);
         ChangeOffset from = ShippingPositions.LogOf(_next);
         IsAtEnd = true;
@@ -97,7 +97,7 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
         if (_changed.TryGetValue(key, out VersionedItem? earlier))
         {
             _bytes += record.NewImage.Encoded.Length - earlier.Item.Length;
-            Set(earlier, record.Stamp, record.NewImage.Encoded); // later than the earlier one: it would win there
+            Set(earlier, record.Stamp, record.NewImage.Encoded); // the later version would win in the region anyway
             return;
         }
 
@@ -106,7 +106,7 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
 
     private void Copy(long most, ulong highHash)
     {
-        // Behind what was copied; a key is smaller than itself with anything behind it.
+        // Start after the last copied key. Appending a zero byte gives the smallest key that is greater.
         byte[] low = _next.CopiedTo.IsEmpty ? [] : [.. _next.CopiedTo.Span, 0];
         using var walk = new VersionWalk(state, schema.Id, low, highHash);
         bool moved = false;
@@ -148,8 +148,11 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
         }
     }
 
-    /// <summary>The others copy what they wrote. What a region wrote that is no replica any more comes from all who
-    /// have it, and so do deletes by time to live, which are nobody's.</summary>
+    /// <summary>
+    /// Whether this region copies the version. The other replicas copy what they wrote themselves. Versions from a
+    /// region that is no longer a replica are copied by every region that has them, as are TTL deletes, which belong to
+    /// no region.
+    /// </summary>
     private bool IsCopied(VersionStamp stamp)
     {
         if (destination.Copied != CopiedItems.WrittenHere)

@@ -19,15 +19,18 @@ namespace DynaCluster.Node.Regions;
 /// </summary>
 internal static class ShippingPositions
 {
-    /// <summary>As it is applied, or null: the region is no destination of the table.</summary>
+    /// <summary>
+    /// Reads a region's record from the applied state; null if the region is not a destination of the table.
+    /// </summary>
     public static ShippingRecord? Read(PartitionState state, uint table, uint region)
         => Decode(state.Get(ColumnFamily.Meta, ChangeKeys.Shipping(table, region)));
 
-    /// <param name="stored">Null: there is none.</param>
+    /// <param name="stored">The stored bytes; null if there is no record.</param>
     public static ShippingRecord? Decode(ReadOnlyMemory<byte>? stored)
         => stored is { IsEmpty: false } bytes ? ShippingRecord.Parser.ParseFrom(bytes.Span) : null;
 
-    /// <summary>The place in front of which all regions have a table's changes; null: no other region has the table.
+    /// <summary>
+    /// The offset before which all regions have a table's changes; null if no other region has the table.
     /// </summary>
     public static ChangeOffset? Confirmed(PartitionState state, TableSchema? schema)
     {
@@ -43,7 +46,9 @@ internal static class ShippingPositions
 
     public static ChangeOffset LogOf(ShippingPlace? place) => ChangePositions.PlaceOf(place?.Log);
 
-    /// <summary>What two of the same begin know together.</summary>
+    /// <summary>
+    /// Merges two checkpoints that began at the same log index, keeping the furthest progress of each.
+    /// </summary>
     public static ShippingPlace Further(ShippingPlace one, ShippingPlace other)
     {
         Invariant.That(one.Begun == other.Begun);
@@ -56,9 +61,9 @@ internal static class ShippingPositions
         return further;
     }
 
-    /// <summary>A place whose changes come from an entry on.</summary>
-    /// <param name="begun">No change of an earlier entry has this index or one behind it.</param>
-    /// <param name="totals">Of the table with everything in front of it.</param>
+    /// <summary>Creates a checkpoint from which changes are shipped, starting at a log entry.</summary>
+    /// <param name="begun">The entry's log index. All changes of earlier entries have lower indexes.</param>
+    /// <param name="totals">The table's totals, including everything before that entry.</param>
     public static ShippingPlace Begin(ulong membership, long begun, TableTotals totals) => new()
     {
         Membership = membership,
@@ -68,9 +73,11 @@ internal static class ShippingPositions
         PassedBytes = (ulong)totals.Bytes(TableTotals.ChangeLog),
     };
 
-    /// <summary>The region gets what it lacks by copying, and changes from an entry on. Its floor stays, and holds the
-    /// tombstones that it needs then.</summary>
-    /// <param name="clock">Of the group, raised to its node's time.</param>
+    /// <summary>
+    /// Resets a region's checkpoint: the region gets the data that it lacks by copying, and changes from a log entry
+    /// on. Its floor stays, and so retains the tombstones that the copy needs.
+    /// </summary>
+    /// <param name="clock">The group's clock, advanced to at least its node's time.</param>
     /// <inheritdoc cref="Begin(ulong, long, TableTotals)"/>
     public static ShippingRecord GiveUp(ShippingRecord stored, long begun, TableTotals totals, ulong clock) => new()
     {
@@ -80,14 +87,16 @@ internal static class ShippingPositions
         Detached = true,
     };
 
-    /// <summary>Adds to a schema's entry what its destinations begin and end, on every replica alike. When a region has
-    /// left, what it wrote last may have come to some of the others only, and it brings it to nobody any more: so they
-    /// are compared with each other (hazard 10).</summary>
+    /// <summary>
+    /// Adds to a schema's entry the creation and deletion of its destinations' checkpoints, so that all replicas apply
+    /// them alike. When a region has left, its last writes may have reached only some of the others, and it will never
+    /// send them to the rest. The remaining regions are therefore compared with each other (hazard 10).
+    /// </summary>
     public static void Change(EntryWriter writer, SchemaChange change)
     {
         if (change.After is not { } after)
         {
-            return; // what is kept of a table goes with it
+            return; // the records of a dropped table are deleted with it
         }
 
         (LeaderEpoch epoch, TableSchema? before, long index) = (change.Epoch, change.Before, change.Index);
@@ -130,7 +139,7 @@ internal static class ShippingPositions
         ShippingPlace place = Begin(destination.Membership, index, epoch.TotalsOf(table));
         place.Copied = destination.Copied == CopiedItems.None;
 
-        // Without anything to copy it misses nothing of before.
+        // If there is nothing to copy, the region lacks no earlier write, so its floor starts at the current time.
         return new ShippingRecord { Place = place, Floor = place.Copied ? now : 0, Mark = now };
     }
 }

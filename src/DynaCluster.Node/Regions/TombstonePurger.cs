@@ -15,11 +15,11 @@ internal sealed class TombstonePurger(GroupCore core, RegionBounds bounds)
     private readonly ConcurrentDictionary<uint, ulong> _horizons = new();
     private readonly Dictionary<uint, ulong> _purged = [];
 
-    /// <param name="horizon">No region misses a write of the table with a stamp up to this time.</param>
+    /// <param name="horizon">Every region has all writes to the table with a version timestamp up to this time.</param>
     public void Raise(uint table, ulong horizon)
         => _horizons.AddOrUpdate(table, horizon, (_, known) => Math.Max(known, horizon));
 
-    /// <summary>Step by step, so that requests find the group free in between. One flow at a time calls it.</summary>
+    /// <summary>Purges in steps, so that the group can serve requests in between. Calls must not overlap.</summary>
     public async Task PurgeAsync(CancellationToken token)
     {
         ulong hold = HybridTime.Of((long)bounds.TombstoneHold.TotalMilliseconds);
@@ -39,7 +39,7 @@ internal sealed class TombstonePurger(GroupCore core, RegionBounds bounds)
 
     private async Task PurgeAsync(TableSchema schema, ulong horizon, CancellationToken token)
     {
-        // What is kept since a time is staged at that time: nothing comes in front of what was purged.
+        // Tombstones are scheduled at the time of their staging or later, so none is added before the purged position.
         byte[] from = TombstoneKeys.TurnEdge(schema.Id, _purged.GetValueOrDefault(schema.Id));
         while (true)
         {
@@ -48,7 +48,7 @@ internal sealed class TombstonePurger(GroupCore core, RegionBounds bounds)
                 .WaitAsync(token);
             if (answer.Error is not null)
             {
-                return; // at the next look
+                return; // the next call retries
             }
 
             if (answer.Next is not { } next)

@@ -20,8 +20,9 @@ internal sealed class VersionWalk : IDisposable
     private bool _hasItem;
     private bool _hasTombstone;
 
-    /// <param name="low">Storage key of an item behind its table, or the begin of one; empty: all.</param>
-    /// <param name="highHash">Inclusive.</param>
+    /// <param name="low">The inclusive lower bound: a storage key without the table id, or a prefix of one. If empty,
+    /// the scan starts at the first key.</param>
+    /// <param name="highHash">The inclusive upper bound of the hashes.</param>
     public VersionWalk(PartitionState state, uint table, ReadOnlySpan<byte> low, ulong highHash)
     {
         byte[] edge = highHash == ulong.MaxValue ? [] : EdgeOf(highHash + 1);
@@ -38,17 +39,17 @@ internal sealed class VersionWalk : IDisposable
 
     public bool IsTombstone { get; private set; }
 
-    /// <summary>Storage key of the item behind its table.</summary>
+    /// <summary>The item's storage key without the table id.</summary>
     public ReadOnlySpan<byte> Key => IsTombstone ? RestOfTombstone() : RestOfItem();
 
     public VersionStamp Stamp => ItemHeader.Read(Current.Value).Stamp;
 
-    /// <summary>Encoded map; empty: a tombstone.</summary>
+    /// <summary>The encoded item; empty for a tombstone.</summary>
     public ReadOnlySpan<byte> Item => ItemHeader.ItemOf(Current.Value);
 
     private IStorageCursor Current => IsTombstone ? _tombstones : _items;
 
-    /// <summary>What all keys of a hash begin with, behind the table.</summary>
+    /// <summary>The prefix that all keys with this hash have after the table id.</summary>
     public static byte[] EdgeOf(ulong hash)
     {
         byte[] edge = new byte[sizeof(ulong)];

@@ -18,13 +18,13 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
     public TimeSpan Kept { get; init; } = Limits.StreamRetention;
 
     /// <summary>
-    /// The place in front of which all destinations of a table's global indexes, and all other regions that have it,
-    /// have confirmed every change; null: there are none. What is confirmed stays confirmed, and none may come whose
-    /// changes lie in front of what was answered before.
+    /// Returns the offset before which all consumers of a table, such as GSI destinations and other regions, have
+    /// confirmed every change; null if there are none. A confirmation is never withdrawn, and a new consumer must not
+    /// need changes before an offset that was already returned.
     /// </summary>
     public required Func<uint, ChangeOffset?> Confirmed { get; init; }
 
-    /// <summary>All tables of which the group keeps changes or shards, ascending.</summary>
+    /// <summary>The ids of all tables for which the group keeps changes or shards, in ascending order.</summary>
     public IReadOnlySet<uint> Tables()
     {
         var tables = new SortedSet<uint>();
@@ -45,8 +45,10 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
         return tables;
     }
 
-    /// <summary>The first place that somebody needs. Never behind what is stored: the next change is always
-    /// kept.</summary>
+    /// <summary>
+    /// The first offset that a stream or a consumer needs. It is never past the end of the stored changes, so the next
+    /// change is always kept.
+    /// </summary>
     public ChangeOffset FirstKept(uint table)
     {
         ChangeOffset last = LastPlace(table) is { } place ? place.Next : default;
@@ -66,20 +68,22 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
         return mark < kept && LastPlace(table, mark, kept) is { } last ? last.Next : mark;
     }
 
-    /// <summary>The first change that was made under this version of the table's schema or a later one; behind the last
-    /// change: there is none.</summary>
+    /// <summary>
+    /// The offset of the first change made under this version of the table's schema or a later one. If there is none,
+    /// returns the offset after the last change.
+    /// </summary>
     public ChangeOffset FirstUnder(uint table, uint version) => First(
         table,
         LastPlace(table) is { } last ? last.Next : default,
         change => change.SchemaVersion >= version);
 
-    /// <summary>The first change behind a place; null: there is none yet.</summary>
+    /// <summary>The commit time of the first change after an offset; null if there is none yet.</summary>
     public DateTimeOffset? TimeBehind(uint table, ChangeOffset place)
         => FirstPlace(place.Next.Key(table), new ChangeOffset(long.MaxValue, 0).Key(table)) is { } change
             ? DateTimeOffset.FromUnixTimeMilliseconds(HybridTime.Milliseconds(change.CommittedAt))
             : null;
 
-    /// <summary>Keys of the shards that ended longer ago than records are kept.</summary>
+    /// <summary>The keys of the shards that ended before the retention period.</summary>
     public IReadOnlyList<byte[]> PassedShards(uint table)
     {
         long cutoff = CutoffMs();
@@ -127,9 +131,12 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
     private IStorageCursor OpenShards(uint table) => state.OpenCursor(
         ColumnFamily.Meta, MetaKeys.Shards(table), MetaKeys.Shards(checked(table + 1)), reverse: false);
 
-    /// <summary>Found by halving: times and versions grow with the index.</summary>
-    /// <param name="end">Behind the last change.</param>
-    /// <param name="isWanted">True from some change on.</param>
+    /// <summary>
+    /// Finds the first wanted change by binary search, which works because commit times and schema versions grow with
+    /// the log index.
+    /// </summary>
+    /// <param name="end">The offset after the last change, which is returned if no change is wanted.</param>
+    /// <param name="isWanted">Must be false up to some change and true from there on.</param>
     private ChangeOffset First(uint table, ChangeOffset end, Func<FoundChange, bool> isWanted)
     {
         ChangeOffset found = end;

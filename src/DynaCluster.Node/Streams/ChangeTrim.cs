@@ -27,10 +27,12 @@ internal sealed class ChangeTrim(uint table, ChangeOffset upTo, ChangeRetention 
 
     public override int Bytes => ChangeOffset.KeyLength;
 
-    /// <summary>Looks beside the sequencer: what is needed later on lies behind what is found now.</summary>
+    /// <summary>
+    /// Runs outside the sequencer. That is safe, because changes that are needed later come after the offset found now.
+    /// </summary>
     public override void Prefetch(PartitionState state, GroupSchemas schemas) => Look();
 
-    /// <summary>Whether there is something to trim, by the applied state.</summary>
+    /// <summary>Whether the applied state has anything to trim.</summary>
     public bool IsNeeded(PartitionState state)
     {
         Look();

@@ -16,8 +16,8 @@ internal static class ChangesRead
 
     public static ChangesResponse Read(PartitionState state, ChangesRequest request)
     {
-        // In this order: a shard that is open here is closed by an entry behind the index, so everything up to the
-        // index is the shard's; and what the index promises is seen by a cursor that is opened later.
+        // Read the applied index first. A shard that is then still open can be closed only by a later entry, so all
+        // changes up to the index belong to it. A cursor that is opened afterwards also sees all of those changes.
         var behindApplied = new ChangeOffset(state.AppliedIndex + 1, 0);
         if (FindShard(state, request) is not { } shard)
         {
@@ -51,7 +51,7 @@ internal static class ChangesRead
             ? Shard.Parser.ParseFrom(stored)
             : null;
 
-    /// <returns>Where to go on.</returns>
+    /// <returns>The offset at which the next read continues.</returns>
     private static ChangeOffset Collect(
         PartitionState state,
         ChangesRequest request,
@@ -81,7 +81,7 @@ internal static class ChangesRead
             next = place.Next;
             if (!isShown)
             {
-                skipped++; // for an index or for other regions: nothing happened to the item
+                skipped++; // the record is only for an index or for other regions; the item did not change
                 continue;
             }
 

@@ -9,14 +9,16 @@ namespace DynaCluster.Node.Streams;
 /// Closes the open shard of a table's stream and opens its child. Does nothing if the shard is no longer open.
 /// </summary>
 /// <param name="table">The table, at the schema version that has the stream.</param>
-/// <param name="start">Start of the shard.</param>
+/// <param name="start">The log index at which the shard to close starts.</param>
 internal sealed class ShardRoll(TableVersion table, uint stream, long start) : GroupWrite<ChangeAnswer>
 {
     public override TableVersion Table => table;
 
     public override int Bytes => sizeof(long);
 
-    /// <summary>Nothing of the table may stand between the edge and this entry.</summary>
+    /// <summary>
+    /// This write must begin its entry, so that no change of the table lies between the shard boundary and this write.
+    /// </summary>
     public override bool BeginsEntry => true;
 
     public override void Evaluate(Evaluation evaluation)

@@ -8,7 +8,10 @@ namespace DynaCluster.Node.Streams;
 /// <summary>Opens and closes shards when a table's stream begins or ends.</summary>
 internal static class StreamShards
 {
-    /// <summary>Nothing of the table stands between the newest entry and that of the change: its queue waits.</summary>
+    /// <summary>
+    /// The shard boundary is the schema change's entry. No write to the table can lie between the newest entry and that
+    /// one, because the table's queue waits.
+    /// </summary>
     public static void Change(EntryWriter writer, SchemaChange change)
     {
         ShardRegistry book = new(change.State, key => change.Epoch.Newest(RecordKind.Shard, key));

@@ -9,6 +9,8 @@ public sealed record StreamTimes
 
     public TimeSpan ShardDuration { get; init; } = Limits.ShardDuration;
 
-    /// <summary>Between two looks at what has passed.</summary>
+    /// <summary>
+    /// The pause between two checks for changes and shards that have outlived their retention or duration.
+    /// </summary>
     public TimeSpan KeepingPause { get; init; } = Limits.ChangeKeepingPause;
 }
