@@ -10,8 +10,8 @@ internal readonly record struct ClockReading(TimeSpan Ahead, TimeSpan Error)
     public TimeSpan Least
         => Ahead > Error ? Ahead - Error : Ahead < -Error ? Ahead + Error : TimeSpan.Zero;
 
-    /// <param name="asked">When the request was sent, by this node's clock.</param>
-    /// <param name="told">The time that the other node reported, by its own clock.</param>
-    public static ClockReading Of(DateTimeOffset asked, DateTimeOffset told, TimeSpan roundTrip)
-        => new(asked + (roundTrip / 2) - told, roundTrip / 2);
+    /// <param name="sentAt">When the request was sent, by this node's clock.</param>
+    /// <param name="reported">The time that the other node reported, by its own clock.</param>
+    public static ClockReading Of(DateTimeOffset sentAt, DateTimeOffset reported, TimeSpan roundTrip)
+        => new(sentAt + (roundTrip / 2) - reported, roundTrip / 2);
 }

@@ -33,9 +33,9 @@ public sealed record ClusterEntrySettings(IReadOnlyList<string> Seeds, bool Boot
 /// <summary>
 /// Determines a node's identity: reads it from the data directory, or else creates or joins a cluster.
 /// </summary>
-/// <param name="said">The node's description of itself: addresses, zone, roles.</param>
+/// <param name="self">The node's description of itself: addresses, zone, roles.</param>
 public sealed class ClusterEntry(
-    string folder, NodeDefinition said, ClusterEntrySettings settings, ClusterEntryParts parts)
+    string folder, NodeDefinition self, ClusterEntrySettings settings, ClusterEntryParts parts)
 {
     /// <summary>Whether the node joins with the cluster's feature level instead of its own.</summary>
     public bool HoldsLevel { get; init; }
@@ -54,22 +54,22 @@ public sealed class ClusterEntry(
         }
 
         NodeIdentity identity = settings.Seeds.Count == 0
-            ? Found(incarnation)
-            : await JoinOrFoundAsync(incarnation, token);
+            ? CreateCluster(incarnation)
+            : await JoinOrCreateAsync(incarnation, token);
         identity.Save(folder);
         return identity;
     }
 
-    private NodeIdentity Found(Guid incarnation)
+    private NodeIdentity CreateCluster(Guid incarnation)
         => new(RandomIds.Guid(parts.Random), 1, incarnation, settings.DataGroups);
 
-    private async Task<NodeIdentity> JoinOrFoundAsync(Guid incarnation, CancellationToken token)
+    private async Task<NodeIdentity> JoinOrCreateAsync(Guid incarnation, CancellationToken token)
     {
-        string told = "";
+        string loggedReason = "";
         Outage outage = new(parts.Time);
         while (true)
         {
-            (NodeIdentity? joined, bool allKnowNone, string reason) = await AskAllAsync(incarnation, token);
+            (NodeIdentity? joined, bool allKnowNone, string reason) = await TrySeedsAsync(incarnation, token);
             if (joined is not null)
             {
                 return joined;
@@ -77,25 +77,25 @@ public sealed class ClusterEntry(
 
             if (settings.Bootstraps && allKnowNone)
             {
-                return Found(incarnation);
+                return CreateCluster(incarnation);
             }
 
-            if (outage.NoteFailure() || reason != told)
+            if (outage.NoteFailure() || reason != loggedReason)
             {
                 parts.Events.JoinWaits(outage.IsPersistent ? LogLevel.Warning : LogLevel.Information, reason);
-                told = reason;
+                loggedReason = reason;
             }
 
             await Task.Delay(Limits.JoinPause, parts.Time, token);
         }
     }
 
-    private async Task<(NodeIdentity? Joined, bool AllKnowNone, string Reason)> AskAllAsync(
+    private async Task<(NodeIdentity? Joined, bool AllKnowNone, string Reason)> TrySeedsAsync(
         Guid incarnation, CancellationToken token)
     {
         bool allKnowNone = true;
         string reason = "no other node belongs to a cluster yet";
-        foreach (string seed in settings.Seeds.Where(seed => seed != said.NodeAddress))
+        foreach (string seed in settings.Seeds.Where(seed => seed != self.NodeAddress))
         {
             try
             {
@@ -138,7 +138,7 @@ public sealed class ClusterEntry(
     private async Task<NodeIdentity?> JoinAsync(
         string seed, HelloResponse hello, Guid incarnation, CancellationToken token)
     {
-        NodeDefinition node = said.Clone();
+        NodeDefinition node = self.Clone();
         node.Incarnation = ClusterClient.NameOf(incarnation);
         if (HoldsLevel)
         {

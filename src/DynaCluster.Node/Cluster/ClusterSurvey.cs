@@ -16,28 +16,28 @@ internal sealed class ClusterSurvey(
         CatalogSnapshot catalog = view.Current;
         NodeQuestions questions = new(identity, catalog, clients);
         NodeDefinition[] nodes = [.. catalog.Nodes.Values.OrderBy(node => node.Id)];
-        (NodeStatus? Status, string Silence)[] answers = await Task.WhenAll(nodes.Select(node
+        (NodeStatus? Status, string Silence)[] statuses = await Task.WhenAll(nodes.Select(node
             => questions.TakesPart(node)
                 ? questions.StatusAsync(node.Id, token)
                 : Task.FromResult<(NodeStatus?, string)>((null, "removed"))));
         ClusterStatusResponse status = Compose(
-            catalog, [.. answers.Select(answer => answer.Status).OfType<NodeStatus>()]);
+            catalog, [.. statuses.Select(answer => answer.Status).OfType<NodeStatus>()]);
         status.AnsweredBy = identity.Node;
-        foreach (((NodeStatus? said, string silence), NodeDefinition node) in answers.Zip(nodes))
+        foreach (((NodeStatus? reported, string silence), NodeDefinition node) in statuses.Zip(nodes))
         {
             status.Nodes.Add(new NodeReport
             {
                 Definition = node,
-                Alive = said is not null,
+                Alive = reported is not null,
                 Silence = silence,
-                Load = said?.Load,
-                UptimeMs = said?.UptimeMs ?? 0,
-                CatalogRevision = said?.CatalogRevision ?? 0,
-                ClockAheadUs = said?.ClockAheadUs ?? 0,
-                ClockOff = said?.ClockOff ?? false,
-                DiskNearlyFull = said?.DiskNearlyFull ?? false,
-                DiskGivesWay = said?.DiskGivesWay ?? false,
-                SilentSinceMs = said is null ? heard.Find(node.Id)?.ToUnixTimeMilliseconds() ?? 0 : 0,
+                Load = reported?.Load,
+                UptimeMs = reported?.UptimeMs ?? 0,
+                CatalogRevision = reported?.CatalogRevision ?? 0,
+                ClockAheadUs = reported?.ClockAheadUs ?? 0,
+                ClockOff = reported?.ClockOff ?? false,
+                DiskNearlyFull = reported?.DiskNearlyFull ?? false,
+                DiskGivesWay = reported?.DiskGivesWay ?? false,
+                SilentSinceMs = reported is null ? heard.Find(node.Id)?.ToUnixTimeMilliseconds() ?? 0 : 0,
             });
         }
 
@@ -45,7 +45,7 @@ internal sealed class ClusterSurvey(
     }
 
     /// <summary>Builds the whole status except the node reports.</summary>
-    internal static ClusterStatusResponse Compose(CatalogSnapshot catalog, IReadOnlyList<NodeStatus> answers)
+    internal static ClusterStatusResponse Compose(CatalogSnapshot catalog, IReadOnlyList<NodeStatus> statuses)
     {
         ClusterStatusResponse status = new()
         {
@@ -55,8 +55,8 @@ internal sealed class ClusterSurvey(
             CatalogRevision = catalog.Revision,
         };
         status.Groups.Add(catalog.Placements.Values.OrderBy(placement => placement.Group)
-            .Select(placement => ReportOf(placement, catalog.Cluster, answers)));
-        ClusterLoad load = new(catalog, answers);
+            .Select(placement => ReportOf(placement, catalog.Cluster, statuses)));
+        ClusterLoad load = new(catalog, statuses);
         status.Tasks.Add(
             from task in catalog.Cluster.Tasks
             let left = task.State == ClusterTaskState.Running ? load.GroupsOn(task.Node).ToArray() : []
@@ -76,25 +76,25 @@ internal sealed class ClusterSurvey(
     }
 
     private static GroupReport ReportOf(
-        GroupPlacement placement, ClusterDefinition cluster, IReadOnlyList<NodeStatus> answers)
+        GroupPlacement placement, ClusterDefinition cluster, IReadOnlyList<NodeStatus> statuses)
     {
-        (ulong Node, ReplicaState State)[] said = [.. answers.SelectMany(status => status.Replicas
+        (ulong Node, ReplicaState State)[] reported = [.. statuses.SelectMany(status => status.Replicas
             .Where(replica => replica.Group == placement.Group).Select(replica => (status.Node, replica)))];
 
         // A deposed leader may still report itself as the leader. The higher commit index marks the newer one.
-        (ulong leader, ReplicaState? led) = said.Where(one => one.State.Role == ReplicaRole.Leader)
+        (ulong leader, ReplicaState? leaderState) = reported.Where(one => one.State.Role == ReplicaRole.Leader)
             .OrderByDescending(one => one.State.CommitIndex).FirstOrDefault();
         GroupReport report = new() { Group = placement.Group, Epoch = placement.Epoch, LeaderNode = leader };
         SetRange(report, cluster);
         report.Replicas.Add(placement.Replicas.OrderBy(replica => replica.Node).Select(replica =>
         {
-            ReplicaState? state = said.FirstOrDefault(one => one.State.Replica == replica.Replica).State;
+            ReplicaState? state = reported.FirstOrDefault(one => one.State.Replica == replica.Replica).State;
             return new ReplicaReport
             {
                 Replica = replica.Replica,
                 Node = replica.Node,
                 Leaving = replica.Leaving,
-                Voter = (led ?? state)?.Voters.Contains(replica.Replica) ?? false,
+                Voter = (leaderState ?? state)?.Voters.Contains(replica.Replica) ?? false,
                 State = state,
             };
         }));

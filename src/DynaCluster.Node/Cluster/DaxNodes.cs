@@ -11,7 +11,7 @@ public sealed class DaxNodes(Func<CancellationToken, Task<IReadOnlyList<NodeStat
 {
     private readonly Lock _lock = new();
     private Task<NodeStatus[]>? _latest;
-    private long _askedAt;
+    private long _queriedAt;
 
     /// <summary>The DAX address that this node reports to other nodes; empty while it serves no DAX clients.</summary>
     public string OwnAddress { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); } = "";
@@ -20,16 +20,16 @@ public sealed class DaxNodes(Func<CancellationToken, Task<IReadOnlyList<NodeStat
     {
         lock (_lock)
         {
-            if (_latest is null || time.GetElapsedTime(_askedAt) > Limits.DaxNodesAgeMax)
+            if (_latest is null || time.GetElapsedTime(_queriedAt) > Limits.DaxNodesAgeMax)
             {
-                (_askedAt, _latest) = (time.GetTimestamp(), AskAsync());
+                (_queriedAt, _latest) = (time.GetTimestamp(), QueryAsync());
             }
 
             return _latest;
         }
     }
 
-    private async Task<NodeStatus[]> AskAsync()
+    private async Task<NodeStatus[]> QueryAsync()
     {
         await Task.Yield(); // run the query outside the caller's lock
         return [.. (await askAsync(CancellationToken.None)).Where(static node => node.DaxAddress.Length > 0)];

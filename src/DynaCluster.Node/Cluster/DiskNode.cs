@@ -26,7 +26,7 @@ namespace DynaCluster.Node.Cluster;
 public sealed class DiskNode : IAsyncDisposable
 {
     /// <summary>The node warns at startup if less space than this is free above the reserve.</summary>
-    private const long LittleRoomBytes = 1024L * 1024 * 1024;
+    private const long LowSpaceWarningBytes = 1024L * 1024 * 1024;
 
     /// <summary>The id of the node that creates a cluster.</summary>
     public const ulong FounderId = 1;
@@ -51,7 +51,7 @@ public sealed class DiskNode : IAsyncDisposable
         var shares = new DiskShares(SpaceFor(folder).Room);
         _reserve = new DiskReserve(
             () => SpaceFor(folder), settings.ReserveBytes, BallastOf(settings, shares), settings.Time);
-        WarnOfLittleRoom(settings, logging);
+        WarnIfDiskSpaceIsLow(settings, logging);
         _reads = ReadPool.For(Environment.ProcessorCount, settings.Memory.HeapBytes);
         LargeReads = ReadPool.ForLargeReads(Environment.ProcessorCount, settings.Memory.HeapBytes);
         _resources = RocksResources.For(settings.Memory, shares, settings.Keys);
@@ -224,7 +224,7 @@ public sealed class DiskNode : IAsyncDisposable
         }
     }
 
-    private void WarnOfLittleRoom(DiskNodeSettings settings, ILoggerFactory logging)
+    private void WarnIfDiskSpaceIsLow(DiskNodeSettings settings, ILoggerFactory logging)
     {
         if (!settings.IsStorage)
         {
@@ -238,7 +238,7 @@ public sealed class DiskNode : IAsyncDisposable
         {
             log.DiskIsFull(settings.Folder, free, reserve);
         }
-        else if (_reserve.Space.Available - _reserve.ReserveBytes < LittleRoomBytes)
+        else if (_reserve.Space.Available - _reserve.ReserveBytes < LowSpaceWarningBytes)
         {
             log.DiskHasLittleRoom(settings.Folder, free, reserve);
         }

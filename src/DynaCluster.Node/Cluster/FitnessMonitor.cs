@@ -22,7 +22,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
     private volatile (string Address, bool IsSilent)[] _peers = [];
     private volatile bool _isUnreached = true;
     private volatile bool _isNodeStopping;
-    private long? _handedOverAt;
+    private long? _lastTransferAt;
 
     public ClockState Clock => _clock;
 
@@ -56,14 +56,14 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         await LookAsync();
 
         // If no other node took a leadership, wait before retrying: each attempt briefly stops the group's writes.
-        if (!IsFit && (_handedOverAt is not { } at || time.GetElapsedTime(at) >= Limits.LeaderRest))
+        if (!IsFit && (_lastTransferAt is not { } at || time.GetElapsedTime(at) >= Limits.LeaderRest))
         {
-            _handedOverAt = time.GetTimestamp();
+            _lastTransferAt = time.GetTimestamp();
             await parts.HandOverAsync(Stopping);
         }
         else if (IsFit)
         {
-            _handedOverAt = null;
+            _lastTransferAt = null;
         }
 
         await Task.Delay(Limits.FitnessLookPause, time, Stopping);
@@ -74,13 +74,13 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
     {
         NodeDefinition[] others = [.. view.Current.Nodes.Values
             .Where(node => node.State == NodeState.Active && node.Id != parts.Identity.Node)];
-        (ClockReading? Clock, HelloResponse? Hello)[] said = await Task.WhenAll(others.Select(AskAsync));
-        _peers = [.. others.Zip(said, static (node, one) => (node.NodeAddress, one.Hello is null))];
-        _isUnreached = said.Any(one => one.Hello?.Unreached.Contains(parts.Identity.Node) == true);
-        CompareClocks([.. said.Select(static one => one.Clock).OfType<ClockReading>()], others.Length);
-        CompareDisks([.. others.Zip(said).Where(static one => one.First.Storage)
+        (ClockReading? Clock, HelloResponse? Hello)[] responses = await Task.WhenAll(others.Select(PollNodeAsync));
+        _peers = [.. others.Zip(responses, static (node, one) => (node.NodeAddress, one.Hello is null))];
+        _isUnreached = responses.Any(one => one.Hello?.Unreached.Contains(parts.Identity.Node) == true);
+        CompareClocks([.. responses.Select(static one => one.Clock).OfType<ClockReading>()], others.Length);
+        CompareDisks([.. others.Zip(responses).Where(static one => one.First.Storage)
             .Select(static one => (one.First.Id, one.Second.Hello?.DiskNearlyFull))]);
-        HelloResponse[] hellos = [.. said.Select(static one => one.Hello).OfType<HelloResponse>()];
+        HelloResponse[] hellos = [.. responses.Select(static one => one.Hello).OfType<HelloResponse>()];
         Disks.HearOfLowDisks(hellos.Where(static hello => hello.DiskLow).Select(static hello => hello.Node));
         ChoosePaused([.. hellos, new() { Node = parts.Identity.Node, DiskNearlyFull = IsDiskNearlyFull }]);
     }
@@ -112,13 +112,13 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
 
     private void CompareDisks((ulong Node, bool? IsNearlyFull)[] others)
     {
-        bool gaveWay = Disks.GivesWay;
+        bool declinedBefore = Disks.GivesWay;
         Disks.Hear(IsDiskNearlyFull, others);
-        if (Disks.GivesWay && !gaveWay)
+        if (Disks.GivesWay && !declinedBefore)
         {
             events.DiskGivesWay();
         }
-        else if (gaveWay && !Disks.GivesWay)
+        else if (declinedBefore && !Disks.GivesWay)
         {
             events.DiskMayLead();
         }
@@ -126,9 +126,9 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
 
     /// <returns>Both values are null if the node is unreachable or a different node responds at its address. The clock
     /// alone is null if the node does not report it.</returns>
-    private async Task<(ClockReading? Clock, HelloResponse? Hello)> AskAsync(NodeDefinition node)
+    private async Task<(ClockReading? Clock, HelloResponse? Hello)> PollNodeAsync(NodeDefinition node)
     {
-        DateTimeOffset asked = time.GetUtcNow();
+        DateTimeOffset sentAt = time.GetUtcNow();
         long begin = time.GetTimestamp();
         try
         {
@@ -141,7 +141,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
             parts.Heard(node.Id);
             return (
                 hello.ClockUs == 0 ? null : ClockReading.Of(
-                    asked, DateTimeOffset.UnixEpoch.AddMicroseconds(hello.ClockUs), time.GetElapsedTime(begin)),
+                    sentAt, DateTimeOffset.UnixEpoch.AddMicroseconds(hello.ClockUs), time.GetElapsedTime(begin)),
                 hello);
         }
         catch (IOException)

@@ -17,15 +17,15 @@ internal sealed class GroupComparison(NodeQuestions questions, GroupPlacement pl
         long lead = Limits.DigestLead;
         for (int attempt = 0; attempt < Limits.DigestAttemptsMax; attempt++)
         {
-            IReadOnlyDictionary<ulong, long> before = await LookAsync(token);
+            IReadOnlyDictionary<ulong, long> before = await ReadAppliedIndexesAsync(token);
             await Task.Delay(Limits.DigestLookPause, time, token);
-            IReadOnlyDictionary<ulong, long> after = await LookAsync(token);
+            IReadOnlyDictionary<ulong, long> after = await ReadAppliedIndexesAsync(token);
             if (after.Count == 0)
             {
                 return new VerifyGroupResponse { Refusal = "no replica of the group is reachable" };
             }
 
-            response = await AskAsync(IndexFor(before, after, lead), after, token);
+            response = await RequestDigestsAsync(IndexFor(before, after, lead), after, token);
             if (IsSettled(response.Replicas))
             {
                 response.Index = CommonIndex(response.Replicas);
@@ -47,8 +47,8 @@ internal sealed class GroupComparison(NodeQuestions questions, GroupPlacement pl
         IReadOnlyDictionary<ulong, long> before, IReadOnlyDictionary<ulong, long> after, long lead)
     {
         long highest = after.Values.Max();
-        bool isWritten = before.Count > 0 && highest > before.Values.Max();
-        return isWritten ? highest + lead : highest;
+        bool isReceivingWrites = before.Count > 0 && highest > before.Values.Max();
+        return isReceivingWrites ? highest + lead : highest;
     }
 
     /// <summary>
@@ -70,7 +70,7 @@ internal sealed class GroupComparison(NodeQuestions questions, GroupPlacement pl
     }
 
     /// <summary>Returns the applied index of each open replica whose node responds, by replica id.</summary>
-    private async Task<IReadOnlyDictionary<ulong, long>> LookAsync(CancellationToken token)
+    private async Task<IReadOnlyDictionary<ulong, long>> ReadAppliedIndexesAsync(CancellationToken token)
     {
         (NodeStatus? Status, string)[] answers = await Task.WhenAll(
             _replicas.Select(replica => questions.StatusAsync(replica.Node, token)));
@@ -79,7 +79,7 @@ internal sealed class GroupComparison(NodeQuestions questions, GroupPlacement pl
             .ToDictionary(static replica => replica.Replica, static replica => replica.AppliedIndex);
     }
 
-    private async Task<VerifyGroupResponse> AskAsync(
+    private async Task<VerifyGroupResponse> RequestDigestsAsync(
         long index, IReadOnlyDictionary<ulong, long> open, CancellationToken token)
     {
         DigestRequest request = new()

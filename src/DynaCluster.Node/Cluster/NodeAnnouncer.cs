@@ -14,10 +14,10 @@ namespace DynaCluster.Node.Cluster;
 /// Reports this node's address to the catalog after startup, retrying until it is recorded. Its owner starts and stops
 /// it.
 /// </summary>
-/// <param name="said">The node's identity, including its incarnation.</param>
+/// <param name="self">The node's identity, including its incarnation.</param>
 /// <param name="removed">Called if the catalog rejects the node, which must then stop.</param>
 internal sealed class NodeAnnouncer(
-    NodeDefinition said, IPartitionChannel cluster, Action<string> removed, TimeProvider time, ILogger events)
+    NodeDefinition self, IPartitionChannel cluster, Action<string> removed, TimeProvider time, ILogger events)
     : IAsyncDisposable
 {
     private readonly CancellationTokenSource _stop = new();
@@ -47,12 +47,12 @@ internal sealed class NodeAnnouncer(
 
     private async Task RunAsync()
     {
-        CatalogRequest request = new() { RegisterNode = new RegisterNodeChange { Node = said } };
+        CatalogRequest request = new() { RegisterNode = new RegisterNodeChange { Node = self } };
         try
         {
             if (HeldBy is { } catalog)
             {
-                request.RegisterNode.Node = new NodeDefinition(said) { Level = await FindLevelAsync(catalog) };
+                request.RegisterNode.Node = new NodeDefinition(self) { Level = await FindLevelAsync(catalog) };
             }
 
             while (true)

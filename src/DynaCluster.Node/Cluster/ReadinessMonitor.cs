@@ -43,7 +43,7 @@ internal sealed class ReadinessMonitor(
                 return null;
             }
 
-            if (FindAwaited() is [_, ..] groups)
+            if (FindGroupsCatchingUp() is [_, ..] groups)
             {
                 return $"catching up in the groups {string.Join(", ", groups.Order())}";
             }
@@ -64,7 +64,7 @@ internal sealed class ReadinessMonitor(
     protected override Task ActAsync()
         => Task.Delay(WhyNotReady() is null ? Timeout.InfiniteTimeSpan : Limits.TendingPause, time, Stopping);
 
-    private List<uint> FindAwaited()
+    private List<uint> FindGroupsCatchingUp()
     {
         CatalogSnapshot catalog = view.Current;
         _caughtUp.UnionWith(Current());

@@ -61,8 +61,8 @@ internal sealed class ExpireWrite(TableVersion table, byte[] entry) : GroupWrite
             return ExpiryVerdict.Gone;
         }
 
-        byte[]? asked = item.Item.IsEmpty ? null : ExpiryKeys.KeyOf(schema, new MapView(item.Item.Span), _key);
-        if (!entry.AsSpan().SequenceEqual(asked))
+        byte[]? expectedEntry = item.Item.IsEmpty ? null : ExpiryKeys.KeyOf(schema, new MapView(item.Item.Span), _key);
+        if (!entry.AsSpan().SequenceEqual(expectedEntry))
         {
             // The write that changed the item has deleted this entry. This delete is a no-op or removes a stray entry.
             evaluation.Delete(RecordKind.ExpiryEntry, entry);

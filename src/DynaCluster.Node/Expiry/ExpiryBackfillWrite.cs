@@ -23,7 +23,7 @@ internal sealed class ExpiryBackfillWrite(TableSchema schema, BackfillMark from)
     private readonly List<(byte[] Key, long Seconds)> _found = [];
     private readonly TtlSchema _ttl = schema.Ttl ?? throw new InvariantBrokenException("time to live is enabled");
     private BackfillMark? _next;
-    private long _tag;
+    private long _prefetchedAtIndex;
 
     public override TableVersion Table => new(schema.Id, schema.Version);
 
@@ -32,7 +32,7 @@ internal sealed class ExpiryBackfillWrite(TableSchema schema, BackfillMark from)
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
     {
         _found.Clear();
-        _tag = state.AppliedIndex;
+        _prefetchedAtIndex = state.AppliedIndex;
         byte[] low = from.LastKey.IsEmpty ? KeyCodec.HashEdge(schema.Id, 0) : [.. from.LastKey.Span, 0];
         using IStorageCursor cursor = state.OpenCursor(
             ColumnFamily.Items, low, KeyCodec.TableEnd(schema.Id), reverse: false, CursorUse.LongScan);
@@ -70,8 +70,8 @@ internal sealed class ExpiryBackfillWrite(TableSchema schema, BackfillMark from)
 
         foreach ((byte[] key, long seconds) in _found)
         {
-            byte[]? entry = evaluation.HasItemChanged(key, _tag)
-                ? KeyNow(evaluation, key)
+            byte[]? entry = evaluation.HasItemChanged(key, _prefetchedAtIndex)
+                ? CurrentEntryKey(evaluation, key)
                 : ExpiryKeys.Key(schema.Id, _ttl.Generation, seconds, key);
             if (entry is not null)
             {
@@ -86,7 +86,7 @@ internal sealed class ExpiryBackfillWrite(TableSchema schema, BackfillMark from)
 
     protected override BackfillAnswer Failure(RequestError error) => new(error, from);
 
-    private static byte[]? KeyNow(Evaluation evaluation, byte[] key)
+    private static byte[]? CurrentEntryKey(Evaluation evaluation, byte[] key)
     {
         ReadOnlyMemory<byte> item = evaluation.ReadItem(key, default).Item;
         return item.IsEmpty ? null : ExpiryKeys.KeyOf(evaluation.Schema, new MapView(item.Span), key);

@@ -81,12 +81,12 @@ internal sealed class ExpirySweeper : BackgroundTask
             }
 
             walks.Enqueue(walk);
-            TimeSpan rest = TimeSpan.FromTicks(
+            TimeSpan pause = TimeSpan.FromTicks(
                 Math.Min(
                 Limits.ExpiryRestFactor * _core.Time.GetElapsedTime(begun).Ticks, Limits.ExpiryRestMax.Ticks));
             if (Now() - walk.Seconds < Limits.ExpiryLagRelaxedSeconds || walk.IsBackfilling)
             {
-                await Task.Delay(rest, _core.Time, Stopping);
+                await Task.Delay(pause, _core.Time, Stopping);
             }
         }
     }

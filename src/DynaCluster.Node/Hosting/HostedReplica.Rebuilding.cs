@@ -51,8 +51,8 @@ internal sealed partial class HostedReplica
         {
             if (old.IsServing)
             {
-                using CancellationTokenSource late = new(Limits.HandOverDuration, Parts.Time);
-                await old.HandOverAsync(late.Token);
+                using CancellationTokenSource timeout = new(Limits.HandOverDuration, Parts.Time);
+                await old.HandOverAsync(timeout.Token);
             }
 
             _open = null;

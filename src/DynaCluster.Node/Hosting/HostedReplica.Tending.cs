@@ -13,7 +13,7 @@ internal sealed partial class HostedReplica
     /// <summary>Runs only on a node that has a <see cref="ReplicaSupply"/>.</summary>
     protected override async Task ActAsync()
     {
-        TimeSpan pause = await TryTendOnceAsync(Parts.Supply!);
+        TimeSpan pause = await TryMaintainOnceAsync(Parts.Supply!);
         if (pause > TimeSpan.Zero)
         {
             await Task.Delay(pause, Parts.Time, Stopping);
@@ -21,11 +21,11 @@ internal sealed partial class HostedReplica
     }
 
     /// <returns>How long to wait before the next iteration.</returns>
-    private async Task<TimeSpan> TryTendOnceAsync(ReplicaSupply supply)
+    private async Task<TimeSpan> TryMaintainOnceAsync(ReplicaSupply supply)
     {
         try
         {
-            TimeSpan pause = await TendOnceAsync(supply);
+            TimeSpan pause = await MaintainOnceAsync(supply);
             _fetchOutage.End();
             return pause;
         }
@@ -35,21 +35,21 @@ internal sealed partial class HostedReplica
             _fetchOutage.NoteFailure();
             LogLevel level = _fetchOutage.IsPersistent ? LogLevel.Warning : LogLevel.Information;
             composer.Events.FetchFailed(level, Identity.Group, Identity.Replica, _source, pause, failure.Message);
-            AskNext();
+            SelectNextSource();
             return pause;
         }
     }
 
-    private async Task<TimeSpan> TendOnceAsync(ReplicaSupply supply)
+    private async Task<TimeSpan> MaintainOnceAsync(ReplicaSupply supply)
     {
         if (_open is not { } replica)
         {
-            return await BeginAsync(supply);
+            return await InitializeAsync(supply);
         }
 
         if (!replica.Log.Members.Voters.Contains(Identity.Replica))
         {
-            return await LearnAsync(supply, replica);
+            return await CatchUpAsLearnerAsync(supply, replica);
         }
 
         if (!replica.Log.NeedsSnapshot)
@@ -67,7 +67,7 @@ internal sealed partial class HostedReplica
     /// <summary>
     /// Initializes a new replica: from the first log entry if the leader has the whole log, otherwise from a snapshot.
     /// </summary>
-    private async Task<TimeSpan> BeginAsync(ReplicaSupply supply)
+    private async Task<TimeSpan> InitializeAsync(ReplicaSupply supply)
     {
         if (!supply.Knows(Identity))
         {
@@ -83,7 +83,7 @@ internal sealed partial class HostedReplica
                     await ReplaceAsync(supply, null);
                     return TimeSpan.Zero;
                 default:
-                    AskNext();
+                    SelectNextSource();
                     return _backoff.Next();
             }
         }
@@ -92,7 +92,7 @@ internal sealed partial class HostedReplica
         return TimeSpan.Zero;
     }
 
-    private async Task<TimeSpan> LearnAsync(ReplicaSupply supply, GroupReplica replica)
+    private async Task<TimeSpan> CatchUpAsLearnerAsync(ReplicaSupply supply, GroupReplica replica)
     {
         (CatchUpOutcome outcome, long lag) = await supply.CatchUpAsync(replica.Log, Source(), Stopping);
         switch (outcome)
@@ -105,7 +105,7 @@ internal sealed partial class HostedReplica
                 await ReplaceAsync(supply, replica);
                 return TimeSpan.Zero;
             default:
-                AskNext();
+                SelectNextSource();
                 return _backoff.Next();
         }
     }
@@ -158,13 +158,13 @@ internal sealed partial class HostedReplica
     {
         if (_source == 0 || _source == Identity.Replica)
         {
-            AskNext();
+            SelectNextSource();
         }
 
         return _source;
     }
 
-    private void AskNext()
+    private void SelectNextSource()
     {
         IEnumerable<ulong> known = _open?.Log.Members.Voters ?? [];
         ulong[] others = [.. known.Concat(placement.Others).Where(other => other != Identity.Replica).Distinct()

@@ -31,9 +31,9 @@ public sealed class NodeHost : IAsyncDisposable
     private readonly PartitionService _partitions;
 
     /// <summary>The node's background tasks, in the order in which they start.</summary>
-    private readonly IReadOnlyList<BackgroundTask> _duties;
+    private readonly IReadOnlyList<BackgroundTask> _backgroundTasks;
 
-    private readonly SemaphoreSlim _changing = new(1);
+    private readonly SemaphoreSlim _replicaChangeLock = new(1);
     private volatile ImmutableSortedDictionary<uint, HostedReplica> _hosted =
         ImmutableSortedDictionary<uint, HostedReplica>.Empty;
 
@@ -93,7 +93,7 @@ public sealed class NodeHost : IAsyncDisposable
         _composer.ObserveReplicas();
         BackgroundTask[] voters =
             parts.Voters is { } plan ? [new VoterDriver(_composer.Replicas, plan, parts, events)] : [];
-        _duties =
+        _backgroundTasks =
         [
             .. voters,
             new TableLifecycle(cluster, _catalog, Catalog, parts, events),
@@ -162,22 +162,22 @@ public sealed class NodeHost : IAsyncDisposable
     public async Task StartAsync(CancellationToken token)
     {
         _composer.Flusher.Start();
-        ImmutableSortedDictionary<uint, HostedReplica> founded = _hosted;
-        await Task.WhenAll(founded.Values.Select(hosted => hosted.StartAsync(token)));
-        foreach (HostedReplica hosted in founded.Values)
+        ImmutableSortedDictionary<uint, HostedReplica> initial = _hosted;
+        await Task.WhenAll(initial.Values.Select(hosted => hosted.StartAsync(token)));
+        foreach (HostedReplica hosted in initial.Values)
         {
             hosted.Tend();
         }
 
-        foreach (BackgroundTask duty in _duties)
+        foreach (BackgroundTask task in _backgroundTasks)
         {
-            duty.Start();
+            task.Start();
         }
 
-        await Task.WhenAll(founded.Values.Select(static hosted => hosted.Open)
+        await Task.WhenAll(initial.Values.Select(static hosted => hosted.Open)
             .Where(static replica => replica is { IsAlone: true })
             .Select(replica => replica!.Sequencer.WaitUntilServingAsync(token)));
-        if (founded.ContainsKey(CatalogAuthority.Group))
+        if (initial.ContainsKey(CatalogAuthority.Group))
         {
             await DefineClusterAsync(token);
         }
@@ -200,7 +200,8 @@ public sealed class NodeHost : IAsyncDisposable
     /// <returns>Null unless this call has opened the replica's state.</returns>
     private async Task<GroupReplica?> OpenAsync(ReplicaPlacement placement, bool isChild, CancellationToken token)
     {
-        await _changing.WaitAsync(CancellationToken.None); // with a token, the wait would leave the simulator's thread
+        // With a token, the wait would continue on the thread pool, where the simulator cannot follow it.
+        await _replicaChangeLock.WaitAsync(CancellationToken.None);
         try
         {
             ReplicaIdentity identity = placement.Identity;
@@ -232,7 +233,7 @@ public sealed class NodeHost : IAsyncDisposable
         }
         finally
         {
-            _changing.Release();
+            _replicaChangeLock.Release();
         }
     }
 
@@ -244,7 +245,7 @@ public sealed class NodeHost : IAsyncDisposable
     /// never be used on this node again. If false, the replica can be reopened.</param>
     public async Task CloseReplicaAsync(uint group, bool retires)
     {
-        await _changing.WaitAsync();
+        await _replicaChangeLock.WaitAsync();
         try
         {
             if (_stopped || !_hosted.TryGetValue(group, out HostedReplica? hosted))
@@ -262,7 +263,7 @@ public sealed class NodeHost : IAsyncDisposable
         }
         finally
         {
-            _changing.Release();
+            _replicaChangeLock.Release();
         }
     }
 
@@ -298,11 +299,11 @@ public sealed class NodeHost : IAsyncDisposable
             return null;
         }
 
-        using CancellationTokenSource late = new(patience, _parts.Time);
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
+        using CancellationTokenSource timeout = new(patience, _parts.Time);
+        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         try
         {
-            using StateMoment moment = await replica.State.TakeMomentAsync(index, ending.Token);
+            using StateMoment moment = await replica.State.TakeMomentAsync(index, linked.Token);
             return await Task.Factory.StartNew(
                 () => moment.Digest(token) with { RangeProblem = FindRangeProblem(replica.State) },
                 token, TaskCreationOptions.LongRunning, _parts.FlushScheduler);
@@ -325,16 +326,16 @@ public sealed class NodeHost : IAsyncDisposable
         }
 
         _stopped = true;
-        await _changing.WaitAsync(); // ends after the change in progress; later ones see that the node has stopped
-        _changing.Release();
-        ShutGates();
-        foreach (BackgroundTask duty in _duties.Reverse())
+        await _replicaChangeLock.WaitAsync(); // waits for the change in progress; later ones see _stopped
+        _replicaChangeLock.Release();
+        CloseGates();
+        foreach (BackgroundTask task in _backgroundTasks.Reverse())
         {
-            await duty.DisposeAsync();
+            await task.DisposeAsync();
         }
 
         await Task.WhenAll(_hosted.Values.Select(static hosted => hosted.DisposeAsync().AsTask()));
-        (GroupReplica Replica, Task Served)[] open = ShutGates();
+        (GroupReplica Replica, Task Served)[] open = CloseGates();
         await Task.WhenAll(open.Select(one => _composer.EndRequestsAsync(one.Replica, one.Served)));
         foreach ((GroupReplica replica, Task served) in open)
         {
@@ -359,7 +360,7 @@ public sealed class NodeHost : IAsyncDisposable
             ? "it holds keys of another group"
         : "";
 
-    private (GroupReplica Replica, Task Served)[] ShutGates()
+    private (GroupReplica Replica, Task Served)[] CloseGates()
         => [.. _hosted.Values.Select(static hosted => hosted.Open).OfType<GroupReplica>().Select(replica =>
         {
             _composer.Replicas.Hide(replica.Group);

@@ -102,9 +102,9 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
         }
 
         RocksEngine.Adopt(incoming, owner);
-        LogPosition place = PlaceOf(incoming, owner);
-        Membership members = await leader.FetchMembersAsync(group, identity.Replica, place, token);
-        return new FetchedState(name, new LogStart(place, members), BytesIn(incoming));
+        LogPosition position = AppliedPositionOf(incoming, owner);
+        Membership members = await leader.FetchMembersAsync(group, identity.Replica, position, token);
+        return new FetchedState(name, new LogStart(position, members), BytesIn(incoming));
     }
 
     /// <summary>
@@ -216,7 +216,7 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
                 folder => Path.GetFileName(folder).Split('.')[0] == NameOf(group, 0)).Order(StringComparer.Ordinal)
             : [];
 
-    private LogPosition PlaceOf(string folder, GroupIdentity owner)
+    private LogPosition AppliedPositionOf(string folder, GroupIdentity owner)
     {
         using var state = new PartitionState(
             owner.Group, RocksEngine.Open(resources, folder, owner, compacts: false), time);

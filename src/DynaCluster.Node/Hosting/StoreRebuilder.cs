@@ -50,7 +50,7 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
     internal async Task<RebuiltStore> CopyAsync(
         GroupReplica replica, IEnumerable<GroupReplica> all, CancellationToken token)
     {
-        CheckRoom(all);
+        CheckDiskSpace(all);
         _progress = new RebuildProgress(replica.Group, 0, replica.State.EstimateEncryptedBytes());
         IDisposable? hold = ((RaftGroup)replica.Log).TryHold(replica.State.AppliedIndex + 1);
         try
@@ -82,16 +82,17 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
 
     /// <summary>Encrypted data does not compress, so every store may grow. The largest one also exists twice for a
     /// while.</summary>
-    private void CheckRoom(IEnumerable<GroupReplica> all)
+    private void CheckDiskSpace(IEnumerable<GroupReplica> all)
     {
         (long growth, long largest) = (0, 0);
         foreach (GroupReplica replica in all.Where(one => IsStale(one) && one.Gate.TryEnter()))
         {
             try
             {
-                long now = ReplicaFolders.BytesIn(folders.Current(replica.Group));
-                long then = replica.State.EstimateEncryptedBytes();
-                (growth, largest) = (growth + Math.Max(0, then - now), Math.Max(largest, Math.Min(now, then)));
+                long currentBytes = ReplicaFolders.BytesIn(folders.Current(replica.Group));
+                long rebuiltBytes = replica.State.EstimateEncryptedBytes();
+                growth += Math.Max(0, rebuiltBytes - currentBytes);
+                largest = Math.Max(largest, Math.Min(currentBytes, rebuiltBytes));
             }
             finally
             {

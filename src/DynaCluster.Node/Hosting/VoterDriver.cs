@@ -15,7 +15,7 @@ namespace DynaCluster.Node.Hosting;
 internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodeParts parts, ILogger events)
     : BackgroundTask(parts.Failed)
 {
-    private readonly ConcurrentDictionary<uint, long> _blocked = [];
+    private readonly ConcurrentDictionary<uint, long> _blockedSince = [];
 
     protected override async Task ActAsync()
     {
@@ -32,14 +32,14 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
             && await NextStepAsync(replica, wanted) is var step
             && step.Action is not (MembershipAction.None or MembershipAction.Wait))
         {
-            MembershipRefusal? refusal = await TakeAsync(replica, step);
+            MembershipRefusal? refusal = await ExecuteStepAsync(replica, step);
             if (refusal == MembershipRefusal.NotAppliedByAll && step.Action == MembershipAction.AddVoter)
             {
-                refusal = await MakeWayAsync(replica, wanted);
+                refusal = await RemoveBlockingVoterAsync(replica, wanted);
             }
             else
             {
-                _blocked.TryRemove(replica.Group, out _);
+                _blockedSince.TryRemove(replica.Group, out _);
             }
 
             if (refusal != MembershipRefusal.None)
@@ -54,9 +54,9 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
     /// until all remaining voters have applied the previous change (hazard 12). Removing it first costs nothing: the
     /// others had to form a quorum without it anyway, and the addition follows immediately.
     /// </summary>
-    private async Task<MembershipRefusal?> MakeWayAsync(GroupReplica replica, IReadOnlySet<ulong> wanted)
+    private async Task<MembershipRefusal?> RemoveBlockingVoterAsync(GroupReplica replica, IReadOnlySet<ulong> wanted)
     {
-        long since = _blocked.GetOrAdd(replica.Group, parts.Time.GetTimestamp());
+        long since = _blockedSince.GetOrAdd(replica.Group, parts.Time.GetTimestamp());
         if (parts.Time.GetElapsedTime(since) < Limits.VoterSilenceMax)
         {
             return null;
@@ -66,7 +66,7 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
         {
             // Only the removal of the unreachable voter succeeds. Any other is rejected, because that voter would
             // remain.
-            MembershipRefusal? refusal = await TakeAsync(
+            MembershipRefusal? refusal = await ExecuteStepAsync(
                 replica, new MembershipStep(MembershipAction.RemoveVoter, extra));
             if (refusal == MembershipRefusal.None)
             {
@@ -95,27 +95,27 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
 
     /// <returns><see cref="MembershipRefusal.None"/> if the step is done and the next may follow, otherwise the reason
     /// for its rejection. Null after a leadership transfer, or if the step failed without being rejected.</returns>
-    private async Task<MembershipRefusal?> TakeAsync(GroupReplica replica, MembershipStep step)
+    private async Task<MembershipRefusal?> ExecuteStepAsync(GroupReplica replica, MembershipStep step)
     {
-        using var late = new CancellationTokenSource(Limits.VoterChangeDuration, parts.Time);
-        using var ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, Stopping);
-        (IReplicatedLog? log, CancellationToken token) = (replica.Log, ending.Token);
+        using var timeout = new CancellationTokenSource(Limits.VoterChangeDuration, parts.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, Stopping);
+        (IReplicatedLog? log, CancellationToken token) = (replica.Log, linked.Token);
         try
         {
             if (step.Action == MembershipAction.TransferLeadership)
             {
                 // The voter that the plan names may decline leadership, so transfer it to any other voter.
-                Tell(replica, step, isDone: await replica.HandOverAsync(token));
+                LogIfDone(replica, step, isDone: await replica.HandOverAsync(token));
                 return null;
             }
 
             MembershipRefusal refusal = step.Action == MembershipAction.AddVoter
                 ? await log.AddVoterAsync(step.Replica, token)
                 : await log.RemoveVoterAsync(step.Replica, token);
-            Tell(replica, step, isDone: refusal == MembershipRefusal.None);
+            LogIfDone(replica, step, isDone: refusal == MembershipRefusal.None);
             return refusal;
         }
-        catch (OperationCanceledException) when (late.IsCancellationRequested || Stopping.IsCancellationRequested)
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested || Stopping.IsCancellationRequested)
         {
             return null; // the change may still take effect; the next iteration rereads the membership
         }
@@ -125,7 +125,7 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
         }
     }
 
-    private void Tell(GroupReplica replica, MembershipStep step, bool isDone)
+    private void LogIfDone(GroupReplica replica, MembershipStep step, bool isDone)
     {
         if (isDone)
         {

@@ -128,11 +128,11 @@ internal sealed class IndexBatchWrite : GroupWrite<IndexBatchResponse>
 
         byte[] key = ChangeKeys.Watermark(_request.Table, _request.SourceGroup);
         ReadOnlyMemory<byte> stored = evaluation.Read(RecordKind.IndexWatermark, key).GetValueOrDefault();
-        ChangeOffset taken = ChangeKeys.DecodePlace(stored.Span);
+        ChangeOffset storedOffset = ChangeKeys.DecodePlace(stored.Span);
         ChangeOffset last = ChangePositions.PlaceOf(_request.Last);
-        if (_request.Ask || taken != ChangePositions.PlaceOf(_request.Previous) || last <= taken)
+        if (_request.Ask || storedOffset != ChangePositions.PlaceOf(_request.Previous) || last <= storedOffset)
         {
-            Decide(new IndexBatchResponse { Stored = ChangePositions.Of(taken) });
+            Decide(new IndexBatchResponse { Stored = ChangePositions.Of(storedOffset) });
             return;
         }
 

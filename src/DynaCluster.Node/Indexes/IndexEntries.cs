@@ -25,8 +25,8 @@ internal sealed class IndexEntries(TableSchema table, PartitionMap map) : IDispo
             return;
         }
 
-        MapView old = ItemExtracts.Indexed(table, record.First);
-        MapView named = ItemExtracts.Indexed(table, record.NewImage);
+        MapView oldIndexed = ItemExtracts.Indexed(table, record.First);
+        MapView newIndexed = ItemExtracts.Indexed(table, record.NewImage);
         bool isBackfill = (record.Flags & ChangeFlags.Backfill) != 0;
         for (int i = 0; i < table.GlobalIndexes.Count; i++)
         {
@@ -38,11 +38,12 @@ internal sealed class IndexEntries(TableSchema table, PartitionMap map) : IDispo
 
             if (isBackfill)
             {
-                Add(index, GlobalIndexKeys.StorageKey(table, index, named), HeldOf(index, record, named));
+                byte[]? key = GlobalIndexKeys.StorageKey(table, index, newIndexed);
+                Add(index, key, ProjectionSource(index, record, newIndexed));
             }
             else
             {
-                AddChange(index, record, old, named);
+                AddChange(index, record, oldIndexed, newIndexed);
             }
         }
     }
@@ -50,23 +51,23 @@ internal sealed class IndexEntries(TableSchema table, PartitionMap map) : IDispo
     public void Dispose() => _view.Dispose();
 
     /// <summary>The attributes of the new item that the index may project.</summary>
-    private static MapView HeldOf(GlobalIndexSchema index, ChangeRecord record, MapView named)
-        => index.Projection == IndexProjection.All ? record.NewImage : named;
+    private static MapView ProjectionSource(GlobalIndexSchema index, ChangeRecord record, MapView newIndexed)
+        => index.Projection == IndexProjection.All ? record.NewImage : newIndexed;
 
-    private void AddChange(GlobalIndexSchema index, ChangeRecord record, MapView old, MapView named)
+    private void AddChange(GlobalIndexSchema index, ChangeRecord record, MapView oldIndexed, MapView newIndexed)
     {
         byte[]? before = (record.Flags & ChangeFlags.HadItem) != 0
-            ? GlobalIndexKeys.StorageKey(table, index, old)
+            ? GlobalIndexKeys.StorageKey(table, index, oldIndexed)
             : null;
         byte[]? after = (record.Flags & ChangeFlags.HasItem) != 0
-            ? GlobalIndexKeys.StorageKey(table, index, named)
+            ? GlobalIndexKeys.StorageKey(table, index, newIndexed)
             : null;
         if (before is not null && !before.AsSpan().SequenceEqual(after))
         {
             Add(index, before, default);
         }
 
-        Add(index, after, HeldOf(index, record, named));
+        Add(index, after, ProjectionSource(index, record, newIndexed));
     }
 
     /// <param name="key">The entry's key; null if the item has no entry in the index.</param>

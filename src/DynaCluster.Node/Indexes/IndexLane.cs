@@ -33,15 +33,15 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
     /// <param name="moved">Pulsed whenever <see cref="Progress"/> changes.</param>
     public async Task RunAsync(ChangeWindow window, ChangeSignal moved, CancellationToken token)
     {
-        ChangeOffset taken = default;
+        ChangeOffset storedOffset = default;
         ChangeOffset at = Begin;
-        bool asked = false;
-        long passed = 0;
+        bool knowsStoredOffset = false;
+        long bytesSinceSend = 0;
         while (true)
         {
             Task next = core.Changes.Of(table).Next;
-            ChangeChunk? chunk = asked ? await window.ReadAsync(at) : null;
-            if (asked && chunk is null)
+            ChangeChunk? chunk = knowsStoredOffset ? await window.ReadAsync(at) : null;
+            if (knowsStoredOffset && chunk is null)
             {
                 Report(new LaneProgress(at, IsIdle: true), moved);
                 await next.WaitAsync(token);
@@ -49,10 +49,10 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
             }
 
             IndexBatchResponse? response = null;
-            passed += chunk?.Bytes ?? 0;
-            if (chunk is null || chunk.For(destination).Count > 0 || passed >= Limits.IndexPassedBytesMax)
+            bytesSinceSend += chunk?.Bytes ?? 0;
+            if (chunk is null || chunk.For(destination).Count > 0 || bytesSinceSend >= Limits.IndexPassedBytesMax)
             {
-                response = await SendAsync(chunk, taken, token);
+                response = await SendAsync(chunk, storedOffset, token);
                 if (response.Dropped)
                 {
                     Report(new LaneProgress(new ChangeOffset(long.MaxValue, 0), IsIdle: true), moved);
@@ -71,14 +71,16 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
                 }
 
                 _backoff.Reset();
-                passed = 0;
-                taken = ChangePositions.PlaceOf(response.Stored);
-                asked = true;
+                bytesSinceSend = 0;
+                storedOffset = ChangePositions.PlaceOf(response.Stored);
+                knowsStoredOffset = true;
             }
 
             // The destination's offset may differ from the end of this batch, in either direction, if another leader
             // has also sent to it.
-            at = chunk is not null && (response is null || taken == chunk.To) ? chunk.To : Later(taken, at);
+            at = chunk is not null && (response is null || storedOffset == chunk.To)
+                ? chunk.To
+                : Later(storedOffset, at);
             Report(new LaneProgress(at, IsIdle: false), moved);
         }
     }
@@ -95,7 +97,8 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
     }
 
     /// <param name="chunk">The changes to send; null to only request the destination's stored offset.</param>
-    private async Task<IndexBatchResponse> SendAsync(ChangeChunk? chunk, ChangeOffset taken, CancellationToken token)
+    private async Task<IndexBatchResponse> SendAsync(
+        ChangeChunk? chunk, ChangeOffset storedOffset, CancellationToken token)
     {
         var request = new IndexBatchRequest
         {
@@ -107,16 +110,16 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
         };
         if (chunk is not null)
         {
-            request.Previous = ChangePositions.Of(taken);
+            request.Previous = ChangePositions.Of(storedOffset);
             request.Last = ChangePositions.Of(chunk.To);
             request.Changes.AddRange(chunk.For(destination));
         }
 
-        using CancellationTokenSource late = new(Limits.IndexBatchDuration, core.Time);
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
+        using CancellationTokenSource timeout = new(Limits.IndexBatchDuration, core.Time);
+        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         try
         {
-            return await parts.Cluster.AskAsync(request, ending.Token);
+            return await parts.Cluster.AskAsync(request, linked.Token);
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {

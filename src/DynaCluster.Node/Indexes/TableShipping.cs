@@ -23,8 +23,8 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     private static readonly TimeSpan s_mapPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(100);
 
-    private readonly DateTimeOffset _begun = core.Time.GetUtcNow();
-    private readonly ChangeSignal _moved = new();
+    private readonly DateTimeOffset _startedAt = core.Time.GetUtcNow();
+    private readonly ChangeSignal _progressed = new();
     private readonly ChangeSignal _schemaChanged = new();
     private readonly ConcurrentDictionary<uint, long> _finishedAt = new();
     private volatile IndexLane[] _lanes = [];
@@ -32,7 +32,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     /// <summary>
     /// The offset up to which every destination has the table's changes; null until all have responded.
     /// </summary>
-    public ChangeOffset? Confirmed => Least()?.Place;
+    public ChangeOffset? Confirmed => SlowestProgress()?.Place;
 
     /// <summary>The log index up to which every destination has the table's changes; 0 if it is unknown.</summary>
     public long ConfirmedIndex
@@ -40,17 +40,17 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         get
         {
             long applied = core.State.AppliedIndex; // read first: entries that are applied later are not covered
-            return Least() switch
+            return SlowestProgress() switch
             {
                 null => 0,
-                { IsIdle: true } least when IsNewest(least.Place) => applied,
-                { } least => Math.Max(0, least.Place.Index - 1),
+                { IsIdle: true } slowest when IsNewest(slowest.Place) => applied,
+                { } slowest => Math.Max(0, slowest.Place.Index - 1),
             };
         }
     }
 
     /// <summary>Completes when <see cref="ConfirmedIndex"/> may have grown.</summary>
-    public Task NextProgress => _moved.Next;
+    public Task NextProgress => _progressed.Next;
 
     /// <summary>
     /// How far the slowest destination is behind. Until all have responded, the age counts from the start of this
@@ -61,9 +61,9 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         get
         {
             DateTimeOffset now = core.Time.GetUtcNow();
-            DateTimeOffset since = Least() is { } least
-                ? parts.Retention.TimeBehind(table, least.Place) ?? now
-                : _begun;
+            DateTimeOffset since = SlowestProgress() is { } slowest
+                ? parts.Retention.TimeBehind(table, slowest.Place) ?? now
+                : _startedAt;
             return since < now ? new ChangeLag(core.Backlog.BytesOf(table), now - since) : default;
         }
     }
@@ -89,8 +89,8 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     public async Task RunAsync(CancellationToken token)
     {
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(token);
-        Task[] running = [ShipAsync(ending.Token), BackfillAllAsync(ending.Token), CountAsync(ending.Token)];
-        await Task.WhenAll(running.Select(one => EndWithAsync(one, ending)));
+        Task[] running = [ShipAsync(ending.Token), BackfillAllAsync(ending.Token), TrackBacklogAsync(ending.Token)];
+        await Task.WhenAll(running.Select(one => CancelOthersOnFailureAsync(one, ending)));
     }
 
     /// <summary>The window and the lanes share one map, and start again when a destination has split (hazard E17).
@@ -113,8 +113,8 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
                 new IndexLane(table, one.Group, one.Epoch, core, parts) { Begin = begin, Outdated = ending.Cancel })];
             try
             {
-                await Task.WhenAll(
-                    _lanes.Select(one => EndWithAsync(one.RunAsync(window, _moved, ending.Token), ending)));
+                await Task.WhenAll(_lanes.Select(
+                    one => CancelOthersOnFailureAsync(one.RunAsync(window, _progressed, ending.Token), ending)));
                 return;
             }
             catch (OperationCanceledException) when (!token.IsCancellationRequested)
@@ -125,7 +125,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     }
 
     /// <summary>Awaits a task, and cancels the others if it fails.</summary>
-    private static async Task EndWithAsync(Task one, CancellationTokenSource others)
+    private static async Task CancelOthersOnFailureAsync(Task one, CancellationTokenSource others)
     {
         try
         {
@@ -167,28 +167,28 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     /// Keeps the sequencer's count of the unconfirmed backlog up to date, starting with the changes that earlier
     /// leaders left.
     /// </summary>
-    private async Task CountAsync(CancellationToken token)
+    private async Task TrackBacklogAsync(CancellationToken token)
     {
-        Task answered = _moved.Next;
+        Task answered = _progressed.Next;
         ChangeOffset? found;
         while ((found = Confirmed) is null)
         {
             await answered.WaitAsync(token);
-            answered = _moved.Next;
+            answered = _progressed.Next;
         }
 
-        await core.Reads.RunOnDiskAsync(table, () => CountFound(found.Value));
+        await core.Reads.RunOnDiskAsync(table, () => CountInheritedBacklog(found.Value));
         while (true)
         {
-            Task moved = _moved.Next;
+            Task progressed = _progressed.Next;
             core.Backlog.Confirm(table, ConfirmedIndex);
-            await moved.WaitAsync(token);
+            await progressed.WaitAsync(token);
         }
     }
 
     /// <summary>Adds the unconfirmed changes of earlier leaders to the backlog.</summary>
     /// <returns>The number of those changes.</returns>
-    private long CountFound(ChangeOffset confirmed)
+    private long CountInheritedBacklog(ChangeOffset confirmed)
     {
         if (confirmed.Index > core.Backlog.FoundIndex)
         {
@@ -261,13 +261,13 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         long applied = core.State.AppliedIndex;
         while (true)
         {
-            Task moved = _moved.Next;
+            Task progressed = _progressed.Next;
             if (ConfirmedIndex >= applied)
             {
                 return;
             }
 
-            await moved.WaitAsync(token);
+            await progressed.WaitAsync(token);
         }
     }
 
@@ -297,9 +297,9 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     /// <summary>
     /// The progress of the slowest lane, which counts as idle only if all lanes are; null until all have responded.
     /// </summary>
-    private LaneProgress? Least()
+    private LaneProgress? SlowestProgress()
     {
-        LaneProgress? least = null;
+        LaneProgress? slowest = null;
         bool allIdle = true;
         foreach (IndexLane lane in _lanes)
         {
@@ -309,10 +309,10 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
             }
 
             allIdle &= progress.IsIdle;
-            least = least is null || progress.Place < least.Place ? progress : least;
+            slowest = slowest is null || progress.Place < slowest.Place ? progress : slowest;
         }
 
-        return least is null ? null : least with { IsIdle = allIdle };
+        return slowest is null ? null : slowest with { IsIdle = allIdle };
     }
 
     /// <summary>Whether no change after the offset has been applied.</summary>

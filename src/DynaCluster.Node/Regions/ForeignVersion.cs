@@ -19,20 +19,20 @@ internal readonly record struct ForeignVersion(byte[] Key, VersionStamp Stamp, B
     public static IReadOnlyList<ForeignVersion> LatestOf(ReplicatedBatchRequest request)
     {
         List<ForeignVersion> versions = new(request.Changes.Count);
-        var places = new Dictionary<byte[], int>(request.Changes.Count, ByteKeyComparer.Instance);
+        var indexByKey = new Dictionary<byte[], int>(request.Changes.Count, ByteKeyComparer.Instance);
         foreach (VersionedItem change in request.Changes)
         {
             byte[] key = new byte[sizeof(uint) + change.Key.Length];
             BinaryPrimitives.WriteUInt32BigEndian(key, request.Target.Table);
             change.Key.Span.CopyTo(key.AsSpan(sizeof(uint)));
             var version = new ForeignVersion(key, new VersionStamp(change.Time, change.Region), change.Item);
-            if (places.TryAdd(key, versions.Count))
+            if (indexByKey.TryAdd(key, versions.Count))
             {
                 versions.Add(version);
             }
-            else if (version.Stamp > versions[places[key]].Stamp)
+            else if (version.Stamp > versions[indexByKey[key]].Stamp)
             {
-                versions[places[key]] = version;
+                versions[indexByKey[key]] = version;
             }
         }
 

@@ -17,13 +17,13 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
     private GroupShipping? _shipping;
-    private long? _aheadSaidAt;
+    private long? _aheadLoggedAt;
 
     public async ValueTask<ReplicationResponse> AnswerAsync(ReplicationRequest request, CancellationToken token)
     {
         if (request.Batch is { } batch)
         {
-            return await TakeAsync(batch, token);
+            return await ApplyBatchAsync(batch, token);
         }
 
         if (core.Sequencer.Leadership is not { } leadership)
@@ -31,12 +31,12 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
             return new ReplicationResponse { Error = RequestErrors.NotApplied() };
         }
 
-        using CancellationTokenSource ending =
+        using CancellationTokenSource linked =
             CancellationTokenSource.CreateLinkedTokenSource(token, leadership.Lost, _stop.Token);
         try
         {
-            return await core.Log.ConfirmLeadershipAsync(leadership, ending.Token)
-                ? await ReadAsync(request, ShippingOf(leadership), ending.Token)
+            return await core.Log.ConfirmLeadershipAsync(leadership, linked.Token)
+                ? await ReadAsync(request, ShippingOf(leadership), linked.Token)
                 : new ReplicationResponse { Error = RequestErrors.NotApplied() };
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
@@ -95,7 +95,7 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
         }
     }
 
-    private async Task<ReplicationResponse> TakeAsync(ReplicatedBatchRequest batch, CancellationToken token)
+    private async Task<ReplicationResponse> ApplyBatchAsync(ReplicatedBatchRequest batch, CancellationToken token)
     {
         IReadOnlyList<ForeignVersion> versions = ForeignVersion.LatestOf(batch);
         ReplicatedBatchResponse response = new();
@@ -117,14 +117,14 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
                 response.WriteUnits[index] = response.WriteUnits.GetValueOrDefault(index) + units;
             }
 
-            NoteAhead(answer.Ahead);
+            ReportTimestampsAhead(answer.Ahead);
         }
 
         response.Older = (uint)batch.Changes.Count - response.Taken;
         return new ReplicationResponse { Batch = response };
     }
 
-    private void NoteAhead(int stamps)
+    private void ReportTimestampsAhead(int stamps)
     {
         if (stamps == 0)
         {
@@ -134,12 +134,12 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
         core.Metrics.StampsAhead(core.Log.Group, stamps);
         lock (_gate)
         {
-            if (_aheadSaidAt is { } last && core.Time.GetElapsedTime(last) < Limits.StampsAheadPause)
+            if (_aheadLoggedAt is { } last && core.Time.GetElapsedTime(last) < Limits.StampsAheadPause)
             {
                 return;
             }
 
-            _aheadSaidAt = core.Time.GetTimestamp();
+            _aheadLoggedAt = core.Time.GetTimestamp();
         }
 
         core.Events.StampsAhead(core.Log.Group);

@@ -74,11 +74,11 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
                 Region = destination.Region,
                 Place = place,
                 PendingRecords = records,
-                PendingBytes = records == 0 ? 0 : BytesBehind(place, totals),
+                PendingBytes = records == 0 ? 0 : BacklogBytes(place, totals),
                 OldestAtMs = stored.Detached && !place.Copied // the abandoned changes are newer than the floor
                         ? HybridTime.Milliseconds(Math.Max(stored.Floor, place.Membership))
                     : records == 0 ? 0
-                    : OldestBehind(schema.Id, place),
+                    : OldestPendingCommitMs(schema.Id, place),
                 Floor = stored.Floor,
                 Detached = stored.Detached,
                 ShippedBy = lane.Shipper,
@@ -96,7 +96,7 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
         {
             ShippingPlace place = LaneOf(schema.Id, destination.Region).Follow(stored.Place);
             TableTotals totals = await core.Reads.RunAsync(schema.Id, () => TotalsOf(schema.Id));
-            if (BytesBehind(place, totals) > bounds.BacklogBytesMax)
+            if (BacklogBytes(place, totals) > bounds.BacklogBytesMax)
             {
                 core.Events.RegionDetached(core.Log.Group, schema.Name, destination.Name);
                 await core.Sequencer.SubmitAsync(new DetachWrite(
@@ -113,7 +113,7 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
            where stored is not null
            select (schema, destination, stored);
 
-    private static long BytesBehind(ShippingPlace place, TableTotals totals)
+    private static long BacklogBytes(ShippingPlace place, TableTotals totals)
         => totals.Bytes(TableTotals.ChangeLog) - (long)place.PassedBytes;
 
     private RegionLane LaneOf(uint table, uint region)
@@ -181,11 +181,11 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
         }
     }
 
-    private async Task WaitAsync(Task changed, TimeSpan longest, CancellationToken token)
+    private async Task WaitAsync(Task changed, TimeSpan timeout, CancellationToken token)
     {
         try
         {
-            await changed.WaitAsync(longest, core.Time, token);
+            await changed.WaitAsync(timeout, core.Time, token);
         }
         catch (TimeoutException)
         {
@@ -197,7 +197,7 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
     /// Returns the commit time of the oldest change after a checkpoint that the region must receive. If very many other
     /// changes precede it, returns the commit time of one of those.
     /// </summary>
-    private long OldestBehind(uint table, ShippingPlace place)
+    private long OldestPendingCommitMs(uint table, ShippingPlace place)
     {
         long oldest = 0;
         using IStorageCursor cursor = core.State.OpenCursor(
@@ -205,7 +205,7 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
             ShippingPositions.LogOf(place).Key(table),
             new ChangeOffset(long.MaxValue, 0).Key(table),
             reverse: false);
-        for (int looked = 0; looked < Limits.OldestChangeRecordsMax && cursor.MoveNext(); looked++)
+        for (int scanned = 0; scanned < Limits.OldestChangeRecordsMax && cursor.MoveNext(); scanned++)
         {
             ChangeRecord record = new(cursor.Value);
             oldest = HybridTime.Milliseconds(record.CommittedAt);

@@ -26,9 +26,9 @@ internal static class RangeDigestRead
         ulong width = log2 == 0 ? 0 : ((request.HighHash - request.LowHash) >> log2) + 1; // 0: one part
         using var walk = new VersionWalk(
             state, request.Table, VersionWalk.EdgeOf(request.LowHash), request.HighHash);
-        for (int looked = 1; walk.MoveNext(); looked++)
+        for (int scanned = 1; walk.MoveNext(); scanned++)
         {
-            if (looked % CancellationStep == 0)
+            if (scanned % CancellationStep == 0)
             {
                 token.ThrowIfCancellationRequested();
             }

@@ -10,13 +10,13 @@ namespace DynaCluster.Node.Regions;
 internal sealed class RegionLane(TimeProvider time)
 {
     private readonly Lock _gate = new();
-    private ShippingPlace? _place;
+    private ShippingPlace? _checkpoint;
     private ulong _shipper;
     private long _leasedSince;
     private TimeSpan _lease;
     private long? _storedAt;
     private ulong _mark;
-    private long _markedBy;
+    private long _indexAfterMark;
 
     /// <summary>The node that holds the shipping lease; 0 if none does.</summary>
     public ulong Shipper
@@ -55,13 +55,13 @@ internal sealed class RegionLane(TimeProvider time)
     {
         lock (_gate)
         {
-            ShippingPlace place = _place?.Begun == stored.Begun ? _place : stored;
+            ShippingPlace place = _checkpoint?.Begun == stored.Begun ? _checkpoint : stored;
             if (confirmed?.Begun == stored.Begun)
             {
                 place = ShippingPositions.Further(place, confirmed);
             }
 
-            return _place = place;
+            return _checkpoint = place;
         }
     }
 
@@ -79,12 +79,12 @@ internal sealed class RegionLane(TimeProvider time)
         {
             if (stored.Mark != _mark)
             {
-                (_mark, _markedBy) = (stored.Mark, applied + 1);
+                (_mark, _indexAfterMark) = (stored.Mark, applied + 1);
             }
 
-            bool isNews = place.PassedBytes != stored.Place.PassedBytes || place.CopiedTo != stored.Place.CopiedTo;
+            bool hasAdvanced = place.PassedBytes != stored.Place.PassedBytes || place.CopiedTo != stored.Place.CopiedTo;
             TimeSpan pause = place.Copied != stored.Place.Copied ? TimeSpan.Zero
-                : isNews ? Limits.ShippingStorePause
+                : hasAdvanced ? Limits.ShippingStorePause
                 : Limits.ShippingIdlePause;
             if (_storedAt is { } last && time.GetElapsedTime(last) < pause)
             {
@@ -93,7 +93,7 @@ internal sealed class RegionLane(TimeProvider time)
 
             // All writes with timestamps up to the mark are in entries before the index that was noted for it.
             _storedAt = time.GetTimestamp();
-            bool isReached = place.Copied && ShippingPositions.LogOf(place).Index >= _markedBy;
+            bool isReached = place.Copied && ShippingPositions.LogOf(place).Index >= _indexAfterMark;
             return (place, isReached ? _mark : 0);
         }
     }

@@ -28,8 +28,8 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
     private readonly List<PrefetchedVersion> _replaced = [];
     private readonly Dictionary<uint, long> _units = [];
     private int _bytes = OverheadBytes;
-    private int _taken;
-    private int _ahead;
+    private int _applied;
+    private int _timestampsAhead;
 
     /// <summary>
     /// Whether the versions are rows of a bulk import, whose timestamps are their positions in their files.
@@ -48,7 +48,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
     {
         _replaced.Clear();
         _units.Clear();
-        (_bytes, _taken, _ahead) = (OverheadBytes, 0, 0);
+        (_bytes, _applied, _timestampsAhead) = (OverheadBytes, 0, 0);
         int read = 0;
         for (int at = from; at < versions.Count && _replaced.Count < Limits.ReplicatedVersionsMax
             && read < Limits.ReplicatedReadBytesMax && _bytes < Limits.EntryBytesMax; at++)
@@ -81,7 +81,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
         }
 
         _replaced.Clear();
-        Decide(new ReplicatedBatchAnswer(null, done, _taken, _ahead) { WriteUnits = _units });
+        Decide(new ReplicatedBatchAnswer(null, done, _applied, _timestampsAhead) { WriteUnits = _units });
     }
 
     protected override ReplicatedBatchAnswer Failure(RequestError error) => new(error, 0, 0, 0);
@@ -94,8 +94,8 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
             return;
         }
 
-        _taken++;
-        _ahead += evaluation.Observe(version.Stamp) ? 0 : 1;
+        _applied++;
+        _timestampsAhead += evaluation.Observe(version.Stamp) ? 0 : 1;
         var images = new ItemImages(version.Key, replaced.Item, version.Item.Memory);
         if (!images.Before.IsEmpty || !images.After.IsEmpty)
         {

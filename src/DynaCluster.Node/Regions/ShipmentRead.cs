@@ -28,21 +28,21 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
     {
         _next = from.Clone();
         _response.Next = _next;
-        long most = request.MaxBytes == 0 ? Limits.ShipmentBytesMax : Math.Min(
+        long bytesMax = request.MaxBytes == 0 ? Limits.ShipmentBytesMax : Math.Min(
             request.MaxBytes, Limits.ShipmentBytesMax);
         bool copies = request.MayCopy && !from.Copied;
-        ReadLog(copies ? most / 2 : most); // share the budget, so that neither changes nor copying starves
+        ReadLog(copies ? bytesMax / 2 : bytesMax); // share the budget, so that neither changes nor copying starves
         if (copies)
         {
             Copy(
-                Math.Max(most, _bytes + (most / 2)),
+                Math.Max(bytesMax, _bytes + (bytesMax / 2)),
                 request.HasCopyHighHash ? request.CopyHighHash : ulong.MaxValue);
         }
 
         return _response;
     }
 
-    private void ReadLog(long most)
+    private void ReadLog(long bytesMax)
     {
         // Read the applied index first, so that the reads below see every change before the end.
         var end = new ChangeOffset(state.AppliedIndex + 1, 0);
@@ -57,9 +57,9 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
         {
             using IStorageCursor cursor = state.OpenCursor(
                 ColumnFamily.Changes, from.Key(schema.Id), end.Key(schema.Id), reverse: false);
-            for (long looked = 0; cursor.MoveNext(); looked += cursor.Value.Length)
+            for (long scanned = 0; cursor.MoveNext(); scanned += cursor.Value.Length)
             {
-                if (_bytes >= most || looked >= Limits.ShipmentLookedBytesMax)
+                if (_bytes >= bytesMax || scanned >= Limits.ShipmentLookedBytesMax)
                 {
                     IsAtEnd = false;
                     end = ChangeOffset.OfKey(cursor.Key);
@@ -104,17 +104,19 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
         _changed.Add(key, Add(key, record.Stamp, record.NewImage.Encoded));
     }
 
-    private void Copy(long most, ulong highHash)
+    private void Copy(long bytesMax, ulong highHash)
     {
         // Start after the last copied key. Appending a zero byte gives the smallest key that is greater.
         byte[] low = _next.CopiedTo.IsEmpty ? [] : [.. _next.CopiedTo.Span, 0];
         using var walk = new VersionWalk(state, schema.Id, low, highHash);
         bool moved = false;
-        for (long looked = 0; _bytes < most && looked < Limits.ShipmentLookedBytesMax; looked += walk.Item.Length)
+        for (long scanned = 0;
+             _bytes < bytesMax && scanned < Limits.ShipmentLookedBytesMax;
+             scanned += walk.Item.Length)
         {
             if (!walk.MoveNext())
             {
-                End(highHash);
+                FinishCopyRange(highHash);
                 return;
             }
 
@@ -132,7 +134,7 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
         }
     }
 
-    private void End(ulong highHash)
+    private void FinishCopyRange(ulong highHash)
     {
         if (highHash == ulong.MaxValue)
         {

@@ -13,7 +13,7 @@ namespace DynaCluster.Node.Regions;
 /// <param name="horizon">A hybrid timestamp; tombstones recorded after it are kept.</param>
 internal sealed class TombstonePurge(TableVersion table, byte[] from, ulong horizon) : GroupWrite<PurgeAnswer>
 {
-    private readonly List<(byte[] Turn, byte[] Mark, byte[] Key, Prefetched Tombstone)> _found = [];
+    private readonly List<(byte[] ScheduleKey, byte[] Mark, byte[] Key, Prefetched Tombstone)> _found = [];
     private int _bytes;
 
     public override TableVersion Table => table;
@@ -29,17 +29,18 @@ internal sealed class TombstonePurge(TableVersion table, byte[] from, ulong hori
             ColumnFamily.LocalIndex, from, TombstoneKeys.TurnEdge(table.Table, horizon + 1), reverse: false);
         while (_found.Count < Limits.TombstonesPurgedMax && _bytes < Limits.EntryBytesMax / 2 && cursor.MoveNext())
         {
-            byte[] turn = cursor.Key.ToArray();
-            byte[] key = TombstoneKeys.OfTurn(turn);
+            byte[] scheduleKey = cursor.Key.ToArray();
+            byte[] key = TombstoneKeys.OfTurn(scheduleKey);
             _found.Add((
-                turn, cursor.Value.ToArray(), key, new Prefetched(tag, state.Read(ColumnFamily.LocalIndex, key))));
-            _bytes += turn.Length + key.Length;
+                scheduleKey, cursor.Value.ToArray(), key,
+                new Prefetched(tag, state.Read(ColumnFamily.LocalIndex, key))));
+            _bytes += scheduleKey.Length + key.Length;
         }
     }
 
     public override void Evaluate(Evaluation evaluation)
     {
-        foreach ((byte[] turn, byte[] mark, byte[] key, Prefetched tombstone) in _found)
+        foreach ((byte[] scheduleKey, byte[] mark, byte[] key, Prefetched tombstone) in _found)
         {
             ReadOnlyMemory<byte> now = evaluation.Read(RecordKind.Tombstone, key, tombstone).GetValueOrDefault();
             if (now.Span.SequenceEqual(mark))
@@ -47,11 +48,11 @@ internal sealed class TombstonePurge(TableVersion table, byte[] from, ulong hori
                 evaluation.Delete(RecordKind.Tombstone, key);
             }
 
-            evaluation.Delete(RecordKind.TombstoneTurn, turn);
+            evaluation.Delete(RecordKind.TombstoneTurn, scheduleKey);
             tombstone.Value?.Dispose();
         }
 
-        Decide(new PurgeAnswer(null, _found.Count == 0 ? null : [.. _found[^1].Turn, 0]));
+        Decide(new PurgeAnswer(null, _found.Count == 0 ? null : [.. _found[^1].ScheduleKey, 0]));
         _found.Clear();
     }
 

@@ -40,7 +40,7 @@ internal sealed class VersionWalk : IDisposable
     public bool IsTombstone { get; private set; }
 
     /// <summary>The item's storage key without the table id.</summary>
-    public ReadOnlySpan<byte> Key => IsTombstone ? RestOfTombstone() : RestOfItem();
+    public ReadOnlySpan<byte> Key => IsTombstone ? TombstoneKey() : ItemKey();
 
     public VersionStamp Stamp => ItemHeader.Read(Current.Value).Stamp;
 
@@ -70,7 +70,7 @@ internal sealed class VersionWalk : IDisposable
         }
 
         _begun = true;
-        IsTombstone = _hasTombstone && (!_hasItem || RestOfTombstone().SequenceCompareTo(RestOfItem()) < 0);
+        IsTombstone = _hasTombstone && (!_hasItem || TombstoneKey().SequenceCompareTo(ItemKey()) < 0);
         return _hasItem || _hasTombstone;
     }
 
@@ -80,7 +80,7 @@ internal sealed class VersionWalk : IDisposable
         _tombstones.Dispose();
     }
 
-    private ReadOnlySpan<byte> RestOfItem() => _items.Key[sizeof(uint)..];
+    private ReadOnlySpan<byte> ItemKey() => _items.Key[sizeof(uint)..];
 
-    private ReadOnlySpan<byte> RestOfTombstone() => TombstoneKeys.RestOf(_tombstones.Key);
+    private ReadOnlySpan<byte> TombstoneKey() => TombstoneKeys.RestOf(_tombstones.Key);
 }

@@ -29,7 +29,7 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
     {
         var tables = new SortedSet<uint>();
         uint? next = 0;
-        while (next is { } from && FirstPlace(new ChangeOffset(0, 0).Key(from), default) is { } first)
+        while (next is { } from && FirstChange(new ChangeOffset(0, 0).Key(from), default) is { } first)
         {
             tables.Add(first.Table);
             next = first.Table == uint.MaxValue ? null : first.Table + 1;
@@ -51,10 +51,10 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
     /// </summary>
     public ChangeOffset FirstKept(uint table)
     {
-        ChangeOffset last = LastPlace(table) is { } place ? place.Next : default;
+        ChangeOffset last = LastOffset(table) is { } place ? place.Next : default;
         ulong cutoff = Cutoff();
         ChangeOffset kept = HasStream(table)
-            ? First(table, last, change => change.CommittedAt >= cutoff && change.Place.Index > state.Meta.OriginIndex)
+            ? First(table, last, change => change.CommittedAt >= cutoff && change.Offset.Index > state.Meta.OriginIndex)
             : last;
         return Confirmed(table) is { } confirmed && confirmed < kept ? confirmed : kept;
     }
@@ -65,7 +65,7 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
     {
         ChangeOffset mark = MarkOf(state.Get(ColumnFamily.Meta, MetaKeys.Of(RecordKind.TrimMark, table)));
         ChangeOffset kept = FirstKept(table);
-        return mark < kept && LastPlace(table, mark, kept) is { } last ? last.Next : mark;
+        return mark < kept && LastOffset(table, mark, kept) is { } last ? last.Next : mark;
     }
 
     /// <summary>
@@ -74,12 +74,12 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
     /// </summary>
     public ChangeOffset FirstUnder(uint table, uint version) => First(
         table,
-        LastPlace(table) is { } last ? last.Next : default,
+        LastOffset(table) is { } last ? last.Next : default,
         change => change.SchemaVersion >= version);
 
     /// <summary>The commit time of the first change after an offset; null if there is none yet.</summary>
     public DateTimeOffset? TimeBehind(uint table, ChangeOffset place)
-        => FirstPlace(place.Next.Key(table), new ChangeOffset(long.MaxValue, 0).Key(table)) is { } change
+        => FirstChange(place.Next.Key(table), new ChangeOffset(long.MaxValue, 0).Key(table)) is { } change
             ? DateTimeOffset.FromUnixTimeMilliseconds(HybridTime.Milliseconds(change.CommittedAt))
             : null;
 
@@ -145,21 +145,21 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
         while (low <= high)
         {
             long middle = low + ((high - low) / 2);
-            FoundChange? first = FirstPlace(new ChangeOffset(middle, 0).Key(table), end.Key(table));
+            FoundChange? first = FirstChange(new ChangeOffset(middle, 0).Key(table), end.Key(table));
             if (first is not null && !isWanted(first))
             {
-                low = first.Place.Index + 1;
+                low = first.Offset.Index + 1;
                 continue;
             }
 
-            found = first is not null && first.Place < found ? first.Place : found;
+            found = first is not null && first.Offset < found ? first.Offset : found;
             high = middle - 1;
         }
 
         return found;
     }
 
-    private FoundChange? FirstPlace(byte[] low, byte[]? high)
+    private FoundChange? FirstChange(byte[] low, byte[]? high)
     {
         using IStorageCursor cursor = state.OpenCursor(ColumnFamily.Changes, low, high, reverse: false);
         if (!cursor.MoveNext())
@@ -172,9 +172,9 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
             ChangeOffset.TableOf(cursor.Key), ChangeOffset.OfKey(cursor.Key), record.CommittedAt, record.SchemaVersion);
     }
 
-    private ChangeOffset? LastPlace(uint table) => LastPlace(table, default, new(long.MaxValue, uint.MaxValue));
+    private ChangeOffset? LastOffset(uint table) => LastOffset(table, default, new(long.MaxValue, uint.MaxValue));
 
-    private ChangeOffset? LastPlace(uint table, ChangeOffset from, ChangeOffset end)
+    private ChangeOffset? LastOffset(uint table, ChangeOffset from, ChangeOffset end)
     {
         using IStorageCursor cursor =
             state.OpenCursor(ColumnFamily.Changes, from.Key(table), end.Key(table), reverse: true);
@@ -185,5 +185,5 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
 
     private ulong Cutoff() => HybridTime.Of(Math.Max(CutoffMs(), 0));
 
-    private sealed record FoundChange(uint Table, ChangeOffset Place, ulong CommittedAt, uint SchemaVersion);
+    private sealed record FoundChange(uint Table, ChangeOffset Offset, ulong CommittedAt, uint SchemaVersion);
 }

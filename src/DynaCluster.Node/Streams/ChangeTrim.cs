@@ -19,7 +19,7 @@ namespace DynaCluster.Node.Streams;
 internal sealed class ChangeTrim(uint table, ChangeOffset upTo, ChangeRetention retention) : GroupWrite<ChangeAnswer>
 {
     private ChangeOffset _kept;
-    private IReadOnlyList<byte[]> _passedShards = [];
+    private IReadOnlyList<byte[]> _expiredShards = [];
 
     public static ChangeOffset Everything { get; } = new(long.MaxValue, 0);
 
@@ -30,13 +30,13 @@ internal sealed class ChangeTrim(uint table, ChangeOffset upTo, ChangeRetention 
     /// <summary>
     /// Runs outside the sequencer. That is safe, because changes that are needed later come after the offset found now.
     /// </summary>
-    public override void Prefetch(PartitionState state, GroupSchemas schemas) => Look();
+    public override void Prefetch(PartitionState state, GroupSchemas schemas) => FindTrimmable();
 
     /// <summary>Whether the applied state has anything to trim.</summary>
     public bool IsNeeded(PartitionState state)
     {
-        Look();
-        return _passedShards.Count > 0 || Limit() > ChangeRetention.MarkOf(state.Get(
+        FindTrimmable();
+        return _expiredShards.Count > 0 || Limit() > ChangeRetention.MarkOf(state.Get(
             ColumnFamily.Meta, MetaKeys.Of(RecordKind.TrimMark, table)));
     }
 
@@ -53,7 +53,7 @@ internal sealed class ChangeTrim(uint table, ChangeOffset upTo, ChangeRetention 
             evaluation.Put(RecordKind.TrimMark, markKey, position.ToByteArray());
         }
 
-        foreach (byte[] shard in _passedShards)
+        foreach (byte[] shard in _expiredShards)
         {
             evaluation.Delete(RecordKind.Shard, shard);
         }
@@ -61,10 +61,10 @@ internal sealed class ChangeTrim(uint table, ChangeOffset upTo, ChangeRetention 
 
     protected override ChangeAnswer Failure(RequestError error) => new(error);
 
-    private void Look()
+    private void FindTrimmable()
     {
         _kept = retention.NextMark(table);
-        _passedShards = retention.PassedShards(table);
+        _expiredShards = retention.PassedShards(table);
     }
 
     private ChangeOffset Limit() => upTo < _kept ? upTo : _kept;

@@ -18,14 +18,14 @@ internal static class ChangesRead
     {
         // Read the applied index first. A shard that is then still open can be closed only by a later entry, so all
         // changes up to the index belong to it. A cursor that is opened afterwards also sees all of those changes.
-        var behindApplied = new ChangeOffset(state.AppliedIndex + 1, 0);
+        var afterApplied = new ChangeOffset(state.AppliedIndex + 1, 0);
         if (FindShard(state, request) is not { } shard)
         {
             return new ChangesResponse { NoShard = true };
         }
 
         bool closed = shard.EndIndex != 0;
-        ChangeOffset end = closed ? new ChangeOffset(shard.EndIndex, 0) : behindApplied;
+        ChangeOffset end = closed ? new ChangeOffset(shard.EndIndex, 0) : afterApplied;
         if (request.Start == ChangeStart.Latest)
         {
             return new ChangesResponse { Next = PositionOf(end), Ended = closed };
@@ -66,7 +66,7 @@ internal static class ChangesRead
         int skipped = 0;
         while (cursor.MoveNext())
         {
-            ChangeOffset place = ChangeOffset.OfKey(cursor.Key);
+            ChangeOffset offset = ChangeOffset.OfKey(cursor.Key);
             bool isShown = new ChangeRecord(cursor.Value).ChangesItem;
             bytes += cursor.Value.Length;
             bool isFull = response.Changes.Count >= request.Limit
@@ -78,7 +78,7 @@ internal static class ChangesRead
             }
 
             ReadPool.NoteResultSize(bytes);
-            next = place.Next;
+            next = offset.Next;
             if (!isShown)
             {
                 skipped++; // the record is only for an index or for other regions; the item did not change
@@ -87,7 +87,7 @@ internal static class ChangesRead
 
             response.Changes.Add(new Change
             {
-                Position = PositionOf(place),
+                Position = PositionOf(offset),
                 Record = ByteString.CopyFrom(cursor.Value),
             });
         }
@@ -103,6 +103,6 @@ internal static class ChangesRead
 
     private static ChangeOffset Max(ChangeOffset one, ChangeOffset other) => one < other ? other : one;
 
-    private static ChangePosition PositionOf(ChangeOffset place)
-        => new() { Index = place.Index, Ordinal = place.Ordinal };
+    private static ChangePosition PositionOf(ChangeOffset offset)
+        => new() { Index = offset.Index, Ordinal = offset.Ordinal };
 }

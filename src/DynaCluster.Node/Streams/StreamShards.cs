@@ -14,9 +14,9 @@ internal static class StreamShards
     /// </summary>
     public static void Change(EntryWriter writer, SchemaChange change)
     {
-        ShardRegistry book = new(change.State, key => change.Epoch.Newest(RecordKind.Shard, key));
+        ShardRegistry registry = new(change.State, key => change.Epoch.Newest(RecordKind.Shard, key));
         ShardEdge edge = new(change.Index, change.At.ToUnixTimeMilliseconds());
-        foreach ((byte[] key, byte[] value) in book.Change(
+        foreach ((byte[] key, byte[] value) in registry.Change(
             change.Table, change.Before?.Stream?.Id ?? 0, change.After?.Stream?.Id ?? 0, edge))
         {
             writer.Put(ColumnFamily.Meta, key, value);
