@@ -8,7 +8,17 @@ internal readonly record struct ClockReading(TimeSpan Ahead, TimeSpan Error)
 {
     /// <summary>The smallest offset that the uncertainty allows; zero if the two clocks may be equal.</summary>
     public TimeSpan Least
-        => Ahead > Error ? Ahead - Error : Ahead < -Error ? Ahead + Error : TimeSpan.Zero;
+    {
+        get
+        {
+            if (Ahead > Error)
+            {
+                return Ahead - Error;
+            }
+
+            return Ahead < -Error ? Ahead + Error : TimeSpan.Zero;
+        }
+    }
 
     /// <param name="sentAt">When the request was sent, by this node's clock.</param>
     /// <param name="reported">The time that the other node reported, by its own clock.</param>

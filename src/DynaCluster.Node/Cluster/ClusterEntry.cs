@@ -155,12 +155,19 @@ public sealed class ClusterEntry(
 
         JoinResponse response = await parts.Clients.To(seed).JoinAsync(
             new JoinRequest { Node = node, Region = parts.Region, Account = parts.Account }, token);
-        return response.Refusal.Length > 0
-            ? throw new FolderRefusedException($"The cluster at {seed} rejected this node: {response.Refusal}")
-            : response.Node is null ? null
-            : new NodeIdentity(
-                new Guid(response.ClusterId.Span, bigEndian: true), response.Node.Id, incarnation,
-                response.Catalog.Cluster.FoundingGroups());
+        if (response.Refusal.Length > 0)
+        {
+            throw new FolderRefusedException($"The cluster at {seed} rejected this node: {response.Refusal}");
+        }
+
+        if (response.Node is null)
+        {
+            return null;
+        }
+
+        return new NodeIdentity(
+            new Guid(response.ClusterId.Span, bigEndian: true), response.Node.Id, incarnation,
+            response.Catalog.Cluster.FoundingGroups());
     }
 }
 

@@ -77,9 +77,13 @@ internal sealed class DiskEncryption(
                     }),
             },
         };
-        survey.Problem = survey.Pending.Count == 0 ? ""
-            : rebuilder.RoomBytes() < 0 ? "The disk is nearly full. Enlarge the disk, or delete data."
-            : rebuilder.Problem ?? "";
+        if (survey.Pending.Count > 0)
+        {
+            survey.Problem = rebuilder.RoomBytes() < 0
+                ? "The disk is nearly full. Enlarge the disk, or delete data."
+                : rebuilder.Problem ?? "";
+        }
+
         if (rebuilder.Progress is { } progress)
         {
             (survey.RebuildingGroup, survey.CopiedBytes, survey.TotalBytes) = progress;

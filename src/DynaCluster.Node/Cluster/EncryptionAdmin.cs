@@ -55,8 +55,13 @@ internal sealed class EncryptionAdmin(AdminServiceParts parts)
 
         CatalogResponse response = await parts.Cluster.AskAsync(
             new CatalogRequest { Encryption = new() { RotateFrom = state.Generation }, Origin = origin }, token);
-        return response.ErrorType.Length == 0 ? new() { Generation = state.Generation + 1 }
-            : response.ErrorStatus < 500 ? new() { Refusal = response.ErrorMessage }
+        if (response.ErrorType.Length == 0)
+        {
+            return new() { Generation = state.Generation + 1 };
+        }
+
+        return response.ErrorStatus < 500
+            ? new() { Refusal = response.ErrorMessage }
             : new() { Refusal = "The catalog's leader did not answer. See `dyna encryption status` before you retry." };
     }
 

@@ -71,13 +71,26 @@ internal sealed class NodeDirectory(
                 placement => placement.Group,
                 placement => placement.Replicas
                     .Select(replica => catalog.Nodes[replica.Node])
-                    .OrderBy(node => node.State != NodeState.Active ? 3
-                        : node.Id == self ? 0
-                        : node.Zone == zone ? 1
-                        : 2)
+                    .OrderBy(node => RoutingRank(node, zone))
                     .ThenBy(node => node.Id)
                     .Select(node => node.Id)
                     .ToArray()),
             self);
+    }
+
+    /// <summary>Ranks this node first, then nodes in its zone, then other active nodes, then inactive ones.</summary>
+    private int RoutingRank(NodeDefinition node, string ownZone)
+    {
+        if (node.State != NodeState.Active)
+        {
+            return 3;
+        }
+
+        if (node.Id == self)
+        {
+            return 0;
+        }
+
+        return node.Zone == ownZone ? 1 : 2;
     }
 }

@@ -353,12 +353,23 @@ public sealed class NodeHost : IAsyncDisposable
     }
 
     private string FindRangeProblem(PartitionState state)
-        => (state.Meta, Catalog.Current.Map) is not (var meta, { } map) || map.EpochOf(state.Group) != meta.RangeEpoch
-            || map.Find(state.Group) is not var (low, high) ? ""
-        : meta.HasSplit && meta.Hashes != (low, high) ? "its range differs from the catalog's"
-        : KeyPrefix.FindAll(state).Exists(prefix => prefix.HasKeyOutside(state, low, high))
+    {
+        if ((state.Meta, Catalog.Current.Map) is not (var meta, { } map)
+            || map.EpochOf(state.Group) != meta.RangeEpoch
+            || map.Find(state.Group) is not var (low, high))
+        {
+            return "";
+        }
+
+        if (meta.HasSplit && meta.Hashes != (low, high))
+        {
+            return "its range differs from the catalog's";
+        }
+
+        return KeyPrefix.FindAll(state).Exists(prefix => prefix.HasKeyOutside(state, low, high))
             ? "it holds keys of another group"
-        : "";
+            : "";
+    }
 
     private (GroupReplica Replica, Task Served)[] CloseGates()
         => [.. _hosted.Values.Select(static hosted => hosted.Open).OfType<GroupReplica>().Select(replica =>

@@ -158,9 +158,12 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         uint since = core.Schemas.Find(table)?.GlobalIndexes.Min(static index => (uint?)index.Since) ?? 0;
         ChangeOffset first = parts.Retention.FirstUnder(table, since);
         long origin = core.State.Meta.OriginIndex;
-        return first.Index <= origin ? new ChangeOffset(origin, 0)
-            : first.Ordinal > 0 ? first with { Ordinal = first.Ordinal - 1 }
-            : new ChangeOffset(first.Index - 1, 0);
+        if (first.Index <= origin)
+        {
+            return new ChangeOffset(origin, 0);
+        }
+
+        return first.Ordinal > 0 ? first with { Ordinal = first.Ordinal - 1 } : new ChangeOffset(first.Index - 1, 0);
     }
 
     /// <summary>

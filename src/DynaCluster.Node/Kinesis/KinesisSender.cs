@@ -140,10 +140,17 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
         Volatile.Write(ref _backlogBytes, Math.Max(0, totals.Bytes(TableTotals.ChangeLog) - from.PassedBytes));
         bool isAbandoned = _feed.EndIndex != 0 && AgeOf(_feed.EndedAtMs) >= Limits.KinesisDrainDuration
             && core.Time.GetElapsedTime(_deliveredAt) >= Limits.KinesisDrainDuration;
-        return _backlogBytes > parts.Settings.BacklogBytesMax ? "the backlog exceeds --kinesis-backlog"
-            : isAbandoned ? "the destination was disabled and its stream stayed unavailable"
-            : Lag.Age >= s_lowDiskGrace && parts.IsDiskLow() ? "disk space is low"
-            : null;
+        if (_backlogBytes > parts.Settings.BacklogBytesMax)
+        {
+            return "the backlog exceeds --kinesis-backlog";
+        }
+
+        if (isAbandoned)
+        {
+            return "the destination was disabled and its stream stayed unavailable";
+        }
+
+        return Lag.Age >= s_lowDiskGrace && parts.IsDiskLow() ? "disk space is low" : null;
     }
 
     private void Drop(int count, string result, string reason)

@@ -68,6 +68,17 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
             // Read the totals after the checkpoint, so that they include every change before it.
             TableTotals totals = TotalsOf(schema.Id);
             long records = totals.Count(TableTotals.ChangeLog) - (long)place.PassedChanges;
+            long oldestAtMs = 0;
+            if (stored.Detached && !place.Copied)
+            {
+                // The abandoned changes are newer than the floor.
+                oldestAtMs = HybridTime.Milliseconds(Math.Max(stored.Floor, place.Membership));
+            }
+            else if (records != 0)
+            {
+                oldestAtMs = OldestPendingCommitMs(schema.Id, place);
+            }
+
             response.States.Add(new ShippingState
             {
                 Table = schema.Id,
@@ -75,10 +86,7 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
                 Place = place,
                 PendingRecords = records,
                 PendingBytes = records == 0 ? 0 : BacklogBytes(place, totals),
-                OldestAtMs = stored.Detached && !place.Copied // the abandoned changes are newer than the floor
-                        ? HybridTime.Milliseconds(Math.Max(stored.Floor, place.Membership))
-                    : records == 0 ? 0
-                    : OldestPendingCommitMs(schema.Id, place),
+                OldestAtMs = oldestAtMs,
                 Floor = stored.Floor,
                 Detached = stored.Detached,
                 ShippedBy = lane.Shipper,

@@ -83,9 +83,12 @@ internal sealed class RegionLane(TimeProvider time)
             }
 
             bool hasAdvanced = place.PassedBytes != stored.Place.PassedBytes || place.CopiedTo != stored.Place.CopiedTo;
-            TimeSpan pause = place.Copied != stored.Place.Copied ? TimeSpan.Zero
-                : hasAdvanced ? Limits.ShippingStorePause
-                : Limits.ShippingIdlePause;
+            TimeSpan pause = hasAdvanced ? Limits.ShippingStorePause : Limits.ShippingIdlePause;
+            if (place.Copied != stored.Place.Copied)
+            {
+                pause = TimeSpan.Zero;
+            }
+
             if (_storedAt is { } last && time.GetElapsedTime(last) < pause)
             {
                 return null;

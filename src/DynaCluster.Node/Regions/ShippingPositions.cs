@@ -55,9 +55,16 @@ internal static class ShippingPositions
         ShippingPlace further = (LogOf(one) >= LogOf(other) ? one : other).Clone();
         further.Copied = one.Copied || other.Copied;
         further.CopiedItems = Math.Max(one.CopiedItems, other.CopiedItems);
-        further.CopiedTo = further.Copied ? ByteString.Empty
-            : one.CopiedTo.Span.SequenceCompareTo(other.CopiedTo.Span) > 0 ? one.CopiedTo
-            : other.CopiedTo;
+        if (further.Copied)
+        {
+            further.CopiedTo = ByteString.Empty;
+        }
+        else
+        {
+            bool isOneFurther = one.CopiedTo.Span.SequenceCompareTo(other.CopiedTo.Span) > 0;
+            further.CopiedTo = isOneFurther ? one.CopiedTo : other.CopiedTo;
+        }
+
         return further;
     }
 
