@@ -14,6 +14,8 @@ public enum Checker
     None,
     RaftLog,
     Splits,
+    Placement,
+    Tasks,
     Liveness,
     Rows,
     Counter,

@@ -24,6 +24,8 @@ public sealed class LogWatch(Action<string> found)
     /// <summary>A larger entry could not be replicated.</summary>
     public int EntryBytesMax { get; init; } = int.MaxValue;
 
+    public VoterHistory Voters { get; } = new();
+
     /// <summary>Elections that were won.</summary>
     public int LeadershipCount => _leaders.Count;
 
@@ -65,7 +67,14 @@ public sealed class LogWatch(Action<string> found)
         }
 
         Entry entry = Entry.Of(kind, payload);
-        if (!_placed.TryAdd((replica.Group, position), entry) && _placed[(replica.Group, position)] != entry)
+        if (_placed.TryAdd((replica.Group, position), entry))
+        {
+            if (kind == LogEntryKind.Configuration && Membership.Decode(payload) is { } members)
+            {
+                Voters.Proposed(replica.Group, members);
+            }
+        }
+        else if (_placed[(replica.Group, position)] != entry)
         {
             found($"group {replica.Group}, replica {replica.Replica}: {position} names two entries");
         }
@@ -74,6 +83,11 @@ public sealed class LogWatch(Action<string> found)
     /// <summary>A state is given an entry: it is committed.</summary>
     public void Applied(ReplicaIdentity replica, in LogEntry applied)
     {
+        if (applied.Kind == LogEntryKind.Configuration && Membership.Decode(applied.Payload.Span) is { } members)
+        {
+            Voters.Committed(replica.Group, applied.Index, members);
+        }
+
         LogPosition position = new(applied.Index, applied.Term);
         (LogPosition, Entry) committed = (position, Entry.Of(applied.Kind, applied.Payload.Span));
         if (!_committed.TryAdd((replica.Group, applied.Index), committed)

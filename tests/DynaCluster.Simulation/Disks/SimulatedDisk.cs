@@ -50,6 +50,14 @@ public sealed class SimulatedDisk(SimulatedWorld world)
 
     public bool HasState(uint group) => _engines.Keys.Any(key => key.Group == group);
 
+    public void DeleteState(uint group)
+    {
+        foreach ((uint Group, string Folder) key in _engines.Keys.Where(key => key.Group == group).ToArray())
+        {
+            _engines.Remove(key);
+        }
+    }
+
     /// <summary>A fetched state in a folder of its own, all of it durable.</summary>
     public void Store(uint group, string folder, MemoryEngine state) => _engines[(group, folder)] = state;
 

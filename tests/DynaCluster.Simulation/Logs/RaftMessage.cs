@@ -18,7 +18,8 @@ public sealed record EntriesAsked(EntriesRequest Request) : RaftMessage(Request.
 public sealed record EntriesAnswered(EntriesAnswer Answer) : RaftMessage(Answer.Term);
 
 /// <summary>Somebody leads, and has committed so far.</summary>
-public sealed record BeatAsked(long Term, LogPosition Committed) : RaftMessage(Term);
+/// <param name="Start">The position before the first entry of the leader's log.</param>
+public sealed record BeatAsked(long Term, LogPosition Committed, LogPosition Start) : RaftMessage(Term);
 
 public sealed record BeatAnswered(long Term, long AppliedIndex) : RaftMessage(Term);
 
@@ -32,4 +33,8 @@ public sealed record ElectionBidden(long Term, LogPosition Last) : RaftMessage(T
 
 /// <summary>A message with its envelope. Whoever is not the receiver that it names refuses it.</summary>
 /// <param name="Call">Positive: asks for an answer under the negative of it; 0: for none.</param>
-public sealed record RaftFrame(Guid Cluster, uint Group, ulong From, ulong To, long Call, RaftMessage Message);
+public sealed record RaftFrame(Guid Cluster, uint Group, ulong From, ulong To, long Call, RaftMessage Message)
+{
+    /// <summary>The sender's node. A response returns on the connection of its request, so it needs no lookup.</summary>
+    public int FromNode { get; init; }
+}

@@ -16,16 +16,17 @@ public sealed class ReplicaLinks
 {
     private readonly Dictionary<long, TaskCompletionSource<RaftMessage?>> _calls = [];
     private readonly SortedDictionary<uint, (ReplicaIdentity Replica, ReceiveMessage Receive)> _hosted = [];
-    private readonly ReplicaDirectory _directory;
+    private readonly Func<uint, ulong, int?> _findNode;
     private readonly NetworkPort _port;
     private readonly Random _random;
     private long _lastCall;
 
-    public ReplicaLinks(SimulatedNetwork network, int node, SimulatedProcess process, ReplicaDirectory directory)
+    /// <param name="findNode">Returns the node of a group's replica, or null if it is unknown.</param>
+    public ReplicaLinks(SimulatedNetwork network, int node, SimulatedProcess process, Func<uint, ulong, int?> findNode)
     {
         Process = process;
         _lastCall = (long)process.Id << 32; // as with TCP, no answer to an earlier process may reach this one
-        _directory = directory;
+        _findNode = findNode;
         _random = network.Random;
         _port = network.Attach(node, process, message => Receive((RaftFrame)message));
     }
@@ -67,11 +68,15 @@ public sealed class ReplicaLinks
 
     private void Send(ReplicaIdentity from, ulong to, long call, RaftMessage message)
     {
-        if (_directory.Find(from.Group, to) is { } node)
+        if (_findNode(from.Group, to) is { } node)
         {
-            _port.Send(node, new RaftFrame(from.Cluster, from.Group, from.Replica, to, call, message));
+            SendTo(node, from, to, call, message);
         }
     }
+
+    private void SendTo(int node, ReplicaIdentity from, ulong to, long call, RaftMessage message)
+        => _port.Send(
+            node, new RaftFrame(from.Cluster, from.Group, from.Replica, to, call, message) { FromNode = _port.Node });
 
     private void Receive(RaftFrame frame)
     {
@@ -86,7 +91,7 @@ public sealed class ReplicaLinks
             {
                 if (frame.Call > 0)
                 {
-                    Send(hosted.Replica, frame.From, -frame.Call, answer);
+                    SendTo(frame.FromNode, hosted.Replica, frame.From, -frame.Call, answer);
                 }
             });
         }

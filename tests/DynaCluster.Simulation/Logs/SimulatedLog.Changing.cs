@@ -49,6 +49,9 @@ public sealed partial class SimulatedLog
         }
     }
 
+    public ValueTask<bool> ReachesAsync(ulong replica, CancellationToken token)
+        => AskConfirmationAsync(replica, Log.Term, token);
+
     public ValueTask<MembershipRefusal> AddVoterAsync(ulong replica, CancellationToken token)
         => ChangeAsync(Log.Members.With(replica), token);
 

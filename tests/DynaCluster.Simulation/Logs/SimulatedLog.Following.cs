@@ -47,6 +47,7 @@ public sealed partial class SimulatedLog
                 GoOn(TakeAsync(from, sent.Request, answer));
                 break;
             case BeatAsked beat:
+                NeedsSnapshot = beat.Term == Log.Term ? !Log.Contains(beat.Start) : NeedsSnapshot;
                 NoteFresh(beat.Term, beat.Committed.Index);
                 answer(new BeatAnswered(Log.Term, Log.AppliedIndex));
                 GoOn(FollowerLog.LearnAsync(beat.Term, beat.Committed).AsTask());

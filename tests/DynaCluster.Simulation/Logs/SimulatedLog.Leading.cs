@@ -93,7 +93,7 @@ public sealed partial class SimulatedLog
 
     private async Task BeatAsync(ulong voter)
     {
-        BeatAsked beat = new(Log.Term, Log.Committed);
+        BeatAsked beat = new(Log.Term, Log.Committed, Log.Start);
         if (await Network.CallAsync(_identity, voter, beat, CancellationToken.None) is BeatAnswered answer)
         {
             NoteAnswer(voter, answer.Term);

@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Replication;
+using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Log;
@@ -63,19 +64,24 @@ public sealed partial class SimulatedLog : IReplicatedLog
     /// again and again.</summary>
     public Action<ulong, long> Behind { get; init; } = static (_, _) => { };
 
+    /// <summary>Serves this log to learners; null if none fetches from it.</summary>
+    public SnapshotStore? Snapshots { get; init; }
+
+    public bool NeedsSnapshot { get; private set; }
+
     public uint Group => _identity.Group;
 
-    public long CommitIndex => Log.CommitIndex;
+    public long CommitIndex => _log?.CommitIndex ?? 0;
 
     public long AppliedIndex => Log.AppliedIndex;
 
     public long LastIndex => Log.LastIndex;
 
-    public bool IsStarted => _log is not null;
+    public bool IsStarted => _log is not null && !_closed;
 
     public bool Leads => _leadership is not null;
 
-    public Membership Members => Log.Members;
+    public Membership Members => _log?.Members ?? Founding ?? new Membership(_identity.Replica);
 
     public bool IsFresh => _freshness?.IsFresh(Log.AppliedIndex) ?? false;
 
@@ -90,6 +96,7 @@ public sealed partial class SimulatedLog : IReplicatedLog
         _log = await GroupLog.OpenAsync(
             _node, _identity, Founding ?? new Membership(_identity.Replica), _state);
         _follower = new FollowerLog(_log, (_, term) => new ValueTask(NoteTermAsync(term)));
+        Snapshots?.Register(Group, new SnapshotOrigin(_log, _state.Checkpoint));
         if (Links is not null)
         {
             _barrier = new ReadBarrier(_log, AskConfirmationAsync) { LeaseDuration = LeaseDuration };
@@ -174,6 +181,7 @@ public sealed partial class SimulatedLog : IReplicatedLog
         EndElections();
         StepDown();
         _next.TrySetCanceled();
+        await (Snapshots?.UnregisterAsync(Group) ?? Task.CompletedTask);
         await _turns.CloseAsync();
         if (_barrier is not null)
         {

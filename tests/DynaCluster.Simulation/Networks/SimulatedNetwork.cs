@@ -51,6 +51,13 @@ public sealed class SimulatedNetwork(SimulatedWorld world)
     public bool Connects(int one, int other)
         => one == other || (!_cut.Contains((one, other)) && !_cut.Contains((other, one)));
 
+    /// <summary>How long the next message travels.</summary>
+    internal TimeSpan NextDelay()
+    {
+        TimeSpan max = Chance(Faults.LateOfThousand) ? Faults.LateMax : Faults.DelayMax;
+        return TimeSpan.FromTicks(world.Random.NextInt64(1, max.Ticks + 1));
+    }
+
     internal void Send(NetworkPort from, int to, object message)
     {
         if (!from.Process.IsAlive)
@@ -75,8 +82,7 @@ public sealed class SimulatedNetwork(SimulatedWorld world)
             return;
         }
 
-        TimeSpan max = Chance(Faults.LateOfThousand) ? Faults.LateMax : Faults.DelayMax;
-        TimeSpan delay = TimeSpan.FromTicks(world.Random.NextInt64(1, max.Ticks + 1));
+        TimeSpan delay = NextDelay();
 
         // A timer of the target's process: it ends with it.
         target.Process.Time.CreateTimer(_ => Deliver(from, target, message), null, delay, Timeout.InfiniteTimeSpan);

@@ -5,8 +5,8 @@ using DynaCluster.Simulation.Worlds;
 namespace DynaCluster.Simulation.Nodes;
 
 /// <summary>
-/// The way to the leaders of all groups over all nodes. What was certainly not applied is asked again, of another node
-/// if there is one; what may have been applied is never sent again.
+/// Finds the leaders of a scripted cluster, whose catalog has no placements, by trying all nodes. It retries what was
+/// certainly not applied, and never sends again what may have been applied.
 /// </summary>
 /// <param name="site">The node beside which the caller is: whom that node does not reach, the caller does not
 /// either.</param>
@@ -34,7 +34,6 @@ public sealed class ClusterChannel(SimulatedCluster cluster, TimeProvider time, 
     public static ClusterChannel Of(SimulatedCluster cluster, NodeLife life)
         => new(cluster, life.Process.Time, life.Node) { Learn = splits => life.Host?.Catalog.Learn(splits) };
 
-    /// <exception cref="ProcessLostException">The outcome of a change of the catalog is unknown.</exception>
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
         => request is CatalogRequest ? SendOnceAsync(request, token) : SendUntilAnsweredAsync(request, token);
 
@@ -42,14 +41,21 @@ public sealed class ClusterChannel(SimulatedCluster cluster, TimeProvider time, 
     private async ValueTask<IGroupAnswer> SendOnceAsync(IGroupRequest request, CancellationToken token)
     {
         NodeLife life = await FindAsync(request.Group, token);
-        IGroupAnswer answer = await life.CallAsync(channel => channel.SendAsync(request, token));
-        RequireReach(request.Group, life);
-        if (answer.Error is not null)
+        try
         {
-            _leaders.Remove(request.Group);
-        }
+            IGroupAnswer answer = await life.CallAsync(channel => channel.SendAsync(request, token));
+            RequireReach(request.Group, life);
+            if (answer.Error is not null)
+            {
+                _leaders.Remove(request.Group);
+            }
 
-        return answer;
+            return answer;
+        }
+        catch (ProcessLostException)
+        {
+            return request.Refused(new RequestError { Fate = RequestFate.Unknown });
+        }
     }
 
     private async ValueTask<IGroupAnswer> SendUntilAnsweredAsync(IGroupRequest request, CancellationToken token)

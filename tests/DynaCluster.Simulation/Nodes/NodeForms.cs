@@ -31,6 +31,14 @@ public sealed record NodeForms
     /// <summary>Five nodes, each group with five voters.</summary>
     public static NodeForms Five { get; } = Three with { Nodes = 5, DataGroups = 1 };
 
+    /// <summary>Whether the nodes run the production controller and leader lookup. Otherwise the cluster is scripted:
+    /// test code places the replicas, and every node votes in every group.</summary>
+    public bool HasController { get; init; }
+
+    /// <summary>Whether a write with an unknown outcome may be overtaken by later writes of its client, because it
+    /// waits for the disk or is delayed between two nodes.</summary>
+    public bool MayReorder => HasSlowReads || HasController;
+
     /// <summary>Its region's name.</summary>
     public string Region { get; init; } = "us-east-1";
 
@@ -136,6 +144,11 @@ public sealed record NodeForms
     /// <summary>Adds backups. Their nemesis sets the clocks, mostly within the offset that exact restores need.
     /// </summary>
     public NodeForms WithBackups() => this with { Backups = Backups ?? new BackupForms(), SkewMax = TimeSpan.Zero };
+
+    /// <summary>Adds the production controller. Its steps take seconds, so clients and faults slow down to match.
+    /// </summary>
+    public NodeForms WithController()
+        => this with { HasController = true, ThinkMax = 4 * ThinkMax, Calmness = 2 * Calmness };
 
     /// <summary>The form with so many nodes.</summary>
     public static NodeForms Of(int nodes) => nodes switch

@@ -1,11 +1,14 @@
+using DynaCluster.Consensus;
 using DynaCluster.Jobs.Services;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Hosting;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Replication;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
+using DynaCluster.Storage.Partitions;
 
 namespace DynaCluster.Simulation.Nodes;
 
@@ -21,6 +24,25 @@ public sealed class NodeLife(SimulatedProcess process, int node)
 
     public bool IsReady { get; internal set; }
 
+    /// <summary>Whether other nodes can call this process. It begins before the node is ready.</summary>
+    internal bool IsListening { get; set; }
+
+    /// <summary>Null in a scripted cluster.</summary>
+    internal NodeControl? Control { get; set; }
+
+    /// <summary>The process's channel to the leaders of all groups.</summary>
+    internal IPartitionChannel Partitions
+    {
+        get => field ?? throw new SimulationException($"{process.Name} is not composed yet.");
+        set;
+    }
+
+    /// <summary>Created by the first request.</summary>
+    internal SimulatedRouter? Router { get; set; }
+
+    /// <summary>The id by which jobs and replicators know the node.</summary>
+    internal ulong Id => Control?.Id ?? (ulong)node + 1;
+
     /// <summary>Null: there is one region, or it is not ready.</summary>
     internal RegionReplicator? Replicator { get; set; }
 
@@ -33,6 +55,30 @@ public sealed class NodeLife(SimulatedProcess process, int node)
 
     /// <returns>Null if the node has no started replica of the group.</returns>
     internal SimulatedLog? LogOf(uint group) => Logs.GetValueOrDefault(group) is { IsStarted: true } log ? log : null;
+
+    /// <returns>Null if the node has no started replica of the group, or that has applied nothing.</returns>
+    internal (LogPosition Position, MemoryEngine State)? CopyState(uint group)
+    {
+        if (LogOf(group) is not { AppliedIndex: > 0 })
+        {
+            return null;
+        }
+
+        MemoryEngine engine = Engines[group].Copy();
+        using PartitionState state = new(group, engine, process.Time);
+        return state.AppliedIndex > 0 ? (new LogPosition(state.AppliedIndex, state.AppliedTerm), engine) : null;
+    }
+
+    /// <summary>A client that knows this process's copy of the catalog.</summary>
+    internal PartitionClient CreateClient(IPartitionChannel channel, Random random)
+    {
+        CatalogView catalog = Host?.Catalog ?? throw new SimulationException($"{process.Name} is not composed yet.");
+        return new PartitionClient(channel, () => catalog.Current.Map, process.Time, new Random(random.Next()))
+        {
+            Follow = catalog.WaitForAsync,
+            SchemaVersion = table => catalog.Current.Find(table)?.Schema.Version ?? 0,
+        };
+    }
 
     /// <summary>.NET keeps every meter in a static list until it is disposed, and the gauges of a meter keep their
     /// whole simulated cluster in memory. A real process loses that list when it ends.</summary>

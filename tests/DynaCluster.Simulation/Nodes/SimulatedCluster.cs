@@ -2,6 +2,8 @@ using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Kinesis;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;
 using DynaCluster.Replication;
 using DynaCluster.Simulation.Checkers;
@@ -39,27 +41,14 @@ public sealed class SimulatedCluster
         int spares = forms is { Elastic: not null, Nodes: > 1 } ? 1 : 0;
         Nodes = [.. Enumerable.Range(0, forms.Nodes + spares).Select(number => new SimulatedNode(this, number))];
         Ring = new RingHistory(forms.DataGroups, text => found(Checker.Splits, text));
-        bool grows = forms.Nodes > 1 && forms.LosesDisks && !forms.KeepsIdentities
-            && world.Random.Next(forms.GrowsOneOf) == 0;
-        SimulatedNode[] founders = grows ? [Nodes[0]] : [.. Nodes];
-        for (uint group = 0; group <= forms.DataGroups; group++)
+        if (forms.HasController)
         {
-            SimulatedNode[] holders = [.. Nodes.SkipLast(group == 0 ? 0 : spares)]; // every node needs the catalog
-            foreach (SimulatedNode node in holders)
-            {
-                node.Place(NewReplica(group, node.Number));
-            }
-
-            _founding[group] = new([.. founders.Intersect(holders).Select(node => node.ReplicaIdOf(group))]);
+            FoundWithController();
         }
-
-        foreach (SimulatedNode node in Nodes.Except(founders))
+        else
         {
-            node.StayAway();
-            _joining.Enqueue(node);
+            FoundByScript(spares);
         }
-
-        NextJoins();
     }
 
     public Guid Id { get; }
@@ -72,6 +61,19 @@ public sealed class SimulatedCluster
     public NodeForms Forms { get; }
 
     public Action<Checker, string> Found { get; }
+
+    /// <summary>Node N is in zone N modulo this.</summary>
+    public int ZoneCount { get; private set; } = 1;
+
+    /// <summary>The settings of the nodes' controllers.</summary>
+    public ElasticitySettings Elasticity { get; private set; } = new();
+
+    /// <summary>Whether the groups report sizes that make the controller split them.</summary>
+    public bool HasLargeGroups { get; set; }
+
+    /// <summary>Whether every group would keep a majority without any one disk.</summary>
+    public bool MayLoseDisk => Forms.LosesDisks && Lost is null && !IsMoving
+        && (!Forms.HasController || Groups.All(group => Watch.Voters.FewestOf(group) >= PlacementPlan.Replicas));
 
     public SimulatedNetwork Network { get; }
 
@@ -130,6 +132,11 @@ public sealed class SimulatedCluster
     /// <summary>The lives that serve now, by node.</summary>
     public IEnumerable<NodeLife> Serving => Nodes.Select(static node => node.Serving).OfType<NodeLife>();
 
+    /// <summary>The newest catalog of any node. Only checkers and faults may use it; clients know less.</summary>
+    public CatalogSnapshot NewestCatalog
+        => Serving.Select(static life => life.Host!.Catalog.Current).MaxBy(static catalog => catalog.Revision)
+            ?? CatalogSnapshot.Empty;
+
     /// <summary>The lost one has its replicas; whoever waits to join is next.</summary>
     public void NextJoins() => Lost = _joining.TryDequeue(out SimulatedNode? node) ? node : null;
 
@@ -145,6 +152,10 @@ public sealed class SimulatedCluster
             .Select(life => ((SimulatedProcess, SimulatedLog)?)(life.Process, life.Logs[group]))
             .FirstOrDefault();
 
+    /// <summary>The id of the node that a process takes for a group's leader; 0 if it knows none.</summary>
+    internal ulong LeaderFor(NodeLife life, uint group)
+        => life.Control?.LeaderOf(group) ?? Serving.FirstOrDefault(one => one.LogOf(group)?.Leads == true)?.Id ?? 0;
+
     /// <summary>The serving node whose replica of a group has applied the fewest entries.</summary>
     internal NodeLife? FurthestBehind(uint group)
         => Serving.Where(life => life.LogOf(group) is not null).MinBy(life => life.Logs[group].AppliedIndex);
@@ -153,6 +164,17 @@ public sealed class SimulatedCluster
     public GroupSnapshot? Copy(uint group)
         => Nodes.Select(node => node.Copy(group)).OfType<GroupSnapshot>()
             .MaxBy(static snapshot => snapshot.Start.Position.Index);
+
+    /// <summary>Most runs with a controller begin once every group has its three voters. The others meet their first
+    /// faults while the cluster grows.</summary>
+    public async Task GrowAsync()
+    {
+        bool waits = Forms is { HasController: true, Nodes: > 1 } && World.Random.Next(Forms.GrowsOneOf) > 0;
+        while (waits && Groups.Any(group => Watch.Voters.FewestOf(group) < PlacementPlan.Replicas))
+        {
+            await Task.Delay(Limits.VoterPause, World.Time);
+        }
+    }
 
     public void Start()
     {
@@ -171,10 +193,10 @@ public sealed class SimulatedCluster
         }
 
         World.Trace.Add($"group {split.Parent} splits at index {split.Index}; group {split.Child} is new");
-        _founding[split.Child] = new([.. split.Founders.Select(static founder => founder.Replica)]);
+        NoteFounders(split.Child, new([.. split.Founders.Select(static founder => founder.Replica)]));
         Changes.NoteSplit(split);
         World.Outside.Post(async _ => await Forms.Elastic!.AfterCut(this, split), null); // a group has split
-        foreach (SplitFounder founder in split.Founders)
+        foreach (SplitFounder founder in Forms.HasController ? [] : split.Founders)
         {
             (SimulatedNode node, ReplicaIdentity child) =
                 (Nodes[(int)founder.Node], new(Id, split.Child, founder.Replica));
@@ -196,7 +218,8 @@ public sealed class SimulatedCluster
     public override string ToString()
         => string.Join(Environment.NewLine, Nodes.SelectMany(node => Groups.Select(node.LogOf)
             .Select(log => $"  node {node.Number} {(log is null ? "has no log" : log)}")
-            .Prepend($"  node {node.Number} {(node.Serving is null ? "does not serve" : "serves")}")));
+            .Prepend($"  node {node.Number} {(node.Serving is null ? "does not serve" : "serves")}"))
+            .Concat(NewestCatalog.Placements.Values.Select(static placement => $"  placed: {placement}")));
 
     /// <summary>Issues an id, never used before.</summary>
     public ReplicaIdentity NewReplica(uint group, int node)
@@ -204,6 +227,55 @@ public sealed class SimulatedCluster
         ReplicaIdentity replica = new(Id, group, ++_lastReplica);
         Directory.Place(group, replica.Replica, node);
         return replica;
+    }
+
+    private void NoteFounders(uint group, Membership founders)
+    {
+        _founding[group] = founders;
+        Watch.Voters.Committed(group, 0, founders);
+    }
+
+    /// <summary>As in production, the first node creates every group with one voter, and the controller adds the
+    /// others.</summary>
+    private void FoundWithController()
+    {
+        ZoneCount = World.Random.Next(2) == 0 ? PlacementPlan.Replicas : Nodes.Count;
+        HasLargeGroups = Forms.Elastic is not null && World.Random.Next(2) == 0;
+        Elasticity = new ElasticitySettings
+        {
+            SplitBytes = NodeControl.RingBytes * 3 / 10,
+            ReplaceAfter = TimeSpan.FromSeconds(World.Random.Next(3) == 0 ? 0 : 2.5),
+        };
+        Nodes[0].Found();
+        for (uint group = 0; group <= Forms.DataGroups; group++)
+        {
+            NoteFounders(group, new Membership(group + 1UL));
+        }
+    }
+
+    private void FoundByScript(int spares)
+    {
+        bool grows = Forms.Nodes > 1 && Forms.LosesDisks && !Forms.KeepsIdentities
+            && World.Random.Next(Forms.GrowsOneOf) == 0;
+        SimulatedNode[] founders = grows ? [Nodes[0]] : [.. Nodes];
+        for (uint group = 0; group <= Forms.DataGroups; group++)
+        {
+            SimulatedNode[] holders = [.. Nodes.SkipLast(group == 0 ? 0 : spares)]; // every node needs the catalog
+            foreach (SimulatedNode node in holders)
+            {
+                node.Place(NewReplica(group, node.Number));
+            }
+
+            NoteFounders(group, new([.. founders.Intersect(holders).Select(node => node.ReplicaIdOf(group))]));
+        }
+
+        foreach (SimulatedNode node in Nodes.Except(founders))
+        {
+            node.StayAway();
+            _joining.Enqueue(node);
+        }
+
+        NextJoins();
     }
 }
 

@@ -4,15 +4,15 @@ using DynaCluster.Jobs.Services;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
-using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Worlds;
-using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Simulation.Nodes;
 
 /// <summary>The jobs of a node, in clusters that have an archive.</summary>
 public sealed partial class SimulatedNode
 {
+    private static readonly TimeSpan s_takeoverDelay = TimeSpan.FromSeconds(2);
+
     /// <summary>So small that most sorts spill.</summary>
     public static SortSpace SortSpace { get; } = new(static () => new MemoryStream()) { RunBytes = 4000 };
 
@@ -33,25 +33,17 @@ public sealed partial class SimulatedNode
     private JobService ComposeJobs(NodeLife life, NodeHost host, BackupForms forms)
     {
         SimulatedTime time = life.Process.Time;
-        IPartitionChannel channel = _cluster.Nodes.Count > 1
-            ? new LaggingPages(_cluster, ClusterChannel.Of(_cluster, life))
-            : host.Partitions;
+        IPartitionChannel channel =
+            _cluster.Nodes.Count > 1 ? new LaggingPages(_cluster, life.Partitions) : life.Partitions;
         return new JobService(forms.Adjust(new JobContext
         {
-            Node = (ulong)Number + 1,
+            Node = life.Id,
             Catalog = host.Catalog,
-            Partitions = new PartitionClient(
-                forms.Through(new JobChannel(channel, _cluster, time)), () => host.Catalog.Current.Map, time,
-                new Random(_world.Random.Next()))
-            {
-                Follow = host.Catalog.WaitForAsync,
-                SchemaVersion = table => host.Catalog.Current.Find(table)?.Schema.Version ?? 0,
-            },
+            Partitions = life.CreateClient(forms.Through(new JobChannel(channel, _cluster, time)), _world.Random),
             Leads = host.Leads,
-            LeaderOf = group => (ulong)(
-                _cluster.Serving.FirstOrDefault(one => one.LogOf(group)?.Leads == true)?.Node + 1 ?? 0),
-            IsDown = node => _cluster.Nodes[(int)node - 1].Serving is null
-                || !_cluster.Network.Connects(Number, (int)node - 1),
+            LeaderOf = group => _cluster.LeaderFor(life, group),
+            IsDown = node => life.Control?.IsUnreachable(node, s_takeoverDelay)
+                ?? (_cluster.Nodes[(int)node - 1].Serving is null || !_cluster.Network.Connects(Number, (int)node - 1)),
             Store = _cluster.Archive.Open(time),
             IsArchiveNamed = true,
             SortSpace = SortSpace,
@@ -59,7 +51,7 @@ public sealed partial class SimulatedNode
             Settings = forms.Jobs,
             Time = time,
             Random = new Random(_world.Random.Next()),
-            Log = new JobTrace(_cluster, Number),
+            Log = new NodeEvents(_cluster, Number),
             Failed = fault => Stop(life, "the job driver failed", fault),
         }));
     }
@@ -83,38 +75,7 @@ public sealed partial class SimulatedNode
                 // Another replica serves the page.
             }
 
-            try
-            {
-                return await channel.SendAsync(request, token);
-            }
-            catch (ProcessLostException)
-            {
-                return request.Refused(new RequestError { Fate = RequestFate.Unknown });
-            }
-        }
-    }
-
-    /// <summary>Adds the jobs' events to the trace. Jobs log an exception only if it is a bug.</summary>
-    private sealed class JobTrace(SimulatedCluster cluster, int node) : ILogger
-    {
-        public IDisposable? BeginScope<TState>(TState state)
-            where TState : notnull
-            => null;
-
-        public bool IsEnabled(LogLevel logLevel) => true;
-
-        public void Log<TState>(
-            LogLevel logLevel,
-            EventId eventId,
-            TState state,
-            Exception? exception,
-            Func<TState, Exception?, string> formatter)
-        {
-            cluster.World.Trace.Add($"node {node}: {formatter(state, exception)}");
-            if (exception is not null)
-            {
-                cluster.Found(Checker.None, $"a job on node {node} threw {exception}");
-            }
+            return await channel.SendAsync(request, token);
         }
     }
 }

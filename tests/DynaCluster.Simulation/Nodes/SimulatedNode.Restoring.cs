@@ -21,18 +21,16 @@ public sealed partial class SimulatedNode
     /// applied.</summary>
     public GroupSnapshot? Copy(uint group)
     {
-        if (Serving is not { } life || life.LogOf(group) is not { AppliedIndex: > 0 })
+        if (Serving?.CopyState(group) is not var (position, engine))
         {
             return null;
         }
 
-        MemoryEngine engine = life.Engines[group].Copy();
         using PartitionState state = new(group, engine, _world.Time);
         Membership? members = state.Membership is { } stored
             ? Membership.Decode(stored.Payload.Span)
             : _cluster.Founding(group);
-        LogPosition place = new(state.AppliedIndex, state.AppliedTerm);
-        return members is null || place.Index == 0 ? null : new GroupSnapshot(new LogStart(place, members), engine);
+        return members is null ? null : new GroupSnapshot(new LogStart(position, members), engine);
     }
 
     /// <summary>The next life begins with this state, whatever the disk holds of the group.</summary>
@@ -44,6 +42,7 @@ public sealed partial class SimulatedNode
         Kill();
         _fetched.Clear();
         _retired.Clear();
+        ForgetCluster();
         Disk.Empty();
         IsGone = true;
     }
@@ -65,6 +64,16 @@ public sealed partial class SimulatedNode
     /// <summary>It joins later, with new replicas.</summary>
     internal void StayAway() => IsGone = true;
 
+    internal string NextFolder() => $"fetched-{++_folders}";
+
+    internal async Task InstallAsync(NodeLog log, ReplicaIdentity replica, GroupSnapshot snapshot, string folder)
+    {
+        Disk.Store(replica.Group, folder, snapshot.State.Copy());
+        await GroupLog.InstallAsync(log, replica, snapshot.Start, folder);
+        SnapshotCount++;
+        _world.Trace.Add($"node {Number} begins group {replica.Group} at {snapshot.Start.Position}");
+    }
+
     private async Task RestoreAsync(NodeLog log)
     {
         foreach (ReplicaIdentity retired in _retired.Where(one => !GroupLog.IsRetired(log.Store, one)).ToArray())
@@ -78,11 +87,7 @@ public sealed partial class SimulatedNode
             if (start is null || GroupLog.IsRetired(log.Store, group)
                 || start.Position.Index < snapshot.Start.Position.Index)
             {
-                string folder = $"fetched-{++_folders}";
-                Disk.Store(group, folder, snapshot.State.Copy());
-                await GroupLog.InstallAsync(log, _replicas[group], snapshot.Start, folder);
-                SnapshotCount++;
-                _world.Trace.Add($"node {Number} begins group {group} at {snapshot.Start.Position}");
+                await InstallAsync(log, _replicas[group], snapshot, NextFolder());
             }
 
             _fetched.Remove(group);

@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Node.Hosting;
+using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Storage.Engines;
@@ -24,19 +25,28 @@ public sealed partial class SimulatedNode
         _replicas.Remove(group);
         _fetched.Remove(group);
         Start();
-        foreach (uint other in _cluster.DataGroups)
+        CheckMajorities(group);
+    }
+
+    /// <summary>After a replica was retired, a majority must still have the items of every group.</summary>
+    private void CheckMajorities(uint retired)
+    {
+        foreach (uint group in _cluster.DataGroups)
         {
-            if (2 * _cluster.Nodes.Count(node => node.HasItemsOf(other)) <= _cluster.Forms.Nodes)
+            int voters = _cluster.Forms.HasController
+                ? Math.Min(PlacementPlan.Replicas, _cluster.Watch.Voters.VotersOf(group).Count)
+                : _cluster.Forms.Nodes;
+            if (2 * _cluster.Nodes.Count(node => node == _cluster.Lost || node.HasItemsOf(group)) <= voters)
             {
                 _cluster.Found(
                     Checker.Splits,
-                    $"node {Number} gave up group {group}, and only a minority has the items of {other}");
+                    $"node {Number} gave up group {retired}, and only a minority has the items of {group}");
             }
         }
     }
 
     /// <summary>Whether the disk has the group's state, or the parent from which the node will create it.</summary>
-    private bool HasItemsOf(uint group) => ReplicaIdOf(group) != 0
+    private bool HasItemsOf(uint group) => (_cluster.Forms.HasController || ReplicaIdOf(group) != 0)
         && (Disk.HasState(group) || _fetched.ContainsKey(group) || _cluster.Ring.Splits.Any(split =>
             split.Child == group && split.Founders.Any(one => one.ParentReplica == ReplicaIdOf(split.Parent))));
 

@@ -2,6 +2,8 @@ using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Control;
 using DynaCluster.Node.Expiry;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
@@ -96,6 +98,7 @@ public sealed partial class SimulatedNode
         {
             await (life.Jobs?.Driver.DisposeAsync() ?? ValueTask.CompletedTask);
             await (life.Replicator?.DisposeAsync() ?? ValueTask.CompletedTask);
+            await (life.Control?.DisposeAsync() ?? ValueTask.CompletedTask);
             await host.DisposeAsync();
             return true;
         });
@@ -156,6 +159,9 @@ public sealed partial class SimulatedNode
     {
         try
         {
+            life.Control = _cluster.Forms.HasController
+                ? new NodeControl(_cluster, life, await JoinAsync(life), fault => Stop(life, "a task failed", fault))
+                : null;
             ILogStore store = _cluster.Forms.OpenStore(Disk, life.Process.Time);
             NodeLog log = new(store, (message, cause) => Stop(life, message, cause))
             {
@@ -167,7 +173,7 @@ public sealed partial class SimulatedNode
             _ = new NodeLogFlow(log, life.Process);
             await RestoreAsync(log);
             life.Host = Compose(life, log);
-            await life.Host.StartAsync(CancellationToken.None);
+            await (life.Control?.StartAsync(this) ?? life.Host.StartAsync(CancellationToken.None));
             life.IsReady = true;
             life.Replicator = _cluster.Replicates?.Invoke(life);
             life.Replicator?.Start();
@@ -188,14 +194,11 @@ public sealed partial class SimulatedNode
 
     private NodeHost Compose(NodeLife life, NodeLog log)
     {
-        SimulatedProcess process = life.Process;
-        NodeForms forms = _cluster.Forms;
-        ReplicaLinks? links = forms.Nodes > 1
-            ? new ReplicaLinks(_cluster.Network, Number, process, _cluster.Directory)
-            : null;
+        (SimulatedProcess process, NodeControl? control, NodeForms forms) = (life.Process, life.Control, _cluster.Forms);
+        ReplicaLinks? links = forms.Nodes == 1 ? null : new ReplicaLinks(
+            _cluster.Network, Number, process,
+            control is null ? _cluster.Directory.Find : (_, replica) => control.FindNodeOf(replica));
         SlowReads? slow = log.DiskReads as SlowReads;
-        SimulatedKinesis kinesis =
-            new(_cluster.KinesisStream, process.Time, _world.Random) { IsDown = () => _cluster.IsKinesisDown };
         return new NodeHost(
             new NodeSettings
             {
@@ -203,47 +206,61 @@ public sealed partial class SimulatedNode
                 Region = forms.Region,
                 Account = "000000000000",
                 DataGroups = forms.DataGroups,
-                Replicas = [.. _replicas.Values
+                First = Id == DiskNode.FounderId ? _definition : null,
+                Replicas = control is not null ? FindReplicas(log.Store) : [.. _replicas.Values
                     .Where(one => one.Group <= forms.DataGroups || GroupLog.FindIdentity(log.Store, one.Group) == one)
-                    .Select(replica => new ReplicaPlacement(replica))],
+                    .Select(one => new ReplicaPlacement(one) { Founding = _cluster.Founding(one.Group) })],
             },
             new NodeParts
             {
+                Catalog = control?.Catalog ?? new(),
                 OpenEngine = replica => life.Engines[replica.Group] = OpenEngine(replica.Group, log, slow),
                 DiskReads = log.DiskReads,
-                OpenLog = (replica, _, state) => forms.OpenLog(new LogOpening(
+                OpenLog = (replica, founding, state) => forms.OpenLog(new LogOpening(
                     replica.Group,
                     state,
                     _world.Random,
-                    shown => OpenLog(life, log, links, Watched(replica, shown, life.Engines[replica.Group], log)))),
-                ReachCluster = own => forms.Nodes > 1 ? ClusterChannel.Of(_cluster, life) : own,
+                    shown => OpenLog(
+                        life, log, links, Watched(replica, shown, life.Engines[replica.Group], log), founding))),
+                ReachCluster = own => life.Partitions = control?.ReachCluster(own)
+                    ?? (forms.Nodes > 1 ? ClusterChannel.Of(_cluster, life) : own),
+                Supply = control is null ? null : new SimulatedSupply(this, control, log, _world.Random),
+                Voters = control is null ? null : new CatalogVoterPlan(control.Catalog, control.Snapshots),
                 CreateChildAsync = child => CreateChildAsync(life, log, child),
-                Groups = new GroupSettings
-                {
-                    Ttl = new TtlTiming
-                    {
-                        SweepInterval = TimeSpan.FromMilliseconds(forms.Expires ? 100 : 3000),
-                        ChangeInterval = TimeSpan.Zero,
-                    },
-                    Streams = forms.Streams,
-                    Journal = forms.Backups?.Journal ?? new(),
-                    Regions = forms.Regions,
-                    Kinesis = new() { Endpoint = kinesis },
-                    EntrySizes = !forms.HasLargeTransactions ? EntrySizes.Default
-                        : forms.CommitsInOneEntry ? LargeTransactions.Sizes with { TransactionBytes = int.MaxValue }
-                        : LargeTransactions.Sizes,
-
-                    // Under few clients a node that gathers has one entry in flight, another one several.
-                    GatheredOperations = int.IsOddInteger(Number) ? Limits.EntryGatheredOperations : 1,
-                },
+                Groups = GroupSettingsOf(process),
                 Time = process.Time,
                 Random = new Random(_world.Random.Next()),
-                Logging = NullLoggerFactory.Instance,
+                Logging = control is null ? NullLoggerFactory.Instance : new NodeEvents(_cluster, Number),
                 Failed = fault => Stop(life, "a part of the node failed", fault),
                 FlushScheduler = process.Scheduler,
                 Flushing = forms.Flushing,
                 IsDiskLow = _ => IsDiskLow,
             });
+    }
+
+    private GroupSettings GroupSettingsOf(SimulatedProcess process)
+    {
+        NodeForms forms = _cluster.Forms;
+        SimulatedKinesis kinesis =
+            new(_cluster.KinesisStream, process.Time, _world.Random) { IsDown = () => _cluster.IsKinesisDown };
+        return new GroupSettings
+        {
+            Ttl = new TtlTiming
+            {
+                SweepInterval = TimeSpan.FromMilliseconds(forms.Expires ? 100 : 3000),
+                ChangeInterval = TimeSpan.Zero,
+            },
+            Streams = forms.Streams,
+            Journal = forms.Backups?.Journal ?? new(),
+            Regions = forms.Regions,
+            Kinesis = new() { Endpoint = kinesis },
+            EntrySizes = !forms.HasLargeTransactions ? EntrySizes.Default
+                : forms.CommitsInOneEntry ? LargeTransactions.Sizes with { TransactionBytes = int.MaxValue }
+                : LargeTransactions.Sizes,
+
+            // Under few clients a node that gathers has one entry in flight, another one several.
+            GatheredOperations = int.IsOddInteger(Number) ? Limits.EntryGatheredOperations : 1,
+        };
     }
 
     private MemoryEngine OpenEngine(uint group, NodeLog log, SlowReads? slow)
@@ -262,7 +279,8 @@ public sealed partial class SimulatedNode
             KeepsLog = _cluster.Forms.KeepsLog,
         };
 
-    private SimulatedLog OpenLog(NodeLife life, NodeLog log, ReplicaLinks? links, WatchedState state)
+    private SimulatedLog OpenLog(
+        NodeLife life, NodeLog log, ReplicaLinks? links, WatchedState state, Membership? founding)
     {
         uint group = state.Replica.Group;
         SimulatedLog simulated = new(log, state.Replica, state)
@@ -271,12 +289,14 @@ public sealed partial class SimulatedNode
             IsFickle = (Number + group) % 2 == 0,
             QuorumPatience = _cluster.QuorumPatience,
             LeaseDuration = _cluster.Forms.LeaseDuration,
-            Founding = _cluster.Founding(group),
+            Founding = founding ?? new Membership(),
+            Snapshots = life.Control?.Snapshots,
             Links = links,
             Watch = _cluster.Watch,
             Behind = (replica, start) => _cluster.ReportBehind(group, replica, start),
         };
         life.Logs[group] = simulated;
+        Place(state.Replica);
         return simulated;
     }
 

@@ -1,7 +1,6 @@
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 using DynaCluster.Replication;
-using DynaCluster.Routing;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
@@ -55,22 +54,13 @@ public sealed class SimulatedRegions
     {
         SimulatedCluster cluster = Clusters[region];
         Node.Hosting.NodeHost host = life.Host ?? throw new SimulationException("A replicator needs a node.");
-        IPartitionChannel channel = cluster.Nodes.Count > 1
-            ? ClusterChannel.Of(cluster, life)
-            : host.Partitions;
         return new RegionReplicator(new ReplicatorParts
         {
-            Node = (ulong)life.Node + 1,
+            Node = life.Id,
             Catalog = host.Catalog,
-            Partitions = Mutant.Groups(channel, cluster),
-            Client = new PartitionClient(
-                channel, () => host.Catalog.Current.Map, life.Process.Time, new Random(World.Random.Next()))
-            {
-                Follow = host.Catalog.WaitForAsync,
-            },
-            LeaderOf = group => cluster.LeaderOf(group) is { } leader
-                ? (ulong)cluster.Serving.First(other => other.Process == leader.Process).Node + 1
-                : 0,
+            Partitions = Mutant.Groups(life.Partitions, cluster),
+            Client = life.CreateClient(life.Partitions, World.Random),
+            LeaderOf = group => cluster.LeaderFor(life, group),
             Connect = other => Mutant.Road(
                 new RoadChannel(this, region, Array.IndexOf(s_names, other.Name), life.Process.Time), World.Random),
             Time = life.Process.Time,

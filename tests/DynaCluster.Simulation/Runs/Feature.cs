@@ -5,6 +5,12 @@ namespace DynaCluster.Simulation.Runs;
 /// <summary>An optional part of a run, with the command-line option that turns it on.</summary>
 public sealed record Feature(string Option, string Description, Func<NodeForms, NodeForms> AddTo)
 {
+    /// <summary>It adds nothing, and keeps <see cref="Scenario"/> from adding the controller.</summary>
+    public static Feature Scripted { get; } = new(
+        "--scripted", "Let test code place replicas and split groups instead of the controller. All nodes vote.",
+        static forms => forms)
+    { WorksWithRegions = true };
+
     public static IReadOnlyList<Feature> All { get; } =
     [
         new("--slow-writers", "Let writers pause longer between operations.",
@@ -20,6 +26,7 @@ public sealed record Feature(string Option, string Description, Func<NodeForms, 
         new("--kinesis", "Add a table with a Kinesis destination.", static forms => forms with { HasKinesis = true }),
         new("--elastic", "Split groups, move replicas and drain nodes. A cluster gets one spare node.",
             static forms => forms with { Elastic = new() }) { WorksWithRegions = true },
+        Scripted,
     ];
 
     /// <summary>False if <see cref="RegionsRun"/> has no workload for the feature.</summary>

@@ -62,20 +62,18 @@ public static class RegionsRun
         Nemesis[] nemeses = [.. regions.Clusters.Select(static cluster => new Nemesis(cluster))];
         NetworkNemesis[] networkNemeses = [.. regions.Clusters.Where(static cluster => cluster.Nodes.Count > 1)
             .Select(static cluster => new NetworkNemesis(cluster))];
-        Operator[] keepers = [.. regions.Clusters.Where(static cluster => cluster.Nodes.Count > 1)
-            .Select(static cluster => new Operator(cluster))];
         RoadNemesis roads = new(regions);
         foreach (SimulatedCluster cluster in regions.Clusters)
         {
             cluster.Start();
         }
 
-        Reshaper[] reshapers = [.. regions.Clusters.Where(static cluster => cluster.Forms.Elastic is not null)
-            .Select((cluster, region) => new Reshaper(cluster, new Operator(cluster), Connect(region)))];
+        await Task.WhenAll(regions.Clusters.Select(static cluster => cluster.GrowAsync()));
+        IClusterOperator[] keepers =
+            [.. regions.Clusters.Select((cluster, region) => IClusterOperator.Start(cluster, Connect(region)))];
         Task disturbing = Task.WhenAll(
             [roads.RunAsync(), .. nemeses.Select(static one => one.RunAsync()),
-            .. networkNemeses.Select(static one => one.RunAsync()), .. reshapers.Select(static one => one.RunAsync())]);
-        Task keeping = Task.WhenAll(keepers.Select(static keeper => keeper.RunAsync()));
+            .. networkNemeses.Select(static one => one.RunAsync())]);
         RegionalRows rows = new(regions, report);
         Task spreading = rows.SpreadAsync(Connect);
         await Task.WhenAll(
@@ -83,7 +81,6 @@ public static class RegionsRun
                            from client in Enumerable.Range(0, ClientCount)
                            select rows.WorkAsync(region, Connect(region), operations)]);
         roads.End();
-        Array.ForEach(reshapers, static one => one.End());
         foreach (Nemesis nemesis in nemeses)
         {
             nemesis.End();
@@ -94,13 +91,8 @@ public static class RegionsRun
             nemesis.End();
         }
 
-        await disturbing;
+        await Task.WhenAll(keepers.Select(keeper => keeper.SettleAsync(disturbing)));
         await rows.CheckAllAsync(Connect);
-        foreach (Operator keeper in keepers)
-        {
-            keeper.End();
-        }
-
-        await keeping;
+        await Task.WhenAll(keepers.Select(static keeper => keeper.StopAsync()));
     }
 }

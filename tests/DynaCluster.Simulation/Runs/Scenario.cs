@@ -29,6 +29,9 @@ public sealed record Scenario(int Seed)
         get
         {
             NodeForms forms = Features.Aggregate(NodeForms.Of(Nodes), static (sum, feature) => feature.AddTo(sum));
+
+            // The test doubles of mutants hook into the scripted cluster.
+            forms = Features.Contains(Feature.Scripted) || MutantName.Length > 0 ? forms : forms.WithController();
             return Mutant.All.GetValueOrDefault(MutantName)?.Apply(forms) ?? RegionMutant.Prepare(forms);
         }
     }
@@ -52,7 +55,8 @@ public sealed record Scenario(int Seed)
         {
             Nodes = nodes,
             Regions = regions,
-            Features = [.. Feature.All.Where(one => (regions == 1 || one.WorksWithRegions) && random.Next(5) < 2)],
+            Features = [.. Feature.All.Where(one => (regions == 1 || one.WorksWithRegions)
+                && random.Next(5) < (one == Feature.Scripted ? 1 : 2))],
         };
     }
 

@@ -46,6 +46,7 @@ public static class SimulationRun
     {
         SimulatedWorld world = cluster.World;
         cluster.Start();
+        await cluster.GrowAsync();
         Sites sites = new(cluster);
         Connection Connect() => sites.Connect();
         RowTable table = await CreateTableAsync(Connect(), RowTable.Create("rows"));
@@ -54,16 +55,13 @@ public static class SimulationRun
             : new(cluster, await CreateTableAsync(Connect(), RowTable.CreateWithFixedIndex("cached")), report);
         Nemesis nemesis = new(cluster);
         NetworkNemesis networkNemesis = new(cluster);
-        Operator keeper = new(cluster);
         bool isAlone = cluster.Nodes.Count == 1;
         Task nemeses = isAlone ? nemesis.RunAsync() : Task.WhenAll(nemesis.RunAsync(), networkNemesis.RunAsync());
-        Task keeping = isAlone ? Task.CompletedTask : keeper.RunAsync();
-        Reshaper? reshaper = cluster.Forms.Elastic is null ? null : new(cluster, keeper, Connect());
-        Task reshaping = reshaper?.RunAsync() ?? Task.CompletedTask;
+        IClusterOperator keeper = IClusterOperator.Start(cluster, Connect());
         Restores? restores = cluster.Forms.Backups is null ? null : new(cluster, Connect(), report);
         table = restores is null ? table : await restores.ProtectAsync(table);
         RowClient[] clients = [.. Enumerable.Range(1, ClientCount).Select(id =>
-            new RowClient(world, table, Connect(), report, id) { MayReorder = cluster.Forms.HasSlowReads })];
+            new RowClient(cluster, table.Schema.Name, Connect(), report, id))];
         SharedCounter counter = new(world, table, report);
         bool isOver = false;
         SharedRows shared = new(world, table, report);
@@ -95,8 +93,7 @@ public static class SimulationRun
         await churning;
         nemesis.End();
         networkNemesis.End();
-        reshaper?.End();
-        await Task.WhenAll(nemeses, reshaping);
+        await keeper.SettleAsync(nemeses);
         await backingUp;
         await (restores?.CheckAllAsync(transfers, appends) ?? Task.CompletedTask);
         await Task.WhenAll(
@@ -106,10 +103,9 @@ public static class SimulationRun
         await (leases?.CheckAllAsync(Connect()) ?? Task.CompletedTask);
         await (large?.CheckAllAsync() ?? Task.CompletedTask);
         await CheckCaughtUpAsync(cluster);
-        reshaper?.CheckAll(table.Schema.Id);
+        SplitTotals.Check(cluster, table.Schema.Id);
         await (streamed?.CheckAllAsync() ?? Task.CompletedTask);
-        keeper.End();
-        await keeping;
+        await keeper.StopAsync();
     }
 
     /// <summary>Runs readers beside each node.</summary>
@@ -145,9 +141,9 @@ public static class SimulationRun
         long begun = cluster.World.Now;
         foreach (uint group in cluster.Groups)
         {
-            foreach (SimulatedNode node in cluster.Nodes.Where(one => one.ReplicaIdOf(group) != 0))
+            foreach (SimulatedNode node in cluster.Nodes)
             {
-                while (node.AppliedIndex(group) < cluster.Watch.HighestApplied(group))
+                while (node.ReplicaIdOf(group) != 0 && node.AppliedIndex(group) < cluster.Watch.HighestApplied(group))
                 {
                     if (cluster.World.Now - begun > s_catchUp.Ticks)
                     {

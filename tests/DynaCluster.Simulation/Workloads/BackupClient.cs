@@ -20,14 +20,16 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(5);
     private static readonly TimeSpan s_patience = TimeSpan.FromMinutes(2);
 
-    private readonly ClusterChannel _channel = new(cluster, cluster.World.Time, site: 0);
+    private readonly IPartitionChannel _channel =
+        new Connection(cluster.World, cluster, site: 0) { Patience = TimeSpan.FromSeconds(30) }.Channel;
+
     private readonly IObjectStore _store = cluster.Archive.Open(cluster.World.Time);
 
-    /// <summary>Adds the nodes to the catalog, so that node N has the id N + 1, and waits until all see the archive.
-    /// </summary>
+    /// <summary>Waits until all nodes see the archive. The nodes of a scripted cluster are first added to the catalog,
+    /// so that node N has the id N + 1.</summary>
     public async Task RegisterNodesAsync()
     {
-        foreach (SimulatedNode node in cluster.Nodes)
+        foreach (SimulatedNode node in cluster.Forms.HasController ? [] : cluster.Nodes)
         {
             await ChangeAsync(Registration(node.Number), catalog => catalog.Nodes.Count > node.Number);
         }
@@ -86,14 +88,14 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
         }
     }
 
-    /// <summary>Repeats a request until its outcome is known.</summary>
+    /// <summary>Repeats a request until a leader has responded.</summary>
     public async Task<TAnswer> AskAsync<TAnswer>(IGroupRequest<TAnswer> request)
         where TAnswer : class, IGroupAnswer, new()
     {
         for (long begun = cluster.World.Now; ; await PauseAsync(begun, request))
         {
             TAnswer answer = await _channel.AskAsync(request, CancellationToken.None);
-            if (answer.Error is not { Fate: RequestFate.Unknown })
+            if (answer.Error is not ({ Fate: RequestFate.Unknown } or { Fate: RequestFate.NotApplied, Type: "" }))
             {
                 return answer;
             }

@@ -77,28 +77,27 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
     private static long SumOf(IGroupAnswer page)
         => RowTable.RowsOf((RangeResponse)page).Sum(static one => one.Row.Count);
 
-    private PartitionMap Map => cluster.Ring.Map;
-
-    private T Route<T>(T read, ulong hash)
+    private static async Task<T> RouteAsync<T>(Connection connection, T read, ulong hash)
         where T : IReplicaRead
     {
-        (read.Target!.Group, read.Target.RangeEpoch) = Map.OwnerOf(hash);
+        PartitionMap map = connection.Map ?? (await connection.CatalogAsync(revisionMin: 0)).Map!;
+        (read.Target!.Group, read.Target.RangeEpoch) = map.OwnerOf(hash);
         return read;
     }
 
     private async Task ReadIndexAsync(Router[] routers, Func<bool> isOver)
     {
-        ClusterChannel uncached = new(cluster, World.Time, 0) { Patience = Limits.CacheLagMax };
+        Connection uncached = new(World, cluster, site: 0) { Patience = Limits.CacheLagMax };
         while (!isOver())
         {
             await Task.Delay(TimeSpan.FromMilliseconds(World.Random.Next(60)), World.Time);
-            RangeRequest request =
-                Route(table.ReadGlobalIndex(value: 0, isScan: World.Random.Next(2) == 0), RowTable.HashOf(0));
+            RangeRequest request = await RouteAsync(
+                uncached, table.ReadGlobalIndex(value: 0, isScan: World.Random.Next(2) == 0), RowTable.HashOf(0));
             if (World.Random.Next(4) > 0)
             {
                 await CheckIndexAsync(routers[World.Random.Next(routers.Length)].Cache, request);
             }
-            else if (await uncached.SendAsync(request, CancellationToken.None) is { Error: null } page)
+            else if (await uncached.Channel.SendAsync(request, CancellationToken.None) is { Error: null } page)
             {
                 _indexed.Add((World.Now, SumOf(page)));
             }
@@ -121,15 +120,17 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
     private long CountBefore(RowKey key, long time)
         => _told[key].Where(one => one.At < time).Select(static one => one.Count).DefaultIfEmpty().Max();
 
-    private CachingChannel NewCache(int site)
+    private Connection Connect(int site) => new(World, cluster, site % cluster.Nodes.Count)
     {
-        // Reads have their own channel, so that they stay with a follower.
-        ClusterChannel NewChannel() => new(cluster, World.Time, site % cluster.Nodes.Count)
-        {
-            Patience = TimeSpan.FromMilliseconds(World.Random.Next(300, 3000)),
-        };
+        Patience = TimeSpan.FromMilliseconds(World.Random.Next(300, 3000)),
+    };
+
+    /// <param name="reads">Reads have their own connection, so that in a scripted cluster they stay with a follower.
+    /// </param>
+    private CachingChannel NewCache(Connection reads, Connection others)
+    {
         return new(
-            Forms.Below(new ReadsApart(NewChannel(), NewChannel()), World),
+            Forms.Below(new ReadsApart(reads.Channel, others.Channel), World),
             new CacheSettings(CacheBytes, World.Time, fault => report.Find(Checker.None, $"cache: {fault}"))
             {
                 CountGroups = static () => GroupsOfMarks,
@@ -148,13 +149,15 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
     {
         private readonly CachedRows _rows;
         private readonly Dictionary<RowKey, long> _own = s_keys.ToDictionary(static key => key, static _ => 0L);
+        private readonly Connection _connection;
         private readonly PartitionClient _client;
 
         public Router(CachedRows rows, int site)
         {
-            (_rows, Cache) = (rows, rows.NewCache(site));
+            (_rows, _connection) = (rows, rows.Connect(site));
+            Cache = rows.NewCache(_connection, rows.Connect(site));
             _client = new PartitionClient(
-                rows.Forms.Above(Cache), () => rows.Map, World.Time, new Random(World.Random.Next()));
+                rows.Forms.Above(Cache), () => _connection.Map, World.Time, new Random(World.Random.Next()));
         }
 
         public CachingChannel Cache { get; }
@@ -232,11 +235,11 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
         {
             int kind = World.Random.Next(5);
             RowKey[] keys = kind < 2 ? [key] : [.. s_keys.Where(other => other.Partition == key.Partition)];
+            IReplicaRead request = await RouteAsync(_connection, RequestOf(kind, key), RowTable.HashOf(key.Partition));
             long[] least = [.. keys.Select(one
                 => Math.Max(_own[one], _rows.CountBefore(one, World.Now - Limits.CacheLagMax.Ticks)))];
             long bypasses = Cache.Bypasses;
-            ValueTask<IGroupAnswer> reading =
-                Cache.SendAsync(_rows.Route(RequestOf(kind, key), RowTable.HashOf(key.Partition)), default);
+            ValueTask<IGroupAnswer> reading = Cache.SendAsync(request, default);
             bool isCached = Cache.Bypasses == bypasses;
             IGroupAnswer response = await reading;
             List<(RowKey Key, Row Row)> rows = response is RangeResponse page ? RowTable.RowsOf(page)

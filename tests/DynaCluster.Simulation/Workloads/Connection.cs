@@ -1,4 +1,5 @@
-using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
@@ -11,162 +12,210 @@ using Google.Protobuf;
 
 namespace DynaCluster.Simulation.Workloads;
 
-/// <summary>A client's way to the cluster over the lives of its nodes. It retries what certainly did not happen, and
-/// nothing else.</summary>
-/// <param name="site">The node beside which the client is.</param>
+/// <summary>A client's connection to one node. The client knows only that node's copy of the catalog. While the node is
+/// down, it uses another one, as behind a load balancer. It retries what certainly did not happen, and nothing else.
+/// </summary>
+/// <param name="site">The number of the client's node.</param>
 public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, int site)
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan s_pauseMax = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan s_readDeadline = TimeSpan.FromSeconds(25);
 
-    /// <summary>It is renewed only when a group reports a split.</summary>
-    private PartitionMap _map = cluster.Ring.Map;
+    private long _revision;
 
     /// <summary>How long the client waits for a response.</summary>
     public TimeSpan Patience { get; init; } =
         TimeSpan.FromMilliseconds(world.Random.Next(2) == 0 ? world.Random.Next(80, 400) : 12_000);
 
-    private ClusterChannel Channel
-        => field ??= new(cluster, world.Time, site) { Patience = Patience, Learn = _ => _map = cluster.Ring.Map };
+    /// <summary>The process that the client is connected to. If no node serves, it is the last one that did.</summary>
+    public NodeLife? Life
+    {
+        get => field = cluster.Nodes[site].Serving
+            ?? (field is { Process.IsAlive: true } ? field : cluster.Serving.FirstOrDefault() ?? field);
+    }
+
+    /// <summary>Null until a node serves.</summary>
+    public PartitionMap? Map => Life?.Host?.Catalog.Current.Map;
+
+    /// <summary>Sends to the leaders of all groups.</summary>
+    public IPartitionChannel Channel => field ??= cluster.Forms.HasController
+        ? new ThroughNode(this, world.Time)
+        : new ClusterChannel(cluster, world.Time, site)
+        {
+            Patience = Patience,
+            Learn = splits => Life?.Host?.Catalog.Learn(splits),
+        };
+
+    private PartitionClient Client => field ??= CreateClient(Channel);
 
     /// <summary>As long as a client thinks before its next request.</summary>
     public Task PauseAsync() => PauseAsync(cluster.Pace);
 
-    /// <summary>As long as somebody thinks who only asks.</summary>
+    /// <summary>As long as a client thinks that only reads.</summary>
     public Task PauseShortlyAsync() => PauseAsync(1);
 
-    /// <returns>Null: the outcome is unknown.</returns>
+    /// <returns>Null if the outcome is unknown.</returns>
     public async Task<WriteResponse?> WriteAsync(WriteRequest request)
     {
-        WriteResponse response = await AskOwnerAsync(request.Key, request);
-        while (response.Error is { Type: PartitionClient.StaleSchemaType } && IsLatestRecordedSchema(request.Target))
+        Outcome<WriteResponse> outcome = await AskOwnerAsync(request.Key, request);
+        if (outcome.Error is not { } error)
         {
-            await Task.Delay(s_pause, world.Time);
-            response = await AskOwnerAsync(request.Key, request);
+            return outcome.Value;
         }
 
-        return response.Error is { Fate: RequestFate.Unknown } ? null : response;
+        return error == ApiErrors.InternalFailure ? null : new WriteResponse
+        {
+            Error = new RequestError
+            {
+                Fate = RequestFate.Refused,
+                Type = error.Type,
+                Message = error.Message,
+                Item = ByteString.CopyFrom(error.Item.Span),
+            },
+        };
     }
 
-    /// <summary>Recording starts with a new schema version, which a deposed leader may not know yet. It then applies
-    /// nothing, and a router retries. All nodes that know the version may be down at that moment.</summary>
-    private bool IsLatestRecordedSchema(Target target) => cluster.Forms.Backups is not null && (!cluster.Serving.Any()
-        || (cluster.Serving.Select(life => life.Host?.Catalog.Current.Find(target.Table)?.Schema)
-                .MaxBy(static schema => schema?.Version) is { } latest
-            && (latest.Version < target.SchemaVersion
-                || (latest.Version == target.SchemaVersion && latest.Recording > 0))));
+    /// <summary>Reads until there is a response.</summary>
+    public async Task<GetResponse> GetAsync(GetRequest request)
+    {
+        Outcome<GetResponse> outcome = await AskOwnerAsync(request.Key, request);
+        return outcome.Error is { } error ? throw Rejected(error) : outcome.Value;
+    }
 
     /// <summary>Drives transactions as a router does.</summary>
     /// <param name="through">Wraps the channel to the groups.</param>
-    public TransactionClient Transactions(Func<IPartitionChannel, IPartitionChannel>? through = null) => new(
-            new PartitionClient(
-                (through ?? cluster.Forms.TransactsThrough)(Channel), () => _map, world.Time,
-                new Random(world.Random.Next()))
-            {
-                SchemaVersion = table => cluster.Serving
-                    .Max(life => life.Host?.Catalog.Current.Find(table)?.Schema.Version) ?? 0,
-            },
-            new Random(world.Random.Next()));
+    public TransactionClient Transactions(Func<IPartitionChannel, IPartitionChannel>? through = null)
+        => new(CreateClient((through ?? cluster.Forms.TransactsThrough)(Channel)), new Random(world.Random.Next()));
 
-    /// <summary>Reads until it is answered: a read that was lost is asked again.</summary>
-    public async Task<GetResponse> GetAsync(GetRequest request)
-    {
-        GetResponse response = await AskOwnerAsync(request.Key, request);
-        Accept(response.Error);
-        return response;
-    }
+    /// <summary>Sends a request of DynamoDB's JSON API to the node's router once. If the node dies first, the response
+    /// is an InternalServerError.</summary>
+    public Task<RouterResponse> CallAsync(string operation, string json) => CallAsync(operation, json, Patience);
 
-    /// <inheritdoc cref="GetAsync"/>
-    public async Task<RangeResponse> ReadRangeAsync(RangeRequest request)
-    {
-        int marks = request.Index is > 0 and <= Limits.LocalIndexesMax ? 1 : 0;
-        ulong HashOf(ByteString key) => KeyCodec.HashOf(key.Span[marks..]);
-        ulong low = HashOf(request.Low);
-        ulong high = !request.High.Span.StartsWith(request.Low.Span[..(sizeof(uint) + marks)]) ? ulong.MaxValue
-            : HashOf(request.High) == low ? low
-            : HashOf(request.High) - 1;
-        RangeResponse page = new();
-        for (ulong next = !request.After.IsEmpty ? HashOf(request.After) : request.Reverse ? high : low; ;)
-        {
-            // As a router does, it visits the groups of its own map, which may differ from that of the request.
-            (_, ulong first, ulong last) = _map.At(_map.PositionOf(next));
-            RangeRequest part = request.Clone();
-            (part.Target.Group, part.Target.RangeEpoch) = _map.OwnerOf(next);
-            part.Limit -= part.Limit > 0 ? page.Scanned : 0;
-            RangeResponse response = await Channel.AskAsync(part, CancellationToken.None);
-            if (response.Error?.Splits.Count > 0)
-            {
-                continue;
-            }
-
-            Accept(response.Error);
-            page = new RangeResponse(response)
-            {
-                Items = ByteString.CopyFrom([.. page.Items, .. response.Items]),
-                Count = page.Count + response.Count,
-                Scanned = page.Scanned + response.Scanned,
-            };
-            if (page.Stopped || (request.Reverse ? first <= low : last >= high))
-            {
-                return page;
-            }
-
-            next = request.Reverse ? first - 1 : last + 1;
-        }
-    }
-
-    /// <summary>Whatever it answers, or null when it is lost: the catalog shows whether it happened.</summary>
-    public async Task<CatalogResponse?> ChangeCatalogAsync(CatalogRequest request)
-    {
-        try
-        {
-            return await Channel.AskAsync(request, CancellationToken.None);
-        }
-        catch (ProcessLostException)
-        {
-            return null;
-        }
-    }
-
-    /// <summary>The newest catalog that a node knows, and not an older one than this revision.</summary>
-    public async Task<CatalogSnapshot> CatalogAsync(long revisionMin)
+    /// <summary>Sends a read to the node's router until it succeeds.</summary>
+    public async Task<RouterResponse> ReadAsync(string operation, string json)
     {
         while (true)
         {
-            CatalogSnapshot? newest = cluster.Serving
-                .Select(static life => life.Host?.Catalog.Current)
-                .OfType<CatalogSnapshot>()
-                .MaxBy(static catalog => catalog.Revision);
-            if (newest is { Map: not null } && newest.Revision >= revisionMin)
+            RouterResponse response = await CallAsync(operation, json, s_readDeadline);
+            if (response.Error is not { } error)
             {
-                return newest;
+                return response;
+            }
+
+            if (error.Status < 500 && !ApiErrors.IsThrottling(error.Type))
+            {
+                throw Rejected(error);
             }
 
             await Task.Delay(s_pause, world.Time);
         }
     }
 
-    private async ValueTask<TAnswer> AskOwnerAsync<TAnswer>(ByteString key, IGroupRequest<TAnswer> request)
+    /// <returns>Null if the outcome is unknown. The catalog shows whether the change was made.</returns>
+    public async Task<CatalogResponse?> ChangeCatalogAsync(CatalogRequest request)
+    {
+        CatalogResponse response = await Channel.AskAsync(request, CancellationToken.None);
+        if (response.ErrorType.Length > 0)
+        {
+            await Task.Delay(cluster.Forms.HasController ? s_pauseMax : s_pause, world.Time);
+        }
+
+        return ((IGroupAnswer)response).Error is { Fate: RequestFate.Unknown } ? null : response;
+    }
+
+    /// <summary>The node's catalog, once it is as new as this revision and as the last one that was returned.</summary>
+    public async Task<CatalogSnapshot> CatalogAsync(long revisionMin)
+    {
+        for (TimeSpan pause = s_pause; ; pause = Longer(pause))
+        {
+            if (Life?.Host?.Catalog.Current is { Map: not null } catalog
+                && catalog.Revision >= Math.Max(revisionMin, _revision))
+            {
+                _revision = catalog.Revision;
+                return catalog;
+            }
+
+            await Task.Delay(pause, world.Time);
+        }
+    }
+
+    private static TimeSpan Longer(TimeSpan pause) => pause < s_pauseMax ? 2 * pause : pause;
+
+    private static SimulationException Rejected(ApiError error)
+        => new($"A read was rejected: {error.Type}: {error.Message}");
+
+    private PartitionClient CreateClient(IPartitionChannel channel)
+        => new(channel, () => Map, world.Time, new Random(world.Random.Next()))
+        {
+            Follow = (revision, _) => CatalogAsync(revision),
+            SchemaVersion = table => Life?.Host?.Catalog.Current.Find(table)?.Schema.Version ?? 0,
+        };
+
+    private async Task<NodeLife> ConnectAsync()
+    {
+        for (TimeSpan pause = s_pause; ; pause = Longer(pause))
+        {
+            if (Life is { Process.IsAlive: true } life)
+            {
+                return life;
+            }
+
+            await Task.Delay(pause, world.Time);
+        }
+    }
+
+    private async Task<RouterResponse> CallAsync(string operation, string json, TimeSpan deadline)
+    {
+        NodeLife life = await ConnectAsync();
+        try
+        {
+            return await life.Process.CallAsync(() => (life.Router ??= new SimulatedRouter(cluster, life, life.Host!))
+                .CallAsync(operation, json, deadline)).OnContext();
+        }
+        catch (ProcessLostException)
+        {
+            return new RouterResponse(ApiErrors.InternalFailure, new System.Text.Json.Nodes.JsonObject());
+        }
+    }
+
+    private async ValueTask<Outcome<TAnswer>> AskOwnerAsync<TAnswer>(ByteString key, IGroupRequest<TAnswer> request)
         where TAnswer : class, IGroupAnswer, new()
     {
         while (true)
         {
-            (request.Target!.Group, request.Target.RangeEpoch) = _map.OwnerOf(KeyCodec.HashOf(key.Span));
-            if (await Channel.AskAsync(request, CancellationToken.None) is var answer
-                && answer.Error is not { Splits.Count: > 0 })
+            Outcome<TAnswer> outcome = await Client.AskAsync(KeyCodec.HashOf(key.Span), request, default);
+            if (outcome.Error != ApiErrors.NotApplied && !(request.IsRead && outcome.Error is { Status: >= 500 }))
             {
-                return answer;
+                return outcome;
             }
-        }
-    }
 
-    private static void Accept(RequestError? error)
-    {
-        if (error is not null)
-        {
-            throw new SimulationException($"A read was refused: {error.Type}: {error.Message}");
+            await Task.Delay(s_pause, world.Time);
         }
     }
 
     private Task PauseAsync(int pace) => Task.Delay(
         TimeSpan.FromTicks(world.Random.NextInt64(pace * cluster.Forms.ThinkMax.Ticks)), world.Time);
+
+    /// <summary>Passes each request to the <see cref="ClusterPartitions"/> of the client's node.</summary>
+    private sealed class ThroughNode(Connection connection, TimeProvider time) : IPartitionChannel
+    {
+        public async ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
+        {
+            NodeLife life = await connection.ConnectAsync();
+
+            // The client reroutes a read that timed out, while the node may still be working on it.
+            IGroupRequest sent = request.IsRead ? PartitionCall.Of(request).Clone().Request! : request;
+            try
+            {
+                return await life.Process.CallAsync(() => life.Partitions.SendAsync(sent, token)).OnContext()
+                    .WaitAsync(connection.Patience, time, token);
+            }
+            catch (Exception lost) when (lost is ProcessLostException or TimeoutException)
+            {
+                return request.Refused(
+                    new RequestError { Fate = request.IsRead ? RequestFate.NotApplied : RequestFate.Unknown });
+            }
+        }
+    }
 }

@@ -29,10 +29,10 @@ public sealed class IndexedRows(SimulatedWorld world, SimulatedCluster cluster, 
     /// <summary>Writes; the first client waits for the table.</summary>
     public async Task WorkAsync(Connection connection, int operations)
     {
-        RowTable table = await FindAsync(connection);
         for (int at = 0; at < operations; at++)
         {
             await connection.PauseAsync();
+            RowTable table = await FindAsync(connection);
             int number = world.Random.Next(KeyCount);
             RowKey key = new($"indexed-{number}", number);
             long value = world.Random.Next(ValueCount);
@@ -46,10 +46,6 @@ public sealed class IndexedRows(SimulatedWorld world, SimulatedCluster cluster, 
             if (answer is null)
             {
                 report.UnknownCount++;
-            }
-            else if (answer.Error is { Type: "StaleSchema" } || answer.Error is { Fate: RequestFate.NotApplied })
-            {
-                table = await FindAsync(connection);
             }
             else
             {

@@ -1,7 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
-using DynaCluster.Routing;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
@@ -24,7 +23,6 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
     private const int SkewSecondsMax = 5;
 
     private static readonly TimeSpan s_checkPause = TimeSpan.FromMilliseconds(40);
-    private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(20);
 
     private readonly Dictionary<RowKey, LeaseModel> _models = [];
@@ -91,26 +89,31 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
 
     private static Row? Deleted(Row? row) => null;
 
-    private Task OperateAsync(Connection connection, RowKey key)
+    private async Task OperateAsync(Connection connection, RowKey key)
     {
+        RowTable table = await TableAsync(connection);
         long expiry = _world.Random.Next(8) == 0
             ? Now - Limits.TtlAgeMaxSeconds - 3600
             : Now + _world.Random.Next(-8, 16);
-        return _world.Random.Next(8) switch
+        await (_world.Random.Next(8) switch
         {
-            < 3 => WriteAsync(key, table => table.Put(key, expiry), _ => RowModel.Put(null, expiry)),
-            < 6 => WriteAsync(key, table => table.Update(key, expiry), row => RowModel.Update(row, expiry)),
-            6 => WriteAsync(key, table => table.Delete(key), Deleted),
+            < 3 => WriteAsync(connection, key, table.Put(key, expiry), _ => RowModel.Put(null, expiry)),
+            < 6 => WriteAsync(connection, key, table.Update(key, expiry), row => RowModel.Update(row, expiry)),
+            6 => WriteAsync(connection, key, table.Delete(key), Deleted),
             _ => ReadAsync(connection, key),
-        };
+        });
     }
 
-    private async Task WriteAsync(RowKey key, Func<RowTable, WriteRequest> make, Func<Row?, Row?> effect)
+    private async Task WriteAsync(Connection connection, RowKey key, WriteRequest sent, Func<Row?, Row?> effect)
     {
-        WriteRequest? sent = null;
-        WriteResponse? answer = await TryWriteAsync(table => sent = make(table));
+        WriteResponse? answer = await connection.WriteAsync(sent);
+        if (answer?.Error is { } error)
+        {
+            report.Find(Checker.None, $"leases: {sent.Kind} was rejected with {error.Type} {error.Message}");
+        }
+
         LeaseModel model = ModelOf(key);
-        if (answer is null || sent is null)
+        if (answer is null)
         {
             model.MayHaveWritten(effect);
             report.UnknownCount++;
@@ -127,51 +130,11 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
 
     private async Task<Row?> ReadAsync(Connection connection, RowKey key)
     {
-        RowTable table = await TableAsync();
+        RowTable table = await TableAsync(connection);
         Row? row = RowTable.RowOf((await connection.GetAsync(table.Get(key))).Item);
         Check(key, ModelOf(key).Possible(MayExpire), row);
         ModelOf(key).Saw(row);
         return row;
-    }
-
-    /// <summary>Asks one node after the other under the newest schema until one of them decides.</summary>
-    /// <returns>Null: the outcome is unknown.</returns>
-    private async Task<WriteResponse?> TryWriteAsync(Func<RowTable, WriteRequest> make)
-    {
-        while (true)
-        {
-            WriteRequest request = make(await TableAsync());
-            if (cluster.Nodes[_world.Random.Next(cluster.Nodes.Count)].Serving is { } life)
-            {
-                try
-                {
-                    WriteResponse answer = await life.CallAsync(channel => channel.AskAsync(request, default))
-                        .WaitAsync(s_patience, _world.Time);
-                    if (answer.Error is not { } error)
-                    {
-                        return answer;
-                    }
-
-                    if (error.Fate == RequestFate.Unknown)
-                    {
-                        return null;
-                    }
-
-                    if (error.Fate == RequestFate.Refused)
-                    {
-                        report.Find(
-                            Checker.None, $"leases: {request.Kind} was refused with {error.Type} {error.Message}");
-                        return null;
-                    }
-                }
-                catch (Exception lost) when (lost is ProcessLostException or TimeoutException)
-                {
-                    return null;
-                }
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(_world.Random.Next(1, 20)), _world.Time);
-        }
     }
 
     private Task SwitchAsync(Connection connection, bool isEnabled) => ChangeAsync(
@@ -201,22 +164,10 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
         }
     }
 
-    /// <summary>As the newest catalog of all nodes has it.</summary>
-    private async Task<RowTable> TableAsync()
+    private async Task<RowTable> TableAsync(Connection connection)
     {
-        while (true)
-        {
-            CatalogSnapshot? newest = cluster.Serving
-                .Select(static life => life.Host?.Catalog.Current)
-                .OfType<CatalogSnapshot>()
-                .MaxBy(static catalog => catalog.Revision);
-            if (newest is { Map: { } map } && newest.Find(Name) is { } table)
-            {
-                return new RowTable(table.Definition, map);
-            }
-
-            await Task.Delay(TimeSpan.FromMilliseconds(2), _world.Time);
-        }
+        CatalogSnapshot catalog = await connection.CatalogAsync(_revision);
+        return new RowTable(catalog.Find(Name)!.Definition, catalog.Map!); // that revision has the table
     }
 
     private void CheckEntries()
@@ -252,7 +203,7 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
     {
         if (!_models.TryGetValue(key, out LeaseModel? model))
         {
-            model = new LeaseModel(cluster.Forms.HasSlowReads);
+            model = new LeaseModel(cluster.Forms.MayReorder);
             _models.Add(key, model);
         }
 

@@ -146,7 +146,7 @@ public sealed class Nemesis
     /// <summary>A disk is gone, or a bit of its log has changed: either way its replicas are lost.</summary>
     private void LoseDisk(SimulatedNode node)
     {
-        if (_cluster.Lost is not null || _cluster.IsMoving || !_cluster.Forms.LosesDisks)
+        if (!_cluster.MayLoseDisk)
         {
             return;
         }

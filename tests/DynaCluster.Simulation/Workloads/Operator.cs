@@ -8,7 +8,7 @@ using DynaCluster.Simulation.Worlds;
 namespace DynaCluster.Simulation.Workloads;
 
 /// <summary>
-/// Does what the balancer and the operators of a cluster do: brings snapshots to replicas that are too far behind, and
+/// Replaces the controller in a scripted cluster: brings snapshots to replicas that are too far behind, and
 /// puts new replicas, with new ids, in the place of those of a node whose disk is gone.
 /// </summary>
 public sealed class Operator(SimulatedCluster cluster)
@@ -119,7 +119,7 @@ public sealed class Operator(SimulatedCluster cluster)
             if (IsReplacing && cluster.Lost is { } node)
             {
                 await Task.Delay(NextDelay(node), _world.Time);
-                await NoticeAsync(node);
+                await NoticeDamageAsync(cluster, node);
                 node.LoseDisk();
                 await ReplaceAsync(node);
                 cluster.NextJoins();
@@ -128,13 +128,13 @@ public sealed class Operator(SimulatedCluster cluster)
     }
 
     /// <summary>A log that is damaged must not open.</summary>
-    private async Task NoticeAsync(SimulatedNode node)
+    internal static async Task NoticeDamageAsync(SimulatedCluster cluster, SimulatedNode node)
     {
-        long begun = _world.Now;
+        long begun = cluster.World.Now;
         while (node.Disk.IsDamaged && node.IsAlive)
         {
-            await PauseAsync();
-            if (_world.Now - begun > s_patience.Ticks)
+            await Task.Delay(s_pause, cluster.World.Time);
+            if (cluster.World.Now - begun > s_patience.Ticks)
             {
                 cluster.Found(Checker.Liveness, $"node {node.Number} lives on with a damaged log");
                 return;

@@ -1,9 +1,6 @@
-using DynaCluster.Model.Keys;
-using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Splitting;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
-using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Storage.Engines;
 
@@ -39,29 +36,6 @@ public sealed class Reshaper(SimulatedCluster cluster, Operator keeper, Connecti
                     await PauseAsync(200);
                 }
             }
-        }
-    }
-
-    /// <summary>Checks the groups' keys, and that the sums of their totals count their items.</summary>
-    public void CheckAll(uint table)
-    {
-        long excess = 0;
-        foreach (uint group in cluster.Ring.Splits.Count > 0 ? cluster.DataGroups : [])
-        {
-            MemoryEngine state = cluster.Copy(group)!.State; // every replica has caught up
-            cluster.Ring.CheckOwnership(group, state);
-            excess += TableTotals.Decode(state.Get(ColumnFamily.Meta, TableTotals.Key(table))).Count(0);
-            using IStorageCursor items =
-                state.OpenCursor(ColumnFamily.Items, KeyCodec.HashEdge(table, 0), KeyCodec.TableEnd(table), false);
-            while (items.MoveNext())
-            {
-                excess--;
-            }
-        }
-
-        if (excess != 0)
-        {
-            cluster.Found(Checker.Splits, $"the totals of all groups count {excess} items too many");
         }
     }
 

@@ -1,26 +1,29 @@
-using DynaCluster.Protocol;
+using System.Text.Json.Nodes;
+using DynaCluster.Model.Errors;
 using DynaCluster.Simulation.Checkers;
+using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
-using DynaCluster.Simulation.Worlds;
 using Google.Protobuf;
 
 namespace DynaCluster.Simulation.Workloads;
 
 /// <summary>
-/// One client with partition keys of its own, one operation at a time, every answer checked against the model: nothing
-/// acknowledged is lost, refusals are true, images are right, unknown outcomes may be either.
+/// A client of DynamoDB's JSON API, which its node's router serves. It has partition keys of its own, sends one request
+/// at a time, and checks every response against a model: no acknowledged write is lost, rejections and returned items
+/// are right, and a write with an unknown outcome may or may not take effect.
 /// </summary>
-public sealed class RowClient(SimulatedWorld world, RowTable table, Connection connection, RunReport report, int id)
+public sealed class RowClient(SimulatedCluster cluster, string table, Connection connection, RunReport report, int id)
 {
+    private const string ValueIndex = "by-value";
     private const int PartitionCount = 2;
     private const int SortCount = 4;
     private const int PageRowsMax = 3;
+    private const int BatchKeysMax = 4;
+    private const int SegmentsMax = 3;
 
     private readonly Dictionary<RowKey, RowModel> _models = [];
+    private readonly Random _random = cluster.World.Random;
     private long _values;
-
-    /// <summary>See <see cref="LateWrites"/>.</summary>
-    public bool MayReorder { get; init; }
 
     public async Task RunAsync(int operations)
     {
@@ -32,85 +35,183 @@ public sealed class RowClient(SimulatedWorld world, RowTable table, Connection c
         }
     }
 
-    /// <summary>Everything that it wrote is there, nothing else, in table and index alike.</summary>
+    /// <summary>The table and its index must have everything that the client wrote, and nothing else.</summary>
     public async Task CheckAllAsync()
     {
         for (int partition = 0; partition < PartitionCount; partition++)
         {
-            await QueryAsync(PartitionName(partition), index: 0);
-            await QueryAsync(PartitionName(partition), RowTable.ValueIndex);
+            await QueryAsync(PartitionName(partition), index: null);
+            await QueryAsync(PartitionName(partition), ValueIndex);
         }
 
         await ScanAsync();
     }
 
+    /// <summary>Whether an error promises that the request changed nothing and may be retried.</summary>
+    private static bool IsNotApplied(ApiError error) => error.Status == 503 || ApiErrors.IsThrottling(error.Type);
+
     private Task OperateAsync()
     {
-        RowKey key = new(PartitionName(world.Random.Next(PartitionCount)), world.Random.Next(SortCount));
-        return world.Random.Next(20) switch
+        RowKey key = RandomKey();
+        return _random.Next(23) switch
         {
-            < 6 => WriteAsync(key, table.Put, RowModel.Put),
-            < 11 => WriteAsync(key, table.Update, RowModel.Update),
-            < 14 => WriteAsync(key, (k, _) => table.Delete(k), static (_, _) => null),
-            < 17 => GetAsync(key),
-            17 => QueryAsync(key.Partition, index: 0),
-            18 => QueryAsync(key.Partition, RowTable.ValueIndex),
+            < 6 => WriteAsync("PutItem", key, RowModel.Put),
+            < 11 => WriteAsync("UpdateItem", key, RowModel.Update),
+            < 14 => WriteAsync("DeleteItem", key, static (_, _) => null),
+            < 16 => GetAsync(key),
+            < 18 => WriteBatchAsync(),
+            18 => GetBatchAsync(),
+            19 => QueryAsync(key.Partition, index: null),
+            20 => QueryAsync(key.Partition, ValueIndex),
             _ => ScanAsync(),
         };
     }
 
-    private async Task WriteAsync(
-        RowKey key, Func<RowKey, long, WriteRequest> request, Func<Row?, long, Row?> effect)
+    private RowKey RandomKey() => new(PartitionName(_random.Next(PartitionCount)), _random.Next(SortCount));
+
+    private RowKey[] RandomKeys() => [.. Enumerable.Range(0, BatchKeysMax).Select(_ => RandomKey()).Distinct()];
+
+    private long NextValue() => ((long)id * 1_000_000) + ++_values;
+
+    private async Task WriteAsync(string operation, RowKey key, Func<Row?, long, Row?> effect)
     {
-        long value = ((long)id * 1_000_000) + ++_values;
-        WriteRequest write = request(key, value);
-        RowModel model = ModelOf(key);
+        (long value, RowModel model) = (NextValue(), ModelOf(key));
         (string? text, long? x, Func<Row?, bool> condition) = RandomCondition(model);
-        if (text is not null)
+        NodeLife? router = connection.Life;
+        (ApiError? error, JsonNode body) = await connection.CallAsync(operation, Write(operation, key, value, text, x));
+        if (error is null)
         {
-            write.Condition = table.Condition(text, x);
+            report.AcknowledgedCount++;
+            Row? image = RowJson.RowOf(body["Attributes"]);
+            bool isUpdate = operation == "UpdateItem";
+            bool isRight = isUpdate
+                ? model.SawAny(old => condition(old) && effect(old, value) == image)
+                : model.Saw(image) && condition(image);
+            Check(isRight, key, $"{operation} \"{text}\" returned {image}", model);
+            model.Wrote(isUpdate ? image : effect(image, value));
+            await ReadOwnWriteAsync(key, router);
         }
-
-        WriteResponse? answer = await connection.WriteAsync(write);
-        if (answer is null)
+        else if (error.Type == "ConditionalCheckFailedException")
         {
-            report.UnknownCount++;
+            Row? found = RowTable.RowOf(ByteString.CopyFrom(error.Item.Span));
+            Check(model.Saw(found) && !condition(found), key, $"rejected \"{text}\" on {found}", model);
+        }
+        else if (MayBeApplied(error))
+        {
             model.MayHaveWritten(condition, row => effect(row, value));
-            return;
-        }
-
-        if (answer.Error is { } error)
-        {
-            Row? refusedBy = RowTable.RowOf(error.Item);
-            if (error.Type != "ConditionalCheckFailedException")
-            {
-                report.Find(Checker.None, $"client {id}, {key}: rejected with {error.Type} {error.Message}");
-            }
-
-            Check(model.Saw(refusedBy) && !condition(refusedBy), key, $"refused \"{text}\" on {refusedBy}", model);
-            return;
-        }
-
-        report.AcknowledgedCount++;
-        Row? image = RowTable.RowOf(answer.Attributes);
-        if (write.Kind == WriteKind.Update)
-        {
-            bool right = model.SawAny(old => condition(old) && effect(old, value) == image);
-            Check(right, key, $"the update \"{text}\" made {image}", model);
-            model.Wrote(image);
-        }
-        else
-        {
-            Check(model.Saw(image) && condition(image), key, $"{write.Kind} \"{text}\" replaced {image}", model);
-            model.Wrote(effect(image, value));
         }
     }
+
+    private string Write(string operation, RowKey key, long value, string? condition, long? x)
+    {
+        JsonObject values = x is null ? [] : new() { [":x"] = RowJson.Number(x.Value) };
+        JsonObject request = new()
+        {
+            ["TableName"] = table,
+            [operation == "PutItem" ? "Item" : "Key"] =
+                operation == "PutItem" ? RowJson.Item(key, value) : RowJson.Key(key),
+            ["ConditionExpression"] = condition,
+            ["ReturnValues"] = "ALL_OLD",
+            ["ReturnValuesOnConditionCheckFailure"] = "ALL_OLD",
+        };
+        if (operation == "UpdateItem")
+        {
+            (request["UpdateExpression"], request["ReturnValues"]) = ("SET v = :v ADD n :n", "ALL_NEW");
+            (values[":v"], values[":n"]) = (RowJson.Number(value), RowJson.Number(1));
+        }
+
+        request["ExpressionAttributeValues"] = values.Count > 0 ? values : null;
+        return request.ToJsonString();
+    }
+
+    private bool MayBeApplied(ApiError error)
+    {
+        if (IsNotApplied(error))
+        {
+            return false;
+        }
+
+        if (error.Status < 500)
+        {
+            report.Find(Checker.None, $"client {id}: a write was rejected with {error.Type} {error.Message}");
+        }
+
+        report.UnknownCount++;
+        return true;
+    }
+
+    /// <summary>An eventually consistent read shows the writes that the same process has acknowledged.</summary>
+    private async Task ReadOwnWriteAsync(RowKey key, NodeLife? router)
+    {
+        if (!cluster.Forms.HasController || connection.Life != router || _random.Next(2) == 0)
+        {
+            return;
+        }
+
+        (ApiError? error, JsonNode body) = await connection.CallAsync("GetItem", Get(key, isConsistent: false));
+        if (error is null && connection.Life == router)
+        {
+            Row? row = RowJson.RowOf(body["Item"]);
+            Check(ModelOf(key).Saw(row), key, $"an eventually consistent read showed {row}", ModelOf(key));
+        }
+    }
+
+    private async Task WriteBatchAsync()
+    {
+        (RowKey Key, Row? Row)[] writes =
+            [.. RandomKeys().Select(key => (key, _random.Next(4) == 0 ? null : RowModel.Put(null, NextValue())))];
+        JsonArray requests = [.. writes.Select(static write => write.Row is { } row
+            ? new JsonObject { ["PutRequest"] = new JsonObject { ["Item"] = RowJson.Item(write.Key, row.Value) } }
+            : new JsonObject { ["DeleteRequest"] = new JsonObject { ["Key"] = RowJson.Key(write.Key) } })];
+        (ApiError? error, JsonNode body) = await connection.CallAsync("BatchWriteItem", Batch(requests));
+        if (error is not null && !MayBeApplied(error))
+        {
+            return;
+        }
+
+        RowKey[] unprocessed = [.. RowJson.ElementsOf(body["UnprocessedItems"]?[table])
+            .Select(static one => RowJson.KeyOf(one["PutRequest"]?["Item"] ?? one["DeleteRequest"]!["Key"]!))];
+        foreach ((RowKey key, Row? row) in writes.Where(write => !unprocessed.Contains(write.Key)))
+        {
+            if (error is null)
+            {
+                report.AcknowledgedCount++;
+                ModelOf(key).Wrote(row);
+            }
+            else
+            {
+                ModelOf(key).MayHaveWritten(static _ => true, _ => row);
+            }
+        }
+    }
+
+    private async Task GetBatchAsync()
+    {
+        RowKey[] keys = RandomKeys();
+        JsonObject reads = new() { ["Keys"] = new JsonArray([.. keys.Select(RowJson.Key)]), ["ConsistentRead"] = true };
+        JsonNode body = (await connection.ReadAsync("BatchGetItem", Batch(reads))).Body;
+        Dictionary<RowKey, Row?> rows =
+            RowJson.ElementsOf(body["Responses"]?[table]).ToDictionary(RowJson.KeyOf, RowJson.RowOf);
+        foreach (RowKey key in
+            keys.Except(RowJson.ElementsOf(body["UnprocessedKeys"]?[table]?["Keys"]).Select(RowJson.KeyOf)))
+        {
+            Row? row = rows.GetValueOrDefault(key);
+            Check(ModelOf(key).Saw(row), key, $"a batch read {row}", ModelOf(key));
+        }
+    }
+
+    private string Batch(JsonNode requests)
+        => new JsonObject { ["RequestItems"] = new JsonObject { [table] = requests } }.ToJsonString();
+
+    private string Get(RowKey key, bool isConsistent)
+        => new JsonObject { ["TableName"] = table, ["Key"] = RowJson.Key(key), ["ConsistentRead"] = isConsistent }
+            .ToJsonString();
 
     private (string? Text, long? X, Func<Row?, bool> Holds) RandomCondition(RowModel model)
     {
         Row?[] possible = [.. model.Possible];
-        long x = possible[world.Random.Next(possible.Length)]?.Value ?? 0;
-        return world.Random.Next(6) switch
+        long x = possible[_random.Next(possible.Length)]?.Value ?? 0;
+        return _random.Next(6) switch
         {
             0 => ("attribute_exists(pk)", null, row => row is not null),
             1 => ("attribute_not_exists(pk)", null, row => row is null),
@@ -122,73 +223,72 @@ public sealed class RowClient(SimulatedWorld world, RowTable table, Connection c
 
     private async Task GetAsync(RowKey key)
     {
-        GetRequest request = table.Get(key);
-        GetResponse answer = await connection.GetAsync(request);
-        Row? row = RowTable.RowOf(answer.Item);
+        Row? row = RowJson.RowOf((await connection.ReadAsync("GetItem", Get(key, isConsistent: true))).Body["Item"]);
         Check(ModelOf(key).Saw(row), key, $"read {row}", ModelOf(key));
     }
 
-    private async Task QueryAsync(string partition, byte index)
+    private async Task QueryAsync(string partition, string? index)
     {
-        Dictionary<RowKey, Row> seen = await WalkAsync(table.Query(partition, index), index);
-        CheckSeen(seen, index == 0 ? "query" : "query of the index", partition, index);
+        Dictionary<RowKey, Row> seen = [];
+        await WalkAsync("Query", seen, new JsonObject
+        {
+            ["IndexName"] = index,
+            ["KeyConditionExpression"] = "pk = :pk",
+            ["ExpressionAttributeValues"] = new JsonObject { [":pk"] = RowJson.Text(partition) },
+            ["ScanIndexForward"] = _random.Next(2) == 0,
+        });
+        CheckSeen(seen, index is null ? "query" : "query of the index", partition, index is not null);
     }
 
     private async Task ScanAsync()
     {
         Dictionary<RowKey, Row> seen = [];
-        foreach ((uint group, ulong low, ulong high) in table.Ranges)
+        int segments = _random.Next(1, SegmentsMax + 1);
+        for (int segment = 0; segment < segments; segment++)
         {
-            foreach ((RowKey key, Row row) in await WalkAsync(table.Scan(group, low, high), index: 0))
-            {
-                Check(seen.TryAdd(key, row), key, "scanned twice");
-            }
+            await WalkAsync("Scan", seen, new JsonObject { ["Segment"] = segment, ["TotalSegments"] = segments });
         }
 
         for (int partition = 0; partition < PartitionCount; partition++)
         {
-            CheckSeen(seen, "scan", PartitionName(partition));
+            CheckSeen(seen, "scan", PartitionName(partition), isIndex: false);
         }
     }
 
-    private async Task<Dictionary<RowKey, Row>> WalkAsync(RangeRequest request, byte index)
+    /// <summary>Follows LastEvaluatedKey to the last page.</summary>
+    private async Task WalkAsync(string operation, Dictionary<RowKey, Row> seen, JsonObject request)
     {
-        request.Limit = (uint)world.Random.Next(PageRowsMax + 1);
-        request.Reverse = world.Random.Next(2) == 0;
-        Dictionary<RowKey, Row> seen = [];
-        while (true)
+        (request["TableName"], request["ConsistentRead"]) = (table, true);
+        request["Limit"] = _random.Next(PageRowsMax + 1) is > 0 and var limit ? limit : null;
+        do
         {
-            RangeResponse page = await connection.ReadRangeAsync(request.Clone());
-            foreach ((RowKey key, Row row) in RowTable.RowsOf(page))
+            JsonNode page = (await connection.ReadAsync(operation, request.ToJsonString())).Body;
+            foreach (JsonNode item in RowJson.ElementsOf(page["Items"]))
             {
-                bool isOwn = key.Partition.StartsWith($"{id}-", StringComparison.Ordinal);
-                bool isRight = seen.TryAdd(key, row) || !isOwn || MayMove(key, index);
-                Check(isRight, key, $"walked over twice by {request.Low.Length} bytes");
+                RowKey key = RowJson.KeyOf(item);
+                bool isRight = seen.TryAdd(key, RowJson.RowOf(item)!) || MayMove(key, request["IndexName"] is not null);
+                Check(isRight, key, $"{operation} returned it twice");
             }
 
-            if (!page.Stopped)
-            {
-                return seen;
-            }
-
-            request.After = table.After(page.LastKey, index);
+            request["ExclusiveStartKey"] = page["LastEvaluatedKey"]?.DeepClone();
         }
+        while (request["ExclusiveStartKey"] is not null);
     }
 
-    private void CheckSeen(Dictionary<RowKey, Row> seen, string how, string partition, byte index = 0)
+    private void CheckSeen(Dictionary<RowKey, Row> seen, string how, string partition, bool isIndex)
     {
         for (int sort = 0; sort < SortCount; sort++)
         {
             RowKey key = new(partition, sort);
             Row? row = seen.GetValueOrDefault(key);
-            bool isMissed = row is null && MayMove(key, index);
+            bool isMissed = row is null && MayMove(key, isIndex);
             Check(isMissed || ModelOf(key).Saw(row), key, $"{how} showed {row}", ModelOf(key));
         }
     }
 
-    /// <summary>Pages of an index are not of one moment: a write that is still under way can take its row from a page
-    /// that is not read yet to one that was, or the other way.</summary>
-    private bool MayMove(RowKey key, byte index) => index != 0 && !ModelOf(key).IsCertain;
+    /// <summary>The pages of an index are read at different times, so a write that is still under way can move its row
+    /// from an unread page to one that was read, or back.</summary>
+    private bool MayMove(RowKey key, bool isIndex) => isIndex && !ModelOf(key).IsCertain;
 
     private void Check(bool right, RowKey key, string what, RowModel? model = null)
     {
@@ -203,7 +303,7 @@ public sealed class RowClient(SimulatedWorld world, RowTable table, Connection c
     {
         if (!_models.TryGetValue(key, out RowModel? model))
         {
-            model = new RowModel(MayReorder);
+            model = new RowModel(cluster.Forms.MayReorder);
             _models.Add(key, model);
         }
 

@@ -35,8 +35,6 @@ public sealed class RowTable(TableDefinition definition, PartitionMap map)
 
     public static ulong HashOf(long value) => KeyCodec.Hash(new AttributeView(NumberValue(value)));
 
-    public IEnumerable<(uint Group, ulong Low, ulong High)> Ranges => Enumerable.Range(0, map.Count).Select(map.At);
-
     public static CatalogRequest Create(string name) => new()
     {
         CreateTable = new CreateTableChange
@@ -220,17 +218,6 @@ public sealed class RowTable(TableDefinition definition, PartitionMap map)
         Consistent = true,
         Select = RangeSelect.All,
     };
-
-    /// <summary>Where the page behind a last key goes on.</summary>
-    public ByteString After(ByteString lastKey, byte index)
-    {
-        MapView map = new(lastKey.Span);
-        AttributeView pk = Find(map, "pk"u8);
-        AttributeView sk = Find(map, "sk"u8);
-        return Wrap(index == 0
-            ? KeyCodec.BaseKey(Schema.Id, pk, sk)
-            : KeyCodec.IndexKey(Schema.Id, index, pk, Find(map, "v"u8), sk));
-    }
 
     /// <summary>The row of an encoded item; null: there is none.</summary>
     public static Row? RowOf(ByteString item)

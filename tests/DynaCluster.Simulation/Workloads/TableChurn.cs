@@ -1,6 +1,7 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Checkers;
+using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Worlds;
 
@@ -26,7 +27,7 @@ public sealed class TableChurn(SimulatedWorld world, Connection connection, RunR
         for (int at = 0; at < tables; at++)
         {
             RowTable table = await MakeAsync(before?.Schema.Id ?? 0);
-            await CheckEmptyAsync(table);
+            await CheckEmptyAsync();
             await WriteAndReadAsync(table);
             await DeleteAsync();
             await CheckRefusedAsync(table);
@@ -80,7 +81,7 @@ public sealed class TableChurn(SimulatedWorld world, Connection connection, RunR
             long value = ++_values;
             report.OperationCount++;
             WriteResponse? answer = await connection.WriteAsync(table.Put(key, value));
-            if (answer is null or { Error.Fate: RequestFate.NotApplied })
+            if (answer is null)
             {
                 report.UnknownCount++;
                 continue;
@@ -98,20 +99,16 @@ public sealed class TableChurn(SimulatedWorld world, Connection connection, RunR
         }
     }
 
-    private async Task CheckEmptyAsync(RowTable table)
+    private async Task CheckEmptyAsync()
     {
-        foreach ((uint group, ulong low, ulong high) in table.Ranges)
-        {
-            RangeResponse page = await connection.ReadRangeAsync(table.Scan(group, low, high));
-            Check(page.Count == 0, $"a new table has {page.Count} rows in group {group}");
-        }
+        RouterResponse page = await connection.ReadAsync("Scan", $$"""{"TableName":"{{Name}}","ConsistentRead":true}""");
+        Check((int?)page.Body["Count"] == 0, $"a new table has {page.Body["Count"]} rows");
     }
 
     private async Task CheckRefusedAsync(RowTable table)
     {
         WriteResponse? answer = await connection.WriteAsync(table.Put(new RowKey("churn-0", 0), ++_values));
-        bool refused = answer is null or { Error.Fate: RequestFate.NotApplied }
-            || answer.Error?.Type == "ResourceNotFoundException";
+        bool refused = answer is null || answer.Error?.Type == "ResourceNotFoundException";
         Check(refused, $"a deleted table answered a write with {answer?.Error?.Type ?? "success"}");
     }
 

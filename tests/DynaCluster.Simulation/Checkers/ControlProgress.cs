@@ -1,0 +1,77 @@
+using DynaCluster.Node.Splitting;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using DynaCluster.Simulation.Nodes;
+using DynaCluster.Storage.Engines;
+
+namespace DynaCluster.Simulation.Checkers;
+
+/// <summary>Finds work that the controller must finish once the faults have stopped. It decides what can finish with
+/// its own rules, not with the controller's plans.</summary>
+internal sealed class ControlProgress(SimulatedCluster cluster)
+{
+    private const int Replicas = 3;
+
+    /// <returns>A running task that nothing keeps from finishing; null if there is none.</returns>
+    public string? FindUnfinishedTask(CatalogSnapshot catalog)
+    {
+        NodeDefinition[] takers = [.. catalog.Nodes.Values.Where(static node => node.TakesReplicas)];
+        bool hasZones = takers.DistinctBy(static node => node.Zone).Count() >= Math.Min(Replicas, cluster.Nodes.Count);
+        return catalog.Cluster.Tasks.FirstOrDefault(task => task.State == ClusterTaskState.Running && hasZones
+            && (task.Kind != ClusterTaskKind.Replace || CanReplace(catalog, task))) is { } running
+            ? $"the task {running} has not finished"
+            : null;
+    }
+
+    /// <summary>For a cluster in which no node is being emptied.</summary>
+    /// <returns>A difference between the catalog, the groups and the nodes; null if there is none.</returns>
+    public string? FindUnsettledGroup(CatalogSnapshot catalog)
+    {
+        if (cluster.Nodes.FirstOrDefault(static node => node.Serving is null) is { } down)
+        {
+            return $"node {down.Number} does not serve";
+        }
+
+        return cluster.Groups.Select(group => FindProblem(catalog, group) is { } text ? $"group {group} {text}" : null)
+            .FirstOrDefault(static problem => problem is not null);
+    }
+
+    private static bool CanReplace(CatalogSnapshot catalog, ClusterTask task)
+        => catalog.Nodes[task.Replacement] is { TakesReplicas: true } target
+            && catalog.Placements.Values.Select(static group => group.Replicas.Where(static one => !one.Leaving))
+                .Where(replicas => replicas.Any(one => one.Node == task.Node))
+                .SelectMany(static replicas => replicas)
+                .All(other => other.Node == task.Node || catalog.Nodes[other.Node].Zone != target.Zone);
+
+    private string? FindProblem(CatalogSnapshot catalog, uint group)
+    {
+        if (cluster.Serving.FirstOrDefault(life => !life.Host!.Catalog.Stored.Placements.TryGetValue(
+            group, out GroupPlacement? known) || !known.Equals(catalog.Placements.GetValueOrDefault(group))) is { } lags)
+        {
+            return $"has an outdated placement in the catalog of node {lags.Node}";
+        }
+
+        GroupPlacement placement = catalog.Placements[group];
+        ulong[] placed = [.. placement.Replicas.Select(static one => one.Replica).Order()];
+        int zones = placement.Replicas.DistinctBy(one => catalog.Nodes[one.Node].Zone).Count();
+        if (zones != Math.Min(Replicas, cluster.Nodes.Count) || placed.Length != zones)
+        {
+            return $"has the placement {placement}";
+        }
+
+        if (!placed.SequenceEqual(cluster.Watch.Voters.VotersOf(group)))
+        {
+            return $"has the voters {string.Join(' ', cluster.Watch.Voters.VotersOf(group))}, not {placement}";
+        }
+
+        ulong[] held = [.. cluster.Nodes.Select(node => node.ReplicaIdOf(group)).Where(static id => id != 0).Order()];
+        if (!placed.SequenceEqual(held))
+        {
+            return $"has the replicas {string.Join(' ', held)} on disks, not {placement}";
+        }
+
+        return cluster.Copy(group)?.State.Get(ColumnFamily.Meta, SplitCleaner.SweepKey) is null
+            ? null
+            : "has not cleaned up after its split";
+    }
+}

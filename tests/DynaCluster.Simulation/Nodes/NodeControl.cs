@@ -1,0 +1,186 @@
+using DynaCluster.Consensus.Links;
+using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model;
+using DynaCluster.Model.Flows;
+using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Control;
+using DynaCluster.Node.Hosting;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using DynaCluster.Routing;
+using DynaCluster.Simulation.Checkers;
+using Microsoft.Extensions.Logging;
+
+namespace DynaCluster.Simulation.Nodes;
+
+/// <summary>Composes the production tasks that make one process a member of its cluster, and starts them in the order
+/// of <see cref="ClusterNode"/>.</summary>
+internal sealed class NodeControl : IAsyncDisposable
+{
+    /// <summary>Each group reports its share of this size, so that splits by size come to an end.</summary>
+    public const long RingBytes = 1000;
+
+    /// <summary>Above the error of any simulated clock.</summary>
+    private static readonly TimeSpan s_clockOffsetMax = TimeSpan.FromHours(1);
+
+    private readonly SimulatedCluster _cluster;
+    private readonly NodeLife _life;
+    private readonly NodeDefinition _definition;
+    private readonly Action<Exception> _failed;
+    private readonly ILogger _events;
+    private readonly PeerDirectory _peers = new();
+    private readonly NodeDirectory _directory;
+    private readonly LastHeard _heard;
+    private readonly FitnessMonitor _fitness;
+    private readonly ReadinessMonitor _readiness;
+    private readonly Stack<IAsyncDisposable> _started = new();
+    private Dictionary<ulong, (string Address, SimulatedLink Link)> _links = [];
+    private ClusterPartitions? _partitions;
+
+    public NodeControl(SimulatedCluster cluster, NodeLife life, NodeDefinition definition, Action<Exception> failed)
+    {
+        (_cluster, _life, _definition, _failed) = (cluster, life, definition, failed);
+        _events = new NodeEvents(cluster, life.Node);
+        Calls = new NodeCalls(cluster, life);
+        _directory = new NodeDirectory(Id, _peers, SetLinks);
+        _heard = new LastHeard(Time);
+
+        // It creates its directory only for checkpoints, which the simulator does not request.
+        Snapshots = new SnapshotStore(cluster.Id, folder: "", Time, new TransferThrottle(long.MaxValue, Time));
+        Feed = new CatalogFeed(Catalog, () => Host.HasCatalog, () => Host.IsCatalogFresh, Time);
+        _fitness = new FitnessMonitor(
+            new FitnessMonitorParts(
+                new NodeIdentity(cluster.Id, Id, default, cluster.Forms.DataGroups), Peer, s_clockOffsetMax,
+                token => Host.HandOverAsync(token), failed)
+            {
+                IsDiskNearlyFull = static () => false,
+                Heard = _heard.Note,
+            },
+            Catalog, Time, _events);
+        _readiness = new ReadinessMonitor(Id, Catalog, () => Host.Replicas, Time, failed)
+        {
+            IsUnreached = () => _fitness.IsUnreached,
+        };
+    }
+
+    public Guid ClusterId => _cluster.Id;
+
+    /// <summary>The node's id in the catalog.</summary>
+    public ulong Id => _definition.Id;
+
+    public CatalogView Catalog { get; } = new();
+
+    public NodeCalls Calls { get; }
+
+    public SnapshotStore Snapshots { get; }
+
+    public CatalogFeed Feed { get; }
+
+    private NodeHost Host => _life.Host!; // it is composed before anything starts
+
+    private TimeProvider Time => _life.Process.Time;
+
+    public IPartitionChannel ReachCluster(IPartitionChannel own)
+        => _partitions = new ClusterPartitions(() => _directory.Table, node => _links.GetValueOrDefault(node).Link, own)
+        {
+            Learn = Catalog.Learn,
+            Heard = group => _life.Host?.LeaderOf(group) ?? 0,
+        };
+
+    public ulong LeaderOf(uint group) => Host.LeaderOf(group) is var own and not 0 ? own : _partitions!.LeaderOf(group);
+
+    public bool IsUnreachable(ulong node, TimeSpan duration) => node != Id && _heard.SilenceOf(node) >= duration;
+
+    /// <returns>The number of a replica's node by this node's catalog; null if that does not list the replica.
+    /// </returns>
+    public int? FindNodeOf(ulong replica) => _peers.Find(replica) is { } at ? NodeCalls.NodeAt(at.Host) : null;
+
+    public NodeLife? FindHostOf(ulong replica) => _peers.Find(replica) is { } at ? Calls.Find(at.Host) : null;
+
+    /// <param name="node">Keeps the saved copy of the catalog.</param>
+    public async Task StartAsync(SimulatedNode node)
+    {
+        CatalogFollower follower = new(
+            Catalog,
+            new CatalogSource(ClusterId, Id, node.Seeds, Peer, () => Host.IsCatalogFresh)
+            {
+                Load = () => node.SavedCatalog,
+                Save = copy => node.SavedCatalog = copy,
+            },
+            Time, _events, _failed);
+        follower.LoadSaved();
+        await _directory.FollowAsync(Catalog.Current);
+        _life.IsListening = true;
+        Start(new PlacementFollower(
+            Catalog, _directory, new ReplicaReconciler(ClusterId, Id, Host, _events), Time, _failed));
+        Start(_fitness);
+        await Host.StartAsync(CancellationToken.None);
+        Start(follower);
+        NodeAnnouncer announcer = new(
+            _definition, _partitions!,
+            reason => _cluster.Found(Checker.None, $"the cluster rejected node {_life.Node}: {reason}"), Time, _events);
+        announcer.Start();
+        _started.Push(announcer);
+        Start(new PlacementDriver(
+            new PlacementParts(ClusterId, Id, Peer, () => Host.LeadsCatalog, _failed)
+            {
+                Settings = _cluster.Elasticity,
+                OwnStatus = Status,
+                To = _partitions!.To,
+            },
+            Catalog, _partitions, Time, _events));
+        await Catalog.WaitForAsync(await announcer.Heard, CancellationToken.None);
+        Start(_readiness);
+    }
+
+    public HelloResponse Hello() => new() { ClusterId = ClusterClient.NameOf(ClusterId), Node = Id };
+
+    /// <summary>The real report, with invented sizes in place of those of <see cref="NodeMeter"/>.</summary>
+    public NodeStatus Status()
+    {
+        NodeStatus status = NodeStatuses.Of(Id, Host, _fitness, _readiness, _heard);
+        status.Load = new NodeLoad { CapacityBytes = 1L << 40, Processors = 1, GroupsMax = Limits.DataGroupsMax + 1 };
+        foreach (ReplicaState replica in status.Replicas)
+        {
+            if (replica.Load is { } load && _cluster.HasLargeGroups
+                && Catalog.Current.Map?.Find(replica.Group) is var (low, high))
+            {
+                load.ItemBytes = (long)(RingBytes * ((double)(high - low) / ulong.MaxValue));
+            }
+        }
+
+        return status;
+    }
+
+    /// <summary>Hands over the node's leaderships, and stops the tasks in reverse order.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        _fitness.NoteNodeStop();
+        Host.EndWaits();
+        await Host.HandOverAsync(CancellationToken.None);
+        while (_started.TryPop(out IAsyncDisposable? task))
+        {
+            await task.DisposeAsync();
+        }
+
+        _life.IsListening = false;
+    }
+
+    private void Start(BackgroundTask task)
+    {
+        task.Start();
+        _started.Push(task);
+    }
+
+    private SimulatedPeer Peer(string address) => new(Calls, address);
+
+    private Task SetLinks(IReadOnlyDictionary<ulong, string> addresses)
+    {
+        _links = addresses.ToDictionary(
+            static node => node.Key,
+            node => _links.GetValueOrDefault(node.Key) is var known && known.Address == node.Value
+                ? known
+                : (node.Value, new SimulatedLink(_cluster, Calls, node.Value)));
+        return Task.CompletedTask;
+    }
+}

@@ -1,0 +1,128 @@
+using DynaCluster.Consensus;
+using DynaCluster.Consensus.Logs;
+using DynaCluster.Model;
+using DynaCluster.Node.Cluster;
+using DynaCluster.Node.Hosting;
+using DynaCluster.Protocol;
+using DynaCluster.Routing;
+using DynaCluster.Simulation.Checkers;
+using Google.Protobuf;
+
+namespace DynaCluster.Simulation.Nodes;
+
+/// <summary>How a node joins a cluster that has a controller, and finds and retires its replicas there.</summary>
+public sealed partial class SimulatedNode
+{
+    private NodeDefinition? _definition;
+
+    /// <summary>The node's id in the catalog; 0 until its present disk has joined.</summary>
+    public ulong Id => _definition?.Id ?? 0;
+
+    /// <summary>The process whose node port is open; null if there is none.</summary>
+    internal NodeLife? Listening => _life is { Process.IsAlive: true, IsListening: true } life ? life : null;
+
+    /// <summary>Replaces the file catalog.copy.</summary>
+    internal CatalogCopy? SavedCatalog { get; set; }
+
+    internal IReadOnlyList<string> Seeds
+        => [.. _cluster.Nodes.Except([this]).Select(static node => NodeCalls.AddressOf(node.Number))];
+
+    /// <summary>Makes this the node that creates the cluster.</summary>
+    internal void Found()
+    {
+        _definition = NewDefinition();
+        _definition.Id = DiskNode.FounderId;
+    }
+
+    internal async Task RetireAsync(NodeLog log, ReplicaIdentity replica)
+    {
+        if (_cluster.Watch.Voters.IsNeeded(replica.Group, replica.Replica))
+        {
+            _cluster.Found(Checker.Placement, $"node {Number} deletes {replica}, which is a voter");
+        }
+
+        await GroupLog.RetireAsync(log, replica);
+        Disk.DeleteState(replica.Group);
+        _replicas.Remove(replica.Group);
+        _life?.Engines.Remove(replica.Group);
+        _cluster.MoveCount++;
+        CheckMajorities(replica.Group);
+    }
+
+    private void ForgetCluster()
+    {
+        if (_cluster.Forms.HasController)
+        {
+            (_definition, SavedCatalog) = (null, null);
+            _replicas.Clear();
+        }
+    }
+
+    private NodeDefinition NewDefinition()
+    {
+        byte[] incarnation = new byte[Limits.NodeIncarnationBytes];
+        _world.Random.NextBytes(incarnation);
+        return new NodeDefinition
+        {
+            Zone = $"zone-{Number % _cluster.ZoneCount}",
+            NodeAddress = NodeCalls.AddressOf(Number),
+            Incarnation = ByteString.CopyFrom(incarnation),
+            State = NodeState.Active,
+            Level = FeatureLevels.Supported,
+            Storage = true,
+            Replicator = true,
+            Kinesis = true,
+        };
+    }
+
+    /// <summary>Replaces <c>ClusterEntry</c>: a new disk registers through any node that knows the cluster.</summary>
+    private async Task<NodeDefinition> JoinAsync(NodeLife life)
+    {
+        NodeCalls calls = new(_cluster, life);
+        NodeDefinition joining = _definition ?? NewDefinition();
+        while (_definition is null)
+        {
+            CatalogRequest request = new() { RegisterNode = new RegisterNodeChange { Node = joining.Clone() } };
+            try
+            {
+                CatalogResponse response = await calls.CallAsync(
+                    calls.Find(Seeds[_world.Random.Next(Seeds.Count)]),
+                    seed => seed.Partitions.AskAsync(request, CancellationToken.None),
+                    Limits.ClusterJoinDuration, CancellationToken.None);
+                _definition = response.ErrorType.Length == 0 ? response.Node.Clone() : null;
+            }
+            catch (IOException)
+            {
+                // Another seed is tried.
+            }
+
+            await Task.Delay(_definition is null ? Limits.JoinPause : TimeSpan.Zero, life.Process.Time);
+        }
+
+        return _definition;
+    }
+
+    /// <summary>The replicas that the node starts with, by the rules of <see cref="DiskNode"/>.</summary>
+    private List<ReplicaPlacement> FindReplicas(ILogStore store)
+    {
+        List<ReplicaPlacement> found = [];
+        foreach (uint group in _cluster.Groups)
+        {
+            if (GroupLog.FindIdentity(store, group) is { } known)
+            {
+                found.Add(new ReplicaPlacement(known));
+                continue;
+            }
+
+            Disk.DeleteState(group); // left by an interrupted split, fetch or retirement
+            _replicas.Remove(group);
+            if (Id == DiskNode.FounderId && group <= _cluster.Forms.DataGroups && !GroupLog.IsRetired(store, group))
+            {
+                Membership founding = _cluster.Founding(group);
+                found.Add(new(new ReplicaIdentity(_cluster.Id, group, founding.Voters[0])) { Founding = founding });
+            }
+        }
+
+        return found;
+    }
+}
