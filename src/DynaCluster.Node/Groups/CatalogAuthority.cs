@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
@@ -250,7 +251,7 @@ internal sealed class CatalogAuthority(
 
             try
             {
-                await Task.WhenAny(replaced, _leaving.Task).WaitAsync(left, time, token);
+                await Task.WhenAny(replaced, _leaving.Task.OnContext()).WaitAsync(left, time, token);
             }
             catch (TimeoutException)
             {

@@ -147,8 +147,13 @@ public sealed record NodeForms
 
     /// <summary>Adds the production controller. Its steps take seconds, so clients and faults slow down to match.
     /// </summary>
-    public NodeForms WithController()
-        => this with { HasController = true, ThinkMax = 4 * ThinkMax, Calmness = 2 * Calmness };
+    public NodeForms WithController() => this with
+    {
+        HasController = true,
+        ThinkMax = 3 * ThinkMax,
+        Paces = [.. Paces.Select(static pace => Math.Max(1, pace / 3))], // slow writers are slow enough
+        Calmness = 2 * Calmness,
+    };
 
     /// <summary>The form with so many nodes.</summary>
     public static NodeForms Of(int nodes) => nodes switch
