@@ -15,7 +15,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     private readonly Protocol.Cluster.ClusterClient _node;
     private readonly TimeProvider _time;
 
-    /// <param name="address">host:port of its node port.</param>
+    /// <param name="address">The other node's node port, as host:port.</param>
     public ClusterClient(string address, TimeProvider time, ChannelTls? tls = null)
     {
         Address = address;
@@ -35,7 +35,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
 
     public string Address { get; }
 
-    /// <summary>How a cluster is named in requests.</summary>
+    /// <summary>Encodes a cluster's id for requests.</summary>
     public static ByteString NameOf(Guid cluster) => ByteString.CopyFrom(cluster.ToByteArray(bigEndian: true));
 
     public Task<HelloResponse> HelloAsync(CancellationToken token)
@@ -75,7 +75,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     public Task<NodeAuthReport> ReportAccessAsync(NodeAuthRequest request, CancellationToken token) => AskAsync(
         new NodeAccess.NodeAccessClient(_channel).ReportAsync, request, Limits.AccessAnswerDuration, token);
 
-    /// <summary>Only for a client whose channel is confidential.</summary>
+    /// <summary>Call it only on a channel that keeps the keys confidential.</summary>
     /// <inheritdoc cref="HelloAsync" path="/exception"/>
     public Task<SealingKeys> ExchangeKeyringAsync(SealingKeys own, CancellationToken token) => AskAsync(
         new NodeAccess.NodeAccessClient(_channel).ExchangeKeyringAsync, own, Limits.AccessAnswerDuration, token);
@@ -83,7 +83,8 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     public IAsyncEnumerable<CatalogCopy> WatchCatalogAsync(Guid cluster, CancellationToken token)
         => WatchCatalogAsync(new CatalogWatchRequest { ClusterId = NameOf(cluster), AcceptsKeptStreams = true }, token);
 
-    /// <summary>Copies of the catalog as it changes, until the caller or the connection ends it.</summary>
+    /// <summary>Returns a copy of the catalog for each change, until the call is cancelled or the connection ends.
+    /// </summary>
     /// <exception cref="IOException">The connection ended.</exception>
     public async IAsyncEnumerable<CatalogCopy> WatchCatalogAsync(
         CatalogWatchRequest request,
@@ -114,7 +115,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
 
     public void Dispose() => _channel.Dispose();
 
-    /// <summary>A node that belongs to no cluster yet says nothing beside the status.</summary>
+    /// <summary>A node that has not joined a cluster yet returns a status code without a message.</summary>
     private static string ReasonOf(RpcException failure)
         => failure.Status.Detail is { Length: > 0 } detail ? detail : failure.StatusCode.ToString();
 

@@ -68,8 +68,8 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
             };
     }
 
-    /// <summary>The node at the address of one that joins. A silent one may be replaced; null: there is none that
-    /// answers.</summary>
+    /// <summary>Finds a registered node that still responds at the address of a joining node. If there is none, the
+    /// joining node may take the address.</summary>
     private async Task<NodeDefinition?> FindLivingAsync(
         CatalogSnapshot catalog, NodeDefinition joining, CancellationToken token)
     {
@@ -109,7 +109,7 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
         }
         catch (OperationCanceledException)
         {
-            // The other node went, or this one stops.
+            // The other node disconnected, or this one is stopping.
         }
     }
 
@@ -173,7 +173,7 @@ internal sealed record ClusterServiceParts(NodeIdentity Identity, CatalogView Vi
     /// <summary>Whether the node has a replica of the catalog.</summary>
     public required Func<bool> HasCatalog { get; init; }
 
-    /// <summary>Whether that replica leads, or hears of the leader.</summary>
+    /// <summary>Whether that replica leads, or has recently heard from the leader.</summary>
     public required Func<bool> IsCatalogFresh { get; init; }
 
     public required Func<bool> IsDiskNearlyFull { get; init; }
@@ -197,7 +197,7 @@ internal sealed record ClusterServiceParts(NodeIdentity Identity, CatalogView Vi
 
     public Func<NodeEncryption> Encryption { get; init; } = static () => new();
 
-    /// <summary>Null: the node has no replica of the group.</summary>
+    /// <summary>Transfers a group's leadership. It returns null if the node has no replica of the group.</summary>
     public required Func<uint, ulong, CancellationToken, Task<TransferOutcome?>> TransferAsync { get; init; }
 
     public required Func<DigestRequest, CancellationToken, Task<DigestResponse>> DigestAsync { get; init; }

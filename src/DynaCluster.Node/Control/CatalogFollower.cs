@@ -77,7 +77,7 @@ internal sealed class CatalogFollower(
             isSaved &= SamePlaces(copy, before);
             before = CatalogCopies.Apply(copy, before);
 
-            // A replica that was away shows an older catalog for a while: what is on disk never moves back either.
+            // A replica that was down serves an older catalog for a while, which must not replace the saved one.
             if (view.Advance(before) && !isSaved)
             {
                 isSaved = true;
@@ -98,7 +98,7 @@ internal sealed class CatalogFollower(
             && copy.Placements.All(place => before.Placements.TryGetValue(place.Group, out GroupPlacement? known)
                 && known.Equals(place));
 
-    /// <summary>One node after the other that may have the catalog.</summary>
+    /// <summary>Returns in turn each node that may have the catalog: the catalog's replicas and the seeds.</summary>
     private string? NextSource()
     {
         CatalogSnapshot known = view.Current;

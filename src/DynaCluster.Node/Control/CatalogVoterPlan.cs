@@ -9,8 +9,8 @@ namespace DynaCluster.Node.Control;
 /// <summary>The desired voters according to the catalog: all placed replicas that are not leaving.</summary>
 internal sealed class CatalogVoterPlan(CatalogView catalog, SnapshotStore shelf) : VoterPlan
 {
-    /// <remarks>A voter whose id the catalog has not issued comes from a later one: after a start this node's copy may
-    /// be minutes old until its log was replayed.</remarks>
+    /// <remarks>If the catalog has not issued a voter's id, this node's copy is outdated and must not change the
+    /// voters. After a start, the copy may be minutes old until the log has been replayed.</remarks>
     public override IReadOnlySet<ulong>? FindWanted(uint group, IReadOnlyList<ulong> voters)
         => catalog.Current is var known && voters.All(voter => voter <= known.LastReplicaId)
             && known.Placements.TryGetValue(group, out GroupPlacement? placement)

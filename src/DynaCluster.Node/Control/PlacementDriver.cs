@@ -17,10 +17,10 @@ internal sealed class PlacementDriver(
     PlacementParts parts, CatalogView view, IPartitionChannel cluster, TimeProvider time, ILogger events)
     : BackgroundTask(parts.Failed)
 {
-    /// <summary>A larger cluster is asked less often, so the leader's work does not grow (hazard E33).</summary>
+    /// <summary>A larger cluster is polled less often, so the leader's work does not grow (hazard E33).</summary>
     private const int NodesPerPause = 10;
 
-    /// <summary>A single node only looks for a group to split.</summary>
+    /// <summary>The poll interval of a single node, which only checks whether a group should split.</summary>
     private static readonly TimeSpan s_alonePause = TimeSpan.FromSeconds(2);
 
     private readonly Dictionary<uint, long> _moved = [];
@@ -50,7 +50,9 @@ internal sealed class PlacementDriver(
         CatalogSnapshot catalog = view.Current;
         NodeStatus[] statuses = await AskAllAsync(catalog);
         view.Learn(statuses.SelectMany(static status => status.UnrecordedSplits));
-        await SettleAsync(catalog, statuses); // before others are placed: who has left already may not be asked to stay
+
+        // This comes first, because a new placement could otherwise keep a replica that has already left its group.
+        await SettleAsync(catalog, statuses);
         await PlaceAsync(statuses);
         if (IsSettled(catalog) && LeaderPlan.Next(LedGroups(catalog, statuses)) is { } move)
         {
@@ -60,7 +62,8 @@ internal sealed class PlacementDriver(
         await tasks.StepAsync(new ClusterLoad(view.Current, statuses), Stopping);
     }
 
-    /// <summary>All groups that can be placed now, one after the other: each change counts for the next.</summary>
+    /// <summary>Places every group that can move now, one at a time, because each change affects the next plan.
+    /// </summary>
     private async Task PlaceAsync(NodeStatus[] statuses)
     {
         foreach (((uint, ulong) replica, _) in _resting.Where(one => time.GetElapsedTime(one.Value) > Limits.MoveRest))
@@ -85,7 +88,7 @@ internal sealed class PlacementDriver(
             events.GroupPlaced(place.Group, place.Nodes);
             if (view.Current.Placements[place.Group].Epoch == place.Epoch)
             {
-                // The change is decided, and this node's copy of the catalog is about to show it.
+                // The change is committed, and this node's copy of the catalog is about to show it.
                 await Task.WhenAny(replaced, Task.Delay(Limits.PlacementPause, time, Stopping).OnContext());
                 Stopping.ThrowIfCancellationRequested();
             }
@@ -111,12 +114,12 @@ internal sealed class PlacementDriver(
         }
         catch (IOException)
         {
-            return null; // it is silent: what it has is left where it is
+            return null; // the node is unreachable, so its replicas stay where they are
         }
     }
 
-    /// <summary>A group whose voters are those that are wanted forgets the ones that leave. A majority has to say so,
-    /// not the leader alone: what only its log holds may be cut off again.</summary>
+    /// <summary>Removes a group's leaving replicas from the catalog once exactly the desired replicas vote. A majority
+    /// must report that, because a membership that only the leader's log has may still be truncated.</summary>
     private async Task SettleAsync(CatalogSnapshot catalog, NodeStatus[] statuses)
     {
         foreach (GroupPlacement placement in catalog.Placements.Values
@@ -137,7 +140,8 @@ internal sealed class PlacementDriver(
         }
     }
 
-    /// <summary>A group whose leader was moved a short while ago stays where it is.</summary>
+    /// <summary>Lists each group's leader and the nodes that could lead instead. A group whose leader was moved
+    /// recently has no other candidates.</summary>
     private List<LedGroup> LedGroups(CatalogSnapshot catalog, NodeStatus[] statuses)
     {
         List<LedGroup> groups = [];
@@ -150,7 +154,7 @@ internal sealed class PlacementDriver(
         {
             if (load.LeaderOf(group) is not { } leader)
             {
-                continue; // nobody leads, or a deposed leader does not know it yet
+                continue; // there is no leader, or a deposed one still claims to lead
             }
 
             bool rests = load.IsSplitting(group)
@@ -190,7 +194,7 @@ internal sealed class PlacementDriver(
     private async Task<bool> ChangeAsync(CatalogRequest request)
     {
         CatalogResponse response = await cluster.AskAsync(request, Stopping);
-        return response.ErrorType.Length == 0; // else somebody else was first, or it is tried again
+        return response.ErrorType.Length == 0; // otherwise another change came first, or the next step retries
     }
 }
 

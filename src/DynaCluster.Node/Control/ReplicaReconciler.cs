@@ -13,10 +13,10 @@ namespace DynaCluster.Node.Control;
 /// </summary>
 internal sealed class ReplicaReconciler(Guid cluster, ulong node, NodeHost host, ILogger events)
 {
-    /// <summary>The node has begun, and does not stop yet.</summary>
+    /// <summary>Whether the node has started and is not stopping.</summary>
     public bool MayChange => host.IsStarted;
 
-    /// <summary>Not to be called twice at a time.</summary>
+    /// <summary>Not thread-safe: a call must complete before the next one begins.</summary>
     public async Task FollowAsync(CatalogSnapshot catalog, CancellationToken token)
     {
         Dictionary<uint, ReplicaPlacement> wanted = WantedBy(catalog);
@@ -26,8 +26,8 @@ internal sealed class ReplicaReconciler(Guid cluster, ulong node, NodeHost host,
             bool isWanted = wanted.TryGetValue(own.Group, out ReplicaPlacement? placement)
                 && placement.Identity == own;
 
-            // An older copy of the catalog may not know a new replica yet: it knows which ids were issued.
-            // The ids of a split are issued before its group is known (hazard E7).
+            // An outdated copy of the catalog lacks newer replicas, so it decides only for the ids that it has issued.
+            // The ids of a split are issued before the catalog lists the new group (hazard E7).
             if (!isWanted && own.Replica <= catalog.LastReplicaId && catalog.Placements.ContainsKey(own.Group))
             {
                 events.ReplicaRetired(own.Group, own.Replica);
@@ -57,7 +57,7 @@ internal sealed class ReplicaReconciler(Guid cluster, ulong node, NodeHost host,
         Dictionary<uint, ReplicaPlacement> wanted = [];
         foreach (GroupPlacement placement in catalog.Placements.Values)
         {
-            // A replica that leaves stays until the group has settled; a new one on the same node is the wanted one.
+            // A leaving replica is kept until the group has settled, unless the node has a newer one of that group.
             PlacedReplica? own = placement.Replicas.Where(replica => replica.Node == node)
                 .OrderBy(replica => replica.Leaving).FirstOrDefault();
             if (own is not null)
