@@ -39,45 +39,45 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     public static ByteString NameOf(Guid cluster) => ByteString.CopyFrom(cluster.ToByteArray(bigEndian: true));
 
     public Task<HelloResponse> HelloAsync(CancellationToken token)
-        => AskAsync(_node.HelloAsync, new HelloRequest(), Limits.ClusterAnswerDuration, token);
+        => CallAsync(_node.HelloAsync, new HelloRequest(), Limits.ClusterAnswerDuration, token);
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<JoinResponse> JoinAsync(JoinRequest request, CancellationToken token)
-        => AskAsync(_node.JoinAsync, request, Limits.ClusterJoinDuration, token);
+        => CallAsync(_node.JoinAsync, request, Limits.ClusterJoinDuration, token);
 
     /// <inheritdoc cref="HelloAsync"/>
-    public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token) => AskAsync(
+    public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token) => CallAsync(
         _node.StatusAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, Limits.ClusterAnswerDuration,
         token);
 
     /// <inheritdoc cref="HelloAsync"/>
-    public Task<NodeHistory> HistoryAsync(Guid cluster, CancellationToken token) => AskAsync(
+    public Task<NodeHistory> HistoryAsync(Guid cluster, CancellationToken token) => CallAsync(
         _node.HistoryAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, Limits.ClusterAnswerDuration,
         token);
 
     /// <inheritdoc cref="HelloAsync"/>
-    public Task<NodeEncryption> EncryptionAsync(Guid cluster, CancellationToken token) => AskAsync(
+    public Task<NodeEncryption> EncryptionAsync(Guid cluster, CancellationToken token) => CallAsync(
         _node.EncryptionAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, Limits.ClusterAnswerDuration,
         token);
 
     public Task<TransferResponse> TransferLeadershipAsync(
         Guid cluster, uint group, ulong replica, CancellationToken token)
-        => AskAsync(
+        => CallAsync(
             _node.TransferLeadershipAsync,
             new TransferRequest { ClusterId = NameOf(cluster), Group = group, Replica = replica },
             Limits.ClusterJoinDuration, token);
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<DigestResponse> DigestAsync(DigestRequest request, CancellationToken token)
-        => AskAsync(_node.DigestAsync, request, Limits.ClusterDigestDuration, token);
+        => CallAsync(_node.DigestAsync, request, Limits.ClusterDigestDuration, token);
 
     /// <inheritdoc cref="HelloAsync"/>
-    public Task<NodeAuthReport> ReportAccessAsync(NodeAuthRequest request, CancellationToken token) => AskAsync(
+    public Task<NodeAuthReport> ReportAccessAsync(NodeAuthRequest request, CancellationToken token) => CallAsync(
         new NodeAccess.NodeAccessClient(_channel).ReportAsync, request, Limits.AccessAnswerDuration, token);
 
     /// <summary>Call it only on a channel that keeps the keys confidential.</summary>
     /// <inheritdoc cref="HelloAsync" path="/exception"/>
-    public Task<SealingKeys> ExchangeKeyringAsync(SealingKeys own, CancellationToken token) => AskAsync(
+    public Task<SealingKeys> ExchangeKeyringAsync(SealingKeys own, CancellationToken token) => CallAsync(
         new NodeAccess.NodeAccessClient(_channel).ExchangeKeyringAsync, own, Limits.AccessAnswerDuration, token);
 
     public IAsyncEnumerable<CatalogCopy> WatchCatalogAsync(Guid cluster, CancellationToken token)
@@ -119,11 +119,11 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     private static string ReasonOf(RpcException failure)
         => failure.Status.Detail is { Length: > 0 } detail ? detail : failure.StatusCode.ToString();
 
-    private async Task<TResponse> AskAsync<TRequest, TResponse>(
-        Func<TRequest, CallOptions, AsyncUnaryCall<TResponse>> call, TRequest request, TimeSpan patience,
+    private async Task<TResponse> CallAsync<TRequest, TResponse>(
+        Func<TRequest, CallOptions, AsyncUnaryCall<TResponse>> call, TRequest request, TimeSpan timeout,
         CancellationToken token)
     {
-        using CancellationTokenSource late = new(patience, _time);
+        using CancellationTokenSource late = new(timeout, _time);
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, token);
         try
         {
@@ -133,7 +133,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
         {
             throw new IOException(
                 late.IsCancellationRequested
-                    ? $"no response within {patience.TotalSeconds} s"
+                    ? $"no response within {timeout.TotalSeconds} s"
                     : e.Status.DebugException?.GetBaseException().Message ?? ReasonOf(e),
                 e);
         }

@@ -46,11 +46,11 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
             };
         }
 
-        if (await FindLivingAsync(catalog, request.Node, context.CancellationToken) is { } living)
+        if (await FindRespondingNodeAsync(catalog, request.Node, context.CancellationToken) is { } other)
         {
             return new JoinResponse
             {
-                Refusal = $"The address {living.NodeAddress} is in use by node {living.Id}, which still responds. Give "
+                Refusal = $"The address {other.NodeAddress} is in use by node {other.Id}, which still responds. Give "
                     + "the new node a different --advertise or --node-port.",
             };
         }
@@ -70,7 +70,7 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
 
     /// <summary>Finds a registered node that still responds at the address of a joining node. If there is none, the
     /// joining node may take the address.</summary>
-    private async Task<NodeDefinition?> FindLivingAsync(
+    private async Task<NodeDefinition?> FindRespondingNodeAsync(
         CatalogSnapshot catalog, NodeDefinition joining, CancellationToken token)
     {
         NodeDefinition? known = catalog.Nodes.Values.FirstOrDefault(node => node.State == NodeState.Active

@@ -74,7 +74,7 @@ internal sealed class CatalogFollower(
         await foreach (CatalogCopy copy in source.Peer(address).WatchCatalogAsync(source.Cluster, Stopping))
         {
             _outage.End();
-            isSaved &= SamePlaces(copy, before);
+            isSaved &= HasSameTopology(copy, before);
             before = CatalogCopies.Apply(copy, before);
 
             // A replica that was down serves an older catalog for a while, which must not replace the saved one.
@@ -91,7 +91,7 @@ internal sealed class CatalogFollower(
         }
     }
 
-    private static bool SamePlaces(CatalogCopy copy, CatalogSnapshot before)
+    private static bool HasSameTopology(CatalogCopy copy, CatalogSnapshot before)
         => copy.Nodes.Count == before.Nodes.Count
             && copy.Nodes.All(
                 node => before.Nodes.TryGetValue(node.Id, out NodeDefinition? known) && known.Equals(node))

@@ -7,7 +7,7 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Node.Control;
 
 /// <summary>The desired voters according to the catalog: all placed replicas that are not leaving.</summary>
-internal sealed class CatalogVoterPlan(CatalogView catalog, SnapshotStore shelf) : VoterPlan
+internal sealed class CatalogVoterPlan(CatalogView catalog, SnapshotStore snapshots) : VoterPlan
 {
     /// <remarks>If the catalog has not issued a voter's id, this node's copy is outdated and must not change the
     /// voters. After a start, the copy may be minutes old until the log has been replayed.</remarks>
@@ -17,5 +17,6 @@ internal sealed class CatalogVoterPlan(CatalogView catalog, SnapshotStore shelf)
             ? placement.Replicas.Where(replica => !replica.Leaving).Select(replica => replica.Replica).ToHashSet()
             : null;
 
-    public override bool IsCaughtUp(uint group, ulong learner) => shelf.LagOf(group, learner) <= Limits.CatchUpLagMax;
+    public override bool IsCaughtUp(uint group, ulong learner)
+        => snapshots.LagOf(group, learner) <= Limits.CatchUpLagMax;
 }

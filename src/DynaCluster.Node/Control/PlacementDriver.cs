@@ -21,10 +21,10 @@ internal sealed class PlacementDriver(
     private const int NodesPerPause = 10;
 
     /// <summary>The poll interval of a single node, which only checks whether a group should split.</summary>
-    private static readonly TimeSpan s_alonePause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan s_singleNodePause = TimeSpan.FromSeconds(2);
 
-    private readonly Dictionary<uint, long> _moved = [];
-    private readonly Dictionary<(uint Group, ulong Node), long> _resting = [];
+    private readonly Dictionary<uint, long> _transferredAt = [];
+    private readonly Dictionary<(uint Group, ulong Node), long> _balancedAt = [];
     private TaskDriver? _tasks;
     private long _steppedAt = time.GetTimestamp();
 
@@ -36,7 +36,7 @@ internal sealed class PlacementDriver(
         int nodes = view.Current.Nodes.Values.Count(static node => node.State == NodeState.Active);
         _tasks = parts.IsLed() ? _tasks ?? new TaskDriver(parts, view, cluster, time, events) : null;
         if (_tasks is not null && (view.Current.Nodes.Count > 1 || TaskDriver.Running(view.Current).Any()
-            || time.GetElapsedTime(_steppedAt) >= s_alonePause))
+            || time.GetElapsedTime(_steppedAt) >= s_singleNodePause))
         {
             _steppedAt = time.GetTimestamp();
             await StepAsync(_tasks);
@@ -48,7 +48,7 @@ internal sealed class PlacementDriver(
     private async Task StepAsync(TaskDriver tasks)
     {
         CatalogSnapshot catalog = view.Current;
-        NodeStatus[] statuses = await AskAllAsync(catalog);
+        NodeStatus[] statuses = await CollectStatusesAsync(catalog);
         view.Learn(statuses.SelectMany(static status => status.UnrecordedSplits));
 
         // This comes first, because a new placement could otherwise keep a replica that has already left its group.
@@ -66,17 +66,19 @@ internal sealed class PlacementDriver(
     /// </summary>
     private async Task PlaceAsync(NodeStatus[] statuses)
     {
-        foreach (((uint, ulong) replica, _) in _resting.Where(one => time.GetElapsedTime(one.Value) > Limits.MoveRest))
+        foreach (((uint, ulong) replica, _) in
+            _balancedAt.Where(one => time.GetElapsedTime(one.Value) > Limits.MoveRest))
         {
-            _resting.Remove(replica);
+            _balancedAt.Remove(replica);
         }
 
-        while (PlacementPlan.Next(view.Current, statuses, _resting.Keys) is { } place)
+        while (PlacementPlan.Next(view.Current, statuses, _balancedAt.Keys) is { } place)
         {
             if (view.Current.Placements[place.Group].Replicas is { Count: PlacementPlan.Replicas } before
                 && before.All(replica => view.Current.Nodes[replica.Node].TakesReplicas))
             {
-                _resting[(place.Group, place.Nodes[^1])] = time.GetTimestamp(); // only balancing moves such a group
+                // Only balancing moves such a group.
+                _balancedAt[(place.Group, place.Nodes[^1])] = time.GetTimestamp();
             }
 
             Task replaced = view.Replaced;
@@ -95,15 +97,15 @@ internal sealed class PlacementDriver(
         }
     }
 
-    private async Task<NodeStatus[]> AskAllAsync(CatalogSnapshot catalog)
+    private async Task<NodeStatus[]> CollectStatusesAsync(CatalogSnapshot catalog)
     {
-        NodeStatus?[] answers = await Task.WhenAll(catalog.Nodes.Values
+        NodeStatus?[] statuses = await Task.WhenAll(catalog.Nodes.Values
             .Where(node => node is { State: NodeState.Active, Storage: true })
-            .Select(AskAsync));
-        return [.. answers.OfType<NodeStatus>()];
+            .Select(FindStatusAsync));
+        return [.. statuses.OfType<NodeStatus>()];
     }
 
-    private async Task<NodeStatus?> AskAsync(NodeDefinition node)
+    private async Task<NodeStatus?> FindStatusAsync(NodeDefinition node)
     {
         try
         {
@@ -157,9 +159,9 @@ internal sealed class PlacementDriver(
                 continue; // there is no leader, or a deposed one still claims to lead
             }
 
-            bool rests = load.IsSplitting(group)
-                || (_moved.TryGetValue(group, out long at) && time.GetElapsedTime(at) < Limits.LeaderRest);
-            groups.Add(new LedGroup(group, leader.Node, rests ? [leader.Node] : [.. load.ReplicasOf(group)
+            bool mustStay = load.IsSplitting(group)
+                || (_transferredAt.TryGetValue(group, out long at) && time.GetElapsedTime(at) < Limits.LeaderRest);
+            groups.Add(new LedGroup(group, leader.Node, mustStay ? [leader.Node] : [.. load.ReplicasOf(group)
                 .Where(replica => leader.State.Voters.Contains(replica.State.Replica)
                     && mayLead.Contains(replica.Node)
                     && replica.State.Role is ReplicaRole.Leader or ReplicaRole.Follower
@@ -175,7 +177,7 @@ internal sealed class PlacementDriver(
 
     private async Task TransferAsync(CatalogSnapshot catalog, NodeStatus[] statuses, LeaderMove move)
     {
-        _moved[move.Group] = time.GetTimestamp();
+        _transferredAt[move.Group] = time.GetTimestamp();
         ulong replica = statuses.Where(status => status.Node == move.To).SelectMany(status => status.Replicas)
             .First(state => state.Group == move.Group).Replica;
         try

@@ -19,6 +19,6 @@ public sealed class CatalogVoterPlanTests
     {
         CatalogView view = new();
         view.Advance(Catalogs.Of(1, [Catalogs.Node(1)], Catalogs.Placement(5, placed)));
-        return new CatalogVoterPlan(view, shelf: null!).FindWanted(5, [1, 2, 3]); // nobody asks who has caught up
+        return new CatalogVoterPlan(view, snapshots: null!).FindWanted(5, [1, 2, 3]); // nobody asks who has caught up
     }
 }
