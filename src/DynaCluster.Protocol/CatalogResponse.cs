@@ -16,6 +16,7 @@ public sealed partial class CatalogResponse : IGroupAnswer
                 : RequestFate.Refused,
             Type = ErrorType,
             Message = ErrorMessage,
+            Code = ErrorCode,
             LeaderNode = LeaderNode,
         };
         set
@@ -29,6 +30,7 @@ public sealed partial class CatalogResponse : IGroupAnswer
                 _ => (Failure, "Internal server error"),
             };
             ErrorStatus = ErrorType switch { "" => 0, Unavailable => 503, Failure => 500, _ => 400 };
+            ErrorCode = value?.Code ?? 0;
             NotApplied = value?.Fate == RequestFate.NotApplied;
             LeaderNode = value?.LeaderNode ?? 0;
         }

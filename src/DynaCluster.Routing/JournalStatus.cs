@@ -19,7 +19,7 @@ public sealed class JournalStatus
         {
             Outcome<JournalResponse>[] all = await Task.WhenAll(map.Owners.Select(async one
                 => await partitions.AskAsync(new JournalRequest { Group = one.Group, RangeEpoch = one.Epoch }, token)));
-            if (!all.Any(static one => one.Error == ApiErrors.RangeChanged))
+            if (!all.Any(static one => one.Error?.Code == ErrorCode.RangeChanged))
             {
                 return new([.. all.Select(static one => one.Error is null ? one.Value.State : null)]);
             }

@@ -73,7 +73,7 @@ public sealed class PartitionClient
                 return map.Owners.Zip(all, static (owner, one) => (owner.Group, one.Value)).ToArray();
             }
 
-            if (error != ApiErrors.RangeChanged)
+            if (error.Code != ErrorCode.RangeChanged)
             {
                 return error;
             }
@@ -192,6 +192,7 @@ public sealed class PartitionClient
         RequestFate.Refused when error.Type == StaleRangeType => ApiErrors.RangeChanged,
         RequestFate.Refused => new ApiError(error.Type, ApiErrors.StatusOf(error.Type), error.Message)
         {
+            Code = ErrorCodes.Of(error.Code, error.Message),
             Item = error.Item.Memory,
             ItemBytes = answer is WriteResponse write ? write.SizeBefore : 0,
             Throttle = ThrottleOf(error),

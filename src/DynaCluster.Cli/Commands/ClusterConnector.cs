@@ -3,6 +3,7 @@ using DynaCluster.Cli.Lab;
 using DynaCluster.Cli.Security;
 using DynaCluster.Client;
 using DynaCluster.Client.Admin;
+using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
 using Grpc.Core;
@@ -252,7 +253,9 @@ internal sealed partial class ClusterConnector
 
     private static bool IsDeniedByPolicy(AdminException failure)
         => failure.InnerException is RpcException { StatusCode: StatusCode.PermissionDenied } denied
-            && denied.Status.Detail.Contains("is not authorized to perform", StringComparison.Ordinal);
+            && ErrorCodes.Of(
+                uint.TryParse(denied.Trailers.GetValue("dyna-error-code"), out uint code) ? code : 0,
+                denied.Status.Detail) == ErrorCode.NotAuthorized;
 
     private ClientSecurity SecurityOf(ParseResult parsed)
     {

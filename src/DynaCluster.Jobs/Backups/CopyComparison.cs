@@ -3,7 +3,7 @@ using DynaCluster.Archive.Reading;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Running;
 using DynaCluster.Jobs.Timelines;
-using DynaCluster.Placement.Catalog;
+using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Jobs.Backups;
@@ -17,8 +17,14 @@ internal sealed class CopyComparison(JobContext context, ClusterArchive archive,
     /// <summary>The timeline in which a job writes: the first two parts of its directory.</summary>
     public static string TimelineOf(Job job) => string.Join('/', job.Directory.Split('/')[..2]);
 
+    /// <summary>Older leaders of the catalog recognize this mismatch by the start of its text.</summary>
+    public static (ErrorCode Code, string Text) ItemsDiffer(uint group) => (
+        ErrorCode.ArchiveItemsDiffer,
+        $"The archive gives other items than the table has in group {group}. Earlier times can no longer be restored. "
+            + "Please report this as a bug.");
+
     /// <returns>What differs, or an empty text.</returns>
-    public async Task<string> FindMismatchAsync(Job job, JobPart part, CancellationToken token)
+    public async Task<(ErrorCode Code, string Text)> FindMismatchAsync(Job job, JobPart part, CancellationToken token)
     {
         ArchiveManifest manifest = await Manifests.ReadAsync(archive, $"{job.Directory}/{Manifests.Copy}", token);
         TableAsOf live = new(
@@ -35,13 +41,12 @@ internal sealed class CopyComparison(JobContext context, ClusterArchive archive,
                 archived.ReadAsync(default, token),
                 EqualityComparer<ArchiveRecord>.Create(static (x, y) => x.New.Span.SequenceEqual(y.New.Span)),
                 token)
-                ? ""
-                : $"{RecoveryFacts.ItemsDiffer} in group {part.Group}. Earlier times can no "
-                    + "longer be restored. Please report this as a bug.";
+                ? (ErrorCode.None, "")
+                : ItemsDiffer(part.Group);
         }
         catch (ArchiveDamagedException damage)
         {
-            return damage.Message;
+            return (ErrorCode.None, damage.Message);
         }
     }
 }

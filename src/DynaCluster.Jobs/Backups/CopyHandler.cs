@@ -28,7 +28,9 @@ internal sealed class CopyHandler(
         (Job job, JobPart part) = (run.Job, run.Part);
         if (job.Phase == JobPhase.Comparing)
         {
-            part.Mismatch = await new CopyComparison(context, archive, sources).FindMismatchAsync(job, part, token);
+            CopyComparison comparison = new(context, archive, sources);
+            (ErrorCode code, part.Mismatch) = await comparison.FindMismatchAsync(job, part, token);
+            part.MismatchCode = (uint)code;
             return;
         }
 

@@ -160,7 +160,7 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
                 await CopyAsync(group, read, writer, token);
             }
         }
-        catch (ApiException moved) when (moved.Error.Message == ApiErrors.JournalMoved.Message)
+        catch (ApiException moved) when (moved.Error.Code == ErrorCode.JournalMoved)
         {
             return; // another task has archived these changes, or the group has given them up
         }

@@ -50,11 +50,12 @@ internal sealed class JobRunner(
 
     private static string NameOf(Job job) => $"{WordOf(job.Id.Kind)} {job.Id.Name}";
 
-    /// <summary>Groups that are unavailable, throttled or out of disk space recover by themselves.</summary>
+    /// <summary>Groups that are unavailable, throttled or out of disk space (status 503) recover by themselves.
+    /// </summary>
     private static bool IsTransient(Exception failure) => failure is IOException
         || (failure is ApiException { Error: var error } && (error.Status >= 500
             || error.Type is "ThrottlingException" or "ProvisionedThroughputExceededException"
-            || error.Message == ApiErrors.DiskNearlyFull().Message || error == ApiErrors.NodesKnowNoBackups));
+            || error.Code == ErrorCode.BackupsNeedUpgrade));
 
     private IEnumerable<JobTask> TasksOf(Job job, CatalogSnapshot catalog)
     {

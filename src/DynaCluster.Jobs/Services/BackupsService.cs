@@ -215,7 +215,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         }
         catch (ApiException rejected)
         {
-            return reject(rejected.Error == ApiErrors.InternalFailure
+            return reject(rejected.Error.Code == ErrorCode.InternalFailure
                 ? "The outcome is unknown, because the cluster did not respond in time. See `dyna backup status`."
                 : rejected.Error.Message);
         }

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using DynaCluster.Archive.Formats;
 using DynaCluster.Jobs.Driving;
+using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 
@@ -10,6 +11,9 @@ namespace DynaCluster.Jobs.Timelines;
 /// cluster that has never used one.</summary>
 internal sealed partial class ArchiveMonitor(JobContext context, ClusterArchive archive)
 {
+    /// <summary>Older versions compare this text.</summary>
+    public const string NoArchiveOption = "it was started without --archive";
+
     private const int HealthyPauseTicks = 30;
 
     /// <summary>The last report that this node sent, which its own copy of the catalog may not show for a long time.
@@ -69,9 +73,18 @@ internal sealed partial class ArchiveMonitor(JobContext context, ClusterArchive 
                 report.ArchiveId = await archive.ReadIdAsync(token);
             }
 
-            report.Problem = report.ArchiveId != 0 ? archive.WriteProblem ?? ""
-                : context.IsArchiveNamed || isAlone ? $"it finds no {ArchiveIdentity.FileName} in {archive.Location}"
-                : RecoveryFacts.NoArchiveOption;
+            if (report.ArchiveId != 0)
+            {
+                report.Problem = archive.WriteProblem ?? "";
+            }
+            else if (context.IsArchiveNamed || isAlone)
+            {
+                report.Problem = $"it finds no {ArchiveIdentity.FileName} in {archive.Location}";
+            }
+            else
+            {
+                (report.Problem, report.ProblemCode) = (NoArchiveOption, (uint)ErrorCode.NoArchiveOption);
+            }
         }
         catch (IOException failure)
         {

@@ -8,6 +8,9 @@ namespace DynaCluster.Model.Errors;
 /// <param name="Message">DynamoDB's wording.</param>
 public sealed record ApiError(string Type, int Status, string Message)
 {
+    /// <summary>Set if code reacts to this error. Branch on it, never on the message.</summary>
+    public ErrorCode Code { get; init; }
+
     /// <summary>The same as the service's current validation words it; null: in the same words.</summary>
     public string? Current { get; init; }
 

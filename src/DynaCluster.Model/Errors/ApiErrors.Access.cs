@@ -67,12 +67,12 @@ public static partial class ApiErrors
         $"Date must be in ISO-8601 'basic format'. Got '{time}'. See http://en.wikipedia.org/wiki/ISO_8601");
 
     /// <summary>SDKs read the server's time between the bracket and the minus.</summary>
-    public static ApiError SignatureExpired(string time, string bound, string now, TimeSpan age) => InvalidSignature(
+    public static ApiError SignatureExpired(string time, string bound, string now, TimeSpan age) => SignatureTime(
         FormattableString.Invariant(
             $"Signature expired: {time} is now earlier than {bound} ({now} - {age.TotalMinutes:0.##} min.)"));
 
     public static ApiError SignatureEarly(string time, string bound, string now)
-        => InvalidSignature($"Signature not yet current: {time} is still later than {bound} ({now} + 15 min.)");
+        => SignatureTime($"Signature not yet current: {time} is still later than {bound} ({now} + 15 min.)");
 
     public static ApiError HeaderUnsigned(string name)
         => InvalidSignature($"'{name}' must be a 'SignedHeader' in the AWS Authorization.");
@@ -95,7 +95,10 @@ public static partial class ApiErrors
         + (said[0] == wanted[0]
             ? ""
             : "Date in Credential scope does not match YYYYMMDD from ISO-8601 version of date from HTTP: "
-                + $"'{said[0]}' != '{wanted[0]}', from '{time}'."));
+                + $"'{said[0]}' != '{wanted[0]}', from '{time}'.")) with
+    {
+        Code = said.AsSpan(1).SequenceEqual(wanted.AsSpan(1)) ? ErrorCode.None : ErrorCode.SignatureScope,
+    };
 
     public static ApiError UserHasOtherPolicy(string user, IEnumerable<string> policies) => ResourceInUse(
         $"The user {user} already has the policy {string.Join(", ", policies.DefaultIfEmpty("(none)"))}, which applies "
@@ -121,6 +124,9 @@ public static partial class ApiErrors
         + "Start those nodes (with --certs if the cluster spans several machines), or remove them.");
 
     private static ApiError AccessDenied(string message) => new("AccessDeniedException", 400, message);
+
+    private static ApiError SignatureTime(string message)
+        => InvalidSignature(message) with { Code = ErrorCode.SignatureTime };
 
     private static ApiError InvalidSignature(string message) => new("InvalidSignatureException", 400, message);
 

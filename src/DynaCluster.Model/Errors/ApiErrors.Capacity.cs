@@ -109,7 +109,7 @@ public static partial class ApiErrors
         => new("ResourceNotFoundException", 400, $"Global table with name: '{table}' does not exist.");
 
     public static ApiError ScaledResourceMissing(string resource)
-        => Validation($"DynamoDB table or index does not exist: {resource}");
+        => Validation(ErrorCode.ScaledResourceMissing, $"DynamoDB table or index does not exist: {resource}");
 
     /// <param name="what">For example "scaling policy found for".</param>
     public static ApiError ScalingObjectMissing(string what, string resource, string dimension, string name = "")

@@ -10,7 +10,16 @@ public static partial class ApiErrors
     /// <param name="expression">The parameter's name, e.g. UpdateExpression.</param>
     /// <param name="reason">One of the bodies of <see cref="ExpressionFaults"/>.</param>
     public static ApiError InvalidExpression(string expression, string reason)
-        => Validation($"Invalid {expression}: {reason}");
+        => Validation(ErrorCode.InvalidExpression, $"Invalid {expression}: {reason}");
+
+    /// <summary>Keeps only the reason of an <see cref="ErrorCode.InvalidExpression"/>, for a PartiQL statement, whose
+    /// caller has not written the expression.</summary>
+    public static ApiError WithoutExpressionName(ApiError error) => error with
+    {
+        Code = ErrorCode.None,
+        Message = error.Message.Split(": ", 2)[1],
+        Current = null,
+    };
 
     public static ApiError UnusedNames(string keys)
         => Validation($"Value provided in ExpressionAttributeNames unused in expressions: keys: {{{keys}}}");
@@ -53,10 +62,11 @@ public static partial class ApiErrors
         => Validation("Query condition missed key schema element: " + key);
 
     public static ApiError KeyConditionTwice() => Validation(
+        ErrorCode.InvalidExpression,
         "Invalid KeyConditionExpression: KeyConditionExpressions must only contain one condition per key");
 
     public static ApiError KeyConditionOperator(string name)
-        => Validation("Invalid operator used in KeyConditionExpression: " + name);
+        => Validation(ErrorCode.InvalidExpression, "Invalid operator used in KeyConditionExpression: " + name);
 
     public static ApiError KeyConditionNested()
         => Validation("KeyConditionExpressions cannot contain nested operations");
@@ -64,14 +74,17 @@ public static partial class ApiErrors
     public static ApiError KeyConditionOnNestedAttribute()
         => Validation("KeyConditionExpressions cannot have conditions on nested attributes");
 
-    public static ApiError KeyConditionWithoutKey()
-        => Validation("Invalid condition in KeyConditionExpression: No key attribute specified");
+    public static ApiError KeyConditionWithoutKey() => Validation(
+        ErrorCode.InvalidExpression, "Invalid condition in KeyConditionExpression: No key attribute specified");
 
     public static ApiError KeyConditionTwoKeys()
     {
         const string message =
             "Invalid condition in KeyConditionExpression: Multiple attribute names used in one condition";
-        return Validation(message) with { Current = "Invalid KeyConditionExpression: " + message };
+        return Validation(ErrorCode.InvalidExpression, message) with
+        {
+            Current = "Invalid KeyConditionExpression: " + message,
+        };
     }
 
     /// <param name="keys">All HASH attributes of an index whose key has several attributes.</param>
@@ -79,6 +92,7 @@ public static partial class ApiErrors
         => Validation($"HASH key attributes {keys} must have equality conditions specified in the query");
 
     public static ApiError KeyConditionOperandOrder(string name) => Validation(
+        ErrorCode.InvalidExpression,
         $"Invalid condition in KeyConditionExpression: {name} operator must have the key attribute as its first "
         + "operand");
 
@@ -107,7 +121,7 @@ public static partial class ApiErrors
         => Validation("The document path provided in the update expression is invalid for update");
 
     public static ApiError UpdateOperandType()
-        => Validation("An operand in the update expression has an incorrect data type");
+        => Validation(ErrorCode.UpdateOperandType, "An operand in the update expression has an incorrect data type");
 
     public static ApiError UpdateAttributeMissing()
         => Validation("The provided expression refers to an attribute that does not exist in the item");

@@ -55,7 +55,7 @@ public static partial class ApiErrors
         => Validation($"Too many items requested for the {operation} call");
 
     public static ApiError IndexNotFound(string index)
-        => AbsentIndex($"The table does not have the specified index: {index}");
+        => AbsentIndex($"The table does not have the specified index: {index}") with { Code = ErrorCode.IndexNotFound };
 
     /// <param name="why">What the starting key breaks, e.g. the text of a key error.</param>
     public static ApiError StartKeyRefused(string why)

@@ -11,25 +11,25 @@ public static partial class ApiErrors
     private const string NotNumeric = "The parameter cannot be converted to a numeric value";
 
     /// <summary>No member, or none that is a type: {}.</summary>
-    public static ApiError AttributeValueEmpty { get; } = Validation(
+    public static ApiError AttributeValueEmpty { get; } = Malformed(
         "Supplied AttributeValue is empty, must contain exactly one of the supported datatypes");
 
-    public static ApiError AttributeValueAmbiguous { get; } = Validation(
+    public static ApiError AttributeValueAmbiguous { get; } = Malformed(
         "Supplied AttributeValue has more than one datatypes set, must contain exactly one of the supported datatypes");
 
     /// <summary>{"NULL": false}.</summary>
-    public static ApiError NullNotTrue { get; } = Validation(
+    public static ApiError NullNotTrue { get; } = Malformed(
         Invalid + "Null attribute value types must have the value of true");
 
-    public static ApiError StringSetEmpty { get; } = Validation(Invalid + "An string set  may not be empty");
+    public static ApiError StringSetEmpty { get; } = Malformed(Invalid + "An string set  may not be empty");
 
-    public static ApiError NumberSetEmpty { get; } = Validation(Invalid + "An number set  may not be empty");
+    public static ApiError NumberSetEmpty { get; } = Malformed(Invalid + "An number set  may not be empty");
 
-    public static ApiError BinarySetEmpty { get; } = Validation(Invalid + "Binary sets should not be empty");
+    public static ApiError BinarySetEmpty { get; } = Malformed(Invalid + "Binary sets should not be empty");
 
-    public static ApiError SetMemberNull { get; } = Validation(Invalid + "A set may not have a null as a member");
+    public static ApiError SetMemberNull { get; } = Malformed(Invalid + "A set may not have a null as a member");
 
-    public static ApiError StringSetMemberNull { get; } = Validation(
+    public static ApiError StringSetMemberNull { get; } = Malformed(
         Invalid + "An string set may not have a null string as a member");
 
     public static ApiError NumberSetDuplicates { get; } = Validation("Input collection contains duplicates") with
@@ -37,9 +37,9 @@ public static partial class ApiErrors
         Current = Invalid + "Input collection contains duplicates.",
     };
 
-    public static ApiError AttributeNameEmpty { get; } = Validation(Invalid + "Empty attribute name");
+    public static ApiError AttributeNameEmpty { get; } = Malformed(Invalid + "Empty attribute name");
 
-    public static ApiError AttributeNameTooLong { get; } = Validation(
+    public static ApiError AttributeNameTooLong { get; } = Malformed(
         Invalid + "Attribute name is too large, must be less than 65536 bytes");
 
     public static ApiError KeyMismatch { get; } = Validation("The provided key element does not match the schema");
@@ -56,7 +56,7 @@ public static partial class ApiErrors
 
     /// <param name="members">As the request wrote them.</param>
     public static ApiError StringSetDuplicates(IReadOnlyList<string> members)
-        => Validation($"{Invalid}Input collection [{string.Join(", ", members)}] contains duplicates.") with
+        => Malformed($"{Invalid}Input collection [{string.Join(", ", members)}] contains duplicates.") with
         {
             Current = $"{Invalid}Input collection [{string.Join(", ", AsFound(members, Encoding.UTF8.GetBytes))}] "
                 + "contains duplicates.",
@@ -64,7 +64,7 @@ public static partial class ApiErrors
 
     /// <param name="members">As the request wrote them, in base 64.</param>
     public static ApiError BinarySetDuplicates(IReadOnlyList<string> members)
-        => Validation($"{Invalid}Input collection [{string.Join(", ", members)}]of type BS contains duplicates.") with
+        => Malformed($"{Invalid}Input collection [{string.Join(", ", members)}]of type BS contains duplicates.") with
         {
             Current = $"{Invalid}Input collection [{string.Join(',', AsFound(members, Convert.FromBase64String))}]"
                 + "of type BS contains duplicates.",
@@ -73,12 +73,12 @@ public static partial class ApiErrors
     /// <param name="text">The number as the request wrote it.</param>
     public static ApiError Number(NumberFault fault, string text) => fault switch
     {
-        NumberFault.NotANumber when text.Length == 0 => Validation(NotNumeric) with { Current = NotNumeric + ": " },
-        NumberFault.NotANumber => Validation($"{NotNumeric}: {text}"),
-        NumberFault.TooManyDigits => Validation("Attempting to store more than 38 significant digits in a Number"),
-        NumberFault.Overflow => Validation(
+        NumberFault.NotANumber when text.Length == 0 => InvalidNumber(NotNumeric) with { Current = NotNumeric + ": " },
+        NumberFault.NotANumber => InvalidNumber($"{NotNumeric}: {text}"),
+        NumberFault.TooManyDigits => InvalidNumber("Attempting to store more than 38 significant digits in a Number"),
+        NumberFault.Overflow => InvalidNumber(
             "Number overflow. Attempting to store a number with magnitude larger than supported range"),
-        NumberFault.Underflow => Validation(
+        NumberFault.Underflow => InvalidNumber(
             "Number underflow. Attempting to store a number with magnitude smaller than supported range"),
         _ => throw new ArgumentOutOfRangeException(nameof(fault)),
     };
@@ -87,14 +87,19 @@ public static partial class ApiErrors
         ? "Buffer is too short for base64 encoding"
         : $"Base64 encoded length is expected a multiple of 4 bytes but found: {length}");
 
-    /// <summary>Whether a key of the table or of an index is an empty string or binary.</summary>
-    public static bool IsEmptyKey(string message) => message.StartsWith(NotValid, StringComparison.Ordinal);
-
     public static ApiError ExpressionValueInvalid(ApiError fault, string key)
     {
-        string wrapped = $"ExpressionAttributeValues contains invalid value: {fault.Message} for key {key}";
-        return fault with { Message = wrapped, Current = fault.IsOfDepth ? null : fault.Current ?? fault.Message };
+        return fault with
+        {
+            Code = ErrorCode.None,
+            Message = $"ExpressionAttributeValues contains invalid value: {fault.Message} for key {key}",
+            Current = fault.IsOfDepth ? null : fault.Current ?? fault.Message,
+        };
     }
+
+    private static ApiError Malformed(string message) => Validation(ErrorCode.MalformedAttribute, message);
+
+    private static ApiError InvalidNumber(string message) => Validation(ErrorCode.InvalidNumber, message);
 
     // Those before the first that repeats in the order of their bytes, then the rest as it came.
     private static IEnumerable<string> AsFound(IReadOnlyList<string> members, Func<string, byte[]> bytesOf)
@@ -112,17 +117,20 @@ public static partial class ApiErrors
     }
 
     /// <param name="name">Of a key attribute that the item lacks.</param>
-    public static ApiError KeyMissing(string name) => Validation($"{Invalid}Missing the key {name} in the item");
+    public static ApiError KeyMissing(string name)
+        => Validation(ErrorCode.ItemKeyMismatch, $"{Invalid}Missing the key {name} in the item");
 
-    public static ApiError KeyTypeMismatch(string name, string expected, string actual)
-        => Validation($"{Invalid}Type mismatch for key {name} expected: {expected} actual: {actual}");
+    public static ApiError KeyTypeMismatch(string name, string expected, string actual) => Validation(
+        ErrorCode.ItemKeyMismatch, $"{Invalid}Type mismatch for key {name} expected: {expected} actual: {actual}");
 
     /// <param name="type">"string" or "binary".</param>
     public static ApiError KeyEmpty(string name, string type) => Validation(
+        ErrorCode.EmptyKey,
         $"{NotValid}The AttributeValue for a key attribute cannot contain an empty {type} value. Key: {name}");
 
     /// <summary>The update expression gave an index key an empty value.</summary>
     public static ApiError UpdatedIndexKeyEmpty(string type) => Validation(
+        ErrorCode.EmptyKey,
         NotValid + "The update expression attempted to update a secondary index key to a value that is not supported. "
         + $"The AttributeValue for a key attribute cannot contain an empty {type} value.");
 }

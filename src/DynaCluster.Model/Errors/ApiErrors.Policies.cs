@@ -41,7 +41,10 @@ public static partial class ApiErrors
     /// <param name="action">With its service, e.g. dynamodb:PutItem.</param>
     /// <param name="reason">Completes the sentence.</param>
     public static ApiError NotAuthorized(string user, string action, string resource, string reason)
-        => AccessDenied($"User: {user} is not authorized to perform: {action} on resource: {resource} {reason}");
+        => AccessDenied($"User: {user} is not authorized to perform: {action} on resource: {resource} {reason}") with
+        {
+            Code = ErrorCode.NotAuthorized,
+        };
 
     public static ApiError SessionNotAllowed(string reason) => AccessDenied(reason);
 

@@ -6,7 +6,10 @@ namespace DynaCluster.Model.Errors;
 public static partial class ApiErrors
 {
     public static ApiError NodesKnowNoBackups { get; } = BackupsUnavailable(
-        "every node must run this version, without --hold-level. See `dyna status`");
+        "every node must run this version, without --hold-level. See `dyna status`") with
+    {
+        Code = ErrorCode.BackupsNeedUpgrade,
+    };
 
     public static ApiError NodeRecordsNothing { get; } = Validation(
         "The cluster has used backups, but this node does not advertise support for them. Run a newer version on "
@@ -15,7 +18,8 @@ public static partial class ApiErrors
     public static ApiError ClockTooFarAhead { get; } = Validation(
         "The clock of a partition group is further ahead than --clock-offset-max allows. Check the nodes' clocks.");
 
-    public static ApiError JournalMoved { get; } = Validation("The group's journal position has moved.");
+    public static ApiError JournalMoved { get; } =
+        Validation(ErrorCode.JournalMoved, "The group's journal position has moved.");
 
     public static ApiError ScheduleInvalid { get; } = Validation(
         $"A backup schedule needs an interval of at least {Limits.BackupIntervalMin.TotalMinutes} minute, and keeps "

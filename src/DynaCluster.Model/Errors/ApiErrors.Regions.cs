@@ -91,7 +91,7 @@ public static partial class ApiErrors
         + $"regions: [{known}]. An operator can add the region with: dyna region add {region} --endpoints HOST:PORT");
 
     public static ApiError RegionNotFound(string region)
-        => ResourceNotFound($"There is no other region named {region}.");
+        => ResourceNotFound($"There is no other region named {region}.") with { Code = ErrorCode.RegionNotFound };
 
     /// <param name="part">What of it cannot be used.</param>
     public static ApiError RegionMalformed(string part)

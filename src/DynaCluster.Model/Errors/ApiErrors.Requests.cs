@@ -17,12 +17,14 @@ public static partial class ApiErrors
 
     public static ApiError UnexpectedParserToken { get; } = Serialization("Unexpected token received from parser");
 
-    public static ApiError InternalFailure { get; } = Internal("Internal server error");
+    public static ApiError InternalFailure { get; } =
+        Internal("Internal server error") with { Code = ErrorCode.InternalFailure };
 
     /// <summary>
     /// Nothing was changed and nothing decided, for as long as the request could wait: SDKs try again.
     /// </summary>
-    public static ApiError NotApplied { get; } = Unavailable("The service is unavailable. Please try again shortly.");
+    public static ApiError NotApplied { get; } =
+        Unavailable("The service is unavailable. Please try again shortly.") with { Code = ErrorCode.NotApplied };
 
     public static ApiError LargeBodies { get; } = Unavailable(
         "The memory for large requests and responses is currently exhausted; nothing was changed. Retry shortly.");

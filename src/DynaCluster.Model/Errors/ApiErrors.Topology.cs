@@ -3,7 +3,8 @@ namespace DynaCluster.Model.Errors;
 public static partial class ApiErrors
 {
     /// <summary>The request had no effect, and its sender must divide the work again by the newest map.</summary>
-    public static ApiError RangeChanged { get; } = Unavailable("A partition group has just split. Retry the request.");
+    public static ApiError RangeChanged { get; } =
+        Unavailable("A partition group has just split. Retry the request.") with { Code = ErrorCode.RangeChanged };
 
     public static ApiError NodeLacksElasticity { get; } = Validation(
         "The cluster has split a group or is evacuating a node, but this node does not advertise support for that. Run "

@@ -19,6 +19,7 @@ public static partial class ApiErrors
 
     /// <param name="type">"string" or "binary".</param>
     public static ApiError IndexKeyEmpty(string key, string index, string type) => Validation(
+        ErrorCode.EmptyKey,
         "One or more parameter values are not valid. A value specified for a secondary index key is not supported. "
         + $"The AttributeValue for a key attribute cannot contain an empty {type} value. IndexName: {index}, "
         + $"IndexKey: {key}");

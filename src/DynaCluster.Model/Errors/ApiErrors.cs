@@ -39,5 +39,7 @@ public static partial class ApiErrors
         _ => 400,
     };
 
+    private static ApiError Validation(ErrorCode code, string message) => Validation(message) with { Code = code };
+
     private static ApiError AbsentIndex(string message) => Validation(message) with { IsOfAbsentIndex = true };
 }

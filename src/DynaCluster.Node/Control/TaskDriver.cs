@@ -1,5 +1,5 @@
+using DynaCluster.Model.Errors;
 using DynaCluster.Node.Sequencing;
-using DynaCluster.Node.Splitting;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
@@ -160,7 +160,7 @@ internal sealed class TaskDriver(
 
         SplitResponse response = await cluster.AskAsync(new SplitRequest { Split = issued.Split }, token);
         view.Learn(response.Split is { } done ? [done] : []);
-        return response.Obstacle == GroupSplitter.TooManyIndexes
+        return ErrorCodes.Of(response.ObstacleCode, response.Obstacle) == ErrorCode.TooManyIndexesToSplit
             ? (ClusterTaskState.Cancelled, response.Obstacle)
             : Waiting(response.Obstacle);
     }

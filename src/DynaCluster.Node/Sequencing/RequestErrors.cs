@@ -24,6 +24,7 @@ internal static class RequestErrors
         Fate = RequestFate.Refused,
         Type = error.Type,
         Message = error.Message,
+        Code = (uint)error.Code,
         Item = UnsafeByteOperations.UnsafeWrap(error.Item),
         Throttle = error.Throttle is { } throttle
             ? new RequestThrottle { Cause = (uint)throttle.Cause, Table = throttle.Table, Index = throttle.Index }

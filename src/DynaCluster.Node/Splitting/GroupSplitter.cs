@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Entries;
@@ -11,7 +12,7 @@ namespace DynaCluster.Node.Splitting;
 /// <param name="isRebuilding">Whether the replica's store is being copied with new keys (hazard R48).</param>
 internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func<bool> isRebuilding)
 {
-    /// <summary>The only obstacle that does not pass by itself.</summary>
+    /// <summary>The only obstacle that does not pass by itself. Older versions compare this text.</summary>
     public const string TooManyIndexes = "the group has too many indexes for one log entry; delete unused tables";
 
     /// <summary>A smaller group is cut in the middle of its range, because its files say too little.</summary>
@@ -67,7 +68,7 @@ internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func
         byte[] entry = new SplitEntry(core, split, header, start).Write();
         if (entry.Length > Limits.WriteEffectBytesMax)
         {
-            response.Obstacle = TooManyIndexes;
+            (response.Obstacle, response.ObstacleCode) = (TooManyIndexes, (uint)ErrorCode.TooManyIndexesToSplit);
             return null;
         }
 

@@ -1,3 +1,4 @@
+using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Catalog;
@@ -46,7 +47,8 @@ public static class EncryptionFacts
     /// <summary>Also true while a node has not checked its archive yet, or cannot reach it.</summary>
     public static bool MayHaveArchive(this CatalogSnapshot catalog)
         => RecoveryFacts.StorageNodes(catalog.Nodes.Values).Any(node
-            => RecoveryFacts.ReportOf(catalog.Recovery, node.Id)?.Problem != RecoveryFacts.NoArchiveOption)
+            => RecoveryFacts.ReportOf(catalog.Recovery, node.Id) is not { } report
+                || ErrorCodes.Of(report.ProblemCode, report.Problem) != ErrorCode.NoArchiveOption)
             || catalog.HasArchive();
 
     /// <returns>The ARN of the table's customer managed key in this region; empty if it has none.</returns>

@@ -114,7 +114,7 @@ public sealed partial class JobRules
             // If the items differ, earlier times would be restored wrongly. A damaged file only fails the restores that
             // need it, so the rest of the window stays.
             bool differs = job.Parts.Any(
-                static part => part.Mismatch.StartsWith(RecoveryFacts.ItemsDiffer, StringComparison.Ordinal));
+                static part => ErrorCodes.Of(part.MismatchCode, part.Mismatch) == ErrorCode.ArchiveItemsDiffer);
             window.Since = differs ? job.Time : window.Since;
             window.Mismatch = copy.Compares ? mismatch : window.Mismatch;
             window.WasCompared |= copy.Compares;

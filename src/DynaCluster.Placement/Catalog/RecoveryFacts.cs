@@ -7,12 +7,6 @@ namespace DynaCluster.Placement.Catalog;
 /// <summary>What follows from the catalog about the archive and a table's point-in-time recovery.</summary>
 public static class RecoveryFacts
 {
-    /// <summary>How a part's mismatch begins if the items differ, as opposed to a file being damaged.</summary>
-    public const string ItemsDiffer = "The archive gives other items than the table has";
-
-    /// <summary>The problem that a node of a cluster reports if it has no archive.</summary>
-    public const string NoArchiveOption = "it was started without --archive";
-
     public static bool AreJobsSupported(IEnumerable<NodeDefinition> nodes)
         => nodes.All(static node => node.Reaches(NodeDefinition.RecoveryLevel));
 

@@ -93,10 +93,10 @@ internal sealed class RegionRemoval(ReplicatorParts parts, RegionTrust trust)
         using RegionClient client = new(region.Endpoints, parts.Time, trust.TlsTo(region));
         try
         {
-            string refusal = (await client.HelloAsync(new RegionHello { Region = own, Leaves = true }, token)).Refusal;
-            if (refusal.Length > 0 && refusal != ApiErrors.RegionNotFound(own.Name).Message)
+            RegionHelloResponse left = await client.HelloAsync(new RegionHello { Region = own, Leaves = true }, token);
+            if (left.Refusal.Length > 0 && ErrorCodes.Of(left.RefusalCode, left.Refusal) != ErrorCode.RegionNotFound)
             {
-                response.Notes.Add(Advice(refusal));
+                response.Notes.Add(Advice(left.Refusal));
             }
         }
         catch (RegionUnreachableException e)

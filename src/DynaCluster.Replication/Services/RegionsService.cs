@@ -36,7 +36,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
             Outcome<TableDefinition> outcome = await parts.Role.Client.ChangeCatalogAsync(change, token);
             if (outcome.Error is { } error)
             {
-                return new RegionHelloResponse { Refusal = error.Message };
+                return new RegionHelloResponse { Refusal = error.Message, RefusalCode = (uint)error.Code };
             }
         }
 

@@ -117,9 +117,8 @@ internal sealed class ScalableTargets(RouterContext context)
         // The targets of a deleted table are gone, which terraform takes as deleted.
         CapacityResource named =
             new(new() { Name = name.Table }, name.Index.Length > 0 ? new() { Name = name.Index } : null);
-        ApiError missing = ApiErrors.ScaledResourceMissing(named.Path);
-        return error.Type != "ResourceNotFoundException" && error.Message != missing.Message ? error
-            : edit.Register is not null ? missing
+        return error.Type != "ResourceNotFoundException" && error.Code != ErrorCode.ScaledResourceMissing ? error
+            : edit.Register is not null ? ApiErrors.ScaledResourceMissing(named.Path)
             : ApiErrors.ScalingObjectMissing(
                 "scalable target registered for", named.Path, named.Dimension(name.IsWrite));
     }

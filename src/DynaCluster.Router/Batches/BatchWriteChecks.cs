@@ -164,10 +164,6 @@ internal sealed class BatchWriteChecks(ItemContext context)
     {
         ApiError? error = KeyRules.CheckItem(schema, item)
             ?? StrictParameters.CheckItem(context.Router.Options, schema, item);
-        return error is not null
-            && (error.Message.Contains("Missing the key", StringComparison.Ordinal)
-                || error.Message.Contains("Type mismatch for key", StringComparison.Ordinal))
-            ? ApiErrors.KeyMismatch
-            : error;
+        return error?.Code == ErrorCode.ItemKeyMismatch ? ApiErrors.KeyMismatch : error;
     }
 }

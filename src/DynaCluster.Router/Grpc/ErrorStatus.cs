@@ -1,3 +1,4 @@
+using System.Globalization;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Protocol.Api;
@@ -14,6 +15,9 @@ public static class ErrorStatus
     /// <summary>DynamoDB's name of the error.</summary>
     public const string NameTrailer = "dyna-error";
 
+    /// <summary>The number of the error's <see cref="ErrorCode"/>, if it has one.</summary>
+    public const string CodeTrailer = "dyna-error-code";
+
     /// <summary>The item that failed a condition: an AttributeMap.</summary>
     public const string ItemTrailer = "dyna-item-bin";
 
@@ -29,6 +33,11 @@ public static class ErrorStatus
     public static RpcException Of(ApiError error)
     {
         Metadata trailers = new() { { NameTrailer, error.Type } };
+        if (error.Code != ErrorCode.None)
+        {
+            trailers.Add(CodeTrailer, ((uint)error.Code).ToString(CultureInfo.InvariantCulture));
+        }
+
         if (!error.Item.IsEmpty)
         {
             trailers.Add(ItemTrailer, ItemMessageWriter.Map(new MapView(error.Item.Span)).ToByteArray());
@@ -53,8 +62,7 @@ public static class ErrorStatus
     public static void Refuse(HttpResponse response, RpcException error)
     {
         response.ContentType = "application/grpc";
-        response.Headers["grpc-status"] = ((int)error.StatusCode).ToString(
-            System.Globalization.CultureInfo.InvariantCulture);
+        response.Headers["grpc-status"] = ((int)error.StatusCode).ToString(CultureInfo.InvariantCulture);
         response.Headers["grpc-message"] = Uri.EscapeDataString(error.Status.Detail);
         foreach (Metadata.Entry trailer in error.Trailers)
         {

@@ -90,7 +90,7 @@ public sealed class TableLoader(RouterContext context)
         PartitionMap map = context.Partitions.Map!; // there is a table
         ApiError?[] errors = await Task.WhenAll(rows.GroupBy(row => map.OwnerOf(KeyCodec.HashOf(row.Key))).Select(
             async some => (await context.Partitions.AskAsync(BatchOf(schema, some, first), token)).Error is var error
-                && error == ApiErrors.RangeChanged ? await StoreAsync(schema, some, first, token) : error));
+                && error?.Code == ErrorCode.RangeChanged ? await StoreAsync(schema, some, first, token) : error));
         return errors.FirstOrDefault(static error => error is not null);
     }
 

@@ -84,7 +84,7 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
                 charges.Meter.CountFailedCondition();
             }
 
-            return call.HasAttributeUpdates && error.Message == ApiErrors.UpdateOperandType().Message
+            return call.HasAttributeUpdates && error.Code == ErrorCode.UpdateOperandType
                 ? ApiErrors.UpdateTypeMismatch
                 : charges.Explain(error, isWrite: true, call.Request.Key);
         }

@@ -7,11 +7,9 @@ namespace DynaCluster.Router.PartiQl;
 /// </summary>
 internal static class StatementErrors
 {
-    private const string ExpressionEnd = "Expression: ";
-
     public static ApiError Reword(ApiError error)
     {
-        if (error.Message.StartsWith(ApiErrors.StatementIndexMissing.Message, StringComparison.Ordinal))
+        if (error.Code == ErrorCode.IndexNotFound)
         {
             return ApiErrors.StatementIndexMissing;
         }
@@ -21,10 +19,7 @@ internal static class StatementErrors
             return ApiErrors.Validation("Strongly consistent read is not supported on Global Secondary Indexes");
         }
 
-        int end = error.Message.IndexOf(ExpressionEnd, StringComparison.Ordinal);
-        return error.Message.StartsWith("Invalid ", StringComparison.Ordinal) && end > 0
-            ? error with { Message = error.Message[(end + ExpressionEnd.Length)..], Current = null }
-            : error;
+        return error.Code == ErrorCode.InvalidExpression ? ApiErrors.WithoutExpressionName(error) : error;
     }
 
     /// <summary>As BatchExecuteStatement and cancellation reasons name it.</summary>

@@ -46,11 +46,13 @@ internal static class StatementValues
             return;
         }
 
-        string? number = NumbersOf(value).FirstOrDefault(static one => NumberCodec.FaultOf(one) != NumberFault.None);
-        bool isOfNumber = number is not null
-            && ApiErrors.Number(NumberCodec.FaultOf(number), number).Message == error.Message;
-        ApiError told = isOfNumber ? ApiErrors.Number(NarrowFaultOf(number!), number!) : error; // there is one
-        throw new ApiException(told with { Current = null }); // statements still have the earlier words
+        if (error.Code == ErrorCode.InvalidNumber)
+        {
+            string number = NumbersOf(value).First(static one => NumberCodec.FaultOf(one) != NumberFault.None);
+            error = ApiErrors.Number(NarrowFaultOf(number), number);
+        }
+
+        throw new ApiException(error with { Current = null }); // statements still have the earlier words
     }
 
     /// <summary>Parameters have exponents of 32 bits. The largest goes round when its digit is counted in.</summary>

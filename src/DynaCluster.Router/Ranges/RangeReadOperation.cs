@@ -85,7 +85,7 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
             }
 
             Outcome<RangeResponse> outcome = await Context.Router.Partitions.AskAsync(request, token);
-            if (outcome.Error == ApiErrors.RangeChanged)
+            if (outcome.Error?.Code == ErrorCode.RangeChanged)
             {
                 map = Context.Router.Partitions.Map;
                 continue;

@@ -19,8 +19,7 @@ internal readonly record struct StartKey(ulong Hash, ByteString StorageKey)
 
     /// <summary>How the service words a value in a starting key that it does not take.</summary>
     public static ApiError ValueError(ApiError error)
-        => error.Message.StartsWith("One or more parameter values were invalid", StringComparison.Ordinal)
-            || error.Message.StartsWith("Supplied AttributeValue", StringComparison.Ordinal)
+        => error.Code == ErrorCode.MalformedAttribute
             ? ApiErrors.StartKeyRefused(error.Message) with { Current = error.Current ?? error.Message }
             : error;
 

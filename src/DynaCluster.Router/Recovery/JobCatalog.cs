@@ -96,7 +96,7 @@ internal sealed class JobCatalog(RouterContext context)
         job.Origin = access.Origin;
         JobRequest request = new() { Begin = new BeginJob { Job = job, Target = target } };
         Outcome<JobResponse> begun = await context.Partitions.AskJobsAsync(request, token);
-        for (int attempt = 1; attempt < BeginAttemptsMax && begun.Error == ApiErrors.InternalFailure; attempt++)
+        for (int attempt = 1; attempt < BeginAttemptsMax && begun.Error?.Code == ErrorCode.InternalFailure; attempt++)
         {
             begun = await context.Partitions.AskJobsAsync(request, token);
 

@@ -62,8 +62,8 @@ public sealed partial class RequestAccess
             : error == ApiErrors.SessionExpired ? "session expired"
             : error == ApiErrors.SessionRevoked ? "session revoked"
             : error.Type == ApiErrors.AccessDeniedType ? "not allowed by its policy"
-            : error.Message.StartsWith("Signature ", StringComparison.Ordinal) ? "signature expired or clock skew"
-            : error.Message.StartsWith("Credential should", StringComparison.Ordinal) ? "another region or service"
+            : error.Code == ErrorCode.SignatureTime ? "signature expired or clock skew"
+            : error.Code == ErrorCode.SignatureScope ? "another region or service"
             : "malformed signature";
 
     private static AuditIdentity IdentityOf(Principal principal) => new(principal.Kind switch

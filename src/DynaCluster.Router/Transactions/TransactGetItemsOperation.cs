@@ -124,7 +124,7 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
                 calls[i].Request.Key = UnsafeByteOperations.UnsafeWrap(place.StorageKey);
                 calls[i] = calls[i] with { Hash = place.Hash };
             }
-            else if (ApiErrors.IsEmptyKey(error.Message))
+            else if (error.Code == ErrorCode.EmptyKey)
             {
                 return error;
             }

@@ -105,7 +105,7 @@ internal sealed class TransactWriteChecks(ItemContext context)
             {
                 calls[i] = whole.Value;
             }
-            else if (ApiErrors.IsEmptyKey(error.Message))
+            else if (error.Code == ErrorCode.EmptyKey)
             {
                 return error;
             }

@@ -65,9 +65,8 @@ internal sealed class TransactWriteItemsOperation(ItemContext context)
             case TransactVerdict.Mismatch:
                 return ApiErrors.TokenMismatch;
             case TransactVerdict.Refused:
-                return answer.Actions.Select(static action => action.Error?.Message ?? "")
-                    .FirstOrDefault(ApiErrors.IsEmptyKey) is { } emptyKey // an update stores one in an index key
-                    ? ApiErrors.Validation(emptyKey)
+                return answer.Actions.Select(static action => action.Error).FirstOrDefault(IsEmptyKey) is { } emptyKey
+                    ? ApiErrors.Validation(emptyKey.Message)
                     : Cancel(call, answer, access);
             default:
                 _answered.Add(call.Request.Token, call.Request.Digest);
@@ -75,6 +74,10 @@ internal sealed class TransactWriteItemsOperation(ItemContext context)
                 return null;
         }
     }
+
+    /// <summary>Only the group can find that an update would store an empty value in an index key.</summary>
+    private static bool IsEmptyKey(RequestError? error)
+        => error is not null && ErrorCodes.Of(error.Code, error.Message) == ErrorCode.EmptyKey;
 
     /// <summary>A cancelled transaction costs as much as its items would have, unless it was throttled.</summary>
     private ApiError Cancel(TransactWriteCall call, TransactResponse answer, RequestAccess access)

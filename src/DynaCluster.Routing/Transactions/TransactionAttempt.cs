@@ -78,7 +78,8 @@ internal sealed class TransactionAttempt(
 
         if (decision.Error is { } error)
         {
-            bool isRetried = error == ApiErrors.RangeChanged || (error == ApiErrors.NotApplied && parts.Length > 1);
+            bool isRetried = error.Code == ErrorCode.RangeChanged
+                || (error.Code == ErrorCode.NotApplied && parts.Length > 1);
             if (!isRetried && error.Status >= 500 && parts.Length > 1)
             {
                 return await FindOutAsync(decision, token);
@@ -123,7 +124,7 @@ internal sealed class TransactionAttempt(
             outcome = await partitions.AskAsync(
                 new OutcomeRequest { Group = group, RangeEpoch = epoch, TryId = id, Token = whole.Token }, token);
         }
-        while (outcome.Error == ApiErrors.RangeChanged);
+        while (outcome.Error?.Code == ErrorCode.RangeChanged);
 
         if (outcome.Error is not null)
         {
@@ -150,7 +151,7 @@ internal sealed class TransactionAttempt(
         Outcome<TransactResponse> look = await AskDecidingAsync(Request(parts[0], TransactStep.Look), token);
         if (look.Error is not null)
         {
-            return look.Error == ApiErrors.NotApplied || look.Error == ApiErrors.RangeChanged
+            return look.Error?.Code is ErrorCode.NotApplied or ErrorCode.RangeChanged
                 ? (Outcome<TransactResponse>?)null
                 : look;
         }
@@ -217,12 +218,12 @@ internal sealed class TransactionAttempt(
         request.Writes = outcome.Committed ? part.Places.Select(place => whole.Actions[place]) : [];
         ApiError? error;
         while ((error = (await partitions.AskAsync(request, token)).Error) is not null
-            && error != ApiErrors.RangeChanged && outcome.Committed)
+            && error.Code != ErrorCode.RangeChanged && outcome.Committed)
         {
             await Task.Delay(Limits.TransactionPause, partitions.Time, token);
         }
 
-        if (error == ApiErrors.RangeChanged)
+        if (error?.Code == ErrorCode.RangeChanged)
         {
             await Task.WhenAll(TransactionPart.Cut(partitions.Map!, part.Hashes).Select(half => SettleAsync(
                 half with { Places = [.. half.Places.Select(at => part.Places[at])] }, outcome, token)));

@@ -106,7 +106,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
             await AskAllAsync(parts, requests, token); // a hold that this does not reach ends by itself
         }
 
-        return outcome.Error == ApiErrors.RangeChanged ? await ReadAsync(items, hashes, token) : outcome;
+        return outcome.Error?.Code == ErrorCode.RangeChanged ? await ReadAsync(items, hashes, token) : outcome;
     }
 
     private async Task<Outcome<IReadOnlyList<GetResponse>>> ReadInRoundsAsync(

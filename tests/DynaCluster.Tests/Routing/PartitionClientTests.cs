@@ -1,9 +1,11 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Topology;
+using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Tests.Router;
+using Google.Protobuf;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Routing;
@@ -46,12 +48,36 @@ public sealed class PartitionClientTests
     }
 
     [Fact]
+    public async Task The_code_of_a_rejection_arrives_whatever_its_message_says()
+    {
+        RequestError sent = RequestErrors.Refused(ApiErrors.NodesKnowNoBackups with { Message = "reworded" });
+        _partitions.OnWrite = _ => new WriteResponse { Error = RequestError.Parser.ParseFrom(sent.ToByteArray()) };
+        Assert.Equal(ErrorCode.BackupsNeedUpgrade, (await WriteAsync()).Error?.Code);
+    }
+
+    [Fact]
+    public async Task The_rejection_of_an_older_node_gets_its_code_from_the_message()
+    {
+        _partitions.OnWrite = _ => Failed(
+            RequestFate.Refused, "ValidationException", "The group's journal position has moved.");
+        Assert.Equal(ErrorCode.JournalMoved, (await WriteAsync()).Error?.Code);
+    }
+
+    [Fact]
+    public void A_response_of_the_catalog_keeps_the_code_of_its_error()
+    {
+        byte[] sent = CatalogResponse.Failed(RequestErrors.Refused(ApiErrors.RegionNotFound("west"))).ToByteArray();
+        IGroupAnswer received = CatalogResponse.Parser.ParseFrom(sent);
+        Assert.Equal((uint)ErrorCode.RegionNotFound, received.Error?.Code);
+    }
+
+    [Fact]
     public async Task A_refused_conditions_item_comes_with_the_error()
     {
         _partitions.OnWrite = _ =>
         {
             WriteResponse response = Failed(RequestFate.Refused, "ConditionalCheckFailedException", "failed");
-            response.Error.Item = Google.Protobuf.ByteString.CopyFrom(1, 2, 3);
+            response.Error.Item = ByteString.CopyFrom(1, 2, 3);
             return response;
         };
         Outcome<WriteResponse> outcome = await WriteAsync();
