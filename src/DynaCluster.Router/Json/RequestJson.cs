@@ -134,27 +134,6 @@ public ref partial struct RequestJson
     /// <summary>Takes the value, whatever it is: DynamoDB ignores members that it does not know.</summary>
     public void Skip() => Reader.Skip();
 
-    /// <summary>
-    /// Takes the value, whatever it is; true when it was an object, list or string that holds nothing.
-    /// </summary>
-    public bool SkipEmpty()
-    {
-        if (Reader.TokenType is not (JsonTokenType.StartObject or JsonTokenType.StartArray))
-        {
-            return Reader.TokenType == JsonTokenType.String && Reader.ValueSpan.IsEmpty;
-        }
-
-        int depth = Reader.CurrentDepth;
-        Reader.Read();
-        bool empty = Reader.CurrentDepth == depth;
-        while (Reader.CurrentDepth > depth)
-        {
-            Reader.Read();
-        }
-
-        return empty;
-    }
-
     public string ReadString()
     {
         Expect(JsonTokenType.String, "String");

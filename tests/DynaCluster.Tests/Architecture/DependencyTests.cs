@@ -20,7 +20,7 @@ public sealed class DependencyTests
         ["Routing"] = ["Model", "Protocol", "Telemetry"],
         ["Client"] = ["Model", "Protocol"],
         ["Files"] = ["Model", "Protocol"],
-        ["Placement"] = ["Model", "Protocol", "Policies", "Consensus", "Storage"],
+        ["Placement"] = ["Model", "Protocol", "Policies", "Storage"],
         ["Archive"] = ["Model", "Protocol", "Files"],
         ["Capacity"] = ["Model", "Protocol", "Telemetry", "Storage", "Routing", "Placement"],
         ["Node"] =
