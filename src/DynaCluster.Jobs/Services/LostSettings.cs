@@ -113,7 +113,7 @@ internal sealed class LostSettings(ArchivedCatalog lost, CatalogSnapshot own)
         => present.Equals(new AccessRecord(user) { Id = present.Id, ChangedAtMs = present.ChangedAtMs })
             && lost.Identities.Keys.Where(key => key.User == user.Name).All(HasKey);
 
-    private bool HasKey(ExportedKey key) => CatalogChanges.FindKey(own.Identities, key.KeyId) is var (user, found)
+    private bool HasKey(ExportedKey key) => AccessRules.FindKey(own.Identities, key.KeyId) is var (user, found)
         && user.Name == key.User && found.Disabled == key.Disabled;
 
     /// <summary>The operator may have stored the policy again since an earlier run.</summary>

@@ -69,7 +69,7 @@ internal sealed class CatalogAuthority(
                 edit.RequestId = request.RequestId;
                 unmerged = request.MergeTable?.Theirs is { } theirs ? edit.FindTable(theirs.Name) : null;
                 Outcome<CatalogResponse> outcome =
-                    CatalogChanges.CheckGuard(edit, request.Guard) is { } stale ? stale : rule(edit, now, random);
+                    TableRules.CheckGuard(edit, request.Guard) is { } stale ? stale : rule(edit, now, random);
                 (hasChanged, notices) = (edit.Mutations.Count > 0, edit.Notices);
                 return outcome;
             },
@@ -123,7 +123,7 @@ internal sealed class CatalogAuthority(
             case CatalogRequest.ChangeOneofCase.Kinesis:
                 await WaitAsync(
                     snapshot => snapshot.Find(response.Table.Id) is not { } table
-                        || !KinesisRules.IsChanging(table.Definition),
+                        || !KinesisFacts.IsChanging(table.Definition),
                     token);
                 break;
             case CatalogRequest.ChangeOneofCase.DeleteTable:
@@ -177,38 +177,38 @@ internal sealed class CatalogAuthority(
     private CatalogRule RuleOf(CatalogRequest request, IReadOnlyList<NodeStatus> answers) => request.ChangeCase switch
     {
         CatalogRequest.ChangeOneofCase.CreateTable => (edit, now, random)
-            => OfTable(CatalogChanges.CreateTable(edit, request.CreateTable, now, random)),
+            => OfTable(TableRules.CreateTable(edit, request.CreateTable, now, random)),
         CatalogRequest.ChangeOneofCase.UpdateTable => (edit, now, random)
-            => OfTable(CatalogChanges.UpdateTable(edit, request.UpdateTable, now, random, seedHold)),
+            => OfTable(TableRules.UpdateTable(edit, request.UpdateTable, now, random, seedHold)),
         CatalogRequest.ChangeOneofCase.UpdateTtl => (edit, now, _)
-            => OfTable(CatalogChanges.UpdateTimeToLive(edit, request.UpdateTtl, now, ttlChangeInterval)),
+            => OfTable(TableRules.UpdateTimeToLive(edit, request.UpdateTtl, now, ttlChangeInterval)),
         CatalogRequest.ChangeOneofCase.TagTable when request.TagTable.StreamLabel.Length > 0 => (edit, _, _)
-            => CatalogChanges.TagStream(edit, request.TagTable) is { } error ? error : new CatalogResponse(),
+            => TableRules.TagStream(edit, request.TagTable) is { } error ? error : new CatalogResponse(),
         CatalogRequest.ChangeOneofCase.TagTable => (edit, _, _)
-            => OfTable(CatalogChanges.TagTable(edit, request.TagTable)),
+            => OfTable(TableRules.TagTable(edit, request.TagTable)),
         CatalogRequest.ChangeOneofCase.ProtectTable => (edit, now, random)
             => OfTable(new JobRules(edit, now, random).Protect(request.ProtectTable)),
         CatalogRequest.ChangeOneofCase.DeleteTable => (edit, now, _)
-            => OfTable(CatalogChanges.DeleteTable(edit, request.DeleteTable, now, seedHold)),
+            => OfTable(TableRules.DeleteTable(edit, request.DeleteTable, now, seedHold)),
         CatalogRequest.ChangeOneofCase.MergeTable => (edit, now, random)
-            => OfTable(CatalogChanges.MergeTable(edit, request.MergeTable, now, random)),
+            => OfTable(RegionRules.MergeTable(edit, request.MergeTable, now, random)),
         CatalogRequest.ChangeOneofCase.AddRegion => (edit, now, _)
-            => OfRegion(CatalogChanges.AddRegion(edit, request.AddRegion, now)),
+            => OfRegion(RegionRules.AddRegion(edit, request.AddRegion, now)),
         CatalogRequest.ChangeOneofCase.RemoveRegion => (edit, _, _)
-            => OfRegion(CatalogChanges.RemoveRegion(
+            => OfRegion(RegionRules.RemoveRegion(
                 edit, request.RemoveRegion, view.Current.Tables.Select(table => table.Definition.Name))),
         CatalogRequest.ChangeOneofCase.RegisterNode => (edit, now, _)
-            => OfNode(CatalogChanges.RegisterNode(edit, request.RegisterNode, now)),
+            => OfNode(NodeRules.RegisterNode(edit, request.RegisterNode, now)),
         CatalogRequest.ChangeOneofCase.RemoveNode => (edit, now, _)
-            => OfNode(CatalogChanges.RemoveNode(edit, request.RemoveNode, answers, now)),
+            => OfNode(NodeRules.RemoveNode(edit, request.RemoveNode, answers, now)),
         CatalogRequest.ChangeOneofCase.PlaceGroup => (edit, _, _)
-            => OfPlacement(CatalogChanges.PlaceGroup(edit, request.PlaceGroup)),
+            => OfPlacement(NodeRules.PlaceGroup(edit, request.PlaceGroup)),
         CatalogRequest.ChangeOneofCase.SettleGroup => (edit, _, _)
-            => OfPlacement(CatalogChanges.SettleGroup(edit, request.SettleGroup)),
+            => OfPlacement(NodeRules.SettleGroup(edit, request.SettleGroup)),
         CatalogRequest.ChangeOneofCase.BeginImport => (edit, now, random)
-            => OfTable(CatalogChanges.BeginImport(edit, request.BeginImport, now, random)),
+            => OfTable(TableRules.BeginImport(edit, request.BeginImport, now, random)),
         CatalogRequest.ChangeOneofCase.NoteImport => (edit, now, _)
-            => OfTable(CatalogChanges.NoteImport(edit, request.NoteImport, now)),
+            => OfTable(TableRules.NoteImport(edit, request.NoteImport, now)),
         CatalogRequest.ChangeOneofCase.Identity => (edit, now, random)
             => new AccessRules(edit, now, random).Apply(request.Identity) is { } error ? error : new CatalogResponse(),
         CatalogRequest.ChangeOneofCase.ResourcePolicy => (edit, now, random)

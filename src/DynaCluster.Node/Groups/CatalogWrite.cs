@@ -44,7 +44,7 @@ internal sealed class CatalogWrite(CatalogRule rule, int bytes) : GroupWrite<Cat
     protected override CatalogAnswer Failure(RequestError error) => new(error, null);
 }
 
-/// <summary>One of <see cref="CatalogChanges"/> with its arguments.</summary>
+/// <summary>One of the catalog's rules, bound to its arguments.</summary>
 internal delegate Outcome<CatalogResponse> CatalogRule(CatalogEdit edit, DateTimeOffset now, Random random);
 
 /// <param name="Error">Null on success.</param>

@@ -91,7 +91,7 @@ internal sealed class ChangeLogMaintainer(
             await catalog.DecideAsync(
                 (edit, now, _) =>
                 {
-                    CatalogChanges.RemoveStream(edit, stream, parts.Groups.Streams.Retention, now);
+                    TableRules.RemoveStream(edit, stream, parts.Groups.Streams.Retention, now);
                     return new CatalogResponse();
                 },
                 stream.CalculateSize(),
@@ -100,5 +100,5 @@ internal sealed class ChangeLogMaintainer(
     }
 
     private bool HasPassed(StreamDefinition stream)
-        => CatalogChanges.HasPassed(stream, parts.Groups.Streams.Retention, parts.Time.GetUtcNow());
+        => TableRules.HasPassed(stream, parts.Groups.Streams.Retention, parts.Time.GetUtcNow());
 }

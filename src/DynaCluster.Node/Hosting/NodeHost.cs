@@ -396,7 +396,7 @@ public sealed class NodeHost : IAsyncDisposable
             CatalogAnswer answer = await _catalog.DecideAsync(
                 (edit, _, _) =>
                 {
-                    CatalogChanges.DefineCluster(edit, cluster, _settings.First, _settings.RequiresCredentials);
+                    NodeRules.DefineCluster(edit, cluster, _settings.First, _settings.RequiresCredentials);
                     return new CatalogResponse();
                 },
                 cluster.CalculateSize(),

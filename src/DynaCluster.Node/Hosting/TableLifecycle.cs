@@ -99,8 +99,8 @@ internal sealed class TableLifecycle(
 
     private Task<bool> FinishAsync(TableDefinition table)
         => table.Status == TableStatus.Deleting ? DropAsync(table)
-        : KinesisRules.Unchecked(table) is { } destination ? CheckStreamAsync(table, destination)
-            : CatalogChanges.IsSchemaUnfinished(table) ? ActivateAsync(table)
+        : KinesisFacts.Unchecked(table) is { } destination ? CheckStreamAsync(table, destination)
+            : TableFacts.IsSchemaUnfinished(table) ? ActivateAsync(table)
             : FinishIndexesAsync(table);
 
     private async Task<bool> CheckStreamAsync(TableDefinition table, KinesisDestination destination)
@@ -111,7 +111,7 @@ internal sealed class TableLifecycle(
 
     private async Task<bool> ActivateAsync(TableDefinition table)
         => await TellGroupsAsync(table, dropped: false)
-            && await DecideAsync(table, edit => CatalogChanges.Activate(edit, table));
+            && await DecideAsync(table, edit => TableRules.Activate(edit, table));
 
     private async Task<bool> DropAsync(TableDefinition table)
     {
@@ -128,7 +128,7 @@ internal sealed class TableLifecycle(
             }
         }
 
-        return await DecideAsync(table, edit => CatalogChanges.Remove(edit, table));
+        return await DecideAsync(table, edit => TableRules.Remove(edit, table));
     }
 
     /// <summary>Of a table that is otherwise finished: indexes whose entries have to come or to go.</summary>
@@ -151,7 +151,7 @@ internal sealed class TableLifecycle(
     /// <summary>Every group has applied the schema without the index: nobody writes to it any more.</summary>
     private async Task<bool> RemoveIndexAsync(TableDefinition table, GlobalIndexDefinition index)
         => await DropEntriesAsync(table, index)
-            && await DecideAsync(table, edit => CatalogChanges.RemoveIndex(edit, table, index.Id));
+            && await DecideAsync(table, edit => IndexRules.RemoveIndex(edit, table, index.Id));
 
     private async Task<bool> SettleIndexAsync(TableDefinition table, GlobalIndexDefinition index)
     {
@@ -159,13 +159,13 @@ internal sealed class TableLifecycle(
             => new BackfillRequest { Group = group, RangeEpoch = epoch, Table = table.Id, Index = index.Id });
         if (answers.All(static answer => answer is { Error: null, Finished: true }))
         {
-            return await DecideAsync(table, edit => CatalogChanges.SettleIndex(edit, table, index.Id));
+            return await DecideAsync(table, edit => IndexRules.SettleIndex(edit, table, index.Id));
         }
 
         long items = answers.Sum(static answer => (long)answer.Items);
         if (items >= index.BackfilledItems + Math.Max(NotedItemsMin, index.BackfilledItems / NotedPartOf))
         {
-            await DecideAsync(table, edit => CatalogChanges.NoteBackfill(edit, table, index.Id, items));
+            await DecideAsync(table, edit => IndexRules.NoteBackfill(edit, table, index.Id, items));
         }
 
         return false;

@@ -20,7 +20,7 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
         AccessCredentials key = isNew ? AccessCredentials.Create() : new(request.KeyId, request.Secret);
         AddKeyChange change = new() { User = request.User, Policy = request.Policy };
         ApiError? error = await desk.AddAsync(key, change, context.FindOrigin(), context.CancellationToken);
-        if (error is not null || CatalogChanges.FindKey(desk.Identities, key.KeyId) is not var (user, stored))
+        if (error is not null || AccessRules.FindKey(desk.Identities, key.KeyId) is not var (user, stored))
         {
             return await AnswerAsync(error ?? ApiErrors.KeyNotFound, context);
         }

@@ -69,7 +69,7 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
 
     /// <returns>Why the key cannot be added; null if it can.</returns>
     internal ApiError? CheckKey(AccessCredentials key) => !IsWellFormed(key) ? ApiErrors.KeyMalformed
-        : CatalogChanges.FindKey(Identities, key.KeyId) is var (_, known)
+        : AccessRules.FindKey(Identities, key.KeyId) is var (_, known)
             && state.Keyring.Open(known) is { } secret && secret != key.Secret ? ApiErrors.KeyExists(key.KeyId)
         : null;
 
@@ -142,7 +142,7 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
 
     /// <summary>The catalog checks it, too; but an older program that leads it would not understand the question.
     /// </summary>
-    private ApiError? CheckLevel() => CatalogChanges.CheckCredentialsLevel(state.Catalog.Current.Nodes.Values);
+    private ApiError? CheckLevel() => AccessRules.CheckCredentialsLevel(state.Catalog.Current.Nodes.Values);
 
     private async Task<Outcome<ulong>> ShareAsync(ulong key, CancellationToken token)
         => await ExchangeKeyringsAsync(token) is { Length: > 0 } failures ? ApiErrors.KeyringNotShared(failures) : key;

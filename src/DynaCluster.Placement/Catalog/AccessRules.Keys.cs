@@ -8,6 +8,27 @@ namespace DynaCluster.Placement.Catalog;
 /// <summary>The rules for access keys, the sealing key and invitations.</summary>
 public sealed partial class AccessRules
 {
+    /// <returns>Why identities cannot be changed yet; null: they can.</returns>
+    public static ApiError? CheckCredentialsLevel(IEnumerable<NodeDefinition> nodes)
+        => nodes.Where(static node => !node.Reaches(NodeDefinition.CredentialsLevel))
+            .Select(static node => node.Id).Order().ToArray() is { Length: > 0 } behind
+            ? ApiErrors.NodesCheckNoCredentials(behind)
+            : null;
+
+    /// <summary>Null: there is no such key.</summary>
+    public static (UserDefinition User, AccessKeyDefinition Key)? FindKey(Identities all, string id)
+    {
+        foreach (UserDefinition user in all.Users)
+        {
+            if (user.Keys.FirstOrDefault(key => key.Id == id) is { } key)
+            {
+                return (user, key);
+            }
+        }
+
+        return null;
+    }
+
     private ApiError? AddKey(AddKeyChange change)
     {
         if (change.OnlyAsFirst && _all.Users.Any(static user => user.Keys.Count > 0))
@@ -24,7 +45,7 @@ public sealed partial class AccessRules
 
         UserDefinition user = FindUser(change.User)!; // EnsureUser has found or created it
         _all.SealingKey = change.Key.SealingKey;
-        if (CatalogChanges.FindKey(_all, change.Key.Id) is var (owner, known))
+        if (FindKey(_all, change.Key.Id) is var (owner, known))
         {
             (known.SealingKey, known.SealedSecret) = (change.Key.SealingKey, change.Key.SealedSecret);
             return owner == user ? null : ApiErrors.KeyExists(known.Id);
@@ -68,7 +89,7 @@ public sealed partial class AccessRules
 
     private ApiError? DisableKey(string id, bool isDisabled)
     {
-        if (CatalogChanges.FindKey(_all, id) is not var (_, key))
+        if (FindKey(_all, id) is not var (_, key))
         {
             return ApiErrors.KeyNotFound;
         }
@@ -79,7 +100,7 @@ public sealed partial class AccessRules
 
     private ApiError? DeleteKey(string id)
     {
-        if (CatalogChanges.FindKey(_all, id) is not var (user, key))
+        if (FindKey(_all, id) is not var (user, key))
         {
             return ApiErrors.KeyNotFound;
         }

@@ -41,7 +41,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
     public ApiError? Apply(IdentityChange change)
     {
         _all.CredentialsRequired |= change.RequireCredentials;
-        return CatalogChanges.CheckCredentialsLevel(edit.ReadNodes()) ?? change.ChangeCase switch
+        return CheckCredentialsLevel(edit.ReadNodes()) ?? change.ChangeCase switch
         {
             IdentityChange.ChangeOneofCase.AddKey => AddKey(change.AddKey),
             IdentityChange.ChangeOneofCase.DisableKey => DisableKey(change.DisableKey, true),

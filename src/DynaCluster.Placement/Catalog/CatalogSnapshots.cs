@@ -72,7 +72,7 @@ public sealed class CatalogSnapshots
         {
             Revision = rest.Revision,
             Cluster = rest.Cluster,
-            Map = SplitRules.MapOf(rest.Cluster),
+            Map = SplitFacts.MapOf(rest.Cluster),
             Tables = tables,
             Nodes = rest.Nodes.ToFrozenDictionary(node => node.Id),
             Placements = rest.Placements.ToFrozenDictionary(placement => placement.Group),

@@ -149,7 +149,7 @@ public sealed class CatalogTables : IReadOnlyList<TableEntry>
         Change(ref _sorted, table, isAdded);
         Change(_byName, BucketOf(definition.Name), table, isAdded);
         Change(_byId, (int)(definition.Id % Buckets), table, isAdded);
-        if (CatalogChanges.IsUnfinished(definition))
+        if (TableFacts.IsUnfinished(definition))
         {
             Change(ref _unfinished, table, isAdded);
         }

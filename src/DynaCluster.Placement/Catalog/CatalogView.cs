@@ -44,7 +44,7 @@ public sealed class CatalogView
 
             _stored = snapshot;
             _unrecorded = [.. _unrecorded.Where(IsUnrecorded)];
-            _current = SplitRules.Amend(snapshot, _unrecorded);
+            _current = SplitFacts.Amend(snapshot, _unrecorded);
         }
 
         Interlocked.Exchange(ref _replaced, NewSignal()).SetResult();
@@ -64,7 +64,7 @@ public sealed class CatalogView
             }
 
             _unrecorded = all;
-            _current = SplitRules.Amend(_stored, all);
+            _current = SplitFacts.Amend(_stored, all);
         }
 
         Interlocked.Exchange(ref _replaced, NewSignal()).SetResult();

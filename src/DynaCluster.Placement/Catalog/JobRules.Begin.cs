@@ -192,7 +192,7 @@ public sealed partial class JobRules
 
         return CheckTarget(draft.Name) is { } error
             ? error
-            : CatalogChanges.CreateTable(edit, new CreateTableChange { Draft = draft }, now, random);
+            : TableRules.CreateTable(edit, new CreateTableChange { Draft = draft }, now, random);
     }
 
     private static bool IsGone(Job backup) => backup.Phase is JobPhase.Cleaning or JobPhase.Failed;

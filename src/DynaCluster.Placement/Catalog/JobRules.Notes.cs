@@ -101,10 +101,10 @@ public sealed partial class JobRules
         job.FailureMessage = mismatch;
         if (job.Restore is { } restore && FindTable(restore.TargetName, restore.Target) is { Loading: true } target)
         {
-            CatalogChanges.EndLoading(target);
+            TableRules.EndLoading(target);
             if (restore.Settings is { } settings && UseArchive() is null)
             {
-                CatalogChanges.ApplySettings(edit, target, settings, now);
+                TableRules.ApplySettings(edit, target, settings, now);
                 restore.AppliedSettings = true;
             }
         }

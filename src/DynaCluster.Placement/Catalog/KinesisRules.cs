@@ -7,20 +7,6 @@ namespace DynaCluster.Placement.Catalog;
 /// <summary>The states of a table's Kinesis destinations. Only the last one in the list can be in use.</summary>
 public static class KinesisRules
 {
-    public const string Milliseconds = "MILLISECOND";
-    public const string Microseconds = "MICROSECOND";
-
-    /// <summary>The destination for which groups must record changes, or null.</summary>
-    public static KinesisDestination? Receiving(TableDefinition table)
-        => InUse(table) is { SinceVersion: > 0, Status: not KinesisStatus.Disabling } used ? used : null;
-
-    /// <summary>The destination whose stream has not been looked up yet, or null.</summary>
-    public static KinesisDestination? Unchecked(TableDefinition table)
-        => InUse(table) is { SinceVersion: 0 } used ? used : null;
-
-    /// <summary>Whether a destination is ENABLING, UPDATING or DISABLING.</summary>
-    public static bool IsChanging(TableDefinition table) => InUse(table) is { Status: not KinesisStatus.Active };
-
     public static Outcome<TableDefinition> Apply(CatalogEdit edit, KinesisChange change)
     {
         if (edit.FindTable(change.Table) is not { } table)
@@ -47,7 +33,8 @@ public static class KinesisRules
     public static void NoteCheck(CatalogEdit edit, TableDefinition asked, string? problem)
     {
         if (edit.FindTable(asked.Name) is not { Status: not TableStatus.Deleting } table || table.Id != asked.Id
-            || Unchecked(table) is not { } destination || !destination.Equals(Unchecked(asked)))
+            || KinesisFacts.Unchecked(table) is not { } destination
+            || !destination.Equals(KinesisFacts.Unchecked(asked)))
         {
             return;
         }
@@ -69,7 +56,7 @@ public static class KinesisRules
     /// <returns>False if there was nothing to end.</returns>
     internal static bool Settle(TableDefinition table)
     {
-        if (InUse(table) is not { SinceVersion: > 0, Status: not KinesisStatus.Active } used)
+        if (KinesisFacts.InUse(table) is not { SinceVersion: > 0, Status: not KinesisStatus.Active } used)
         {
             return false;
         }
@@ -77,11 +64,6 @@ public static class KinesisRules
         used.Status = used.Status == KinesisStatus.Disabling ? KinesisStatus.Disabled : KinesisStatus.Active;
         return true;
     }
-
-    private static KinesisDestination? InUse(TableDefinition table)
-        => table.Kinesis is [.., { Status: not (KinesisStatus.Disabled or KinesisStatus.EnableFailed) } last]
-            ? last
-            : null;
 
     private static string? ObstacleOf(List<NodeDefinition> nodes)
         => !nodes.TrueForAll(static node => node.Reaches(NodeDefinition.KinesisLevel))
@@ -93,7 +75,7 @@ public static class KinesisRules
 
     private static ApiError? Enable(TableDefinition table, KinesisChange change)
     {
-        if (InUse(table) is not null)
+        if (KinesisFacts.InUse(table) is not null)
         {
             return ApiErrors.KinesisAlreadyEnabled;
         }
@@ -112,7 +94,8 @@ public static class KinesisRules
     private static ApiError? Alter(TableDefinition table, KinesisChange change)
     {
         bool isUpdate = change.Status == KinesisStatus.Updating;
-        if (InUse(table) is not { Status: KinesisStatus.Active } used || used.StreamArn != change.StreamArn)
+        if (KinesisFacts.InUse(table) is not { Status: KinesisStatus.Active } used
+            || used.StreamArn != change.StreamArn)
         {
             return isUpdate
                 ? ApiErrors.KinesisNotActiveForUpdate(table.Name, change.StreamArn)

@@ -120,7 +120,7 @@ internal sealed partial class ScalingRules(CatalogEdit edit, DateTimeOffset now,
         }
 
         UnitChanges.Count(resource, !isDecrease, isDecrease, now);
-        CatalogChanges.Override(table, own, index is null
+        RegionRules.Override(table, own, index is null
             ? new TableReplica { ReadCapacityUnits = units }
             : new TableReplica { Indexes = { new ReplicaIndex { Name = index.Name, ReadCapacityUnits = units } } });
         return true;

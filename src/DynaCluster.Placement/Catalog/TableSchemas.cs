@@ -27,8 +27,8 @@ public static class TableSchemas
         Ttl = definition.Ttl is { Status: TtlStatus.Enabling or TtlStatus.Enabled } ttl
             ? new TtlSchema(ttl.Attribute, ttl.Generation)
             : null,
-        Kinesis = KinesisRules.Receiving(definition) is { } kinesis
-            ? new KinesisSchema(kinesis.SinceVersion, kinesis.StreamArn, kinesis.Precision == KinesisRules.Microseconds)
+        Kinesis = KinesisFacts.Receiving(definition) is { } kinesis
+            ? new KinesisSchema(kinesis.SinceVersion, kinesis.StreamArn, kinesis.Precision == KinesisFacts.Microseconds)
             : null,
         Replication = Replication(definition),
     };

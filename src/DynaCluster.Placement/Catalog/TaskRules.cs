@@ -69,7 +69,7 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
 
     private ApiError? BeginSplit(ClusterTask task)
     {
-        PartitionMap map = SplitRules.MapOf(_cluster);
+        PartitionMap map = SplitFacts.MapOf(_cluster);
         task.RangeEpoch = map.EpochOf(task.Group);
         return map.Find(task.Group) is not var (low, high)
             ? ApiErrors.TaskRejected($"There is no data group {task.Group}. `dyna status` lists the groups.")
@@ -86,7 +86,7 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
             return ApiErrors.TaskRejected($"There is no storage node {task.Node}. `dyna status` lists the nodes.");
         }
 
-        task.Replicas = (uint)CatalogChanges.CountReplicas(edit, node.Id);
+        task.Replicas = (uint)NodeRules.CountReplicas(edit, node.Id);
         Set(node, task.Kind == ClusterTaskKind.Repair ? Evacuation.Away : Evacuation.Draining, task.Replacement);
         return null;
     }

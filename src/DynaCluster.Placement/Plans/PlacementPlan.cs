@@ -25,7 +25,7 @@ public static class PlacementPlan
 
     /// <summary>The next group that lacks a replica and can get one.</summary>
     public static PlaceGroupChange? NextRepair(ClusterLoad load) => load.Catalog.Placements.Values
-        .Where(placement => CatalogChanges.IsPlaceable(placement, load.Catalog.Nodes.GetValueOrDefault))
+        .Where(placement => NodeRules.IsPlaceable(placement, load.Catalog.Nodes.GetValueOrDefault))
         .OrderBy(static placement => placement.Group).Select(placement => Repair(placement, load))
         .FirstOrDefault(static change => change is not null);
 

@@ -66,7 +66,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
             // What the operator calls it by works from here, which is not certain of what it says itself.
             theirs.GivenEndpoints.Clear();
             theirs.GivenEndpoints.Add(request.Endpoints.Distinct().Take(Model.Limits.RegionEndpointsMax));
-            CatalogChanges.SetEndpoints(theirs, theirs.Endpoints);
+            RegionRules.SetEndpoints(theirs, theirs.Endpoints);
             AddRegionChange change = new() { Region = theirs, ReplacesGiven = request.Endpoints.Count > 0 };
             if (await ChangeAsync(new CatalogRequest { AddRegion = change }, token) is { } refusal)
             {
@@ -108,7 +108,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
 
     private string? WhyNoInvitations() => trust.Own is null
         ? NeedsCertificates
-        : CatalogChanges.CheckCredentialsLevel(parts.Catalog.Current.Nodes.Values)?.Message;
+        : AccessRules.CheckCredentialsLevel(parts.Catalog.Current.Nodes.Values)?.Message;
 
     /// <returns>What is left to do.</returns>
     private async Task<List<string>> IntroduceOthersAsync(

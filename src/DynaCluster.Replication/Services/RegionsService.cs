@@ -20,7 +20,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
     {
         // An older program that leads the catalog would not look at the invitation.
         if (!hello.Invitation.IsEmpty
-            && CatalogChanges.CheckCredentialsLevel(parts.Role.Catalog.Current.Nodes.Values) is { } unsupported)
+            && AccessRules.CheckCredentialsLevel(parts.Role.Catalog.Current.Nodes.Values) is { } unsupported)
         {
             return new RegionHelloResponse { Refusal = unsupported.Message };
         }

@@ -92,7 +92,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
     public async Task LearnAsync(RegionLink link, RegionDefinition? said, CancellationToken token)
     {
         RegionDefinition known = link.Definition, renewed = known.Clone();
-        CatalogChanges.SetEndpoints(renewed, [.. said?.Endpoints ?? [], .. known.Endpoints]);
+        RegionRules.SetEndpoints(renewed, [.. said?.Endpoints ?? [], .. known.Endpoints]);
         if (said is null || (renewed.Endpoints.All(known.Endpoints.Contains) && said.Encrypts == known.Encrypts
             && (said.Authorities.Count == 0 || said.Authorities.Equals(known.Authorities))))
         {

@@ -80,7 +80,7 @@ internal sealed class OperatorAuthorizer(RouterContext context)
         IEnumerable<string> identities = request switch
         {
             CreateKeyRequest key => [directory.IdentityArn(AccessKind.User, key.User)],
-            KeyRequest key when CatalogChanges.FindKey(context.Catalog.Current.Identities, key.KeyId) is var (user, _)
+            KeyRequest key when AccessRules.FindKey(context.Catalog.Current.Identities, key.KeyId) is var (user, _)
                 => [directory.IdentityArn(AccessKind.User, user.Name)],
             AccessChange { Record: { } record } change => record.Groups.Union(change.Removed?.Groups ?? [])
                 .Take(2 * Limits.GroupsOfUserMax) // the catalog rejects more

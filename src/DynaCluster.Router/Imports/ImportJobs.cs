@@ -111,7 +111,7 @@ internal sealed class ImportJobs(RouterContext context)
     {
         // The catalog looks at the level, too; but an older program that leads it would not understand the question.
         Outcome<TableDefinition> table = change.CalculateSize() > Limits.ImportJobBytesMax ? ApiErrors.LoadMalformed
-            : !CatalogChanges.KnowLoads(context.Catalog.Current.Nodes.Values) ? ApiErrors.NodesKnowNoLoads
+            : !TableRules.KnowLoads(context.Catalog.Current.Nodes.Values) ? ApiErrors.NodesKnowNoLoads
             : await context.Partitions.ChangeCatalogAsync(change, token);
         if (table.Error is { } error)
         {

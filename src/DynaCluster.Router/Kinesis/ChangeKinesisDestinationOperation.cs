@@ -62,8 +62,8 @@ internal sealed class ChangeKinesisDestinationOperation(RouterContext context, s
         constraints.OneOf(
             precision,
             (IsUpdate ? "update" : "enable") + "KinesisStreamingConfiguration.approximateCreationDateTimePrecision",
-            KinesisRules.Milliseconds,
-            KinesisRules.Microseconds);
+            KinesisFacts.Milliseconds,
+            KinesisFacts.Microseconds);
         return constraints.Error
             ?? (IsUpdate && precision is null ? ApiErrors.KinesisPrecisionMissing
             : context.Catalog.Current.Nodes.Values.All(static node => node.Reaches(NodeDefinition.KinesisLevel)) ? null

@@ -54,7 +54,7 @@ public sealed partial class Seeder(RouterContext context, OperationTable operati
     private async Task ApplyAsync(SeedTable table, ILogger log, CancellationToken token)
     {
         Task SettleAsync()
-            => _calls.WaitAsync(table.Name, static now => now is not null && !CatalogChanges.IsUnfinished(now), token);
+            => _calls.WaitAsync(table.Name, static now => now is not null && !TableFacts.IsUnfinished(now), token);
         if (_calls.Find(table.Name) is { } existing && !IsUnfinished(existing))
         {
             SeedTableExists(log, table.Name);

@@ -21,7 +21,7 @@ internal sealed class RegionalState(SimulatedRegions regions, string name)
         for (int region = 0; region < regions.Clusters.Count; region++)
         {
             CatalogSnapshot catalog = await connect(region).CatalogAsync(revisionMin: 0);
-            if (catalog.Find(name) is not { } table || CatalogChanges.IsUnfinished(table.Definition))
+            if (catalog.Find(name) is not { } table || TableFacts.IsUnfinished(table.Definition))
             {
                 return $"region {region}: the table is unfinished: {catalog.Find(name)?.Definition}";
             }

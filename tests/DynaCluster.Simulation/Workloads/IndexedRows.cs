@@ -88,7 +88,7 @@ public sealed class IndexedRows(SimulatedWorld world, SimulatedCluster cluster, 
             CatalogSnapshot catalog = await connection.CatalogAsync(revisionMin: 0);
             TableEntry? table = catalog.Find(Name);
             string? finding = table is null ? "there is no table"
-                : CatalogChanges.IsUnfinished(table.Definition) ? $"the table is unfinished: {table.Definition}"
+                : TableFacts.IsUnfinished(table.Definition) ? $"the table is unfinished: {table.Definition}"
                 : _checker.Compare(table.Schema);
             if (finding is null)
             {

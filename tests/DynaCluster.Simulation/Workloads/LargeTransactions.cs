@@ -172,7 +172,7 @@ public sealed class LargeTransactions(SimulatedCluster cluster, Connection conne
             {
                 await connection.ChangeCatalogAsync(RowTable.Create(Name));
             }
-            else if (!CatalogChanges.IsSchemaUnfinished(table.Definition))
+            else if (!TableFacts.IsSchemaUnfinished(table.Definition))
             {
                 return table;
             }

@@ -24,7 +24,7 @@ internal sealed class CapacityCatalog
         cluster.Throughput = mode;
         Apply(edit =>
         {
-            CatalogChanges.DefineCluster(edit, cluster, first: null);
+            NodeRules.DefineCluster(edit, cluster, first: null);
             edit.Store(Enumerable.Range(1, nodes).Select(static id => new NodeDefinition
             {
                 Id = (ulong)id,
@@ -65,7 +65,7 @@ internal sealed class CapacityCatalog
             WriteCapacityUnits = units,
         };
         change?.Invoke(draft);
-        Apply(edit => Assert.Null(CatalogChanges.CreateTable(edit, new() { Draft = draft }, Now, _random).Error));
+        Apply(edit => Assert.Null(TableRules.CreateTable(edit, new() { Draft = draft }, Now, _random).Error));
         return Activate(name);
     }
 
@@ -73,7 +73,7 @@ internal sealed class CapacityCatalog
     {
         ApiError? error = null;
         change.Name = "tab";
-        Apply(edit => error = CatalogChanges.UpdateTable(edit, change, Now, _random, TimeSpan.Zero).Error);
+        Apply(edit => error = TableRules.UpdateTable(edit, change, Now, _random, TimeSpan.Zero).Error);
         Activate("tab");
         return error;
     }
@@ -82,8 +82,8 @@ internal sealed class CapacityCatalog
 
     public void Delete()
     {
-        Apply(edit => CatalogChanges.DeleteTable(edit, new DeleteTableChange { Name = "tab" }, Now, TimeSpan.Zero));
-        Apply(edit => CatalogChanges.Remove(edit, Table));
+        Apply(edit => TableRules.DeleteTable(edit, new DeleteTableChange { Name = "tab" }, Now, TimeSpan.Zero));
+        Apply(edit => TableRules.Remove(edit, Table));
     }
 
     public ApiError? Change(CapacityChange change)
@@ -116,7 +116,7 @@ internal sealed class CapacityCatalog
         MergeTableChange change = new() { Theirs = SharedSettings.WithoutLocalFields(other.Table) };
         change.Copied.Add(other.Table.Global.Replicas.Select(
             static one => new CopiedReplica { Region = one.RegionId, Membership = one.Version }));
-        Apply(edit => Assert.Null(CatalogChanges.MergeTable(edit, change, Now, _random).Error));
+        Apply(edit => Assert.Null(RegionRules.MergeTable(edit, change, Now, _random).Error));
         Activate("tab");
     }
 
@@ -149,7 +149,7 @@ internal sealed class CapacityCatalog
 
     private TableDefinition Activate(string name)
     {
-        Apply(edit => CatalogChanges.Activate(edit, edit.FindTable(name)!));
+        Apply(edit => TableRules.Activate(edit, edit.FindTable(name)!));
         return View.Current.Find(name)!.Definition;
     }
 

@@ -25,7 +25,7 @@ internal sealed class AccessBed
         Guid id = new([.. Enumerable.Repeat(seed, 16)]);
         Run(edit =>
         {
-            CatalogChanges.DefineCluster(
+            NodeRules.DefineCluster(
                 edit, ClusterDefinitions.Create(id, "us-east-1", PolicyBed.Account, 1, s_now), first);
             return null;
         });
@@ -105,7 +105,7 @@ internal sealed class AccessBed
     {
         NodeDefinition node = CatalogBed.Node(number, "a");
         node.Level = level;
-        return Run(edit => CatalogChanges.RegisterNode(edit, new RegisterNodeChange { Node = node }, s_now).Error);
+        return Run(edit => NodeRules.RegisterNode(edit, new RegisterNodeChange { Node = node }, s_now).Error);
     }
 
     /// <summary>Runs the logic of `dyna policies check` for a user.</summary>

@@ -31,7 +31,7 @@ internal sealed class FakePartitions : IPartitionChannel
         }
 
         var edit = new CatalogEdit(Find);
-        CatalogChanges.DefineCluster(edit, cluster, first: null);
+        NodeRules.DefineCluster(edit, cluster, first: null);
         Commit(edit);
     }
 
@@ -54,7 +54,7 @@ internal sealed class FakePartitions : IPartitionChannel
     {
         var edit = new CatalogEdit(Find);
         RegionDefinition definition = RegionCatalog.Definition(region);
-        Assert.Null(CatalogChanges.AddRegion(
+        Assert.Null(RegionRules.AddRegion(
             edit, new AddRegionChange { Region = definition }, _time.GetUtcNow()).Error);
         Commit(edit);
     }
@@ -161,7 +161,7 @@ internal sealed class FakePartitions : IPartitionChannel
         OnChanging();
         var edit = new CatalogEdit(Find) { RequestId = request.RequestId };
         DateTimeOffset now = _time.GetUtcNow();
-        if (CatalogChanges.CheckGuard(edit, request.Guard) is { } stale)
+        if (TableRules.CheckGuard(edit, request.Guard) is { } stale)
         {
             return Refusal(stale);
         }
@@ -181,15 +181,15 @@ internal sealed class FakePartitions : IPartitionChannel
         Outcome<TableDefinition> answer = request.ChangeCase switch
         {
             CatalogRequest.ChangeOneofCase.CreateTable
-                => CatalogChanges.CreateTable(edit, request.CreateTable, now, _random),
+                => TableRules.CreateTable(edit, request.CreateTable, now, _random),
             CatalogRequest.ChangeOneofCase.UpdateTable
-                => CatalogChanges.UpdateTable(edit, request.UpdateTable, now, _random, Limits.SeedHold),
-            CatalogRequest.ChangeOneofCase.UpdateTtl => CatalogChanges.UpdateTimeToLive(
+                => TableRules.UpdateTable(edit, request.UpdateTable, now, _random, Limits.SeedHold),
+            CatalogRequest.ChangeOneofCase.UpdateTtl => TableRules.UpdateTimeToLive(
                 edit, request.UpdateTtl, now, TimeSpan.FromHours(1)),
-            CatalogRequest.ChangeOneofCase.TagTable => CatalogChanges.TagTable(edit, request.TagTable),
+            CatalogRequest.ChangeOneofCase.TagTable => TableRules.TagTable(edit, request.TagTable),
             CatalogRequest.ChangeOneofCase.ProtectTable => Protect(edit, request.ProtectTable),
-            CatalogRequest.ChangeOneofCase.NoteImport => CatalogChanges.NoteImport(edit, request.NoteImport, now),
-            _ => CatalogChanges.DeleteTable(edit, request.DeleteTable, now, Limits.SeedHold),
+            CatalogRequest.ChangeOneofCase.NoteImport => TableRules.NoteImport(edit, request.NoteImport, now),
+            _ => TableRules.DeleteTable(edit, request.DeleteTable, now, Limits.SeedHold),
         };
         if (answer.Error is { } error)
         {
@@ -261,8 +261,8 @@ internal sealed class FakePartitions : IPartitionChannel
         }
 
         var edit = new CatalogEdit(Find);
-        CatalogChanges.Activate(edit, table);
-        CatalogChanges.Remove(edit, table);
+        TableRules.Activate(edit, table);
+        TableRules.Remove(edit, table);
         Commit(edit);
     }
 

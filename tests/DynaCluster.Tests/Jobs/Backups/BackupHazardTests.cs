@@ -253,8 +253,8 @@ public sealed class BackupHazardTests
     public void HazardR30_A_deleting_table_with_a_window_is_not_dropped_whatever_deleted_it()
     {
         TableDefinition table = new() { Status = TableStatus.Deleting };
-        Assert.True(CatalogChanges.IsUnfinished(table));
-        Assert.False(CatalogChanges.IsUnfinished(new TableDefinition(table) { RecoveryWindow = new() }));
+        Assert.True(TableFacts.IsUnfinished(table));
+        Assert.False(TableFacts.IsUnfinished(new TableDefinition(table) { RecoveryWindow = new() }));
     }
 
     [Fact]

@@ -17,7 +17,7 @@ internal sealed class CatalogBed
     {
         Apply(edit =>
         {
-            CatalogChanges.DefineCluster(
+            NodeRules.DefineCluster(
                 edit,
                 ClusterDefinitions.Create(Guid.Empty, "us-east-1", "000000000000", groups, s_now),
                 Node(1, "a") with { Id = 1, State = NodeState.Active });
@@ -48,11 +48,11 @@ internal sealed class CatalogBed
     public static NodeDraft Node(byte number, string zone) => new(number, zone);
 
     public Outcome<NodeDefinition> Register(NodeDraft node) => Apply(
-        edit => CatalogChanges.RegisterNode(edit, new RegisterNodeChange { Node = node }, s_now));
+        edit => NodeRules.RegisterNode(edit, new RegisterNodeChange { Node = node }, s_now));
 
     /// <summary>By force.</summary>
     public Outcome<NodeDefinition> Remove(ulong node)
-        => Apply(edit => CatalogChanges.RemoveNode(edit, new() { Node = node, Force = true }, [], default));
+        => Apply(edit => NodeRules.RemoveNode(edit, new() { Node = node, Force = true }, [], default));
 
     /// <summary>As the cluster allows it while these nodes answer, with all replicas that are placed there.</summary>
     public Outcome<NodeDefinition> Remove(ulong node, params ulong[] living)
@@ -73,13 +73,13 @@ internal sealed class CatalogBed
                     })),
             },
         })];
-        return Apply(edit => CatalogChanges.RemoveNode(edit, new RemoveNodeChange { Node = node }, answers, default));
+        return Apply(edit => NodeRules.RemoveNode(edit, new RemoveNodeChange { Node = node }, answers, default));
     }
 
     public Outcome<GroupPlacement> Place(PlaceGroupChange change)
-        => Apply(edit => CatalogChanges.PlaceGroup(edit, change));
+        => Apply(edit => NodeRules.PlaceGroup(edit, change));
 
-    public Outcome<GroupPlacement> Settle(uint group) => Apply(edit => CatalogChanges.SettleGroup(
+    public Outcome<GroupPlacement> Settle(uint group) => Apply(edit => NodeRules.SettleGroup(
         edit, new SettleGroupChange { Group = group, Epoch = edit.FindPlacement(group)!.Epoch }));
 
     private CatalogEdit Edit() => new(key => _state.TryGetValue(Convert.ToHexString(key), out byte[]? value)

@@ -63,7 +63,7 @@ public sealed class CatalogEditTests
     [Fact]
     public void Two_rules_that_change_one_record_keep_both_changes()
     {
-        static Outcome<NodeDefinition> Register(CatalogEdit edit, byte number) => CatalogChanges.RegisterNode(
+        static Outcome<NodeDefinition> Register(CatalogEdit edit, byte number) => NodeRules.RegisterNode(
             edit, new RegisterNodeChange { Node = CatalogBed.Node(number, "b") }, DateTimeOffset.UnixEpoch);
 
         CatalogBed bed = new(groups: 1);

@@ -16,7 +16,7 @@ public sealed class CatalogStreamTests
 
     public CatalogStreamTests() => Apply(edit =>
     {
-        CatalogChanges.DefineCluster(
+        NodeRules.DefineCluster(
             edit, ClusterDefinitions.Create(Guid.Empty, "us-east-1", "000000000000", 4, _now), first: null);
         return new Outcome<TableDefinition>();
     });
@@ -150,7 +150,7 @@ public sealed class CatalogStreamTests
         Assert.NotNull(Edit().FindStream("tab", "2026-11-23T06:27:11.123"));
     }
 
-    private TableDefinition Create(StreamView view) => Apply(edit => CatalogChanges.CreateTable(
+    private TableDefinition Create(StreamView view) => Apply(edit => TableRules.CreateTable(
         edit,
         new CreateTableChange
         {
@@ -164,7 +164,7 @@ public sealed class CatalogStreamTests
         _now,
         _random)).Value;
 
-    private Outcome<TableDefinition> Update(bool enabled) => Apply(edit => CatalogChanges.UpdateTable(
+    private Outcome<TableDefinition> Update(bool enabled) => Apply(edit => TableRules.UpdateTable(
         edit,
         new UpdateTableChange
         {
@@ -177,24 +177,24 @@ public sealed class CatalogStreamTests
 
     private void Activate() => Apply(edit =>
     {
-        CatalogChanges.Activate(edit, edit.FindTable("tab")!); // made by the test
+        TableRules.Activate(edit, edit.FindTable("tab")!); // made by the test
         return new Outcome<TableDefinition>();
     });
 
     private void Delete()
     {
-        TableDefinition table = Apply(edit => CatalogChanges.DeleteTable(
+        TableDefinition table = Apply(edit => TableRules.DeleteTable(
             edit, new DeleteTableChange { Name = "tab" }, _now, Limits.SeedHold)).Value;
         Apply(edit =>
         {
-            CatalogChanges.Remove(edit, table);
+            TableRules.Remove(edit, table);
             return new Outcome<TableDefinition>();
         });
     }
 
     private void Sweep() => Apply(edit =>
     {
-        CatalogChanges.RemoveStream(edit, Stream(), s_retention, _now);
+        TableRules.RemoveStream(edit, Stream(), s_retention, _now);
         return new Outcome<TableDefinition>();
     });
 

@@ -40,7 +40,7 @@ public sealed class CatalogTablesTests
         }
 
         Assert.Equal(model.Values, tables);
-        Assert.Equal(model.Values.Where(one => CatalogChanges.IsUnfinished(one.Definition)), tables.Unfinished);
+        Assert.Equal(model.Values.Where(one => TableFacts.IsUnfinished(one.Definition)), tables.Unfinished);
         Assert.Equal(model.Values.Where(one => one.Definition.RecoveryPeriodDays > 0), tables.Protected);
     }
 }

@@ -16,7 +16,7 @@ internal sealed class IndexCatalog
     /// own name.</param>
     public IndexCatalog(BillingMode mode, params string[] indexes)
     {
-        Apply(edit => CatalogChanges.DefineCluster(
+        Apply(edit => NodeRules.DefineCluster(
             edit, ClusterDefinitions.Create(Guid.Empty, "us-east-1", "000000000000", 4, s_now), first: null));
         var draft = new TableDefinition
         {
@@ -33,7 +33,7 @@ internal sealed class IndexCatalog
             Projection = ProjectionType.All,
         });
         draft.GlobalIndexes.Add(indexes.Select(name => Index(name, mode, KeyType.String)));
-        Apply(edit => CatalogChanges.CreateTable(
+        Apply(edit => TableRules.CreateTable(
             edit, new CreateTableChange { Draft = draft }, s_now, new Random(1)));
     }
 
@@ -64,17 +64,17 @@ internal sealed class IndexCatalog
 
     public bool Has(string name) => Table.GlobalIndexes.Any(index => index.Name == name);
 
-    public void Activate() => Apply(edit => CatalogChanges.Activate(edit, Table));
+    public void Activate() => Apply(edit => TableRules.Activate(edit, Table));
 
-    public void Settle(string name) => Apply(edit => CatalogChanges.SettleIndex(edit, Table, IndexOf(name).Id));
+    public void Settle(string name) => Apply(edit => IndexRules.SettleIndex(edit, Table, IndexOf(name).Id));
 
     public void NoteBackfill(string name, long items)
-        => Apply(edit => CatalogChanges.NoteBackfill(edit, Table, IndexOf(name).Id, items));
+        => Apply(edit => IndexRules.NoteBackfill(edit, Table, IndexOf(name).Id, items));
 
-    public void Remove(string name) => Apply(edit => CatalogChanges.RemoveIndex(edit, Table, IndexOf(name).Id));
+    public void Remove(string name) => Apply(edit => IndexRules.RemoveIndex(edit, Table, IndexOf(name).Id));
 
     public Outcome<TableDefinition> Delete()
-        => Apply(edit => CatalogChanges.DeleteTable(
+        => Apply(edit => TableRules.DeleteTable(
             edit, new DeleteTableChange { Name = "tab" }, s_now, Limits.SeedHold));
 
     /// <summary>An index of the table's own billing mode on a string attribute of its name.</summary>
@@ -97,7 +97,7 @@ internal sealed class IndexCatalog
     }
 
     public Outcome<TableDefinition> Update(UpdateTableChange change)
-        => Apply(edit => CatalogChanges.UpdateTable(
+        => Apply(edit => TableRules.UpdateTable(
             edit, change, s_now, new Random(1), Limits.SeedHold));
 
     private CatalogEdit Edit() => new(key => _state.TryGetValue(Convert.ToHexString(key), out byte[]? value)

@@ -16,18 +16,18 @@ public sealed class KinesisRulesTests
     {
         Register(1, NodeDefinition.KinesisLevel, hasEndpoint: true);
         _catalog.Apply(static edit
-            => CatalogChanges.CreateTable(edit, RowTable.Create("rows").CreateTable, default, new Random(1)));
-        Step(CatalogChanges.Activate);
+            => TableRules.CreateTable(edit, RowTable.Create("rows").CreateTable, default, new Random(1)));
+        Step(TableRules.Activate);
     }
 
     [Fact]
     public void A_destination_becomes_active_only_after_its_stream_was_found_and_the_groups_know_it()
     {
         Change(KinesisStatus.Enabling, "a");
-        Assert.Null(TableSchemas.From(Step(CatalogChanges.Activate)).Kinesis);
+        Assert.Null(TableSchemas.From(Step(TableRules.Activate)).Kinesis);
         TableDefinition found = Check(null);
         Assert.Equal((KinesisStatus.Enabling, 2u), (found.Kinesis[0].Status, TableSchemas.From(found).Kinesis?.Since));
-        Assert.Equal(KinesisStatus.Active, Step(CatalogChanges.Activate).Kinesis[0].Status);
+        Assert.Equal(KinesisStatus.Active, Step(TableRules.Activate).Kinesis[0].Status);
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class KinesisRulesTests
     {
         NodeDefinition node = CatalogBed.Node(number, "a");
         (node.Level, node.Kinesis) = (level, hasEndpoint);
-        return _catalog.Apply(edit => CatalogChanges.RegisterNode(edit, new() { Node = node }, default)).Error;
+        return _catalog.Apply(edit => NodeRules.RegisterNode(edit, new() { Node = node }, default)).Error;
     }
 
     private TableDefinition Change(KinesisStatus status, string stream) => _catalog.Apply(

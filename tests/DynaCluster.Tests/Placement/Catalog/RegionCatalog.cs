@@ -18,7 +18,7 @@ internal sealed class RegionCatalog
     {
         Name = name;
         _random = new Random(unchecked((int)RegionId.Of(name)));
-        Apply(edit => CatalogChanges.DefineCluster(edit, ClusterOf(name), first: null));
+        Apply(edit => NodeRules.DefineCluster(edit, ClusterOf(name), first: null));
     }
 
     public string Name { get; }
@@ -113,10 +113,10 @@ internal sealed class RegionCatalog
     }
 
     public Outcome<RegionDefinition> Add(RegionDefinition region)
-        => Apply(edit => CatalogChanges.AddRegion(edit, new AddRegionChange { Region = region }, Now));
+        => Apply(edit => RegionRules.AddRegion(edit, new AddRegionChange { Region = region }, Now));
 
     public Outcome<RegionDefinition> Forget(string region, bool isLost = false, bool acceptsIncomplete = false)
-        => Apply(edit => CatalogChanges.RemoveRegion(
+        => Apply(edit => RegionRules.RemoveRegion(
             edit, new() { Name = region, Lost = isLost, AcceptsIncomplete = acceptsIncomplete }, ["tab"]));
 
     /// <summary>A table of this region alone.</summary>
@@ -130,13 +130,13 @@ internal sealed class RegionCatalog
             BillingMode = mode,
             Stream = stream == StreamView.Unspecified ? null : new TableStream { View = stream },
         };
-        return Apply(edit => CatalogChanges.CreateTable(edit, new CreateTableChange { Draft = draft }, Now, _random));
+        return Apply(edit => TableRules.CreateTable(edit, new CreateTableChange { Draft = draft }, Now, _random));
     }
 
     public Outcome<TableDefinition> Update(UpdateTableChange change)
     {
         change.Name = "tab";
-        return Apply(edit => CatalogChanges.UpdateTable(edit, change, Now, _random, SeedHold));
+        return Apply(edit => TableRules.UpdateTable(edit, change, Now, _random, SeedHold));
     }
 
     public Outcome<TableDefinition> AddReplica(string region)
@@ -175,17 +175,17 @@ internal sealed class RegionCatalog
     });
 
     public void Merge(MergeTableChange change)
-        => Assert.Null(Apply(edit => CatalogChanges.MergeTable(edit, change, Now, _random)).Error);
+        => Assert.Null(Apply(edit => RegionRules.MergeTable(edit, change, Now, _random)).Error);
 
     public Outcome<TableDefinition> Expire(string attribute, bool enabled) => Apply(edit =>
-        CatalogChanges.UpdateTimeToLive(
+        TableRules.UpdateTimeToLive(
             edit,
             new UpdateTimeToLiveChange { Table = "tab", Attribute = attribute, Enabled = enabled },
             Now,
             TimeSpan.Zero));
 
     public Outcome<TableDefinition> Delete() => Apply(
-        edit => CatalogChanges.DeleteTable(edit, new DeleteTableChange { Name = "tab" }, Now, SeedHold));
+        edit => TableRules.DeleteTable(edit, new DeleteTableChange { Name = "tab" }, Now, SeedHold));
 
     public TableReplicaStatus? StatusOf(string region) => Table?.Global?.Find(RegionId.Of(region))?.Status;
 
@@ -208,7 +208,7 @@ internal sealed class RegionCatalog
     public int Settle()
     {
         int steps = 0;
-        while (Table is { } table && CatalogChanges.IsUnfinished(table))
+        while (Table is { } table && TableFacts.IsUnfinished(table))
         {
             Assert.True(++steps < 20, $"The table does not come to rest: {table}");
             Apply(edit => Step(edit, table));
@@ -221,16 +221,16 @@ internal sealed class RegionCatalog
     {
         if (table.Status == TableStatus.Deleting)
         {
-            CatalogChanges.Remove(edit, table);
+            TableRules.Remove(edit, table);
         }
-        else if (CatalogChanges.IsSchemaUnfinished(table))
+        else if (TableFacts.IsSchemaUnfinished(table))
         {
-            CatalogChanges.Activate(edit, table);
+            TableRules.Activate(edit, table);
         }
         else if (table.GlobalIndexes.First(index => index.Status != IndexStatus.Active) is { } index)
         {
-            CatalogChanges.SettleIndex(edit, table, index.Id);
-            CatalogChanges.RemoveIndex(edit, table, index.Id);
+            IndexRules.SettleIndex(edit, table, index.Id);
+            IndexRules.RemoveIndex(edit, table, index.Id);
         }
     }
 

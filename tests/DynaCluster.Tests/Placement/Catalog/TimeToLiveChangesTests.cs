@@ -14,9 +14,9 @@ public sealed class TimeToLiveChangesTests
 
     public TimeToLiveChangesTests()
     {
-        Apply(edit => CatalogChanges.DefineCluster(
+        Apply(edit => NodeRules.DefineCluster(
             edit, ClusterDefinitions.Create(Guid.Empty, "us-east-1", "000000000000", 4, _now), first: null));
-        Apply(edit => CatalogChanges.CreateTable(
+        Apply(edit => TableRules.CreateTable(
             edit,
             new CreateTableChange
             {
@@ -55,7 +55,7 @@ public sealed class TimeToLiveChangesTests
         Settle();
         TableDefinition before = Find();
         Change("ttl", enabled: true);
-        Apply(edit => CatalogChanges.Activate(edit, before));
+        Apply(edit => TableRules.Activate(edit, before));
         Assert.Equal(TtlStatus.Enabling, Find().Ttl.Status);
     }
 
@@ -64,7 +64,7 @@ public sealed class TimeToLiveChangesTests
     {
         Settle();
         Change("ttl", enabled: true);
-        Assert.True(CatalogChanges.IsUnfinished(Find()));
+        Assert.True(TableFacts.IsUnfinished(Find()));
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class TimeToLiveChangesTests
         Enable();
         Change("ttl", enabled: false);
         Settle();
-        Assert.Equal((TtlStatus.Disabled, false), (Find().Ttl.Status, CatalogChanges.IsUnfinished(Find())));
+        Assert.Equal((TtlStatus.Disabled, false), (Find().Ttl.Status, TableFacts.IsUnfinished(Find())));
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class TimeToLiveChangesTests
     private Outcome<TableDefinition> Change(string attribute, bool enabled)
     {
         Outcome<TableDefinition> outcome = default;
-        Apply(edit => outcome = CatalogChanges.UpdateTimeToLive(
+        Apply(edit => outcome = TableRules.UpdateTimeToLive(
             edit,
             new UpdateTimeToLiveChange { Table = "one", Attribute = attribute, Enabled = enabled },
             _now,
@@ -159,7 +159,7 @@ public sealed class TimeToLiveChangesTests
         return outcome;
     }
 
-    private void Settle() => Apply(edit => CatalogChanges.Activate(edit, Find()));
+    private void Settle() => Apply(edit => TableRules.Activate(edit, Find()));
 
     private TableDefinition Find() => Edit().FindTable("one")!; // made by the constructor
 

@@ -43,7 +43,7 @@ internal sealed class ElasticBed
     {
         NodeDefinition node = CatalogBed.Node(number, "abc".Substring((number - 1) % 3, 1));
         node.Level = level;
-        return Catalog.Apply(edit => CatalogChanges.RegisterNode(edit, new() { Node = node }, default)).Error;
+        return Catalog.Apply(edit => NodeRules.RegisterNode(edit, new() { Node = node }, default)).Error;
     }
 
     public Outcome<CatalogResponse> Change(TopologyChange change)

@@ -69,7 +69,7 @@ internal sealed class GateBed : IDisposable
     public ApiError? Change(IdentityChange change)
         => Apply(edit => new AccessRules(edit, Time.GetUtcNow(), _random).Apply(change));
 
-    public ApiError? Register(byte node, uint level) => Apply(edit => CatalogChanges.RegisterNode(
+    public ApiError? Register(byte node, uint level) => Apply(edit => NodeRules.RegisterNode(
         edit, new() { Node = new NodeDefinition(CatalogBed.Node(node, "a")) { Level = level } }, default).Error);
 
     public ApiError? Apply(Func<CatalogEdit, ApiError?> rule) => Router.Partitions.Apply(rule);

@@ -70,7 +70,7 @@ public sealed class IdentityTests : IDisposable
         RegionDefinition region = new() { Name = "eu", Id = RegionId.Of("eu"), ClusterId = "c", Endpoints = { "a:1" } };
         region.Account = "000000000000";
         AddRegionChange add = new() { Region = region, Invitation = ByteString.CopyFromUtf8("hash") };
-        ApiError? Use() => _bed.Apply(edit => CatalogChanges.AddRegion(edit, add, _bed.Time.GetUtcNow()).Error);
+        ApiError? Use() => _bed.Apply(edit => RegionRules.AddRegion(edit, add, _bed.Time.GetUtcNow()).Error);
         _bed.Change(new IdentityChange { Invite = add.Invitation });
         _bed.Time.Advance(TimeSpan.FromMinutes(minutes));
         Assert.Equal(counts, Use() is null);

@@ -137,7 +137,7 @@ public sealed class EncryptionTests
     }
 
     private ApiError? Register(byte node, params ulong[] keys)
-        => _host.Partitions.Apply(edit => CatalogChanges.RegisterNode(
+        => _host.Partitions.Apply(edit => NodeRules.RegisterNode(
         edit,
         new() { Node = new(CatalogBed.Node(node, "a")) { Level = FeatureLevels.Supported, MasterKeys = { keys } } },
         _host.Time.GetUtcNow()).Error);

@@ -3,7 +3,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Catalog;
 
-public static partial class CatalogChanges
+public static partial class TableRules
 {
     /// <summary>
     /// Time to live of a table begins to be enabled or disabled; the table stays ACTIVE. Groups learn it as a new
@@ -36,7 +36,7 @@ public static partial class CatalogChanges
         return table;
     }
 
-    private static void ChangeTimeToLive(TableDefinition table, string attribute, bool enabled, DateTimeOffset now)
+    internal static void ChangeTimeToLive(TableDefinition table, string attribute, bool enabled, DateTimeOffset now)
     {
         table.Ttl ??= new TableTtl();
         table.Ttl.Attribute = attribute;

@@ -5,49 +5,12 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Placement.Catalog;
 
 /// <summary>
-/// The catalog's rules. Each evaluates one change as a pure function of the current state, the time and a source of
-/// randomness, using DynamoDB's states and errors. Each returns the table as of that change.
+/// Rules for the life cycle of a table. Like all rules, each evaluates one change as a pure function of the current
+/// state, the time and a source of randomness, using DynamoDB's states and errors. Each returns the table as of that
+/// change.
 /// </summary>
-public static partial class CatalogChanges
+public static partial class TableRules
 {
-    /// <summary>Defines the cluster once, with its first node and that node's replicas of all groups; later calls
-    /// change nothing.</summary>
-    /// <param name="first">The node that makes the cluster; null: the replicas are placed by other means.</param>
-    public static void DefineCluster(
-        CatalogEdit edit, ClusterDefinition cluster, NodeDefinition? first, bool requiresCredentials = false)
-    {
-        if (edit.FindCluster() is not null)
-        {
-            return;
-        }
-
-        // The first replicas took the ids 1 to groups + 1; the counter issues all later ones.
-        cluster.Encryption = EncryptionRules.OfNewCluster(first, cluster.CreatedAtMs);
-        edit.Define(cluster);
-        edit.Store(new CatalogCounters
-        {
-            LastReplicaId = (uint)cluster.Groups.Count + 1,
-            LastNodeId = first?.Id ?? 0,
-        });
-        if (first is null)
-        {
-            return;
-        }
-
-        if (requiresCredentials && first.Reaches(NodeDefinition.CredentialsLevel))
-        {
-            edit.Store(new Identities { CredentialsRequired = true });
-        }
-
-        edit.Store([first]);
-        foreach (uint group in cluster.Groups.Select(range => range.Group).Prepend(0u))
-        {
-            var placement = new GroupPlacement { Group = group, Epoch = 1 };
-            placement.Replicas.Add(new PlacedReplica { Replica = group + 1, Node = first.Id });
-            edit.Store(placement);
-        }
-    }
-
     /// <summary>The table begins as CREATING with an id that was never used before.</summary>
     public static Outcome<TableDefinition> CreateTable(
         CatalogEdit edit, CreateTableChange change, DateTimeOffset now, Random random)
@@ -91,7 +54,7 @@ public static partial class CatalogChanges
 
         foreach (GlobalIndexDefinition global in table.GlobalIndexes)
         {
-            global.Id = NextIndexId(counters);
+            global.Id = IndexRules.NextIndexId(counters);
             global.Status = IndexStatus.Creating;
         }
 
@@ -156,7 +119,7 @@ public static partial class CatalogChanges
             return ApiErrors.TableBeingBackedUp(table.Name);
         }
 
-        if (IsSeed(table, edit.Region, now, seedHold))
+        if (RegionRules.IsSeed(table, edit.Region, now, seedHold))
         {
             return ApiErrors.ReplicaSeeded;
         }
@@ -179,21 +142,6 @@ public static partial class CatalogChanges
         return table;
     }
 
-    /// <summary>The table, or a part of it, is between two states.</summary>
-    /// <remarks>A table with point-in-time recovery is dropped only after its system backup has released it.</remarks>
-    public static bool IsUnfinished(TableDefinition table) => table.Status == TableStatus.Deleting
-        ? table.RecoveryWindow is null
-        : IsSchemaUnfinished(table)
-            || (!table.Loading && table.GlobalIndexes.Any(index => index.Status != IndexStatus.Active));
-
-    /// <summary>Groups have to apply the newest version of its schema, or to drop it.</summary>
-    public static bool IsSchemaUnfinished(TableDefinition table)
-        => IsAwaitingCopy(table)
-            ? table.AppliedVersion != table.Version
-            : table.Status != TableStatus.Active
-                || table.Ttl is { Status: TtlStatus.Enabling or TtlStatus.Disabling }
-                || table.Recording is { IsSettled: false } || KinesisRules.IsChanging(table);
-
     /// <summary>Ends CREATING or UPDATING, of the table and of its parts, when every group has applied this version of
     /// the table's schema. A replica that others still copy to stays CREATING. Idempotent.</summary>
     public static void Activate(CatalogEdit edit, TableDefinition asked)
@@ -209,12 +157,12 @@ public static partial class CatalogChanges
         if (settled || table.Status != TableStatus.Active)
         {
             table.AppliedVersion = table.Version;
-            table.Status = IsAwaitingCopy(table) ? TableStatus.Creating : TableStatus.Active;
+            table.Status = TableFacts.IsAwaitingCopy(table) ? TableStatus.Creating : TableStatus.Active;
             table.ImportJob = table.Status == TableStatus.Active ? 0 : table.ImportJob;
             table.Restore = table.Status == TableStatus.Active ? null : table.Restore;
             foreach (GlobalIndexDefinition index in table.GlobalIndexes)
             {
-                Advance(index);
+                IndexRules.Advance(index);
             }
 
             edit.Store(table);
@@ -239,7 +187,22 @@ public static partial class CatalogChanges
             }
 
             SettleStream(edit, table);
-            NoteRemoval(edit, table);
+            RegionRules.NoteRemoval(edit, table);
+        }
+    }
+
+    /// <summary>A change that groups must know is told to them by the lifecycle.</summary>
+    internal static void TellGroups(TableDefinition before, TableDefinition table)
+    {
+        SettingConfirmations.Follow(before, table);
+        if (!TableSchemas.HaveSameReplication(before, table))
+        {
+            table.Version++;
+        }
+
+        if (table.Version != before.Version && table.Status == TableStatus.Active)
+        {
+            table.Status = TableStatus.Updating;
         }
     }
 

@@ -1,6 +1,5 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
-using DynaCluster.Model.Tables;
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 
@@ -11,7 +10,7 @@ namespace DynaCluster.Placement.Catalog;
 /// definitions of their shared tables and adopts any newer information from them. Merges can be repeated and run in any
 /// order, and all regions converge on the same state.
 /// </summary>
-public static partial class CatalogChanges
+public static partial class RegionRules
 {
     /// <summary>
     /// Takes over what another region knows better of a global table. The table is made here if this region has become
@@ -71,7 +70,7 @@ public static partial class CatalogChanges
                 Leave(edit, before, table, ReasonToKeep(before, table.Global, isDenied), now);
             }
 
-            TellGroups(before, table);
+            TableRules.TellGroups(before, table);
         }
 
         if (!table.Equals(before))
@@ -150,7 +149,7 @@ public static partial class CatalogChanges
         string? attribute = SharedSettings.ExpiryAttribute(theirs);
         if (attribute != SharedSettings.ExpiryAttribute(table))
         {
-            ChangeTimeToLive(table, attribute ?? table.Ttl.Attribute, attribute is not null, now);
+            TableRules.ChangeTimeToLive(table, attribute ?? table.Ttl.Attribute, attribute is not null, now);
         }
     }
 
@@ -178,22 +177,7 @@ public static partial class CatalogChanges
         {
             GlobalIndexDefinition index = SharedSettings.ShapeOf(said);
             SharedSettings.CopyUnits(said, index);
-            AddIndex(edit, table, index);
-        }
-    }
-
-    /// <summary>A change that groups must know is told to them by the lifecycle.</summary>
-    private static void TellGroups(TableDefinition before, TableDefinition table)
-    {
-        SettingConfirmations.Follow(before, table);
-        if (!TableSchemas.HaveSameReplication(before, table))
-        {
-            table.Version++;
-        }
-
-        if (table.Version != before.Version && table.Status == TableStatus.Active)
-        {
-            table.Status = TableStatus.Updating;
+            IndexRules.AddIndex(edit, table, index);
         }
     }
 
@@ -206,7 +190,7 @@ public static partial class CatalogChanges
     {
         if (reasonToKeep is not { } reason)
         {
-            EndStream(edit, table, now);
+            TableRules.EndStream(edit, table, now);
             table.Status = TableStatus.Deleting;
             return;
         }
@@ -289,11 +273,11 @@ public static partial class CatalogChanges
         draft.PayPerRequestSinceMs = 0;
         if (SharedSettings.ExpiryAttribute(theirs) is { } attribute)
         {
-            ChangeTimeToLive(draft, attribute, enabled: true, now);
+            TableRules.ChangeTimeToLive(draft, attribute, enabled: true, now);
         }
 
         SettingConfirmations.Follow(new TableDefinition(), draft);
-        Outcome<TableDefinition> made = CreateTable(edit, new CreateTableChange { Draft = draft }, now, random);
+        Outcome<TableDefinition> made = TableRules.CreateTable(edit, new() { Draft = draft }, now, random);
         if (made.Error is { } error)
         {
             return NoteAbsence(edit, theirs.Name, global, TableReplicaStatus.CreationFailed, error.Message);
@@ -305,7 +289,7 @@ public static partial class CatalogChanges
 
     /// <summary>Its replica here is gone; nobody needs to hear of it who wants a new one, or if no other region has the
     /// table.</summary>
-    private static void NoteRemoval(CatalogEdit edit, TableDefinition table)
+    internal static void NoteRemoval(CatalogEdit edit, TableDefinition table)
     {
         if (table.Global is { } global && global.Others().Any()
             && global.Own() is { Status: not TableReplicaStatus.Creating })

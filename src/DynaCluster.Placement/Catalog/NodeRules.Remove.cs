@@ -3,7 +3,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Catalog;
 
-public static partial class CatalogChanges
+public static partial class NodeRules
 {
     /// <summary>The node gets no replicas any more. Those that it has stay in the plan until another node can take
     /// them: a group never rests with fewer voters because of this. Without any it never comes back under its id.

@@ -4,7 +4,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Catalog;
 
-public static partial class CatalogChanges
+public static partial class TableRules
 {
     /// <summary>Removes a stream that was disabled longer ago than its records are kept. Idempotent.</summary>
     public static void RemoveStream(CatalogEdit edit, StreamDefinition asked, TimeSpan retention, DateTimeOffset now)
@@ -53,7 +53,7 @@ public static partial class CatalogChanges
     }
 
     /// <summary>Gives the table a new stream with an id and a label that were never used before.</summary>
-    private static StreamDefinition BeginStream(
+    internal static StreamDefinition BeginStream(
         CatalogEdit edit, TableDefinition table, StreamView view, CatalogCounters counters, DateTimeOffset now)
     {
         counters.LastStreamId++;
@@ -86,7 +86,7 @@ public static partial class CatalogChanges
         return stream;
     }
 
-    private static void EndStream(CatalogEdit edit, TableDefinition table, DateTimeOffset now)
+    internal static void EndStream(CatalogEdit edit, TableDefinition table, DateTimeOffset now)
     {
         if (table.Stream is { } ended && edit.FindStream(table.Name, ended.Label) is { } stream)
         {

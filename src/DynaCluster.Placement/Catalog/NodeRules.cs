@@ -4,8 +4,47 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Catalog;
 
-public static partial class CatalogChanges
+/// <summary>Rules for the cluster's nodes, and for the placement of groups on them.</summary>
+public static partial class NodeRules
 {
+    /// <summary>Defines the cluster once, with its first node and that node's replicas of all groups; later calls
+    /// change nothing.</summary>
+    /// <param name="first">The node that makes the cluster; null: the replicas are placed by other means.</param>
+    public static void DefineCluster(
+        CatalogEdit edit, ClusterDefinition cluster, NodeDefinition? first, bool requiresCredentials = false)
+    {
+        if (edit.FindCluster() is not null)
+        {
+            return;
+        }
+
+        // The first replicas took the ids 1 to groups + 1; the counter issues all later ones.
+        cluster.Encryption = EncryptionRules.OfNewCluster(first, cluster.CreatedAtMs);
+        edit.Define(cluster);
+        edit.Store(new CatalogCounters
+        {
+            LastReplicaId = (uint)cluster.Groups.Count + 1,
+            LastNodeId = first?.Id ?? 0,
+        });
+        if (first is null)
+        {
+            return;
+        }
+
+        if (requiresCredentials && first.Reaches(NodeDefinition.CredentialsLevel))
+        {
+            edit.Store(new Identities { CredentialsRequired = true });
+        }
+
+        edit.Store([first]);
+        foreach (uint group in cluster.Groups.Select(range => range.Group).Prepend(0u))
+        {
+            var placement = new GroupPlacement { Group = group, Epoch = 1 };
+            placement.Replicas.Add(new PlacedReplica { Replica = group + 1, Node = first.Id });
+            edit.Store(placement);
+        }
+    }
+
     /// <summary>
     /// A new incarnation gets an id that was never used; a known one keeps its id and has its addresses renewed. A node
     /// that had the same address before has lost its disk or its machine: it is removed, and its replicas with it.
@@ -172,6 +211,6 @@ public static partial class CatalogChanges
     private static bool IsName(string zone) => zone.Length is > 0 and <= Limits.ZoneNameLengthMax
         && zone.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
 
-    private static bool IsAddress(string address)
+    internal static bool IsAddress(string address)
         => address.Length <= Limits.NodeAddressLengthMax && NodeAddresses.TryParse(address, out _, out _);
 }

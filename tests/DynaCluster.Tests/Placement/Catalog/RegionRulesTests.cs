@@ -4,7 +4,7 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Tests.Placement.Catalog;
 
 /// <summary>The catalog's rules for the regions that it knows.</summary>
-public sealed class RegionChangesTests
+public sealed class RegionRulesTests
 {
     private readonly RegionCatalog _own = new("eu");
 

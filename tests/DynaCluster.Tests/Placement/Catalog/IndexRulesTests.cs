@@ -6,7 +6,7 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Tests.Placement.Catalog;
 
 /// <summary>The catalog's rules of global indexes: ids, states, errors.</summary>
-public sealed class GlobalIndexChangesTests
+public sealed class IndexRulesTests
 {
     private const string InUse = "Attempt to change a resource which is still in use: ";
 

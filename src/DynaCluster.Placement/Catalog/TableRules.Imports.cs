@@ -9,7 +9,7 @@ namespace DynaCluster.Placement.Catalog;
 /// version ends the import in every group, and the GSIs are backfilled as they would be on a live table. Only then can
 /// the table be read or written.
 /// </summary>
-public static partial class CatalogChanges
+public static partial class TableRules
 {
     public static bool KnowLoads(IEnumerable<NodeDefinition> nodes)
         => nodes.All(static node => node.Reaches(NodeDefinition.LoadsLevel));
@@ -119,10 +119,6 @@ public static partial class CatalogChanges
             ChangeTimeToLive(table, settings.TtlAttribute, enabled: true, now);
         }
     }
-
-    private static bool IsAwaitingImport(TableDefinition table)
-        => (table.ImportJob != 0 || table.Restore is not null)
-            && (table.Loading || table.GlobalIndexes.Any(static index => index.Status == IndexStatus.Creating));
 
     private static TableDefinition CancelImport(CatalogEdit edit, TableDefinition table, DateTimeOffset now)
     {

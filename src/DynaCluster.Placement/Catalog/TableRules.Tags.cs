@@ -5,7 +5,7 @@ using Google.Protobuf.Collections;
 
 namespace DynaCluster.Placement.Catalog;
 
-public static partial class CatalogChanges
+public static partial class TableRules
 {
     /// <summary>Tags are the catalog's alone: groups learn nothing of them, and the table stays as it is.</summary>
     public static Outcome<TableDefinition> TagTable(CatalogEdit edit, TagTableChange change)

@@ -10,7 +10,7 @@ namespace DynaCluster.Placement.Catalog;
 /// schema (the table is UPDATING), then backfills, then becomes ACTIVE. A deleted index is DELETING until its entries
 /// are gone. Only one index is created or deleted at a time.
 /// </summary>
-public static partial class CatalogChanges
+public static class IndexRules
 {
     /// <summary>Ends the backfill of an index: it is ACTIVE. Idempotent.</summary>
     /// <param name="asked">The table as it was known.</param>
@@ -48,6 +48,33 @@ public static partial class CatalogChanges
         }
     }
 
+    // Others of the request count for nothing: attributes that are defined keep their type.
+    internal static ApiError? CheckAttributeDefinitions(TableDefinition table, UpdateTableChange change)
+    {
+        if (change.CreateIndex is not { } index)
+        {
+            return null;
+        }
+
+        string[] used = [.. index.PartitionKey.Concat(index.SortKey).Select(key => key.Name)];
+        foreach (KeyAttribute asked in change.AttributeDefinitions)
+        {
+            if (used.Contains(asked.Name) && FindKey(table, asked.Name) is { } key && key.Type != asked.Type)
+            {
+                return ApiErrors.AttributeDefinitionDiffers(asked.Name);
+            }
+        }
+
+        return null;
+    }
+
+    private static KeyAttribute? FindKey(TableDefinition table, string name)
+        => table.PartitionKey.Name == name ? table.PartitionKey
+            : table.SortKey?.Name == name ? table.SortKey
+            : table.LocalIndexes.Select(index => index.SortKey)
+                .Concat(table.GlobalIndexes.SelectMany(index => index.PartitionKey.Concat(index.SortKey)))
+                .FirstOrDefault(key => key.Name == name);
+
     private static (TableDefinition Table, GlobalIndexDefinition Index)? FindIndex(
         CatalogEdit edit, TableDefinition asked, uint index)
         => edit.FindTable(asked.Name) is { } table && table.Id == asked.Id
@@ -61,10 +88,10 @@ public static partial class CatalogChanges
     private static bool HasLocalIndex(TableDefinition table, string name)
         => table.LocalIndexes.Any(index => index.Name == name);
 
-    private static uint NextIndexId(CatalogCounters counters)
+    internal static uint NextIndexId(CatalogCounters counters)
         => checked(GlobalIndexSchema.FirstId + ++counters.LastGlobalIndex);
 
-    private static void Advance(GlobalIndexDefinition index)
+    internal static void Advance(GlobalIndexDefinition index)
     {
         if (index is { Status: IndexStatus.Creating, Backfill: true })
         {
@@ -77,13 +104,13 @@ public static partial class CatalogChanges
     }
 
     // Of a table that is UPDATING because of it.
-    private static ApiError? CheckAllocation(TableDefinition table, UpdateTableChange change)
+    internal static ApiError? CheckAllocation(TableDefinition table, UpdateTableChange change)
         => change.HasDeleteIndex
             && FindIndex(table, change.DeleteIndex) is { Status: IndexStatus.Creating, Backfilling: false }
                 ? ApiErrors.IndexInAllocation(table.Name, change.DeleteIndex)
                 : null;
 
-    private static ApiError? CheckGlobalIndexes(TableDefinition table, UpdateTableChange change)
+    internal static ApiError? CheckGlobalIndexes(TableDefinition table, UpdateTableChange change)
         => CheckCreatedIndex(table, change) ?? CheckDeletedIndex(table, change)
             ?? CheckUpdatedIndexes(table, change) ?? CheckBillingOfIndexes(table, change);
 
@@ -242,7 +269,7 @@ public static partial class CatalogChanges
         return missing.Length == 0 ? null : ApiErrors.IndexThroughputMissing(missing);
     }
 
-    private static bool ChangeGlobalIndexes(
+    internal static bool ChangeGlobalIndexes(
         CatalogEdit edit, TableDefinition table, UpdateTableChange change, DateTimeOffset now)
     {
         foreach (IndexThroughputChange update in change.UpdateIndexes)
@@ -273,7 +300,7 @@ public static partial class CatalogChanges
     }
 
     /// <summary>Gives a table that is there already one more index.</summary>
-    private static void AddIndex(CatalogEdit edit, TableDefinition table, GlobalIndexDefinition index)
+    internal static void AddIndex(CatalogEdit edit, TableDefinition table, GlobalIndexDefinition index)
     {
         CatalogCounters counters = edit.ReadCounters();
         index.Id = NextIndexId(counters);
@@ -300,7 +327,7 @@ public static partial class CatalogChanges
     }
 
     // What belongs to the other mode goes.
-    private static void ChangeIndexBilling(TableDefinition table, BillingMode mode)
+    internal static void ChangeIndexBilling(TableDefinition table, BillingMode mode)
     {
         if (mode == table.BillingMode)
         {

@@ -4,7 +4,7 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Tests.Placement.Catalog;
 
 /// <summary>The catalog's rules for nodes and for where replicas are.</summary>
-public sealed class NodeChangesTests
+public sealed class NodeRulesTests
 {
     private readonly CatalogBed _bed = new(groups: 2);
 

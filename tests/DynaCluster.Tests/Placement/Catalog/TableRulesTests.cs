@@ -6,14 +6,14 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Tests.Placement.Catalog;
 
 /// <summary>The catalog's rules as pure functions: states, errors, ids.</summary>
-public sealed class CatalogChangesTests
+public sealed class TableRulesTests
 {
     private static readonly DateTimeOffset s_now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     private readonly SortedDictionary<string, byte[]> _state = new(StringComparer.Ordinal);
     private readonly Random _random = new(1);
 
-    public CatalogChangesTests() => Apply(edit => CatalogChanges.DefineCluster(
+    public TableRulesTests() => Apply(edit => NodeRules.DefineCluster(
         edit, ClusterDefinitions.Create(Guid.Empty, "us-east-1", "000000000000", 4, s_now), first: null));
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class CatalogChangesTests
         uint first = Create("one").Value.Id;
         Activate("one");
         Delete("one");
-        Apply(edit => CatalogChanges.Remove(edit, Find("one")!)); // it is there
+        Apply(edit => TableRules.Remove(edit, Find("one")!)); // it is there
         Assert.True(Create("one").Value.Id > first);
     }
 
@@ -142,12 +142,12 @@ public sealed class CatalogChangesTests
     [Fact]
     public void A_cluster_is_defined_once()
     {
-        Apply(edit => CatalogChanges.DefineCluster(
+        Apply(edit => NodeRules.DefineCluster(
             edit, ClusterDefinitions.Create(Guid.Empty, "elsewhere", "000000000000", 2, s_now), first: null));
         Assert.Equal("us-east-1", Edit().FindCluster()?.Region);
     }
 
-    private Outcome<TableDefinition> Create(string name) => Apply(edit => CatalogChanges.CreateTable(
+    private Outcome<TableDefinition> Create(string name) => Apply(edit => TableRules.CreateTable(
         edit,
         new CreateTableChange
         {
@@ -164,14 +164,14 @@ public sealed class CatalogChangesTests
         _random));
 
     private Outcome<TableDefinition> Delete(string name)
-        => Apply(edit => CatalogChanges.DeleteTable(
+        => Apply(edit => TableRules.DeleteTable(
             edit, new DeleteTableChange { Name = name }, s_now, Limits.SeedHold));
 
     private Outcome<TableDefinition> Update(UpdateTableChange change)
-        => Apply(edit => CatalogChanges.UpdateTable(
+        => Apply(edit => TableRules.UpdateTable(
             edit, change, s_now, new Random(1), Limits.SeedHold));
 
-    private void Activate(string name) => Apply(edit => CatalogChanges.Activate(edit, Find(name)!)); // it is there
+    private void Activate(string name) => Apply(edit => TableRules.Activate(edit, Find(name)!)); // it is there
 
     private TableDefinition? Find(string name) => Edit().FindTable(name);
 

@@ -2,10 +2,12 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
+using Google.Protobuf;
 
 namespace DynaCluster.Placement.Catalog;
 
-public static partial class CatalogChanges
+/// <summary>Rules for adding and removing other regions.</summary>
+public static partial class RegionRules
 {
     /// <summary>Another region may be given replicas from now on. One that is known already gets its new
     /// endpoints, behind those that an operator has given.</summary>
@@ -106,7 +108,7 @@ public static partial class CatalogChanges
                 global.Own()!.Status = TableReplicaStatus.Active; // a stranded replica exists
             }
 
-            TellGroups(before, table);
+            TableRules.TellGroups(before, table);
             left.Add(table);
         }
 
@@ -138,10 +140,24 @@ public static partial class CatalogChanges
     private static ApiError? Check(RegionDefinition region)
         => region.Name.Length is 0 or > Limits.RegionNameLengthMax || region.Id != RegionId.Of(region.Name)
             || region.ClusterId.Length == 0 ? ApiErrors.RegionMalformed("its name or its id")
-            : region.Endpoints.Count is 0 or > Limits.RegionEndpointsMax || !region.Endpoints.All(IsAddress)
+            : region.Endpoints.Count is 0 or > Limits.RegionEndpointsMax || !region.Endpoints.All(NodeRules.IsAddress)
                 || region.GivenEndpoints.Count > Limits.RegionEndpointsMax
                 ? ApiErrors.RegionMalformed("its endpoints")
             : region.Authorities.Sum(static one => one.Length) > Limits.RegionAuthorityBytesMax
                 ? ApiErrors.RegionMalformed("its CA certificates")
             : null;
+
+    private static bool TryRedeem(CatalogEdit edit, ByteString hash, DateTimeOffset now)
+    {
+        Identities all = edit.ReadIdentities();
+        if (all.Invitations.FirstOrDefault(one => one.SecretHash == hash) is not { } invitation
+            || invitation.EndsAtMs < now.ToUnixTimeMilliseconds())
+        {
+            return false;
+        }
+
+        all.Invitations.Remove(invitation);
+        edit.Store(all);
+        return true;
+    }
 }

@@ -3,7 +3,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Catalog;
 
-public static partial class CatalogChanges
+public static partial class TableRules
 {
     /// <summary>
     /// Billing mode, throughput, deletion protection, table class, global indexes, stream, replicas. All but the
@@ -21,12 +21,14 @@ public static partial class CatalogChanges
 
         if (table.Status != TableStatus.Active)
         {
-            return CheckAllocation(table, change) ?? ApiErrors.TableInUse(change.Name, StatusWord(table.Status));
+            return IndexRules.CheckAllocation(table, change)
+                ?? ApiErrors.TableInUse(change.Name, StatusWord(table.Status));
         }
 
-        ApiError? error = CheckAttributeDefinitions(table, change) ?? CheckThroughput(table.AsHere(), change)
-            ?? CheckGlobalIndexes(table, change) ?? CheckStream(table, change)
-            ?? CheckReplicas(edit, table, change, now, seedHold) ?? EncryptionRules.CheckTable(edit, table, change)
+        ApiError? error = IndexRules.CheckAttributeDefinitions(table, change) ?? CheckThroughput(table.AsHere(), change)
+            ?? IndexRules.CheckGlobalIndexes(table, change) ?? CheckStream(table, change)
+            ?? RegionRules.CheckReplicas(edit, table, change, now, seedHold)
+            ?? EncryptionRules.CheckTable(edit, table, change)
             ?? (edit.ModeOf(table) == ThroughputMode.Strict ? UnitChanges.Check(table, change, now) : null);
         if (error is not null)
         {
@@ -34,11 +36,11 @@ public static partial class CatalogChanges
         }
 
         TableDefinition before = table.Clone();
-        DropOverrides(table, change);
+        RegionRules.DropOverrides(table, change);
         EncryptionRules.ChangeTable(table, change);
         bool updating = ChangeBilling(table, change, now) | ChangeThroughput(table, change, now)
-            | ChangeClassAndCeilings(table, change) | ChangeGlobalIndexes(edit, table, change, now)
-            | ChangeStream(edit, table, change, now) | ChangeReplicas(edit, table, change, now, random);
+            | ChangeClassAndCeilings(table, change) | IndexRules.ChangeGlobalIndexes(edit, table, change, now)
+            | ChangeStream(edit, table, change, now) | RegionRules.ChangeReplicas(edit, table, change, now, random);
         if (change.HasDeletionProtection)
         {
             table.DeletionProtection = change.DeletionProtection;
@@ -74,33 +76,6 @@ public static partial class CatalogChanges
 
         return answer;
     }
-
-    // Others of the request count for nothing: attributes that are defined keep their type.
-    private static ApiError? CheckAttributeDefinitions(TableDefinition table, UpdateTableChange change)
-    {
-        if (change.CreateIndex is not { } index)
-        {
-            return null;
-        }
-
-        string[] used = [.. index.PartitionKey.Concat(index.SortKey).Select(key => key.Name)];
-        foreach (KeyAttribute asked in change.AttributeDefinitions)
-        {
-            if (used.Contains(asked.Name) && FindKey(table, asked.Name) is { } key && key.Type != asked.Type)
-            {
-                return ApiErrors.AttributeDefinitionDiffers(asked.Name);
-            }
-        }
-
-        return null;
-    }
-
-    private static KeyAttribute? FindKey(TableDefinition table, string name)
-        => table.PartitionKey.Name == name ? table.PartitionKey
-            : table.SortKey?.Name == name ? table.SortKey
-            : table.LocalIndexes.Select(index => index.SortKey)
-                .Concat(table.GlobalIndexes.SelectMany(index => index.PartitionKey.Concat(index.SortKey)))
-                .FirstOrDefault(key => key.Name == name);
 
     private static ApiError? CheckThroughput(TableDefinition table, UpdateTableChange change)
     {
@@ -148,7 +123,7 @@ public static partial class CatalogChanges
             table.MaxWriteRequestUnits = 0;
         }
 
-        ChangeIndexBilling(table, change.BillingMode);
+        IndexRules.ChangeIndexBilling(table, change.BillingMode);
         table.BillingMode = change.BillingMode;
         return true;
     }

@@ -9,14 +9,9 @@ namespace DynaCluster.Placement.Catalog;
 /// Rules for a table's replicas in other regions, as requested by UpdateTable. Other regions learn of the changes
 /// through MergeTable; nothing here waits for them.
 /// </summary>
-public static partial class CatalogChanges
+public static partial class RegionRules
 {
-    /// <summary>It waits until everything has been copied to it; groups have nothing to do for that.</summary>
-    private static bool IsAwaitingCopy(TableDefinition table)
-        => table.Status == TableStatus.Creating
-            && (table.Global?.Own() is { Status: TableReplicaStatus.Creating } || IsAwaitingImport(table));
-
-    private static ApiError? CheckReplicas(
+    internal static ApiError? CheckReplicas(
         CatalogEdit edit, TableDefinition table, UpdateTableChange change, DateTimeOffset now, TimeSpan seedHold)
     {
         foreach (ReplicaChange replica in change.Replicas)
@@ -78,13 +73,13 @@ public static partial class CatalogChanges
         .FirstOrDefault(replica => replica.Region == region && replica.Status != TableReplicaStatus.Removed);
 
     /// <summary>Whether another replica was recently copied from the region's current one.</summary>
-    private static bool IsSeed(TableDefinition table, string region, DateTimeOffset now, TimeSpan seedHold)
+    internal static bool IsSeed(TableDefinition table, string region, DateTimeOffset now, TimeSpan seedHold)
         => table.Global is { } global && global.Replicas.Any(replica => replica.Seed == region
             && replica.IsDestination() && FindReplica(table, region)?.Version <= replica.Version
             && now.ToUnixTimeMilliseconds() - HybridTime.Milliseconds(replica.Version)
                 < (long)seedHold.TotalMilliseconds);
 
-    private static bool ChangeReplicas(
+    internal static bool ChangeReplicas(
         CatalogEdit edit, TableDefinition table, UpdateTableChange change, DateTimeOffset now, Random random)
     {
         foreach (ReplicaChange replica in change.Replicas)
@@ -114,7 +109,7 @@ public static partial class CatalogChanges
         if (table.Stream is null)
         {
             CatalogCounters counters = edit.ReadCounters();
-            BeginStream(edit, table, StreamView.NewAndOldImages, counters, now);
+            TableRules.BeginStream(edit, table, StreamView.NewAndOldImages, counters, now);
             edit.Store(counters);
             table.Version++;
         }
@@ -210,7 +205,7 @@ public static partial class CatalogChanges
     }
 
     /// <summary>Whoever changes a shared setting means all replicas.</summary>
-    private static void DropOverrides(TableDefinition table, UpdateTableChange change)
+    internal static void DropOverrides(TableDefinition table, UpdateTableChange change)
     {
         foreach (TableReplica replica in table.Global?.Replicas ?? [])
         {
@@ -232,7 +227,7 @@ public static partial class CatalogChanges
         }
     }
 
-    private static void DropOverrides(TableReplica replica, ReplicaIndex index, UpdateTableChange change)
+    internal static void DropOverrides(TableReplica replica, ReplicaIndex index, UpdateTableChange change)
     {
         IndexThroughputChange? update = change.UpdateIndexes.FirstOrDefault(one => one.Name == index.Name);
         if (change.HasBillingMode || update is { HasReadCapacityUnits: true })
