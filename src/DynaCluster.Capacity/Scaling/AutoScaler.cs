@@ -3,6 +3,7 @@ using DynaCluster.Capacity.Metering;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using Microsoft.Extensions.Logging;
 

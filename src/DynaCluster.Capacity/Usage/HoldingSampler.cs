@@ -4,6 +4,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Capacity.Usage;

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using DynaCluster.Capacity.Metering;
 using DynaCluster.Model;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;

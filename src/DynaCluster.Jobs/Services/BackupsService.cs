@@ -7,6 +7,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Routing;

@@ -1,5 +1,6 @@
 using DynaCluster.Jobs.Timelines;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Jobs.Services;

@@ -3,6 +3,7 @@ using System.Text;
 using DynaCluster.Archive.Formats;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using Google.Protobuf;
 

@@ -1,5 +1,6 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Cluster;

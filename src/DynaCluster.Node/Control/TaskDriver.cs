@@ -3,6 +3,7 @@ using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using Microsoft.Extensions.Logging;

@@ -4,6 +4,7 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using Microsoft.Extensions.Logging;
 

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Groups;

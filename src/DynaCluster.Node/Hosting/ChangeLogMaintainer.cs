@@ -4,6 +4,7 @@ using DynaCluster.Node.Groups;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Streams;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;

@@ -6,6 +6,7 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Storage.Partitions;

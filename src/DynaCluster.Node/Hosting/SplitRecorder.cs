@@ -1,6 +1,6 @@
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
-using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Hosting;

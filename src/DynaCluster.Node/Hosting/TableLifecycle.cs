@@ -2,6 +2,7 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using Microsoft.Extensions.Logging;

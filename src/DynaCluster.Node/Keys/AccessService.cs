@@ -1,6 +1,7 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 using Grpc.Core;

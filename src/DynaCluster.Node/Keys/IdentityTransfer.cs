@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 using Google.Protobuf;

@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Policies.Documents;
 using DynaCluster.Policies.Evaluation;
 using DynaCluster.Policies.Vocabulary;

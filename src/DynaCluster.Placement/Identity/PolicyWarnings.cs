@@ -1,4 +1,5 @@
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Policies.Documents;
 using DynaCluster.Policies.Evaluation;
 using DynaCluster.Protocol;

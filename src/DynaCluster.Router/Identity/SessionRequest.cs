@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.RegularExpressions;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
-using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Policies.Documents;
 using Microsoft.AspNetCore.Http;
 

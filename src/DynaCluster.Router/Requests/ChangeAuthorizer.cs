@@ -2,6 +2,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Policies.Evaluation;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;

@@ -30,7 +30,7 @@ public sealed class FolderTests
         ["DynaCluster.Client"] = ["Errors", "Admin", "Routing", "Objects", "Telemetry", Root, "Streams"],
         ["DynaCluster.Files"] = ["Text", "Json", "Csv", "Ion", "Sources", Root],
         ["DynaCluster.Testing"] = [Root],
-        ["DynaCluster.Placement"] = ["Catalog", "Identity", "Plans", Root],
+        ["DynaCluster.Placement"] = ["Catalog", "Rules", "Identity", "Plans", Root],
         ["DynaCluster.Archive"] = ["Stores", "Formats", "Journals", "Reading", "Buckets", "S3", Root],
         ["DynaCluster.Capacity"] = ["Metering", "Coordinating", "Scaling", "Usage", "HotKeys", "Overload", "Services"],
         ["DynaCluster.Node"] =

@@ -1,6 +1,7 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;

@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Policies.Documents;
 using DynaCluster.Protocol;
 using static DynaCluster.Tests.Policies.AccessBed;

@@ -3,6 +3,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Tests.Placement.Catalog;

@@ -1,7 +1,7 @@
 using DynaCluster.Capacity.Metering;
 using DynaCluster.Capacity.Usage;
 using DynaCluster.Model;
-using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using Microsoft.Extensions.Time.Testing;
 

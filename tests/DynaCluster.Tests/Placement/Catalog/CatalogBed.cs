@@ -1,6 +1,7 @@
 using System.Collections.Frozen;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using Google.Protobuf;
 

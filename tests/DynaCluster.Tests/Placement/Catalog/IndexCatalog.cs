@@ -1,6 +1,7 @@
-using DynaCluster.Model.Errors;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Tests.Placement.Catalog;

@@ -1,8 +1,9 @@
-using DynaCluster.Model.Errors;
-using DynaCluster.Model.Time;
 using System.Text;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Tests.Placement.Catalog;

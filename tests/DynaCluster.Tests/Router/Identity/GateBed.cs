@@ -4,6 +4,7 @@ using System.Text;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Processes;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;

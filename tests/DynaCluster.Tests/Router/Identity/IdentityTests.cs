@@ -3,6 +3,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 using Google.Protobuf;

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Requests;
 using DynaCluster.Tests.Placement.Catalog;

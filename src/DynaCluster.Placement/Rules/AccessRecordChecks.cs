@@ -1,0 +1,130 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Policies.Documents;
+using DynaCluster.Policies.Vocabulary;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Placement.Rules;
+
+/// <summary>Validates a user, group, role, policy or network on its own.</summary>
+public static class AccessRecordChecks
+{
+    private const int TagKeyLengthMax = 128;
+    private const int TagValueLengthMax = 256;
+
+    /// <summary>With whitespace, so that a record always fits into a log entry.</summary>
+    private const int RecordBytesMax = 192 * 1024;
+
+    public static bool IsName(string name, int lengthMax) => name.Length > 0 && name.Length <= lengthMax
+        && name.All(static c => char.IsAsciiLetterOrDigit(c) || "+=,.@_-".Contains(c));
+
+    /// <returns>What is wrong with the tags of a user, role or session; null if nothing is.</returns>
+    public static string? CheckTags(ICollection<KeyValuePair<string, string>> tags)
+        => tags.Count > Limits.IdentityTagsMax ? $"There can be at most {Limits.IdentityTagsMax} tags."
+            : tags.Any(static tag => tag.Key.Length is 0 or > TagKeyLengthMax || tag.Value.Length > TagValueLengthMax
+                || !(tag.Key + tag.Value).All(static c => char.IsLetterOrDigit(c) || " _.:/=+-@".Contains(c)))
+                ? $"A tag's key must have 1 to {TagKeyLengthMax} characters and its value at most {TagValueLengthMax}, "
+                    + "each a letter, a digit, a space or one of _.:/=+-@"
+            : tags.DistinctBy(static tag => tag.Key, StringComparer.OrdinalIgnoreCase).Count() < tags.Count
+                ? "The keys of tags must differ in more than case."
+            : null;
+
+    /// <summary>The policy documents in a record, each with its name for messages.</summary>
+    public static IEnumerable<(string Name, string Text, PolicyKind Kind)> DocumentsOf(AccessRecord record)
+        => record.InlinePolicies.Select(static one => ($"The inline policy {one.Key}", one.Value, PolicyKind.Identity))
+            .Concat(record switch
+            {
+                { Document: "" } => [],
+                { Kind: AccessKind.Role } => [("The trust policy", record.Document, PolicyKind.Trust)],
+                _ => [($"The policy {record.Name}", record.Document, PolicyKind.Identity)],
+            });
+
+    internal static ApiError? CheckName(AccessRecord record) => record.Kind switch
+    {
+        AccessKind.User => IsName(record.Name, Limits.UserNameLengthMax) ? null : ApiErrors.UserMalformed,
+        AccessKind.Role => CheckName("role", record.Name, Limits.UserNameLengthMax),
+        AccessKind.Policy when ManagedPolicies.Documents.ContainsKey(record.Name) => ApiErrors.Validation(
+            $"{record.Name} is a built-in policy, which cannot be changed. Choose another name."),
+        AccessKind.Group or AccessKind.Policy or AccessKind.Network
+            => CheckName(AccessRecords.WordOf(record.Kind), record.Name, Limits.AccessNameLengthMax),
+        _ => ApiErrors.Validation("The kind must be a user, group, role, policy or network."),
+    };
+
+    internal static ApiError? Check(AccessRecord record)
+        => (CheckFields(record) ?? CheckCounts(record) ?? CheckTags(record.Tags)) is { } reason
+            ? ApiErrors.Validation(reason)
+            : record.InlinePolicies.Keys.Select(static name => CheckName("policy", name, Limits.AccessNameLengthMax))
+                .Concat(DocumentsOf(record).Select(CheckDocument)).FirstOrDefault(static error => error is not null);
+
+    private static ApiError? CheckName(string word, string name, int lengthMax) => IsName(name, lengthMax)
+        ? null
+        : ApiErrors.Validation(
+            $"A {word} name must have 1 to {lengthMax} characters, each a letter, a digit or one of +=,.@_-");
+
+    private static ApiError? CheckDocument((string Name, string Text, PolicyKind Kind) document)
+    {
+        try
+        {
+            PolicyDocument.Parse(document.Text, document.Kind);
+            return null;
+        }
+        catch (PolicyException e)
+        {
+            return ApiErrors.PolicyInvalid(document.Name, e.Message);
+        }
+    }
+
+    /// <summary>A field that the kind does not use is rejected, and so is the lack of one that it needs.</summary>
+    private static string? CheckFields(AccessRecord record)
+    {
+        AccessKind kind = record.Kind;
+        bool isPrincipal = kind is AccessKind.User or AccessKind.Role;
+        (string Name, bool IsSet, bool IsAllowed, bool IsRequired)[] fields =
+        [
+            ("a policy document", record.Document.Length > 0, kind is AccessKind.Policy or AccessKind.Role, true),
+            ("an address range", record.Ranges.Count > 0, kind == AccessKind.Network, true),
+            ("a session duration", record.MaxSessionSeconds != 0, kind == AccessKind.Role, true),
+            ("policies", record.Policies.Count + record.InlinePolicies.Count > 0,
+                isPrincipal || kind == AccessKind.Group, false),
+            ("a permissions boundary", record.Boundary.Length > 0, isPrincipal, false),
+            ("tags", record.Tags.Count > 0, isPrincipal, false),
+            ("groups", record.Groups.Count > 0, kind == AccessKind.User, false),
+        ];
+        return fields.Where(static field => field.IsSet ? !field.IsAllowed : field is (_, _, true, true))
+            .Select(field => $"A {AccessRecords.WordOf(kind)} {(field.IsSet ? "cannot have" : "needs")} {field.Name}.")
+            .FirstOrDefault();
+    }
+
+    private static string? CheckCounts(AccessRecord record)
+    {
+        (int documentMax, int inlineMax) = record.Kind switch
+        {
+            AccessKind.User => (0, Limits.UserInlinePoliciesSizeMax),
+            AccessKind.Group => (0, Limits.GroupInlinePoliciesSizeMax),
+            AccessKind.Role => (Limits.TrustPolicySizeMax, Limits.RoleInlinePoliciesSizeMax),
+            _ => (Limits.ManagedPolicySizeMax, 0),
+        };
+        return PolicyDocument.SizeOf(record.Document) > documentMax
+                ? $"The policy has more than {documentMax} characters without whitespace. Split or shorten it."
+            : record.InlinePolicies.Values.Sum(PolicyDocument.SizeOf) > inlineMax
+                ? $"The inline policies have more than {inlineMax} characters without whitespace. Store them with "
+                    + "`dyna policies create` and attach them."
+            : record.Policies.Count > Limits.AttachedPoliciesMax
+                ? $"At most {Limits.AttachedPoliciesMax} policies can be attached. Merge some of them."
+            : record.Groups.Count > Limits.GroupsOfUserMax
+                ? $"A user can be in at most {Limits.GroupsOfUserMax} groups."
+            : record.Ranges.Count > Limits.NetworkRangesMax
+                ? $"A network can have at most {Limits.NetworkRangesMax} ranges."
+            : record.CalculateSize() > RecordBytesMax ? "The policies have too much whitespace. Remove some of it."
+            : record.Ranges.FirstOrDefault(static range => AddressRange.Parse(range) is null) is { } invalid
+                ? $"{invalid} is not an IP address or a CIDR range, such as 10.0.0.0/16."
+            : record is
+            {
+                Kind: AccessKind.Role, MaxSessionSeconds: < Limits.SessionSecondsDefault
+                or > Limits.SessionSecondsMax
+            }
+                ? "The maximum session duration must be 1 to 12 hours."
+            : null;
+    }
+}

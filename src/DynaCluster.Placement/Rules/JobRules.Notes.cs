@@ -1,0 +1,189 @@
+using DynaCluster.Model.Errors;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Placement.Rules;
+
+/// <summary>The rules that advance, fail and delete a job. Notes may arrive late or twice.</summary>
+public sealed partial class JobRules
+{
+    private const string TableDeleted = "The table was deleted.";
+
+    private JobResponse Note(JobNote note)
+    {
+        if (Open.Find(one => one.Id.Equals(note.Id)) is not { } job)
+        {
+            return new JobResponse { Job = edit.FindJob(note.Id) };
+        }
+
+        bool isCurrent = note.Phase == job.Phase;
+        if (note.UpdateCase == JobNote.UpdateOneofCase.None)
+        {
+            // Another node may have finished the part, and deleted the files that the failed attempt was using.
+            bool isObsolete = job.Parts.Any(part => part.Group == note.FailedGroup && part.IsDone);
+            if (job.IsActive && !isObsolete && (isCurrent || note.Phase == JobPhase.Unspecified))
+            {
+                Fail(job, note.FailureCode, note.FailureMessage);
+                ReleaseDeletedTable(job); // only an operator, or its expiry, fails a system backup
+            }
+        }
+        else if (isCurrent && note.Next is { } next)
+        {
+            Advance(job, next, note.FailureMessage);
+        }
+        else if (isCurrent)
+        {
+            job.Delay = note.Delay;
+            int at = job.Parts.ToList().FindIndex(part => part.Group == note.Part?.Group);
+            if (at >= 0 && !job.Parts[at].IsDone && (note.Part!.IsDone || note.Part.Items > job.Parts[at].Items))
+            {
+                job.Parts[at] = note.Part;
+            }
+
+            edit.Store(job);
+        }
+
+        return new JobResponse { Job = job };
+    }
+
+    /// <param name="mismatch">What the comparison of a base copy found; empty if it found nothing.</param>
+    private void Advance(Job job, Job next, string mismatch)
+    {
+        if (job.Phase == JobPhase.Cleaning)
+        {
+            // A deleted backup leaves no record, and neither does a base copy that nobody waits for.
+            Close(job, JobPhase.Failed, job.FailureMessage.Length > 0 && job.BaseCopy is not { Compares: false });
+            return;
+        }
+
+        TableDefinition? table = FindTable(job.Table.Name, job.Table.Id);
+        if (job.Phase == JobPhase.Starting)
+        {
+            (job.Time, job.Source, job.ExpectedBytes) = (next.Time, next.Source, next.ExpectedBytes);
+            job.BaseCopy?.JournalBytes = next.BaseCopy.JournalBytes;
+            if (job.BaseCopy is not null && table?.RecoveryWindow is { CopiedAtMs: 0 } first)
+            {
+                first.Since = job.Time;
+            }
+
+            ReleaseDeletedTable(job);
+        }
+
+        job.Delay = "";
+        if (next.Phase == JobPhase.Completed)
+        {
+            Complete(job, table, mismatch);
+            return;
+        }
+
+        job.Phase = next.Phase;
+        job.Parts.Clear();
+        job.Parts.Add(next.Parts);
+        edit.Store(job);
+    }
+
+    /// <summary>Lets the groups drop the table of a system backup. The job keeps the table's window, because its times
+    /// stay restorable until the backup is complete.</summary>
+    private void ReleaseDeletedTable(Job job)
+    {
+        if (job.Backup is { IsSystem: true } && FindTable(job.Table.Name, job.Table.Id) is { } table)
+        {
+            job.Table.RecoveryWindow = table.RecoveryWindow;
+            EndWindow(table, TableDeleted);
+        }
+    }
+
+    private void Complete(Job job, TableDefinition? table, string mismatch)
+    {
+        job.Items = job.Parts.Sum(static part => part.Items);
+        job.Bytes = job.Parts.Sum(static part => part.Bytes);
+        job.StoredBytes = job.Parts.Sum(static part => part.StoredBytes);
+        job.ExpiredItems = job.Parts.Sum(static part => part.ExpiredItems);
+        job.FailureMessage = mismatch;
+        if (job.Restore is { } restore && FindTable(restore.TargetName, restore.Target) is { Loading: true } target)
+        {
+            TableRules.EndLoading(target);
+            if (restore.Settings is { } settings && UseArchive() is null)
+            {
+                TableRules.ApplySettings(edit, target, settings, now);
+                restore.AppliedSettings = true;
+            }
+        }
+
+        if (job.BaseCopy is { } copy && table?.RecoveryWindow is { } window)
+        {
+            // If the items differ, earlier times would be restored wrongly. A damaged file only fails the restores that
+            // need it, so the rest of the window stays.
+            bool differs = job.Parts.Any(
+                static part => ErrorCodes.Of(part.MismatchCode, part.Mismatch) == ErrorCode.ArchiveItemsDiffer);
+            window.Since = differs ? job.Time : window.Since;
+            window.Mismatch = copy.Compares ? mismatch : window.Mismatch;
+            window.WasCompared |= copy.Compares;
+            window.VerifiedAtMs = copy.Compares || window.CopiedAtMs == 0 ? _nowMs : window.VerifiedAtMs;
+            (window.CopiedAtMs, window.CopyBytes, window.JournalBytes) = (_nowMs, job.StoredBytes, copy.JournalBytes);
+        }
+
+        Close(job, mismatch.Length > 0 ? JobPhase.Failed : JobPhase.Completed, job.BaseCopy is not { Compares: false });
+    }
+
+    private void Close(Job job, JobPhase phase, bool keeps)
+    {
+        (job.Phase, job.EndedAtMs) = (phase, _nowMs);
+        job.Parts.Clear();
+        job.Restore?.Settings = null;
+        job.Table.Tags.Clear(); // they can be large, and a backup's manifest has them
+        Open.Remove(job);
+        _state.OpenJobs.Remove(job.Id);
+        if (keeps)
+        {
+            edit.Store(job);
+        }
+        else
+        {
+            edit.Remove(job);
+        }
+    }
+
+    private void Fail(Job job, string code, string message)
+    {
+        (job.Phase, job.FailureCode, job.FailureMessage, job.Delay) = (JobPhase.Cleaning, code, message, "");
+        edit.Store(job);
+        if (job.Restore is { } restore && FindTable(restore.TargetName, restore.Target) is { } target)
+        {
+            target.Status = TableStatus.Deleting;
+        }
+
+        TableDefinition? table = FindTable(job.Table.Name, job.Table.Id); // also makes Save end its recording
+        if (job.BaseCopy is not null && table?.RecoveryWindow is { } window)
+        {
+            window.FailedAtMs = _nowMs;
+            window.Since = window.CopiedAtMs == 0 ? 0 : window.Since;
+        }
+    }
+
+    private Outcome<JobResponse> Delete(JobId id)
+    {
+        Job? job = edit.FindJob(id);
+        if (job is null or { Phase: JobPhase.Cleaning })
+        {
+            return ApiErrors.BackupNotFound(ArnOf(job?.Table.Name ?? "", id));
+        }
+
+        if (job.IsOpen || Open.Exists(other => other.IsActive && id.Equals(other.Source?.Backup)))
+        {
+            return InUse(job);
+        }
+
+        if (job is { Backup: not null, Phase: JobPhase.Completed })
+        {
+            job.Phase = JobPhase.Cleaning;
+            _state.OpenJobs.Add(job.Id);
+            edit.Store(job);
+        }
+        else
+        {
+            edit.Remove(job);
+        }
+
+        return new JobResponse { Job = job };
+    }
+}

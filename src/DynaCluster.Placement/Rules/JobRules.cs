@@ -1,0 +1,246 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Placement.Rules;
+
+/// <summary>
+/// The catalog's rules for the archive, its jobs and point-in-time recovery. An instance evaluates one change. It reads
+/// each record once and stores the changed ones at the end, so one rule can build on another.
+/// </summary>
+public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Random random)
+{
+    private const int RecentIdsMax = 16;
+
+    private readonly RecoveryState _state = edit.ReadRecovery();
+    private readonly Dictionary<string, TableDefinition?> _tables = [];
+    private readonly long _nowMs = now.ToUnixTimeMilliseconds();
+    private List<Job>? _open;
+
+    private List<Job> Open => _open ??= [.. _state.OpenJobs.Select(edit.FindJob).OfType<Job>()];
+
+    public Outcome<JobResponse> Apply(JobRequest request)
+    {
+        Outcome<JobResponse> outcome = request.ActionCase switch
+        {
+            JobRequest.ActionOneofCase.Begin => Begin(request.Begin.Job.Clone(), request.Begin),
+            JobRequest.ActionOneofCase.Note => Note(request.Note),
+            JobRequest.ActionOneofCase.Delete => Delete(request.Delete),
+            JobRequest.ActionOneofCase.Report => Report(request.Report),
+            JobRequest.ActionOneofCase.Timeline => ChangeTimeline(request.Timeline),
+            JobRequest.ActionOneofCase.Window => ChangeWindow(request.Window),
+            JobRequest.ActionOneofCase.Schedule => ChangeSchedule(request.Schedule),
+            JobRequest.ActionOneofCase.RetentionTimeMs => SetRetentionTime(request.RetentionTimeMs),
+            _ => ApiErrors.NodesKnowNoBackups, // an action of a newer version
+        };
+        Save();
+        return outcome;
+    }
+
+    /// <summary>UpdateContinuousBackups. Without a usable archive, only a table that already has the setting may repeat
+    /// it; its recording starts when the archive is there.</summary>
+    public Outcome<TableDefinition> Protect(ProtectTableChange change)
+    {
+        if (FindTable(change.Table) is not { Status: not TableStatus.Deleting, Restore: null } table)
+        {
+            return ApiErrors.BackupTableNotFound(change.Table);
+        }
+
+        if (change.RecoveryPeriodDays > 0 && table.RecoveryPeriodDays == 0 && UseArchive() is { } unavailable)
+        {
+            return unavailable;
+        }
+
+        table.RecoveryPeriodDays = change.RecoveryPeriodDays;
+        if (change.RecoveryPeriodDays == 0)
+        {
+            EndWindow(table, "Point-in-time recovery was disabled.");
+        }
+
+        StartWindow(table);
+        Save();
+        edit.Store(table); // also if nothing changed, because the caller may look for its request id
+        return table;
+    }
+
+    private TableDefinition? FindTable(string name)
+        => _tables.TryGetValue(name, out TableDefinition? table) ? table : _tables[name] = edit.FindTable(name);
+
+    private TableDefinition? FindTable(string name, uint id)
+        => FindTable(name) is { } table && table.Id == id ? table : null;
+
+    /// <summary>Stores what has changed. A table is recorded while its recovery window or a job needs it.</summary>
+    private void Save()
+    {
+        foreach (TableDefinition table in _tables.Values.OfType<TableDefinition>())
+        {
+            bool isNeeded = table.RecoveryWindow is not null
+                || Open.Exists(job => job is { IsActive: true, Source: null } && job.Table.Id == table.Id);
+            if (table.Status != TableStatus.Deleting && isNeeded != (table.Recording?.IsActive ?? false))
+            {
+                SetRecording(table, isNeeded);
+            }
+
+            if (!table.Equals(edit.FindTable(table.Name)))
+            {
+                edit.Store(table);
+            }
+        }
+
+        if (!_state.Equals(edit.ReadRecovery()))
+        {
+            edit.Store(_state);
+        }
+    }
+
+    private static void SetRecording(TableDefinition table, bool isActive)
+    {
+        uint generation = (table.Recording?.Generation ?? 0) + (isActive ? 1u : 0u);
+        table.Recording = new TableRecording { Generation = generation, IsActive = isActive };
+        table.Version++;
+    }
+
+    /// <summary>Binds the cluster to its archive on first use. From then on, older versions cannot join.</summary>
+    private ApiError? UseArchive()
+    {
+        List<NodeDefinition> nodes = edit.ReadNodes();
+        ApiError? error = RecoveryFacts.CheckArchive(_state, nodes);
+        if (error is null && _state.ArchiveId == 0)
+        {
+            _state.ArchiveId = RecoveryFacts.ArchiveIdOf(_state, nodes);
+            _state.RetentionTimeMs = _nowMs;
+            StartTimeline();
+        }
+
+        return error;
+    }
+
+    private void StartTimeline()
+    {
+        _state.Timeline = $"{edit.FindCluster()?.ClusterId}/{JobId.Create(default, now, random).Name}";
+        _state.Sequence = 0;
+        _state.RecentIds.Clear();
+    }
+
+    private JobResponse Report(ArchiveReport report)
+    {
+        HashSet<ulong> nodes = [.. RecoveryFacts.StorageNodes(edit.ReadNodes()).Select(static node => node.Id)];
+        ArchiveReport[] reports =
+        [
+            .. _state.Reports.Where(old => old.Node != report.Node && nodes.Contains(old.Node)).Append(report)
+                .OrderBy(static one => one.Node),
+        ];
+        _state.Reports.Clear();
+        _state.Reports.Add(reports);
+        return new JobResponse();
+    }
+
+    private JobResponse SetRetentionTime(long timeMs)
+    {
+        _state.RetentionTimeMs = timeMs;
+        return new JobResponse();
+    }
+
+    private JobResponse ChangeTimeline(TimelineChange change)
+    {
+        if (change.Timeline != _state.Timeline || change.Sequence != _state.Sequence)
+        {
+            return new JobResponse();
+        }
+
+        if (change.Forks)
+        {
+            StartTimeline();
+            _state.ForkedAtMs = _nowMs;
+            foreach (Job job in Open.Where(static job => job.IsActive && job.Restore is null).ToArray())
+            {
+                Fail(job, "", "The cluster moved to a new timeline, because its archive was replaced or another "
+                    + "cluster with the same identity uses it. Start the job again.");
+            }
+
+            return new JobResponse();
+        }
+
+        _state.Sequence++;
+        _state.RecentIds.Add((ulong)random.NextInt64(1, long.MaxValue));
+        if (_state.RecentIds.Count > RecentIdsMax)
+        {
+            _state.RecentIds.RemoveAt(0);
+        }
+
+        return new JobResponse();
+    }
+
+    /// <summary>Loaded items have no change records, so the window starts only when the table is usable.</summary>
+    private void StartWindow(TableDefinition table)
+    {
+        if (table is { RecoveryPeriodDays: > 0, RecoveryWindow: null }
+            && table.Status is TableStatus.Active or TableStatus.Updating && UseArchive() is null)
+        {
+            table.RecoveryWindow = new RecoveryWindow();
+        }
+    }
+
+    private void EndWindow(TableDefinition table, string reason)
+    {
+        table.RecoveryWindow = null;
+        foreach (Job copy in Open.Where(job => job is { IsActive: true, BaseCopy: not null }).ToArray())
+        {
+            if (copy.Table.Id == table.Id)
+            {
+                Fail(copy, "", reason);
+            }
+        }
+    }
+
+    private JobResponse ChangeWindow(WindowChange change)
+    {
+        if (FindTable(change.TableName, change.Table) is not { } table)
+        {
+            return new JobResponse();
+        }
+
+        if (table.RecoveryWindow is { Since: > 0 } window && window.Since < change.GapTime)
+        {
+            EndWindow(table, "The journal has a gap, so point-in-time recovery restarted.");
+            table.RecoveryWindow = new RecoveryWindow();
+        }
+        else if (table.RecoveryWindow is { CopiedAtMs: > 0 } copied)
+        {
+            copied.Since = Math.Max(copied.Since, change.Since);
+        }
+
+        StartWindow(table);
+        return new JobResponse();
+    }
+
+    private Outcome<JobResponse> ChangeSchedule(ScheduleChange change)
+    {
+        if (FindTable(change.TableName) is not { Status: TableStatus.Active or TableStatus.Updating } table
+            || table.Name == SystemTables.AttributeLists)
+        {
+            return ApiErrors.BackupTableNotFound(change.TableName);
+        }
+
+        if (change.Schedule is not { } schedule)
+        {
+            table.BackupSchedule = null;
+            return new JobResponse();
+        }
+
+        if (schedule.IntervalMs < Limits.BackupIntervalMin.TotalMilliseconds
+            || schedule.Keep is < 1 or > Limits.ScheduledBackupsKeptMax)
+        {
+            return ApiErrors.ScheduleInvalid;
+        }
+
+        if (UseArchive() is { } unavailable)
+        {
+            return unavailable;
+        }
+
+        table.BackupSchedule = new BackupSchedule(schedule) { LastAtMs = table.BackupSchedule?.LastAtMs ?? 0 };
+        return new JobResponse();
+    }
+}

@@ -1,0 +1,67 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using Google.Protobuf.Collections;
+
+namespace DynaCluster.Placement.Rules;
+
+public static partial class TableRules
+{
+    /// <summary>Tags are the catalog's alone: groups learn nothing of them, and the table stays as it is.</summary>
+    public static Outcome<TableDefinition> TagTable(CatalogEdit edit, TagTableChange change)
+    {
+        if (edit.FindTable(change.Table) is not { Status: not TableStatus.Deleting } table)
+        {
+            return ApiErrors.TableNotFound(change.Table);
+        }
+
+        if ((CapacityTags.CheckSupport(edit, change.Tags) ?? ChangeTags(table.Tags, change)) is { } error)
+        {
+            return error;
+        }
+
+        edit.Store(table);
+        return table;
+    }
+
+    public static ApiError? TagStream(CatalogEdit edit, TagTableChange change)
+    {
+        if (edit.FindStream(change.StreamTable, change.StreamLabel) is not { } stream)
+        {
+            return ApiErrors.StreamMissing;
+        }
+
+        ApiError? error = ChangeTags(stream.Tags, change);
+        if (error is null)
+        {
+            edit.Store(stream);
+        }
+
+        return error;
+    }
+
+    private static ApiError? ChangeTags(RepeatedField<TableTag> stored, TagTableChange change)
+    {
+        SortedDictionary<string, TableTag> tags = new(StringComparer.Ordinal);
+        foreach (TableTag tag in stored.Concat(change.Tags))
+        {
+            tags[tag.Key] = tag;
+        }
+
+        foreach (string key in change.Removed)
+        {
+            tags.Remove(key);
+        }
+
+        // A table that was created with more tags can still change and remove them.
+        if (tags.Count > Math.Max(Limits.TableTagsMax, stored.Count))
+        {
+            return ApiErrors.TooManyTags();
+        }
+
+        stored.Clear();
+        stored.Add(tags.Values);
+        return null;
+    }
+}
