@@ -5,6 +5,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 using Google.Protobuf;
 

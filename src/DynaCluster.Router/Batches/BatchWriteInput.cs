@@ -1,5 +1,5 @@
 using DynaCluster.Protocol;
-using DynaCluster.Router.Requests;
+using DynaCluster.Router.Parameters;
 
 namespace DynaCluster.Router.Batches;
 

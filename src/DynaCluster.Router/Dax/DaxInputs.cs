@@ -4,6 +4,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Router.Batches;
 using DynaCluster.Router.Items;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Ranges;
 using DynaCluster.Router.Requests;
 using DynaCluster.Router.Transactions;

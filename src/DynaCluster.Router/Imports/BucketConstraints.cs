@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using DynaCluster.Router.Requests;
+using DynaCluster.Router.Parameters;
 
 namespace DynaCluster.Router.Imports;
 

@@ -3,6 +3,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Items;

@@ -1,7 +1,7 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Router.Json;
-using DynaCluster.Router.Requests;
+using DynaCluster.Router.Parameters;
 
 namespace DynaCluster.Router.Items;
 

@@ -6,6 +6,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Messages;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.PartiQl;

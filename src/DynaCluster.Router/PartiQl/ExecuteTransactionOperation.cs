@@ -5,6 +5,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Codecs;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 using DynaCluster.Router.Transactions;
 using ActionCase = DynaCluster.Protocol.Api.TransactWriteItem.ActionOneofCase;

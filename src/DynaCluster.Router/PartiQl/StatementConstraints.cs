@@ -1,5 +1,5 @@
 using DynaCluster.Expressions.PartiQl;
-using DynaCluster.Router.Requests;
+using DynaCluster.Router.Parameters;
 
 namespace DynaCluster.Router.PartiQl;
 

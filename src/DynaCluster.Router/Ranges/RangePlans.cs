@@ -2,7 +2,7 @@ using DynaCluster.Expressions;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
-using DynaCluster.Router.Requests;
+using DynaCluster.Router.Parameters;
 using Google.Protobuf;
 
 namespace DynaCluster.Router.Ranges;

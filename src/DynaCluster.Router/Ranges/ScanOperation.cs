@@ -3,6 +3,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Metering;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Ranges;

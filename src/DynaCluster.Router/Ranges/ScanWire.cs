@@ -1,6 +1,6 @@
 using DynaCluster.Model.Items;
 using DynaCluster.Router.Json;
-using DynaCluster.Router.Requests;
+using DynaCluster.Router.Parameters;
 
 namespace DynaCluster.Router.Ranges;
 

@@ -2,7 +2,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Imports;
-using DynaCluster.Router.Requests;
+using DynaCluster.Router.Parameters;
 using Google.Protobuf;
 
 namespace DynaCluster.Router.Recovery;

@@ -4,6 +4,7 @@ using System.Text;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
+using DynaCluster.Router.Parameters;
 
 namespace DynaCluster.Router.Requests;
 

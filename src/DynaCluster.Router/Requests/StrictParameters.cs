@@ -2,6 +2,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
+using DynaCluster.Router.Parameters;
 
 namespace DynaCluster.Router.Requests;
 

@@ -4,6 +4,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Telemetry.Traces;
 
 namespace DynaCluster.Router.Requests;

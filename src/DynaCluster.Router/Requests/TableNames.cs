@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Router.Parameters;
 
 namespace DynaCluster.Router.Requests;
 
@@ -11,14 +11,8 @@ public static class TableNames
     public const int LengthMin = 3;
     public const int LengthMax = Limits.TableNameLengthMax;
 
-    private static readonly SearchValues<char> s_nameCharacters =
-        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-");
-
-    public static bool HasNameCharacters(ReadOnlySpan<char> name)
-        => !name.IsEmpty && !name.ContainsAnyExcept(s_nameCharacters);
-
     public static bool IsName(ReadOnlySpan<char> name)
-        => name.Length is >= LengthMin and <= LengthMax && HasNameCharacters(name);
+        => name.Length is >= LengthMin and <= LengthMax && Constraints.HasNameCharacters(name);
 
     /// <summary>
     /// The table that a request names, by name or by ARN. An ARN of another region or account names a table that is not

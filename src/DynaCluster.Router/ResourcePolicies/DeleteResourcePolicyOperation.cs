@@ -1,5 +1,4 @@
 using DynaCluster.Model.Errors;
-using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Requests;

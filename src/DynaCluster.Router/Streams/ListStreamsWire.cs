@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Router.Json;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Streams;

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol.Shapes;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Tables;

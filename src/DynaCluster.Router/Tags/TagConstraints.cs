@@ -4,7 +4,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
-using DynaCluster.Router.Requests;
+using DynaCluster.Router.Parameters;
 
 namespace DynaCluster.Router.Tags;
 

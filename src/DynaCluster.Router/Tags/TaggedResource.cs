@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.Tags;

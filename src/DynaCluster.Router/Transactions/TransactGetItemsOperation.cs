@@ -8,6 +8,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Router.Items;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Metering;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 using Google.Protobuf;
 

@@ -6,6 +6,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Items;
 using DynaCluster.Router.Metering;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 using Google.Protobuf;
 

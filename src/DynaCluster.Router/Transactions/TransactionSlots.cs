@@ -3,6 +3,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Batches;
+using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
 using Google.Protobuf;
 

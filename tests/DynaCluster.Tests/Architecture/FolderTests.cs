@@ -40,10 +40,10 @@ public sealed class FolderTests
         ],
         ["DynaCluster.Router"] =
         [
-            "Metering", "Messages", "Json", "Requests", "Items", "Ranges", "Batches", "Transactions", "Codecs",
-            "PartiQl", "Tags", "ResourcePolicies", "Tables", "TimeToLive", "GlobalTables", "Streams", "Imports",
-            "Recovery", "AutoScaling", "Insights", "Kinesis", "Identity", "Forwarding", "Http", "Grpc", "Dax",
-            "Seeding", Root,
+            "Metering", "Messages", "Json", "Parameters", "Requests", "Items", "Ranges", "Batches", "Transactions",
+            "Codecs", "PartiQl", "Tags", "ResourcePolicies", "Tables", "TimeToLive", "GlobalTables", "Streams",
+            "Imports", "Recovery", "AutoScaling", "Insights", "Kinesis", "Identity", "Forwarding", "Http", "Grpc",
+            "Dax", "Seeding", Root,
         ],
         ["DynaCluster.Replication"] =
             ["Telemetry", "Links", "Receiving", "Comparing", "Sync", "Shipping", "Services", Root],

@@ -6,7 +6,7 @@ using DynaCluster.Model.Tables;
 using DynaCluster.Router.Json;
 using Google.Protobuf;
 
-namespace DynaCluster.Router.Requests;
+namespace DynaCluster.Router.Parameters;
 
 /// <summary>
 /// The legacy parameters that expressions replaced: Expected, AttributeUpdates, KeyConditions and so on. They compile

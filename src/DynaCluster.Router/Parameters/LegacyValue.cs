@@ -2,7 +2,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Router.Json;
 
-namespace DynaCluster.Router.Requests;
+namespace DynaCluster.Router.Parameters;
 
 /// <summary>An attribute value of a legacy parameter, in the scratch writer.</summary>
 /// <param name="Error">Why DynamoDB would reject the value.</param>

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
 
-namespace DynaCluster.Router.Requests;
+namespace DynaCluster.Router.Parameters;
 
 /// <summary>
 /// A digest that detects whether a request is identical to an earlier one. It covers the request's content, not

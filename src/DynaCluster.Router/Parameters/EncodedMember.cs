@@ -4,7 +4,7 @@ using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Messages;
 
-namespace DynaCluster.Router.Requests;
+namespace DynaCluster.Router.Parameters;
 
 /// <summary>A member of a request that is a map of attribute values: an item, a key, a starting key.</summary>
 internal struct EncodedMember

@@ -5,7 +5,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Router.Json;
 
-namespace DynaCluster.Router.Requests;
+namespace DynaCluster.Router.Parameters;
 
 /// <summary>AttributeUpdates: a map from attribute name to action.</summary>
 internal sealed class LegacyUpdates

@@ -2,7 +2,7 @@ using System.Text;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
 
-namespace DynaCluster.Router.Requests;
+namespace DynaCluster.Router.Parameters;
 
 /// <summary>
 /// Parses enum-valued members. Each reader takes the member's bytes (null if absent, which selects the default) and

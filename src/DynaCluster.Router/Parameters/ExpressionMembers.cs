@@ -6,7 +6,7 @@ using DynaCluster.Router.Json;
 using DynaCluster.Router.Messages;
 using Google.Protobuf.Collections;
 
-namespace DynaCluster.Router.Requests;
+namespace DynaCluster.Router.Parameters;
 
 /// <summary>The expressions that an operation takes.</summary>
 [Flags]

@@ -6,7 +6,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Router.Json;
 
-namespace DynaCluster.Router.Requests;
+namespace DynaCluster.Router.Parameters;
 
 /// <summary>Expected, KeyConditions, QueryFilter or ScanFilter: a map from attribute name to condition.</summary>
 internal sealed class LegacyConditions

@@ -1,7 +1,8 @@
+using System.Buffers;
 using System.Globalization;
 using DynaCluster.Model.Errors;
 
-namespace DynaCluster.Router.Requests;
+namespace DynaCluster.Router.Parameters;
 
 /// <summary>
 /// Collects violations of the service model's constraints and combines them into one DynamoDB error ("2 validation
@@ -13,6 +14,9 @@ public struct Constraints
 {
     /// <summary>The service names no more than this many.</summary>
     private const int ViolationsMax = 10;
+
+    private static readonly SearchValues<char> s_nameCharacters =
+        SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-");
 
     private List<Violation>? _violations;
 
@@ -105,10 +109,13 @@ public struct Constraints
         }
     }
 
+    public static bool HasNameCharacters(ReadOnlySpan<char> name)
+        => !name.IsEmpty && !name.ContainsAnyExcept(s_nameCharacters);
+
     /// <summary>Characters of table and index names; null is absent and passes.</summary>
     public void NamePattern(string? value, string member)
     {
-        if (value is not null && !TableNames.HasNameCharacters(value))
+        if (value is not null && !HasNameCharacters(value))
         {
             Violated(value, member, "Member must satisfy regular expression pattern: [a-zA-Z0-9_.-]+");
         }

@@ -1,6 +1,6 @@
-using DynaCluster.Router.Requests;
+using DynaCluster.Router.Parameters;
 
-namespace DynaCluster.Tests.Router.Requests;
+namespace DynaCluster.Tests.Router.Parameters;
 
 public sealed class ConstraintsTests
 {

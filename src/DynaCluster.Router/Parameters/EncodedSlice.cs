@@ -1,6 +1,6 @@
 using DynaCluster.Model.Items;
 
-namespace DynaCluster.Router.Requests;
+namespace DynaCluster.Router.Parameters;
 
 /// <summary>
 /// The location of an encoded map in the request's scratch writer. The default value means the map is absent.

@@ -3,7 +3,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using Google.Protobuf;
 
-namespace DynaCluster.Router.Requests;
+namespace DynaCluster.Router.Parameters;
 
 /// <summary>A compiled ProjectionExpression; empty: the whole item.</summary>
 internal static class ProjectionPlan
