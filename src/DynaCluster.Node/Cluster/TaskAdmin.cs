@@ -12,24 +12,24 @@ internal sealed class TaskAdmin(AdminServiceParts parts, RequestOrigin? origin)
     {
         if (request.Task is not (({ Kind: ClusterTaskKind.Split, Node: 0, Replacement: 0 }
             or { Kind: ClusterTaskKind.Drain, Group: 0, Hash: 0, Replacement: 0 }
-            or { Kind: ClusterTaskKind.Replace, Group: 0, Hash: 0, Replacement: > 0 }) and var asked))
+            or { Kind: ClusterTaskKind.Replace, Group: 0, Hash: 0, Replacement: > 0 }) and var requested))
         {
             return new() { Refusal = "Name a group to split, a node to drain, or a node and its replacement." };
         }
 
-        if (asked.Node != 0 && await FindObstacleAsync(asked, request.Force, token) is { } obstacle)
+        if (requested.Node != 0 && await FindObstacleAsync(requested, request.Force, token) is { } obstacle)
         {
-            string action = asked.Replacement == 0 ? "drained" : "replaced";
-            return new() { Refusal = $"Node {asked.Node} cannot be {action}: {obstacle}." };
+            string action = requested.Replacement == 0 ? "drained" : "replaced";
+            return new() { Refusal = $"Node {requested.Node} cannot be {action}: {obstacle}." };
         }
 
         ClusterTask task = new()
         {
-            Kind = asked.Kind,
-            Node = asked.Node,
-            Replacement = asked.Replacement,
-            Group = asked.Group,
-            Hash = asked.Hash,
+            Kind = requested.Kind,
+            Node = requested.Node,
+            Replacement = requested.Replacement,
+            Group = requested.Group,
+            Hash = requested.Hash,
             StartedBy = origin?.Arn is { Length: > 0 } caller ? caller : "operator",
         };
         return await ChangeAsync(new TopologyChange { Begin = task }, token);

@@ -18,38 +18,40 @@ namespace DynaCluster.Node.Groups;
 internal sealed class CatalogAuthority(
     ReplicaTable replicas, CatalogView view, TimeProvider time, TimeSpan ttlChangeInterval, TimeSpan seedHold)
 {
-    /// <summary>Whose state the catalog is.</summary>
+    /// <summary>The group whose state is the catalog.</summary>
     public const uint Group = 0;
 
-    private static readonly TimeSpan s_wait = TimeSpan.FromMilliseconds(Limits.TableChangeWaitMilliseconds);
+    private static readonly TimeSpan s_waitMax = TimeSpan.FromMilliseconds(Limits.TableChangeWaitMilliseconds);
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(20);
 
-    private readonly TaskCompletionSource _leaving = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Asks all nodes of the cluster how they are; those that are silent are left out.</summary>
+    /// <summary>Requests the status of all nodes. Unreachable nodes are left out.</summary>
     public required Func<CancellationToken, Task<IReadOnlyList<NodeStatus>>> AskNodesAsync { get; init; }
 
     public required ILogger Events { get; init; }
 
     public CatalogAudit Audit { get; } = new(view);
 
-    /// <summary>This node decides changes now.</summary>
+    /// <summary>Whether this node is the catalog's leader and is serving changes.</summary>
     public bool IsLed => replicas.Find(Group) is { IsServing: true };
 
-    /// <summary>This node stops: whoever waits to see a change through is answered now, while there is still a way back
-    /// to them, and so is everybody who comes.</summary>
-    public void EndWaits() => _leaving.TrySetResult();
+    /// <summary>
+    /// Called when the node stops. Requests that wait for a change to take effect, now or later, get their response at
+    /// once, while their connections are still open.
+    /// </summary>
+    public void EndWaits() => _stopping.TrySetResult();
 
     /// <summary>
-    /// The table as of the change. CreateTable is answered when the table can be used, DeleteTable when it is gone,
-    /// and UpdateTimeToLive when it has taken effect, or else after a timeout. The answer still says CREATING or
+    /// Returns the table as of the change. CreateTable returns when the table is usable, DeleteTable when it is gone,
+    /// and UpdateTimeToLive when it has taken effect, or else after a timeout. The response still says CREATING or
     /// DELETING.
     /// </summary>
     public async Task<CatalogResponse> ChangeAsync(CatalogRequest request, CancellationToken token)
     {
         if (view.Current.Map is null)
         {
-            // It may lead already, before it has defined its cluster.
+            // This node can become leader before it has defined the cluster.
             return CatalogResponse.Failed(RequestErrors.NotApplied());
         }
 
@@ -58,9 +60,10 @@ internal sealed class CatalogAuthority(
             return await ConfirmAsync(token);
         }
 
-        // Asked before the sequencer, which waits for nobody; what was removed meanwhile counts there.
-        IReadOnlyList<NodeStatus> answers = request.RemoveNode is { Force: false } ? await AskNodesAsync(token) : [];
-        CatalogRule rule = RuleOf(request, answers);
+        // The sequencer cannot wait for other nodes, so collect their status first. The rule still sees any node that
+        // is removed in the meantime.
+        IReadOnlyList<NodeStatus> statuses = request.RemoveNode is { Force: false } ? await AskNodesAsync(token) : [];
+        CatalogRule rule = RuleOf(request, statuses);
         bool hasChanged = false;
         TableDefinition? unmerged = null;
         List<CatalogNotice> notices = [];
@@ -90,7 +93,7 @@ internal sealed class CatalogAuthority(
         }
 
         await WaitForEffectAsync(request, response, token);
-        response.Revision = view.Current.Revision; // applied before it was answered
+        response.Revision = view.Current.Revision; // the change was applied before the write completed
         return response;
     }
 
@@ -133,14 +136,19 @@ internal sealed class CatalogAuthority(
         }
     }
 
-    /// <summary>What this node has applied is everything, when it still leads after the question.</summary>
+    /// <summary>
+    /// Returns the catalog's latest revision. If this node still leads after the request has arrived, it has applied
+    /// every committed change.
+    /// </summary>
     private async Task<CatalogResponse> ConfirmAsync(CancellationToken token)
         => replicas.Find(Group) is { } replica && await replica.ConfirmAsync(token)
             ? new CatalogResponse { Revision = view.Current.Revision }
             : CatalogResponse.Failed(RequestErrors.NotApplied());
 
-    /// <summary>Submits a change until it is decided, the bound is over or another node may lead: what was not applied
-    /// is harmless to repeat.</summary>
+    /// <summary>
+    /// Submits a change until it is decided, the time limit passes or another node may have become leader. Retrying is
+    /// safe, because only a change that was not applied is retried.
+    /// </summary>
     public async Task<CatalogAnswer> DecideAsync(CatalogRule rule, int bytes, CancellationToken token)
     {
         long begun = time.GetTimestamp();
@@ -149,7 +157,7 @@ internal sealed class CatalogAuthority(
             CatalogAnswer answer = await SubmitAsync(new CatalogWrite(rule, bytes), token);
             bool mayServe = replicas.Find(Group) is { } replica && (replica.IsAlone || replica.IsServing);
             if (answer.Error is not { Fate: RequestFate.NotApplied } || !mayServe
-                || time.GetElapsedTime(begun) >= s_wait)
+                || time.GetElapsedTime(begun) >= s_waitMax)
             {
                 return answer;
             }
@@ -175,7 +183,7 @@ internal sealed class CatalogAuthority(
         }
     }
 
-    private CatalogRule RuleOf(CatalogRequest request, IReadOnlyList<NodeStatus> answers) => request.ChangeCase switch
+    private CatalogRule RuleOf(CatalogRequest request, IReadOnlyList<NodeStatus> statuses) => request.ChangeCase switch
     {
         CatalogRequest.ChangeOneofCase.CreateTable => (edit, now, random)
             => OfTable(TableRules.CreateTable(edit, request.CreateTable, now, random)),
@@ -201,7 +209,7 @@ internal sealed class CatalogAuthority(
         CatalogRequest.ChangeOneofCase.RegisterNode => (edit, now, _)
             => OfNode(NodeRules.RegisterNode(edit, request.RegisterNode, now)),
         CatalogRequest.ChangeOneofCase.RemoveNode => (edit, now, _)
-            => OfNode(NodeRules.RemoveNode(edit, request.RemoveNode, answers, now)),
+            => OfNode(NodeRules.RemoveNode(edit, request.RemoveNode, statuses, now)),
         CatalogRequest.ChangeOneofCase.PlaceGroup => (edit, _, _)
             => OfPlacement(NodeRules.PlaceGroup(edit, request.PlaceGroup)),
         CatalogRequest.ChangeOneofCase.SettleGroup => (edit, _, _)
@@ -244,15 +252,15 @@ internal sealed class CatalogAuthority(
         while (true)
         {
             Task replaced = view.Replaced;
-            TimeSpan left = s_wait - time.GetElapsedTime(begun);
-            if (done(view.Current) || left <= TimeSpan.Zero || _leaving.Task.IsCompleted)
+            TimeSpan left = s_waitMax - time.GetElapsedTime(begun);
+            if (done(view.Current) || left <= TimeSpan.Zero || _stopping.Task.IsCompleted)
             {
                 return;
             }
 
             try
             {
-                await Task.WhenAny(replaced, _leaving.Task.OnContext()).WaitAsync(left, time, token);
+                await Task.WhenAny(replaced, _stopping.Task.OnContext()).WaitAsync(left, time, token);
             }
             catch (TimeoutException)
             {

@@ -48,5 +48,5 @@ internal sealed class CatalogWrite(CatalogRule rule, int bytes) : GroupWrite<Cat
 internal delegate Outcome<CatalogResponse> CatalogRule(CatalogEdit edit, DateTimeOffset now, Random random);
 
 /// <param name="Error">Null on success.</param>
-/// <param name="Response">What was decided.</param>
+/// <param name="Response">The rule's result; null on failure.</param>
 internal sealed record CatalogAnswer(RequestError? Error, CatalogResponse? Response);

@@ -26,13 +26,13 @@ internal sealed class ChangeLogMaintainer(
         await Task.Delay(parts.Groups.Streams.KeepingPause, parts.Time, Stopping);
         foreach (GroupReplica replica in replicas.All.Where(static one => one.IsServing))
         {
-            await KeepAsync(replica);
+            await MaintainAsync(replica);
         }
 
-        await SweepAsync();
+        await RemoveExpiredStreamsAsync();
     }
 
-    private async Task KeepAsync(GroupReplica replica)
+    private async Task MaintainAsync(GroupReplica replica)
     {
         if (!replica.Gate.TryEnter())
         {
@@ -44,7 +44,7 @@ internal sealed class ChangeLogMaintainer(
             await replica.Regions.KeepAsync(Stopping);
             foreach (uint table in await replica.Core.Reads.RunAsync(0, replica.Retention.Tables))
             {
-                await RollAsync(replica, table);
+                await RollShardAsync(replica, table);
                 var trim = new ChangeTrim(table, ChangeTrim.Everything, replica.Retention);
                 if (await replica.Core.Reads.RunAsync(table, () => trim.IsNeeded(replica.State)))
                 {
@@ -58,21 +58,23 @@ internal sealed class ChangeLogMaintainer(
         }
     }
 
-    /// <summary>What is not applied is tried again at the next look.</summary>
-    private async Task RollAsync(GroupReplica replica, uint table)
+    /// <summary>
+    /// Closes the open shard if it is old enough. If the write is not applied, the next iteration retries it.
+    /// </summary>
+    private async Task RollShardAsync(GroupReplica replica, uint table)
     {
         if (replica.FindSchema(table) is not { Stream: { } stream } schema)
         {
             return;
         }
 
-        var book = new ShardRegistry(
+        var shards = new ShardRegistry(
             replica.State,
             key => replica.State.Get(ColumnFamily.Meta, key) is { } stored
                 ? new ReadOnlyMemory<byte>(stored)
                 : default(ReadOnlyMemory<byte>?));
         long now = parts.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        if (await replica.Core.Reads.RunAsync(table, () => book.FindOpen(table, stream.Id)) is { } open
+        if (await replica.Core.Reads.RunAsync(table, () => shards.FindOpen(table, stream.Id)) is { } open
             && now - open.StartedAtMs >= (long)parts.Groups.Streams.ShardDuration.TotalMilliseconds)
         {
             var roll = new ShardRoll(new TableVersion(table, schema.Version), stream.Id, open.StartIndex);
@@ -80,9 +82,9 @@ internal sealed class ChangeLogMaintainer(
         }
     }
 
-    private async Task SweepAsync()
+    private async Task RemoveExpiredStreamsAsync()
     {
-        foreach (StreamDefinition stream in view.Current.Streams.Where(HasPassed))
+        foreach (StreamDefinition stream in view.Current.Streams.Where(HasExpired))
         {
             if (!catalog.IsLed)
             {
@@ -100,6 +102,6 @@ internal sealed class ChangeLogMaintainer(
         }
     }
 
-    private bool HasPassed(StreamDefinition stream)
+    private bool HasExpired(StreamDefinition stream)
         => TableRules.HasPassed(stream, parts.Groups.Streams.Retention, parts.Time.GetUtcNow());
 }

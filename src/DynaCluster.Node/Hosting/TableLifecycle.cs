@@ -18,16 +18,19 @@ internal sealed class TableLifecycle(
     IPartitionChannel cluster, CatalogAuthority catalog, CatalogView view, NodeParts parts, ILogger events)
     : BackgroundTask(parts.Failed)
 {
-    /// <summary>Tables that are worked on at the same time.</summary>
-    private const int TablesAtOnce = 16;
+    /// <summary>The maximum number of tables that are processed concurrently.</summary>
+    private const int ConcurrentTablesMax = 16;
 
-    /// <summary>Progress of a backfill is noted when it is so much, and so large a part of what is noted.</summary>
-    private const int NotedItemsMin = 1000;
-    private const int NotedPartOf = 20;
+    /// <summary>
+    /// A backfill's progress is stored when it has advanced by at least this many items, and by at least the stored
+    /// count divided by <see cref="ProgressDivisor"/>.
+    /// </summary>
+    private const int ProgressItemsMin = 1000;
+    private const int ProgressDivisor = 20;
 
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>One round, until the stop: what is worked on is awaited then.</summary>
+    /// <summary>Runs until the node stops, then awaits the work in progress.</summary>
     protected override async Task ActAsync()
     {
         Dictionary<uint, Task> working = [];
@@ -35,12 +38,12 @@ internal sealed class TableLifecycle(
         {
             while (true)
             {
-                Stopping.ThrowIfCancellationRequested(); // what has completed is awaited without a look at it
+                Stopping.ThrowIfCancellationRequested(); // awaiting a completed task does not check the token
                 Task replaced = view.Replaced;
-                Forget(working);
+                RemoveCompleted(working);
                 if (catalog.IsLed)
                 {
-                    Begin(working);
+                    StartWork(working);
                 }
 
                 bool isIdle = working.Count == 0 && view.Current.Tables.Unfinished.Count == 0;
@@ -55,19 +58,19 @@ internal sealed class TableLifecycle(
         }
     }
 
-    /// <summary>Each table by itself: one that has to wait keeps no other one waiting.</summary>
-    private void Begin(Dictionary<uint, Task> working)
+    /// <summary>Starts one task for each table, so that a table that has to wait does not delay the others.</summary>
+    private void StartWork(Dictionary<uint, Task> working)
     {
         foreach (TableEntry table in view.Current.Tables.Unfinished)
         {
-            if (working.Count < TablesAtOnce && !working.ContainsKey(table.Definition.Id))
+            if (working.Count < ConcurrentTablesMax && !working.ContainsKey(table.Definition.Id))
             {
                 working.Add(table.Definition.Id, WorkAsync(table.Definition));
             }
         }
     }
 
-    private static void Forget(Dictionary<uint, Task> working)
+    private static void RemoveCompleted(Dictionary<uint, Task> working)
     {
         foreach (uint table in working.Keys.ToArray())
         {
@@ -78,7 +81,7 @@ internal sealed class TableLifecycle(
         }
     }
 
-    /// <summary>Never faults: a fault ends the node.</summary>
+    /// <summary>Never throws: an exception stops the node instead.</summary>
     private async Task WorkAsync(TableDefinition table)
     {
         try
@@ -100,23 +103,23 @@ internal sealed class TableLifecycle(
 
     private Task<bool> FinishAsync(TableDefinition table)
         => table.Status == TableStatus.Deleting ? DropAsync(table)
-        : KinesisFacts.Unchecked(table) is { } destination ? CheckStreamAsync(table, destination)
+            : KinesisFacts.Unchecked(table) is { } destination ? CheckKinesisStreamAsync(table, destination)
             : TableFacts.IsSchemaUnfinished(table) ? ActivateAsync(table)
             : FinishIndexesAsync(table);
 
-    private async Task<bool> CheckStreamAsync(TableDefinition table, KinesisDestination destination)
+    private async Task<bool> CheckKinesisStreamAsync(TableDefinition table, KinesisDestination destination)
     {
         string? problem = await parts.Groups.Kinesis.Endpoint.CheckAsync(destination.StreamArn, Stopping);
         return await DecideAsync(table, edit => KinesisRules.NoteCheck(edit, table, problem));
     }
 
     private async Task<bool> ActivateAsync(TableDefinition table)
-        => await TellGroupsAsync(table, dropped: false)
+        => await SendSchemaAsync(table, dropped: false)
             && await DecideAsync(table, edit => TableRules.Activate(edit, table));
 
     private async Task<bool> DropAsync(TableDefinition table)
     {
-        if (!await TellGroupsAsync(table, dropped: true))
+        if (!await SendSchemaAsync(table, dropped: true))
         {
             return false;
         }
@@ -132,7 +135,7 @@ internal sealed class TableLifecycle(
         return await DecideAsync(table, edit => TableRules.Remove(edit, table));
     }
 
-    /// <summary>Of a table that is otherwise finished: indexes whose entries have to come or to go.</summary>
+    /// <summary>Completes the backfill or deletion of GSIs, once all groups have the latest schema.</summary>
     private async Task<bool> FinishIndexesAsync(TableDefinition table)
     {
         bool finished = true;
@@ -149,22 +152,22 @@ internal sealed class TableLifecycle(
         return finished;
     }
 
-    /// <summary>Every group has applied the schema without the index: nobody writes to it any more.</summary>
+    /// <summary>Every group has applied the schema without the index, so nothing writes to it any more.</summary>
     private async Task<bool> RemoveIndexAsync(TableDefinition table, GlobalIndexDefinition index)
         => await DropEntriesAsync(table, index)
             && await DecideAsync(table, edit => IndexRules.RemoveIndex(edit, table, index.Id));
 
     private async Task<bool> SettleIndexAsync(TableDefinition table, GlobalIndexDefinition index)
     {
-        BackfillResponse[] answers = await AskAllAsync((group, epoch)
+        BackfillResponse[] responses = await AskAllAsync((group, epoch)
             => new BackfillRequest { Group = group, RangeEpoch = epoch, Table = table.Id, Index = index.Id });
-        if (answers.All(static answer => answer is { Error: null, Finished: true }))
+        if (responses.All(static response => response is { Error: null, Finished: true }))
         {
             return await DecideAsync(table, edit => IndexRules.SettleIndex(edit, table, index.Id));
         }
 
-        long items = answers.Sum(static answer => (long)answer.Items);
-        if (items >= index.BackfilledItems + Math.Max(NotedItemsMin, index.BackfilledItems / NotedPartOf))
+        long items = responses.Sum(static response => (long)response.Items);
+        if (items >= index.BackfilledItems + Math.Max(ProgressItemsMin, index.BackfilledItems / ProgressDivisor))
         {
             await DecideAsync(table, edit => IndexRules.NoteBackfill(edit, table, index.Id, items));
         }
@@ -174,15 +177,15 @@ internal sealed class TableLifecycle(
 
     /// <summary>An index is dropped like a table, under its own id.</summary>
     private Task<bool> DropEntriesAsync(TableDefinition table, GlobalIndexDefinition index)
-        => TellGroupsAsync(
+        => SendSchemaAsync(
             new TableDefinition { Id = index.Id, Version = 1, Name = $"{table.Name}/index/{index.Name}" },
             dropped: true);
 
-    private async Task<bool> TellGroupsAsync(TableDefinition table, bool dropped)
+    private async Task<bool> SendSchemaAsync(TableDefinition table, bool dropped)
     {
-        SchemaResponse[] answers = await AskAllAsync((group, epoch)
+        SchemaResponse[] responses = await AskAllAsync((group, epoch)
             => new SchemaRequest { Group = group, RangeEpoch = epoch, Table = table, Dropped = dropped });
-        if (answers.FirstOrDefault(answer => answer.Error is not null) is { Error: { } error })
+        if (responses.FirstOrDefault(response => response.Error is not null) is { Error: { } error })
         {
             events.TableChangeDelayed(table.Name, table.Status.ToString(), $"{error.Fate} {error.Type}");
             return false;
@@ -200,7 +203,7 @@ internal sealed class TableLifecycle(
 
     private async Task<bool> DecideAsync(TableDefinition table, Action<CatalogEdit> change)
     {
-        CatalogAnswer ended = await catalog.DecideAsync(
+        CatalogAnswer result = await catalog.DecideAsync(
             (edit, _, _) =>
             {
                 change(edit);
@@ -208,6 +211,6 @@ internal sealed class TableLifecycle(
             },
             table.CalculateSize(),
             Stopping);
-        return ended.Error is null;
+        return result.Error is null;
     }
 }

@@ -11,22 +11,22 @@ namespace DynaCluster.Node.Keys;
 /// <summary>
 /// The operator's API for access control, served by any node. The listener has already checked who may call it.
 /// </summary>
-internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
+internal sealed class AccessService(KeyEditor editor) : Access.AccessBase
 {
-    private AccessDirectory Directory => desk.State.DirectoryOf(desk.State.Catalog.Current);
+    private AccessDirectory Directory => editor.State.DirectoryOf(editor.State.Catalog.Current);
 
     public override async Task<AccessChangeResponse> CreateKey(CreateKeyRequest request, ServerCallContext context)
     {
         bool isNew = request.KeyId.Length == 0 && request.Secret.Length == 0;
         AccessCredentials key = isNew ? AccessCredentials.Create() : new(request.KeyId, request.Secret);
         AddKeyChange change = new() { User = request.User, Policy = request.Policy };
-        ApiError? error = await desk.AddAsync(key, change, context.FindOrigin(), context.CancellationToken);
-        if (error is not null || AccessRules.FindKey(desk.Identities, key.KeyId) is not var (user, stored))
+        ApiError? error = await editor.AddAsync(key, change, context.FindOrigin(), context.CancellationToken);
+        if (error is not null || AccessRules.FindKey(editor.Identities, key.KeyId) is not var (user, stored))
         {
-            return await AnswerAsync(error ?? ApiErrors.KeyNotFound, context);
+            return await RespondAsync(error ?? ApiErrors.KeyNotFound, context);
         }
 
-        AccessChangeResponse response = await AnswerAsync(null, context);
+        AccessChangeResponse response = await RespondAsync(null, context);
         response.Key = ReportOf(user, stored);
         response.Secret = isNew ? key.Secret : "";
         return response;
@@ -47,14 +47,14 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
 
     public override Task<ListKeysResponse> ListKeys(ListKeysRequest request, ServerCallContext context)
         => Task.FromResult(
-            new ListKeysResponse { Keys = { desk.Identities.Users.SelectMany(static user => user.Keys, ReportOf) } });
+            new ListKeysResponse { Keys = { editor.Identities.Users.SelectMany(static user => user.Keys, ReportOf) } });
 
     public override async Task<AuthReportResponse> AuthReport(AuthReportRequest request, ServerCallContext context)
         => new()
         {
-            CredentialsRequired = desk.Identities.CredentialsRequired,
-            Nodes = { await desk.AskAllAsync(context.CancellationToken) },
-            ResourcePolicies = { ResourcesWithPolicies(desk.State.Catalog.Current) },
+            CredentialsRequired = editor.Identities.CredentialsRequired,
+            Nodes = { await editor.AskAllAsync(context.CancellationToken) },
+            ResourcePolicies = { ResourcesWithPolicies(editor.State.Catalog.Current) },
         };
 
     public override async Task<AccessChangeResponse> ChangeAccess(AccessChange request, ServerCallContext context)
@@ -68,11 +68,11 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
             await ChangeAsync(new IdentityChange { Access = new AccessChanges { Changes = { request } } }, context);
         if (response.Refusal.Length == 0 && request.Action is AccessAction.Create or AccessAction.Update)
         {
-            response.Warnings.Add(new PolicyWarnings(Directory, desk.State.Time).Of(request.Record));
+            response.Warnings.Add(new PolicyWarnings(Directory, editor.State.Time).Of(request.Record));
         }
         else if (response.Refusal.Length == 0 && request.Record.Kind == AccessKind.Network)
         {
-            response.Warnings.Add(PolicyWarnings.OfDeletedNetwork(request.Record.Name, desk.State.Catalog.Current));
+            response.Warnings.Add(PolicyWarnings.OfDeletedNetwork(request.Record.Name, editor.State.Catalog.Current));
         }
 
         return response;
@@ -89,26 +89,26 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
 
     public override Task<CheckAccessResponse> CheckAccess(CheckAccessRequest request, ServerCallContext context)
     {
-        Outcome<CheckAccessResponse> result = AccessCheck.Run(request, desk.State);
+        Outcome<CheckAccessResponse> result = AccessCheck.Run(request, editor.State);
         return Task.FromResult(result.Error is { } error ? new() { Refusal = error.Message } : result.Value);
     }
 
     public override Task<IdentityExport> ExportIdentities(ExportIdentitiesRequest request, ServerCallContext context)
-        => Task.FromResult(desk.Export());
+        => Task.FromResult(editor.Export());
 
     public override async Task<AccessChangeResponse> ImportIdentities(IdentityExport request, ServerCallContext context)
     {
-        ApiError? error = await desk.ImportAsync(request, context.FindOrigin(), context.CancellationToken);
-        AccessChangeResponse response = await AnswerAsync(error, context);
+        ApiError? error = await editor.ImportAsync(request, context.FindOrigin(), context.CancellationToken);
+        AccessChangeResponse response = await RespondAsync(error, context);
         response.Warnings.Add(from record in error is null ? request.Records : []
-                              from warning in new PolicyWarnings(Directory, desk.State.Time).Of(record)
+                              from warning in new PolicyWarnings(Directory, editor.State.Time).Of(record)
                               select $"{AccessRecords.WordOf(record.Kind)} {record.Name}: {warning}");
         return response;
     }
 
     public override async Task<AccessChangeResponse> RotateKeyring(
         RotateKeyringRequest request, ServerCallContext context)
-        => await AnswerAsync(await desk.RotateAsync(context.FindOrigin(), context.CancellationToken), context);
+        => await RespondAsync(await editor.RotateAsync(context.FindOrigin(), context.CancellationToken), context);
 
     private IEnumerable<string> ResourcesWithPolicies(CatalogSnapshot catalog)
     {
@@ -120,9 +120,10 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
     }
 
     private async Task<AccessChangeResponse> ChangeAsync(IdentityChange change, ServerCallContext context)
-        => await AnswerAsync(await desk.ChangeAsync(change, context.FindOrigin(), context.CancellationToken), context);
+        => await RespondAsync(
+            await editor.ChangeAsync(change, context.FindOrigin(), context.CancellationToken), context);
 
-    private async Task<AccessChangeResponse> AnswerAsync(ApiError? error, ServerCallContext context)
+    private async Task<AccessChangeResponse> RespondAsync(ApiError? error, ServerCallContext context)
     {
         if (error is not null)
         {
@@ -134,7 +135,7 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
             };
         }
 
-        NodeAuthReport[] nodes = await desk.AskAllAsync(context.CancellationToken);
+        NodeAuthReport[] nodes = await editor.AskAllAsync(context.CancellationToken);
         return new AccessChangeResponse
         {
             UnawareNodes = { nodes.Where(static node => node.Silence.Length > 0).Select(static node => node.Node) },
@@ -147,7 +148,7 @@ internal sealed class AccessService(KeyEditor desk) : Access.AccessBase
         User = user.Name,
         Policy = string.Join(',', Directory.Find(AccessKind.User, user.Name)?.Policies ?? []),
         Disabled = key.Disabled,
-        SecretLost = desk.State.Keyring.Open(key) is null,
+        SecretLost = editor.State.Keyring.Open(key) is null,
         CreatedAtMs = key.CreatedAtMs,
     };
 }

@@ -12,23 +12,25 @@ using Microsoft.Extensions.Logging;
 namespace DynaCluster.Node.Keys;
 
 /// <summary>
-/// Brings this node's log and small files to the cluster's generation of data keys, and reports to the catalog how far
-/// the node is. Each replica rebuilds its own store. On the catalog's leader, it also rotates a keyring that was once
-/// stored in plaintext.
+/// Converts this node's log and small files to the cluster's current generation of data keys, and reports the node's
+/// progress to the catalog. Each replica rebuilds its own store. On the catalog's leader, it also rotates a keyring
+/// that was once stored in plaintext.
 /// </summary>
 public sealed class EncryptionConverter : BackgroundTask
 {
-    /// <summary>Between two steps of the log, in each of which commits wait for up to one segment.</summary>
+    /// <summary>
+    /// The pause between two steps of converting the log. Each step delays commits while it converts up to one segment.
+    /// </summary>
     private static readonly TimeSpan s_stepPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_busyPause = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan s_quietPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan s_idlePause = TimeSpan.FromSeconds(5);
 
     private readonly ClusterNode _node;
     private readonly NodeKeys _keys;
     private readonly KeyEditor _editor;
     private readonly ILogger _log;
     private volatile int _pending;
-    private string? _logged;
+    private string? _loggedReason;
 
     public EncryptionConverter(ClusterNode node, NodeKeys keys, KeyEditor editor, ILogger log, Action<Exception> failed)
         : base(failed)
@@ -41,7 +43,7 @@ public sealed class EncryptionConverter : BackgroundTask
 
     protected override async Task ActAsync()
     {
-        await Task.Yield(); // neither the starter nor the catalog's apply loop waits for files
+        await Task.Yield(); // keeps file I/O off the starting thread and the catalog's apply loop
         Task replaced = _node.Host.Catalog.Replaced;
         if (_node.Host.Catalog.Current.Cluster.Encryption is not { } state || _keys.Master.Primary == 0)
         {
@@ -49,7 +51,7 @@ public sealed class EncryptionConverter : BackgroundTask
             return;
         }
 
-        TimeSpan pause = s_quietPause;
+        TimeSpan pause = s_idlePause;
         try
         {
             pause = await ConvertAsync(state);
@@ -59,7 +61,7 @@ public sealed class EncryptionConverter : BackgroundTask
             LogOnce(e.Message);
         }
 
-        // Other changes of the catalog are frequent, and no reason to look at the files.
+        // Only a change of the encryption state ends the pause early, because other catalog changes are frequent.
         Task paused = Task.Delay(pause, _editor.State.Time, Stopping);
         while (state.Equals(_node.Host.Catalog.Current.Cluster.Encryption)
             && await Task.WhenAny(paused, replaced) != paused)
@@ -68,7 +70,7 @@ public sealed class EncryptionConverter : BackgroundTask
         }
     }
 
-    /// <returns>How long to wait then.</returns>
+    /// <returns>The pause before the next iteration.</returns>
     private async Task<TimeSpan> ConvertAsync(EncryptionState state)
     {
         uint generation = _keys.CurrentGeneration();
@@ -102,14 +104,14 @@ public sealed class EncryptionConverter : BackgroundTask
             LogOnce($"The keyring was not rotated: {error.Message}");
         }
 
-        return _pending > 0 ? s_busyPause : s_quietPause;
+        return _pending > 0 ? s_busyPause : s_idlePause;
     }
 
     private void LogOnce(string reason)
     {
-        if (reason != _logged)
+        if (reason != _loggedReason)
         {
-            _log.ConversionDelayed(_logged = reason);
+            _log.ConversionDelayed(_loggedReason = reason);
         }
     }
 }

@@ -15,7 +15,7 @@ internal sealed class IdentityTransfer(KeyEditor editor)
     /// <summary>An import is stored in several log entries of about this size.</summary>
     private const int BatchBytes = 256 * 1024;
 
-    /// <summary>Each kind refers only to earlier ones.</summary>
+    /// <summary>The order of an import. A record refers only to records of earlier kinds.</summary>
     private static readonly AccessKind[] s_order =
         [AccessKind.Network, AccessKind.Policy, AccessKind.Group, AccessKind.User, AccessKind.Role];
 
@@ -66,7 +66,7 @@ internal sealed class IdentityTransfer(KeyEditor editor)
                 Record = record,
                 Keys = { record.Kind == AccessKind.User ? sealedKeys[record.Name] : [] },
             })];
-        ApiError? error = TryOut(changes);
+        ApiError? error = DryRun(changes);
         foreach (AccessChanges batch in Batches(changes))
         {
             error ??= await editor.ChangeAsync(new IdentityChange { Access = batch }, origin, token);
@@ -97,7 +97,7 @@ internal sealed class IdentityTransfer(KeyEditor editor)
     }
 
     /// <summary>Applies the rules to this node's copy of the catalog, without storing anything.</summary>
-    private ApiError? TryOut(AccessChange[] changes)
+    private ApiError? DryRun(AccessChange[] changes)
     {
         CatalogSnapshot catalog = editor.State.Catalog.Current;
         long bytes = Enum.GetValues<AccessKind>().SelectMany(catalog.Access.Of).Sum(static one => one.CalculateSize());

@@ -22,13 +22,13 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
 {
     public AccessState State => state;
 
-    /// <summary>What operators ask, to be mapped where they come.</summary>
+    /// <summary>The operator's gRPC service, for the listeners that accept operators.</summary>
     public NodePortService ForOperators => NodePortService.Of<AccessService>(this);
 
     /// <summary>The same service, for the HTTP API.</summary>
     public Access.AccessBase ForConsole => new AccessService(this);
 
-    /// <summary>What other nodes ask, for the node port.</summary>
+    /// <summary>The service that other nodes call on the node port.</summary>
     public NodePortService ForNodes => NodePortService.Of<NodeAccessService>(this);
 
     internal Identities Identities => state.Catalog.Current.Identities;
@@ -51,9 +51,11 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
     public Task<ApiError?> ImportAsync(IdentityExport export, RequestOrigin? origin, CancellationToken token)
         => new IdentityTransfer(this).ImportAsync(export, origin, token);
 
-    /// <summary>The same key may be added again, which also brings back a secret that was lost.</summary>
-    /// <param name="change">Without its key.</param>
-    /// <returns>Null: done.</returns>
+    /// <summary>
+    /// Adds an access key. Adding an existing key again is allowed, and restores its secret if that was lost.
+    /// </summary>
+    /// <param name="change">The change, whose key this method fills in.</param>
+    /// <returns>Null on success.</returns>
     internal async Task<ApiError?> AddAsync(
         AccessCredentials key, AddKeyChange change, RequestOrigin? origin, CancellationToken token)
     {
@@ -73,7 +75,10 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
             && state.Keyring.Open(known) is { } secret && secret != key.Secret ? ApiErrors.KeyExists(key.KeyId)
         : null;
 
-    /// <summary>The key that encrypts new secrets. If this node lacks it, all nodes first get another one.</summary>
+    /// <summary>
+    /// Returns the id of the key that encrypts new secrets. If this node lacks that key, it first shares another one
+    /// with all nodes.
+    /// </summary>
     internal async Task<Outcome<ulong>> SealingKeyAsync(CancellationToken token)
         => Identities.SealingKey is var sealing && state.Keyring.Has(sealing)
             ? sealing
@@ -102,18 +107,18 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
         return await ChangeAsync(new IdentityChange { Reseal = change }, origin, token);
     }
 
-    /// <returns>Null: done, and this node's copy of the catalog shows it.</returns>
+    /// <returns>Null on success; this node's copy of the catalog then shows the change.</returns>
     internal async Task<ApiError?> ChangeAsync(IdentityChange change, RequestOrigin? origin, CancellationToken token)
         => CheckLevel() ?? (change.Access is null ? null : AccessRules.CheckLevel(state.Catalog.Current.Nodes.Values))
             ?? (await catalog.ChangeCatalogAsync(new CatalogRequest { Identity = change, Origin = origin }, token))
                 .Error;
 
-    /// <summary>Gives every other node this one's sealing keys, and takes theirs.</summary>
-    /// <returns>Why not, for each node where it failed.</returns>
+    /// <summary>Sends this node's sealing keys to every other node, and adds theirs to its keyring.</summary>
+    /// <returns>The reason for each node with which the exchange failed.</returns>
     internal async Task<string[]> ExchangeKeyringsAsync(CancellationToken token)
         => [.. (await Task.WhenAll(Others.Select(node => ExchangeAsync(node, token)))).OfType<string>()];
 
-    /// <summary>What the nodes say once their copies of the catalog are as new as this one's.</summary>
+    /// <summary>Collects each node's report, once its copy of the catalog is as new as this node's.</summary>
     internal async Task<NodeAuthReport[]> AskAllAsync(CancellationToken token)
     {
         NodeAuthRequest request = new() { ClusterId = Cluster, Revision = state.Catalog.Current.Revision };
@@ -140,7 +145,9 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
         Callers = { state.Refusals.Read() },
     };
 
-    /// <summary>The catalog checks it, too; but an older program that leads it would not understand the question.
+    /// <summary>
+    /// The catalog checks the feature level too, but a leader that runs an older version would not understand the
+    /// request.
     /// </summary>
     private ApiError? CheckLevel() => AccessRules.CheckCredentialsLevel(state.Catalog.Current.Nodes.Values);
 
@@ -149,13 +156,14 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
 
     private async Task<string?> ExchangeAsync(NodeDefinition node, CancellationToken token)
     {
-        bool isHere = Loopback.Is(node.NodeAddress);
-        if (!isHere && (tls is null || !node.Tls))
+        bool isLoopback = Loopback.Is(node.NodeAddress);
+        if (!isLoopback && (tls is null || !node.Tls))
         {
             return $"node {node.Id}: the connection does not use TLS";
         }
 
-        using ClusterClient client = new(node.NodeAddress, state.Time, isHere ? tls : tls! with { FallsBack = false });
+        using ClusterClient client = new(
+            node.NodeAddress, state.Time, isLoopback ? tls : tls! with { FallsBack = false });
         try
         {
             SealingKeys own = new() { ClusterId = Cluster, Keys = { state.Keyring.Keys } };

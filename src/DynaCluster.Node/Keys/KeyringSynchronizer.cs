@@ -13,49 +13,52 @@ namespace DynaCluster.Node.Keys;
 /// </summary>
 /// <param name="first">The first administrator's credentials; null if none were given.</param>
 public sealed partial class KeyringSynchronizer(
-    KeyEditor desk, AccessCredentials? first, ILogger log, Action<Exception> failed)
+    KeyEditor editor, AccessCredentials? first, ILogger log, Action<Exception> failed)
     : BackgroundTask(failed)
 {
     private const string FirstUser = "admin";
 
-    /// <summary>For nodes that start at the same time; then doors open without the keys.</summary>
-    private const int QuickRounds = 20;
+    /// <summary>
+    /// The number of quick attempts, which cover nodes that start at the same time. After them, the listeners open even
+    /// if keys are missing.
+    /// </summary>
+    private const int QuickAttemptsMax = 20;
 
     private static readonly TimeSpan s_quickPause = TimeSpan.FromMilliseconds(250);
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(5);
 
     private readonly TaskCompletionSource _settled = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private AccessCredentials? _first = first;
-    private string? _told;
-    private int _rounds;
+    private string? _loggedReason;
+    private int _attempts;
 
-    /// <summary>Completes when the node has what it can get soon.</summary>
+    /// <summary>Completes when the node has all keys, or when quick retries will not get the missing ones.</summary>
     public Task Settled => _settled.Task;
 
-    private bool LacksKeys => desk.Identities.Users.SelectMany(static user => user.Keys)
-        .Select(static key => key.SealingKey).Append(desk.Identities.SealingKey) // session tokens need the last one
-        .Any(key => key != 0 && !desk.State.Keyring.Has(key));
+    private bool LacksKeys => editor.Identities.Users.SelectMany(static user => user.Keys)
+        .Select(static key => key.SealingKey).Append(editor.Identities.SealingKey) // session tokens need the last one
+        .Any(key => key != 0 && !editor.State.Keyring.Has(key));
 
     protected override async Task ActAsync()
     {
-        Task replaced = desk.State.Catalog.Replaced;
-        (string Reason, bool MayPass)? lack = await AddFirstAsync() ?? await FetchAsync();
-        if (lack is { MayPass: true } && ++_rounds < QuickRounds)
+        Task replaced = editor.State.Catalog.Replaced;
+        (string Reason, bool IsTransient)? problem = await AddFirstAsync() ?? await FetchAsync();
+        if (problem is { IsTransient: true } && ++_attempts < QuickAttemptsMax)
         {
-            await Task.Delay(s_quickPause, desk.State.Time, Stopping);
+            await Task.Delay(s_quickPause, editor.State.Time, Stopping);
             return;
         }
 
-        if (lack is var (reason, _) && reason != _told)
+        if (problem is var (reason, _) && reason != _loggedReason)
         {
             KeysUnusable(log, reason);
         }
 
-        _told = lack?.Reason;
+        _loggedReason = problem?.Reason;
         _settled.TrySetResult();
-        await (lack is null
+        await (problem is null
             ? replaced.WaitAsync(Stopping)
-            : Task.WhenAny(replaced, Task.Delay(s_pause, desk.State.Time, Stopping)));
+            : Task.WhenAny(replaced, Task.Delay(s_pause, editor.State.Time, Stopping)));
     }
 
     [LoggerMessage(EventName = "KeysUnusable", Level = LogLevel.Warning,
@@ -65,19 +68,19 @@ public sealed partial class KeyringSynchronizer(
     private async Task<(string, bool)?> AddFirstAsync()
     {
         AddKeyChange change = new() { User = FirstUser, Policy = ManagedPolicies.Administrator, OnlyAsFirst = true };
-        if (_first is not null && desk.Identities.Users.All(static user => user.Keys.Count == 0)
-            && await desk.AddAsync(_first, change, null, Stopping) is ApiError error)
+        if (_first is not null && editor.Identities.Users.All(static user => user.Keys.Count == 0)
+            && await editor.AddAsync(_first, change, null, Stopping) is ApiError error)
         {
             return ($"the key from --first-key has not been added yet. {error.Message}", error.Status >= 500);
         }
 
-        _first = null; // whoever deletes it later means that
+        _first = null; // if an operator deletes the key later, it must not come back
         return null;
     }
 
     private async Task<(string, bool)?> FetchAsync()
     {
-        string[] failures = LacksKeys ? await desk.ExchangeKeyringsAsync(Stopping) : [];
+        string[] failures = LacksKeys ? await editor.ExchangeKeyringsAsync(Stopping) : [];
         return !LacksKeys ? null
             : failures.Length > 0
                 ? ("the node lacks the keyring that encrypted them and could not fetch it. Check the connections to "

@@ -14,7 +14,7 @@ internal sealed class GroupHeat
     private const int Stride = 7;
     private const int BytesPerCost = 4096;
 
-    /// <summary>A split helps only if each side gets this part of the load.</summary>
+    /// <summary>A split helps only if each half gets at least this share of the load.</summary>
     private const double SideShareMin = 0.3;
 
     private readonly (ulong Hash, long Cost)[] _samples = new (ulong, long)[SamplesMax];
@@ -36,8 +36,8 @@ internal sealed class GroupHeat
         }
     }
 
-    /// <returns>A hash at which a split divides the load, or else the hash that prevents it. The other one is 0, and
-    /// both are if there are too few samples.</returns>
+    /// <returns>Median: a hash at which a split divides the load. Hot: the hash whose load is too large for any split
+    /// to help. At most one of them is not 0; both are 0 if there are too few samples.</returns>
     public (ulong Median, ulong Hot) Locate(GroupMeta group)
     {
         (ulong Hash, long Cost)[] samples = [.. _samples.Where(one => one.Cost > 0 && group.Owns(one.Hash)).Order()];

@@ -12,10 +12,12 @@ namespace DynaCluster.Node.Splitting;
 /// <param name="isRebuilding">Whether the replica's store is being copied with new keys (hazard R48).</param>
 internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func<bool> isRebuilding)
 {
-    /// <summary>The only obstacle that does not pass by itself. Older versions compare this text.</summary>
+    /// <summary>The only obstacle that does not go away by itself. Older versions compare this text.</summary>
     public const string TooManyIndexes = "the group has too many indexes for one log entry; delete unused tables";
 
-    /// <summary>A smaller group is cut in the middle of its range, because its files say too little.</summary>
+    /// <summary>
+    /// A smaller group splits in the middle of its range, because the size estimates of its files are too coarse.
+    /// </summary>
     private const long MeasurableBytes = 1024 * 1024;
 
     private const int MeasuredPrefixesMax = 64;
@@ -31,7 +33,7 @@ internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func
         {
             return isRebuilding()
                 ? new SplitResponse { Obstacle = "a replica of the group is being encrypted with new keys" }
-                : await core.Reads.RunLargeAsync(0, () => GetReady(split));
+                : await core.Reads.RunLargeAsync(0, () => Prepare(split));
         }
 
         SplitResponse response = new();
@@ -76,8 +78,11 @@ internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func
         return entry;
     }
 
-    /// <summary>Flushes, so that the checkpoint has little left to write while the group waits for it.</summary>
-    private SplitResponse GetReady(GroupSplit split)
+    /// <summary>
+    /// Finds the hash that halves the group's bytes. It flushes first, so that the split's checkpoint has little left
+    /// to write while the group waits for it.
+    /// </summary>
+    private SplitResponse Prepare(GroupSplit split)
     {
         core.State.Flush();
         long BytesOf(KeyPrefix prefix, ulong high) => core.State.EstimateBytes(prefix.Between(split.LowHash, high));

@@ -10,7 +10,9 @@ namespace DynaCluster.Node.Splitting;
 /// <summary>Measures a replica's size and load. Thread-safe.</summary>
 internal sealed class ReplicaMeter
 {
-    /// <summary>Below this rate, the samples are too old to say where the load is.</summary>
+    /// <summary>
+    /// Requests per second. Below this rate, the samples are too old to show which hashes have the load.
+    /// </summary>
     private const double LocatedRateMin = 100;
 
     private static readonly TimeSpan s_ageMax = TimeSpan.FromSeconds(1);

@@ -7,19 +7,21 @@ using DynaCluster.Storage.Records;
 
 namespace DynaCluster.Node.Splitting;
 
-/// <summary>Frees the disk space of the half that a replica has given up, outside of the node's flusher (hazard E24).
-/// It decides by the sizes of the files, so it continues after a restart.</summary>
+/// <summary>
+/// Frees the disk space of the half that a replica has lost in a split, without using the node's flusher (hazard E24).
+/// It decides from the sizes of the files, so it resumes after a restart.
+/// </summary>
 /// <param name="scheduler">Runs work that blocks.</param>
-/// <param name="turn">Lets one replica of the node compact at a time.</param>
-internal sealed class SpaceReclaimer(GroupCore core, TaskScheduler scheduler, SemaphoreSlim turn)
+/// <param name="compactionSlot">Lets one replica of the node compact at a time.</param>
+internal sealed class SpaceReclaimer(GroupCore core, TaskScheduler scheduler, SemaphoreSlim compactionSlot)
     : BackgroundTask(core.Failed)
 {
-    /// <summary>Both halves should serve again before a compaction competes with them.</summary>
+    /// <summary>Lets both halves resume serving before a compaction competes with them.</summary>
     private static readonly TimeSpan s_delay = TimeSpan.FromSeconds(1);
 
     private ulong _reclaimedEpoch = PartitionMap.FoundingEpoch;
 
-    /// <summary>Whether the files have the size that belongs to this range.</summary>
+    /// <summary>Whether the space has been reclaimed after the split that began this range epoch.</summary>
     public bool IsDone(ulong rangeEpoch) => Volatile.Read(ref _reclaimedEpoch) == rangeEpoch;
 
     protected override async Task ActAsync()
@@ -33,7 +35,7 @@ internal sealed class SpaceReclaimer(GroupCore core, TaskScheduler scheduler, Se
         }
 
         await Task.Delay(s_delay, core.Time, Stopping);
-        if (turn.Wait(0))
+        if (compactionSlot.Wait(0))
         {
             try
             {
@@ -42,7 +44,7 @@ internal sealed class SpaceReclaimer(GroupCore core, TaskScheduler scheduler, Se
             }
             finally
             {
-                turn.Release();
+                compactionSlot.Release();
             }
         }
     }

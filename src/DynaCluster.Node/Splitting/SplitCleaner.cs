@@ -28,20 +28,20 @@ internal sealed class SplitCleaner(GroupCore core, IPartitionChannel cluster) : 
 
     protected override async Task ActAsync()
     {
-        Task began = core.SchemasChanged.Next;
+        Task changed = core.SchemasChanged.Next;
         GroupMeta meta = core.State.Meta;
         if (!meta.HasSplit || core.Sequencer.Leadership is null
             || await core.Reads.RunAsync(0, () => FindPosition(core.State)) is not { } position)
         {
-            await began.WaitAsync(Stopping);
+            await changed.WaitAsync(Stopping);
             return;
         }
 
         CleanupWrite write = new(meta.RangeEpoch);
-        if (await core.Reads.RunOnDiskAsync(0, FindHandovers) is [_, ..] questions)
+        if (await core.Reads.RunOnDiskAsync(0, FindHandovers) is [_, ..] handovers)
         {
-            BackfillResponse[] answers = await Task.WhenAll(questions.Select(AskParentAsync));
-            write.Deleted.AddRange(questions.Where((_, at) => answers[at] is { Error: null, Finished: true })
+            BackfillResponse[] responses = await Task.WhenAll(handovers.Select(AskParentAsync));
+            write.Deleted.AddRange(handovers.Where((_, at) => responses[at] is { Error: null, Finished: true })
                 .Select(static one => (RecordKind.IndexHandover, ChangeKeys.Handover(one.Table))));
         }
         else

@@ -13,7 +13,7 @@ using Google.Protobuf;
 namespace DynaCluster.Node.Splitting;
 
 /// <summary>Writes a split's log entry from the parent's applied state, while no other entry is in flight.</summary>
-/// <param name="split">With the index that the entry must get.</param>
+/// <param name="split">The split, with the log index that its entry must get.</param>
 /// <param name="start">The first marker of the child's journal.</param>
 internal sealed class SplitEntry(GroupCore core, GroupSplit split, EntryHeader header, JournalMarker start)
 {
@@ -28,13 +28,13 @@ internal sealed class SplitEntry(GroupCore core, GroupSplit split, EntryHeader h
         using EntryWriter writer = new();
         ulong epoch = split.RangeEpoch + 1;
         writer.BeginSplit(SplitTail.Encode(split.Index, (epoch, split.Hash, split.HighHash), [], []));
-        GiveUp(writer, split.LowHash, split.Hash - 1);
+        DeleteOtherHalf(writer, split.LowHash, split.Hash - 1);
         WriteChild(writer);
         byte[] child = writer.Finish(header);
 
         writer.BeginSplit(
             SplitTail.Encode(split.Index, (epoch, split.LowHash, split.Hash - 1), child, split.ToByteArray()));
-        GiveUp(writer, split.Hash, split.HighHash);
+        DeleteOtherHalf(writer, split.Hash, split.HighHash);
         WriteParent(writer);
         return writer.Finish(header);
     }
@@ -43,7 +43,7 @@ internal sealed class SplitEntry(GroupCore core, GroupSplit split, EntryHeader h
         => writer.Put(ColumnFamily.Meta, key, record.ToByteArray());
 
     /// <summary>Deletes the other half, with one range deletion for each prefix that has keys (hazard E23).</summary>
-    private void GiveUp(EntryWriter writer, ulong low, ulong high)
+    private void DeleteOtherHalf(EntryWriter writer, ulong low, ulong high)
     {
         foreach (StateRange range in _prefixes.Where(static one => one.Kind.OnSplit() == SplitRule.ByHash)
             .Select(one => one.Between(low, high)))
@@ -73,7 +73,10 @@ internal sealed class SplitEntry(GroupCore core, GroupSplit split, EntryHeader h
         }
     }
 
-    /// <summary>The parent serves the changes before the split to streams, GSIs, the archive and Kinesis.</summary>
+    /// <summary>
+    /// Writes the child's own records. They start at the split, because the parent delivers all earlier changes to
+    /// streams, GSIs, the archive and Kinesis.
+    /// </summary>
     private void WriteChild(EntryWriter writer)
     {
         byte[] voters = PartitionState.EncodeMembership(split.Index, VotersOfChild(split).Encode());
@@ -137,7 +140,9 @@ internal sealed class SplitEntry(GroupCore core, GroupSplit split, EntryHeader h
         }
     }
 
-    /// <summary>Only the counts of the change log, to which the positions of regions refer.</summary>
+    /// <summary>
+    /// The child inherits only the counts of the change log, because the positions of other regions refer to them.
+    /// </summary>
     private TableTotals InheritedTotals(uint table)
     {
         const int Log = TableTotals.ChangeLog;

@@ -27,16 +27,18 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
     /// <summary>Introduces this region to the one that has invited it.</summary>
     public async Task<AddRegionResponse> AcceptAsync(AcceptInvitationRequest request, CancellationToken token)
     {
-        if (Invitations.Parse(request.Invitation) is not { } invitation || request.Region is not { } asked)
+        if (Invitations.Parse(request.Invitation) is not { } invitation || request.Region is not { } requested)
         {
-            return Refuse(
+            return Reject(
                 "The invitation is incomplete or invalid. Copy the whole token that `dyna region invite` printed.");
         }
 
-        return WhyNoInvitations() is { } refusal ? Refuse(refusal) : await AddAsync(asked, invitation, token);
+        return WhyNoInvitations() is { } refusal ? Reject(refusal) : await AddAsync(requested, invitation, token);
     }
 
-    /// <summary>Introduces this region and another one to each other, and that one to all others that this one knows.
+    /// <summary>
+    /// Registers this region and another one with each other, then does the same for that region and every other region
+    /// that this one knows.
     /// </summary>
     public Task<AddRegionResponse> AddAsync(AddRegionRequest request, CancellationToken token)
         => AddAsync(request, invitation: null, token);
@@ -47,7 +49,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
         string[] endpoints = [.. request.Endpoints.Count > 0 ? request.Endpoints : invitation?.Region.Endpoints ?? []];
         if (endpoints.Length == 0 || !endpoints.All(static endpoint => NodeAddresses.TryParse(endpoint, out _, out _)))
         {
-            return Refuse("the endpoints must be a comma-separated list of HOST:GRPCPORT");
+            return Reject("the endpoints must be a comma-separated list of HOST:GRPCPORT");
         }
 
         RegionDefinition own = OwnRegion.Of(parts.Catalog.Current, trust);
@@ -58,25 +60,25 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
         using RegionClient client = new(endpoints, parts.Time, tls);
         try
         {
-            RegionDefinition theirs = invitation?.Region ?? await AskWhoAsync(client, token);
+            RegionDefinition theirs = invitation?.Region ?? await FetchDefinitionAsync(client, token);
             if (theirs.Name != request.Name)
             {
-                return Refuse($"the region at these endpoints is {theirs.Name}, not {request.Name}");
+                return Reject($"the region at these endpoints is {theirs.Name}, not {request.Name}");
             }
 
-            // What the operator calls it by works from here, which is not certain of what it says itself.
+            // The operator's endpoints come first: they work from here, while those that the region advertises may not.
             theirs.GivenEndpoints.Clear();
             theirs.GivenEndpoints.Add(request.Endpoints.Distinct().Take(Model.Limits.RegionEndpointsMax));
             RegionRules.SetEndpoints(theirs, theirs.Endpoints);
             AddRegionChange change = new() { Region = theirs, ReplacesGiven = request.Endpoints.Count > 0 };
             if (await ChangeAsync(new CatalogRequest { AddRegion = change }, token) is { } refusal)
             {
-                return Refuse(refusal);
+                return Reject(refusal);
             }
 
             RegionHello hello = new() { Region = own, Invitation = invitation?.Secret ?? ByteString.Empty };
-            RegionHelloResponse answer = await client.HelloAsync(hello, token);
-            if (answer.Refusal.Length > 0)
+            RegionHelloResponse reply = await client.HelloAsync(hello, token);
+            if (reply.Refusal.Length > 0)
             {
                 if (known is null)
                 {
@@ -84,7 +86,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
                         new CatalogRequest { RemoveRegion = new RemoveRegionChange { Name = theirs.Name } }, token);
                 }
 
-                return Refuse($"{theirs.Name} rejected the request: {answer.Refusal}");
+                return Reject($"{theirs.Name} rejected the request: {reply.Refusal}");
             }
 
             AddRegionResponse response = new() { Region = theirs };
@@ -93,35 +95,38 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
         }
         catch (RegionUnreachableException e)
         {
-            return Refuse(e.Message);
+            return Reject(e.Message);
         }
     }
 
-    private static AddRegionResponse Refuse(string reason) => new() { Refusal = reason };
+    private static AddRegionResponse Reject(string reason) => new() { Refusal = reason };
 
-    /// <summary>Only an invitation makes this region believe in another authority.</summary>
-    private static async Task<RegionDefinition> AskWhoAsync(RegionClient client, CancellationToken token)
+    /// <summary>
+    /// Requests the other region's definition. Its CA certificates are discarded, because only an invitation makes this
+    /// region trust another CA.
+    /// </summary>
+    private static async Task<RegionDefinition> FetchDefinitionAsync(RegionClient client, CancellationToken token)
     {
-        RegionDefinition said = (await client.HelloAsync(new RegionHello(), token)).Region;
-        said.Authorities.Clear();
-        return said;
+        RegionDefinition region = (await client.HelloAsync(new RegionHello(), token)).Region;
+        region.Authorities.Clear();
+        return region;
     }
 
     private string? WhyNoInvitations() => trust.Own is null
         ? NeedsCertificates
         : AccessRules.CheckCredentialsLevel(parts.Catalog.Current.Nodes.Values)?.Message;
 
-    /// <returns>What is left to do.</returns>
+    /// <returns>A note for the operator about each pair of regions that could not be connected.</returns>
     private async Task<List<string>> IntroduceOthersAsync(
         RegionClient client, RegionDefinition added, CancellationToken token)
     {
         List<string> notes = [];
         foreach (RegionDefinition other in parts.Catalog.Current.Regions.Where(region => region.Name != added.Name))
         {
-            RegionHelloResponse answer = await client.HelloAsync(new RegionHello { Region = other }, token);
-            string? refusal = answer.Refusal.Length > 0
-                ? answer.Refusal
-                : await TellAsync(other, new RegionHello { Region = added }, token);
+            RegionHelloResponse reply = await client.HelloAsync(new RegionHello { Region = other }, token);
+            string? refusal = reply.Refusal.Length > 0
+                ? reply.Refusal
+                : await SendHelloAsync(other, new RegionHello { Region = added }, token);
             if (refusal is not null)
             {
                 notes.Add(
@@ -133,14 +138,14 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
         return notes;
     }
 
-    /// <returns>Why it did not take it; null: it did.</returns>
-    private async Task<string?> TellAsync(RegionDefinition region, RegionHello hello, CancellationToken token)
+    /// <returns>Why the region rejected the request or could not be reached; null on success.</returns>
+    private async Task<string?> SendHelloAsync(RegionDefinition region, RegionHello hello, CancellationToken token)
     {
         using RegionClient client = new(region.Endpoints, parts.Time, trust.TlsTo(region));
         try
         {
-            RegionHelloResponse answer = await client.HelloAsync(hello, token);
-            return answer.Refusal.Length > 0 ? answer.Refusal : null;
+            RegionHelloResponse reply = await client.HelloAsync(hello, token);
+            return reply.Refusal.Length > 0 ? reply.Refusal : null;
         }
         catch (RegionUnreachableException e)
         {
@@ -148,7 +153,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
         }
     }
 
-    /// <returns>Why it is refused; null: done.</returns>
+    /// <returns>Why the change failed; null on success.</returns>
     private async Task<string?> ChangeAsync(CatalogRequest change, CancellationToken token)
     {
         Outcome<TableDefinition> outcome = await parts.Client.ChangeCatalogAsync(change, token);

@@ -16,10 +16,10 @@ namespace DynaCluster.Replication.Services;
 /// </summary>
 internal sealed class RegionsService(RegionsServiceParts parts)
 {
-    /// <summary>The other region introduces itself, takes its leave, or only asks who this one is.</summary>
+    /// <summary>Registers or removes the calling region, or only returns this region's definition.</summary>
     public async Task<RegionHelloResponse> HelloAsync(RegionHello hello, CancellationToken token)
     {
-        // An older program that leads the catalog would not look at the invitation.
+        // A catalog leader that runs an older version would ignore the invitation.
         if (!hello.Invitation.IsEmpty
             && AccessRules.CheckCredentialsLevel(parts.Role.Catalog.Current.Nodes.Values) is { } unsupported)
         {
@@ -57,12 +57,14 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         return parts.Receiver.TakeAsync(delivery, token);
     }
 
-    /// <summary>Takes over what is new before it answers: then the answer shows it, too.</summary>
+    /// <summary>
+    /// Merges the caller's reports before it builds the response, so that the response includes their effect.
+    /// </summary>
     public async Task<SyncResponse> SyncAsync(SyncRequest request, CancellationToken token)
     {
         RegionLink link = Find(request.Region.Id, request.Region.ClusterId);
         parts.Gossip.Hear(link, request.Tables);
-        await parts.Gossip.LearnAsync(link, request.Region, token); // it may be looked for where it was
+        await parts.Gossip.LearnAsync(link, request.Region, token); // its endpoints may have changed
         await parts.Gossip.MergeAsync(link.News.Values, token);
         SyncResponse response = new() { Region = OwnRegion.Of(parts.Role.Catalog.Current) };
         response.Tables.Add(parts.Gossip.ComposeFor(link));
@@ -103,15 +105,15 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         return new() { Replica = AccessRules.RulesOf(table, parts.Gossip.Trust.AsksForCredentials() ? policy : null) };
     }
 
-    /// <param name="region">Who asks.</param>
-    /// <param name="id">The table's global one.</param>
-    private async Task<T> ReadAsync<T>(uint region, ByteString id, Func<uint, Task<T>> read, Func<string, T> refuse)
+    /// <param name="region">The id of the calling region.</param>
+    /// <param name="id">The table's global id.</param>
+    private async Task<T> ReadAsync<T>(uint region, ByteString id, Func<uint, Task<T>> read, Func<string, T> reject)
     {
         Find(region, cluster: null);
         if (parts.Role.Catalog.Current.GlobalTables.GetValueOrDefault(id) is not { } table
             || !parts.Gossip.MayTouch(region, table))
         {
-            return refuse("the region has no replica of the table");
+            return reject("the region has no replica of the table");
         }
 
         try
@@ -120,11 +122,11 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         }
         catch (TimeoutException e)
         {
-            return refuse(e.Message);
+            return reject(e.Message);
         }
     }
 
-    /// <param name="cluster">Null: the caller did not say.</param>
+    /// <param name="cluster">The caller's cluster id; null if the request has none.</param>
     private RegionLink Find(uint region, string? cluster)
         => parts.Links.Find(region) is { } link && (cluster is null || link.Definition.ClusterId == cluster)
             ? link

@@ -14,28 +14,35 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
 {
     public RegionTrust Trust { get; init; } = RegionTrust.None;
 
-    /// <summary>This region; with its authorities from one node only, since the files of several differ while they are
-    /// changed: the catalog's leader, or else the first replicator.</summary>
+    /// <summary>
+    /// Returns this region's definition. Only one node includes the CA certificates, because the nodes' files differ
+    /// during a rotation: the catalog's leader if it is a replicator, otherwise the replicator with the lowest id.
+    /// </summary>
     public RegionDefinition Present()
     {
         CatalogSnapshot catalog = parts.Catalog.Current;
-        bool speaks = Trust.Own is not null && parts.Node == catalog.Nodes.Values
+        bool sendsAuthorities = Trust.Own is not null && parts.Node == catalog.Nodes.Values
             .Where(static node => node is { State: NodeState.Active, Replicator: true })
             .MinBy(node => node.Id == parts.LeaderOf(0) ? 0 : node.Id)?.Id;
-        return OwnRegion.Of(catalog, speaks ? Trust : null);
+        return OwnRegion.Of(catalog, sendsAuthorities ? Trust : null);
     }
 
-    /// <summary>Where certificates say who asks, a region has to do only with the tables that it has, too.</summary>
+    /// <summary>
+    /// If certificates authenticate the regions, a region may access only the tables of which it has a replica.
+    /// </summary>
     public bool MayTouch(uint region, TableEntry table)
         => Trust.Own is null || table.Definition.Global.Find(region) is { Status: not TableReplicaStatus.Removed };
 
-    /// <summary>No region makes itself a replica of a table that is here: one that has the table says so.</summary>
+    /// <summary>
+    /// Stores a region's reports, except those on local tables that it may not access. A region thus cannot make itself
+    /// a replica of such a table; a region that has the table must add it.
+    /// </summary>
     public void Hear(RegionLink link, IEnumerable<GlobalTableNews> tables) => link.Hear(tables.Where(news
         => news.Definition?.Global is { } global
             && (parts.Catalog.Current.GlobalTables.GetValueOrDefault(global.Id) is not { } own
                 || MayTouch(link.Id, own))));
 
-    /// <summary>Of all tables that the region has or may think that it has.</summary>
+    /// <summary>Builds the reports on all tables that the region has, or may believe it has.</summary>
     public IEnumerable<GlobalTableNews> ComposeFor(RegionLink link)
     {
         CatalogSnapshot catalog = parts.Catalog.Current;
@@ -44,23 +51,26 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
             .Concat(catalog.AbsentTables.Select(static absent => new GlobalTableNews { Definition = absent }));
     }
 
-    /// <summary>What follows from everything that was said of a table.</summary>
+    /// <summary>Combines this region's report on a table with the latest reports of the others.</summary>
     public TableMerge AccordOf(TableEntry table)
     {
         GlobalTable own = table.Definition.Global;
-        Dictionary<uint, GlobalTableNews> said = new() { [own.OwnRegion] = Compose(table) };
+        Dictionary<uint, GlobalTableNews> reports = new() { [own.OwnRegion] = Compose(table) };
         foreach (RegionLink link in links.All)
         {
             if (link.News.TryGetValue(own.Id, out GlobalTableNews? news))
             {
-                said[link.Id] = news;
+                reports[link.Id] = news;
             }
         }
 
-        return new TableMerge(own, said);
+        return new TableMerge(own, reports);
     }
 
-    /// <summary>Takes over in the catalog what another region knows better, and what follows from it.</summary>
+    /// <summary>
+    /// Merges another region's newer information into the catalog, and records which copies and settings the reports
+    /// show to be complete.
+    /// </summary>
     public async Task MergeAsync(IEnumerable<GlobalTableNews> tables, CancellationToken token)
     {
         foreach (GlobalTableNews news in tables)
@@ -87,22 +97,25 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
         }
     }
 
-    /// <summary>Nodes come and go. Endpoints that nobody names any more stay as long as there is room: they may be how
-    /// this region has to call the other one. Authorities take the place of those before.</summary>
-    /// <param name="said">The region as it presents itself.</param>
-    public async Task LearnAsync(RegionLink link, RegionDefinition? said, CancellationToken token)
+    /// <summary>
+    /// Updates a region's record as its nodes change. Endpoints that it no longer advertises are kept up to the limit,
+    /// because they may be the only ones that work from this region. Its CA certificates replace the earlier ones.
+    /// </summary>
+    /// <param name="received">The definition that the region has sent.</param>
+    public async Task LearnAsync(RegionLink link, RegionDefinition? received, CancellationToken token)
     {
         RegionDefinition known = link.Definition, renewed = known.Clone();
-        RegionRules.SetEndpoints(renewed, [.. said?.Endpoints ?? [], .. known.Endpoints]);
-        if (said is null || (renewed.Endpoints.All(known.Endpoints.Contains) && said.Encrypts == known.Encrypts
-            && (said.Authorities.Count == 0 || said.Authorities.Equals(known.Authorities))))
+        RegionRules.SetEndpoints(renewed, [.. received?.Endpoints ?? [], .. known.Endpoints]);
+        if (received is null || (renewed.Endpoints.All(known.Endpoints.Contains)
+            && received.Encrypts == known.Encrypts
+            && (received.Authorities.Count == 0 || received.Authorities.Equals(known.Authorities))))
         {
             return;
         }
 
-        renewed.Encrypts = said.Encrypts;
+        renewed.Encrypts = received.Encrypts;
         renewed.Authorities.Clear();
-        renewed.Authorities.Add(said.Authorities);
+        renewed.Authorities.Add(received.Authorities);
         Outcome<TableDefinition> outcome = await parts.Client.ChangeCatalogAsync(
             new CatalogRequest { AddRegion = new AddRegionChange { Region = renewed } }, token);
         if (outcome.Error is { Status: < 500 } error)

@@ -8,18 +8,21 @@ namespace DynaCluster.Replication.Sync;
 /// reports are needed to determine when a tombstone can be purged and when a new replica is complete.
 /// </summary>
 /// <param name="own">The global table as recorded in this region's catalog.</param>
-/// <param name="said">The reports by region, including this region's. A report may be stale.</param>
-internal sealed class TableMerge(GlobalTable own, IReadOnlyDictionary<uint, GlobalTableNews> said)
+/// <param name="reports">The reports by region, including this region's. A report may be stale.</param>
+internal sealed class TableMerge(GlobalTable own, IReadOnlyDictionary<uint, GlobalTableNews> reports)
 {
     private readonly TableReplica[] _members = [.. own.Replicas.Where(GlobalTables.IsDestination)];
 
-    /// <summary>No region misses a write with a stamp up to this time: tombstones up to it may go. 0: that is not
-    /// known, or something is being copied somewhere, which a tombstone may have to stop.</summary>
+    /// <summary>
+    /// Returns the time up to which tombstones can be purged, because every region has all writes with a version
+    /// timestamp up to it. Returns 0 if that is unknown, or if a copy is in progress, since a tombstone may have to
+    /// stop a copied item.
+    /// </summary>
     public ulong PurgeHorizon()
     {
         if (_members.Any(static member => member.Status == TableReplicaStatus.Creating)
             || !Pairs().All(pair => Find(pair.Source, pair.Destination) is { Copied: true })
-            || !_members.All(member => said.TryGetValue(member.RegionId, out GlobalTableNews? news)
+            || !_members.All(member => reports.TryGetValue(member.RegionId, out GlobalTableNews? news)
                 && _members.Select(IdentityOf).SequenceEqual(
                     news.Definition.Global.Replicas.Where(GlobalTables.IsDestination).Select(IdentityOf))))
         {
@@ -29,15 +32,19 @@ internal sealed class TableMerge(GlobalTable own, IReadOnlyDictionary<uint, Glob
         return Pairs().Select(pair => Find(pair.Source, pair.Destination)?.Floor ?? 0).DefaultIfEmpty(0UL).Min();
     }
 
-    /// <summary>Every region has told all its groups of the replica, so that none accepts a write any more which
-    /// neither a copy nor the change log would bring there.</summary>
+    /// <summary>
+    /// Whether all groups of every region know of the replica. Only then is every accepted write sure to reach it,
+    /// either through the copy or through the change log.
+    /// </summary>
     public bool MayCopyTo(uint region)
         => Array.Find(_members, member => member.RegionId == region) is { } destination
             && Pairs().Where(pair => pair.Destination == destination)
                 .All(pair => Find(pair.Source, destination) is not null);
 
-    /// <summary>The new replicas that have received everything. That takes a complete source. When a region leaves,
-    /// the others copy again, so a report from before its source knew of that does not count.</summary>
+    /// <summary>
+    /// The new replicas that have received everything, which requires at least one complete source. When a region
+    /// leaves, the others copy again, so a source's report is ignored if it predates that change of members.
+    /// </summary>
     public IEnumerable<CopiedReplica> Copied()
         => _members.Where(member => member.Status == TableReplicaStatus.Creating
                 && _members.Any(static source => source.Status == TableReplicaStatus.Active)
@@ -45,19 +52,21 @@ internal sealed class TableMerge(GlobalTable own, IReadOnlyDictionary<uint, Glob
                     .All(pair => Find(pair.Source, member) is { Copied: true } && KnowsSameMembers(pair.Source)))
             .Select(static member => new CopiedReplica { Region = member.RegionId, Membership = member.Version });
 
-    /// <summary>Those of the settings that hold in every replica; see <see cref="SettingConfirmations"/>.</summary>
+    /// <summary>
+    /// Those of the settings that are in effect in every replica; see <see cref="SettingConfirmations"/>.
+    /// </summary>
     public IEnumerable<SettingVersion> Confirmed(IEnumerable<string> settings)
         => settings.Select(name => SharedSettings.VersionOf(own, name)).Where(version
-            => _members.All(member => KnowsSameMembers(member) && Holds(version, said[member.RegionId])));
+            => _members.All(member => KnowsSameMembers(member) && IsInEffect(version, reports[member.RegionId])));
 
-    private static bool Holds(SettingVersion version, GlobalTableNews news)
+    private static bool IsInEffect(SettingVersion version, GlobalTableNews news)
         => version.Equals(SharedSettings.VersionOf(news.Definition.Global, version.Name))
             && (version.Name == SharedSettings.Encryption
                 ? !news.HasPlaintext
                 : !news.MaySendExpiries && ExpiryDrain.IsApplied(news.Definition));
 
     private bool KnowsSameMembers(TableReplica member)
-        => said.TryGetValue(member.RegionId, out GlobalTableNews? news)
+        => reports.TryGetValue(member.RegionId, out GlobalTableNews? news)
             && news.Definition.Global.Replicas.Where(GlobalTables.IsDestination)
                 .Select(static one => (one.RegionId, one.Version))
                 .SequenceEqual(_members.Select(static one => (one.RegionId, one.Version)));
@@ -71,8 +80,11 @@ internal sealed class TableMerge(GlobalTable own, IReadOnlyDictionary<uint, Glob
            where source != destination
            select (source, destination);
 
-    /// <summary>Null: the source's groups do not all know of the destination's present membership.</summary>
+    /// <summary>
+    /// The source's report on the destination; null unless all of the source's groups know the destination's current
+    /// membership.
+    /// </summary>
     private DestinationNews? Find(TableReplica source, TableReplica destination)
-        => said.GetValueOrDefault(source.RegionId)?.Destinations.FirstOrDefault(
+        => reports.GetValueOrDefault(source.RegionId)?.Destinations.FirstOrDefault(
             news => news.Region == destination.RegionId && news.Membership == destination.Version);
 }
