@@ -48,17 +48,30 @@ internal sealed class TaskDriver(
     /// <summary>A drained node must itself report that it is empty, because it may hold a group that the catalog does
     /// not know yet (hazard E27).</summary>
     internal static (ClusterTaskState, string) ProgressOfEvacuation(ClusterLoad load, ClusterTask task)
-        => load.Catalog.Nodes[task.Node].State == NodeState.Removed
-            ? (ClusterTaskState.Cancelled, "the node was removed")
-        : load.GroupsOn(task.Node).Any() ? Waiting(DrainChecks.FindObstacle(load, task.Node, task.Replacement)
-            ?? load.GroupsOn(task.Node).SelectMany(static group => group.Replicas)
-                .Where(one => one.Node != task.Node && !load.IsUp(one.Node))
-                .Select(static one => $"node {one.Node}, which shares a group with it, is unreachable")
-                .FirstOrDefault())
-        : load.StatusOf(task.Node) is { Replicas.Count: > 0 } ? Waiting(null)
-        : task.Kind == ClusterTaskKind.Drain && !load.IsUp(task.Node)
+    {
+        if (load.Catalog.Nodes[task.Node].State == NodeState.Removed)
+        {
+            return (ClusterTaskState.Cancelled, "the node was removed");
+        }
+
+        if (load.GroupsOn(task.Node).Any())
+        {
+            return Waiting(DrainChecks.FindObstacle(load, task.Node, task.Replacement)
+                ?? load.GroupsOn(task.Node).SelectMany(static group => group.Replicas)
+                    .Where(one => one.Node != task.Node && !load.IsUp(one.Node))
+                    .Select(static one => $"node {one.Node}, which shares a group with it, is unreachable")
+                    .FirstOrDefault());
+        }
+
+        if (load.StatusOf(task.Node) is { Replicas.Count: > 0 })
+        {
+            return Waiting(null);
+        }
+
+        return task.Kind == ClusterTaskKind.Drain && !load.IsUp(task.Node)
             ? Waiting("the node is unreachable and cannot confirm that it is empty; start it, or remove it")
-        : (ClusterTaskState.Done, "");
+            : (ClusterTaskState.Done, "");
+    }
 
     private static (ClusterTaskState, string) Waiting(string? reason) => (ClusterTaskState.Running, reason ?? "");
 
