@@ -67,8 +67,6 @@ internal sealed class ReplicaReconciler(Guid cluster, ulong node, NodeHost host,
                 {
                     IsSplitFounder = catalog.Cluster.Splits.FirstOrDefault(split => split.Child == placement.Group)
                         ?.Founders.Any(founder => founder.Replica == own.Replica) == true,
-                    Others = [.. placement.Replicas.Where(replica => replica != own)
-                        .Select(replica => replica.Replica)],
                 };
             }
         }

@@ -164,11 +164,14 @@ internal sealed partial class HostedReplica
         return _source;
     }
 
+    /// <summary>The catalog is read each time, because a learner's log may name only replicas that have since left, and
+    /// the group may be placed again while the learner waits.</summary>
     private void SelectNextSource()
     {
-        IEnumerable<ulong> known = _open?.Log.Members.Voters ?? [];
-        ulong[] others = [.. known.Concat(placement.Others).Where(other => other != Identity.Replica).Distinct()
-            .Order()];
+        IEnumerable<ulong> voters = _open?.Log.Members.Voters ?? [];
+        IEnumerable<ulong> placed = Parts.Catalog.Current.Placements.GetValueOrDefault(Identity.Group)?.Replicas
+            .Select(static replica => replica.Replica) ?? placement.Others;
+        ulong[] others = [.. voters.Union(placed).Where(other => other != Identity.Replica).Order()];
         _source = others.FirstOrDefault(other => other > _source, others.FirstOrDefault());
     }
 }

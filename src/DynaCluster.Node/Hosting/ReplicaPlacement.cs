@@ -6,8 +6,7 @@ namespace DynaCluster.Node.Hosting;
 public sealed record ReplicaPlacement(ReplicaIdentity Identity)
 {
     /// <summary>
-    /// Other replicas of the group from which this one may fetch snapshots and log entries. Once it has a log, it also
-    /// finds them in the log's membership.
+    /// Other replicas from which this one may fetch snapshots and log entries, if the catalog does not place the group.
     /// </summary>
     public IReadOnlyList<ulong> Others { get; init; } = [];
 
