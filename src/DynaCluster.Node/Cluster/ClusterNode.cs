@@ -26,6 +26,7 @@ namespace DynaCluster.Node.Cluster;
 /// </summary>
 public sealed class ClusterNode : IAsyncDisposable
 {
+    private readonly ComponentStack _components;
     private readonly ClusterClients _clients;
     private readonly DiskNode _disk;
     private readonly NodeDirectory _directory;
@@ -46,14 +47,14 @@ public sealed class ClusterNode : IAsyncDisposable
     private readonly LastHeard _heard;
     private readonly NodeMeter _meter;
     private HeldPort? _held;
-    private NodePort? _port;
     private ClusterPartitions? _cluster;
 
-    private ClusterNode(Entered entered, DiskNodeSettings settings, ILoggerFactory logging, FatalStop fatal)
+    private ClusterNode(
+        Entered entered, ComponentStack components, DiskNodeSettings settings, ILoggerFactory logging, FatalStop fatal)
     {
         (Identity, _definition, _clients, _held) =
             (entered.Identity, entered.Definition, entered.Clients, entered.Port);
-        (_settings, _logging, _fatal) = (settings, logging, fatal);
+        (_components, _settings, _logging, _fatal) = (components, settings, logging, fatal);
         _begun = settings.Time.GetTimestamp();
         settings.Keys.Required = () => _catalog.Current.Cluster.Encryption?.Generation ?? 0;
         settings.Keys.IsAccepted = entered.Port is not null; // the node has just joined
@@ -62,9 +63,9 @@ public sealed class ClusterNode : IAsyncDisposable
         Dax = new DaxNodes(AskNodesAsync, settings.Time);
         Memory = MemoryBudget.OfProcess(settings.Memory.HeapBytes, settings.Time);
         _events = logging.CreateLogger("DynaCluster.Node");
-        _links = new NodeLinks(
-            Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls);
-        _disk = DiskNode.Open(settings, DiskParts(), logging, fatal);
+        _links = components.Add(new NodeLinks(
+            Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls));
+        _disk = components.Add(DiskNode.Open(settings, DiskParts(), logging, fatal));
         _meter = new NodeMeter(_disk, settings);
         _directory = new NodeDirectory(Identity.Node, _disk.Links.Directory, _links.SetAsync);
         _replicas = new PlacementFollower(
@@ -106,6 +107,7 @@ public sealed class ClusterNode : IAsyncDisposable
             IsUnreached = () => _fitness.IsUnreached,
         };
         Observe(Host.Metrics.Meter);
+        components.Add(_held); // after the disk, so that the port is released before the replicas flush
     }
 
     public NodeIdentity Identity { get; }
@@ -176,18 +178,19 @@ public sealed class ClusterNode : IAsyncDisposable
     public static async Task<ClusterNode> OpenAsync(
         DiskNodeSettings settings, ILoggerFactory logging, FatalStop fatal, CancellationToken token)
     {
-        ClusterClients clients = new(settings.Time, settings.Tls);
+        ComponentStack components = new();
+        ClusterClients clients = components.AddDisposable(new ClusterClients(settings.Time, settings.Tls));
         Entered? entered = null;
         try
         {
             entered = await EnterAsync(settings, clients, logging, token);
             settings.Identified(entered.Identity);
-            return new ClusterNode(entered, settings, logging, fatal);
+            return new ClusterNode(entered, components, settings, logging, fatal);
         }
         catch
         {
-            await (entered?.Port?.DisposeAsync() ?? ValueTask.CompletedTask);
-            clients.Dispose();
+            components.Add(entered?.Port); // only a constructor that completes adds the port
+            await components.DisposeAsync();
             throw;
         }
     }
@@ -198,7 +201,7 @@ public sealed class ClusterNode : IAsyncDisposable
     {
         _follower.LoadSaved();
         await _directory.FollowAsync(_catalog.Current);
-        _held ??= TakePort(_settings);
+        _held ??= _components.Add(TakePort(_settings));
         LastPort.Save(_settings.Folder, _held.Port);
         List<NodePortService> services = NodePort.ServicesOf(
             _disk.Links, _disk.Snapshots,
@@ -208,17 +211,19 @@ public sealed class ClusterNode : IAsyncDisposable
                 NodePortService.Of<ClusterService>(ServiceParts()),
                 .. more,
             ]);
-        _port = await NodePort.OpenAsync(
-            _held, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall);
+        _components.Add(await NodePort.OpenAsync(
+            _held, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall));
+        _components.OnStop(_held.CloseAsync); // rejects new connections while the listener finishes its calls
         _definition.NodeAddress = AddressOf(_settings, _held);
-        _replicas.Start();
-        _fitness.Start(); // before the first election
+        _components.Start(_replicas);
+        _components.Start(_fitness); // before the first election
         await Host.StartAsync(token);
-        _follower.Start();
-        _announcer.Start();
-        _placement.Start();
+        _components.Start(_follower);
+        _components.Add(_announcer).Start();
+        _components.Start(_placement);
         await WaitForCatalogAsync(token);
-        _readiness.Start();
+        _components.Add(History); // the server starts it when all of its metrics exist
+        _components.Start(_readiness);
     }
 
     /// <summary>Of a started node; null: it is ready.</summary>
@@ -233,27 +238,11 @@ public sealed class ClusterNode : IAsyncDisposable
         Host.EndWaits();
     }
 
+    /// <summary>Transfers this node's leaderships while all components still run, and then stops them.</summary>
     public async ValueTask DisposeAsync()
     {
-        BeginStop();
-        await HandOverAsync();
-        await _readiness.DisposeAsync();
-        await History.DisposeAsync();
-        await _fitness.DisposeAsync();
-        await _placement.DisposeAsync();
-        await _announcer.DisposeAsync();
-        await _follower.DisposeAsync();
-        await _replicas.DisposeAsync();
-        await (_held?.CloseAsync() ?? ValueTask.CompletedTask);
-        if (_port is { } port)
-        {
-            await port.DisposeAsync();
-        }
-
-        await (_held?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await _disk.DisposeAsync();
-        await _links.DisposeAsync();
-        _clients.Dispose();
+        _components.OnStop(HandOverAsync);
+        await _components.DisposeAsync();
     }
 
     private static async Task<Entered> EnterAsync(
@@ -388,8 +377,9 @@ public sealed class ClusterNode : IAsyncDisposable
             .Select(static replica => Instruments.Of(replica.IsBehind, replica.Group)));
     }
 
-    private async Task HandOverAsync()
+    private async ValueTask HandOverAsync()
     {
+        BeginStop();
         using CancellationTokenSource late = new(Limits.HandOverDuration, _settings.Time);
         bool[] first = await Host.HandOverAsync(late.Token);
         if (first.Contains(false))

@@ -34,8 +34,8 @@ namespace DynaCluster.Server.Composition;
 
 /// <summary>
 /// One running server. Start order: secrets, data directory lock, admin listener, node, capacity, jobs, keys, seed,
-/// DynamoDB listener, gRPC listener, replicator. Stop order: the API listeners (requests in progress may finish),
-/// replicator, jobs, capacity, node, admin listener, data directory lock.
+/// DynamoDB listener, gRPC listener, replicator. To stop, it drains the API listeners and then stops the other
+/// components in reverse order.
 /// </summary>
 public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : IAsyncDisposable
 {
@@ -44,24 +44,13 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     private readonly TaskCompletionSource<string> _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _starting = new();
     private readonly Meter _meter = new("DynaCluster.Server");
-    private BackgroundTask[] _duties = [];
-    private ServerSecrets? _secrets;
+    private readonly ComponentStack _components = new();
+    private readonly List<Func<Task>> _apiDrains = [];
     private Seed _seed = new();
-    private DataFolder? _folder;
-    private ArchiveStores? _stores;
-    private KinesisClient? _kinesis;
     private ClusterNode? _node;
-    private AuditLog? _audit;
-    private CapacityTasks? _capacity;
-    private JobRole? _jobs;
     private RegionReplicator? _replicator;
     private RegionForwarder? _forwarder;
-    private WebApplication? _admin;
-    private WebApplication? _door;
-    private WebApplication? _grpc;
     private ReservedPort? _grpcPort;
-    private CachingChannel? _cache;
-    private CacheCollector? _collector;
     private DaxListener? _dax;
     private string? _daxUrl;
     private volatile bool _ready;
@@ -112,100 +101,82 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         return ExitCodes.Clean;
     }
 
+    /// <summary>After a stop that timed out, a second call stops the components behind the one that hangs.</summary>
     public async ValueTask DisposeAsync()
     {
-        _node?.BeginStop();
-        await Task.WhenAll(
-            Interlocked.Exchange(ref _dax, null)?.DisposeAsync().AsTask() ?? Task.CompletedTask,
-            HttpHost.StopAsync(Interlocked.Exchange(ref _door, null)),
-            HttpHost.StopAsync(Interlocked.Exchange(ref _grpc, null)));
-        Interlocked.Exchange(ref _grpcPort, null)?.Dispose();
-        Interlocked.Exchange(ref _forwarder, null)?.Dispose();
-        if (Interlocked.Exchange(ref _replicator, null) is { } replicator)
-        {
-            await replicator.DisposeAsync();
-        }
+        _components.OnStop(DrainApisAsync);
+        await _components.DisposeAsync();
+    }
 
-        await (Interlocked.Exchange(ref _jobs, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await (Interlocked.Exchange(ref _capacity, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await (Interlocked.Exchange(ref _collector, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await (Interlocked.Exchange(ref _cache, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
-        Interlocked.Exchange(ref _stores, null)?.Dispose();
-        foreach (BackgroundTask duty in Interlocked.Exchange(ref _duties, []))
-        {
-            await duty.DisposeAsync();
-        }
-
-        if (Interlocked.Exchange(ref _node, null) is { } node)
-        {
-            await node.DisposeAsync();
-        }
-
-        Interlocked.Exchange(ref _kinesis, null)?.Dispose();
-        Interlocked.Exchange(ref _audit, null)?.Dispose();
-        await HttpHost.StopAsync(Interlocked.Exchange(ref _admin, null));
-        Interlocked.Exchange(ref _folder, null)?.Dispose();
-        await (Interlocked.Exchange(ref _secrets, null)?.DisposeAsync() ?? ValueTask.CompletedTask);
-        _meter.Dispose();
-        _starting.Dispose();
+    /// <summary>The listeners drain concurrently, so that they share one grace period for requests in progress.
+    /// </summary>
+    private async ValueTask DrainApisAsync()
+    {
+        Func<Task>[] drains = [.. _apiDrains];
+        _apiDrains.Clear();
+        Interlocked.Exchange(ref _node, null)?.BeginStop();
+        await Task.WhenAll(drains.Select(static drain => drain()));
     }
 
     private async Task StartAsync(CancellationToken token)
     {
+        _components.AddDisposable(_starting);
+        _components.AddDisposable(_meter);
         _seed = Seed.Read(options.Seeds, new(Roles.RouterOptionsOf(options), options.SeedParameters, _log.SeedWarning));
-        ServerSecrets secrets = _secrets =
-            new ServerSecrets(options, _log, await StartupKeys.ReadAsync(options, _log, token));
-        ArchiveStores stores = _stores = new ArchiveStores(options);
-        _kinesis = options.Kinesis is { } kinesis ? new KinesisClient(kinesis) : null;
-        _folder = DataFolder.Open(options);
+        ServerSecrets secrets =
+            _components.Add(new ServerSecrets(options, _log, await StartupKeys.ReadAsync(options, _log, token)));
+        ArchiveStores stores = _components.AddDisposable(new ArchiveStores(options));
+        KinesisClient? kinesis = _components.AddDisposable(options.Kinesis is { } to ? new KinesisClient(to) : null);
+        DataFolder folder = _components.AddDisposable(DataFolder.Open(options));
         PortCheck.Run(options);
         string admin = await OpenAdminListenerAsync(secrets);
         Random random = new();
-        _grpcPort = ReservedPort.Take(
-            options.GrpcBind, options.GrpcPort, ServerOptions.GrpcPortDefault, OptionTable.GrpcPort.Name);
-        _node = await Roles.OpenNodeAsync(
-            options, new NodeSetup(_folder, _grpcPort.EndPoint.Port, secrets, _kinesis), logging, random, token);
-        KeyEditor keys = Roles.CreateKeys(options, _node, secrets, random);
-        _node.Host.Audit = _audit = Roles.CreateAudit(options, _node, keys.State, _meter, random);
-        await Roles.StartNodeAsync(_node, keys, _folder, token);
-        _cache = Roles.CreateCache(options, _node, _meter, random, Fail);
-        _collector = _cache is null ? null : new CacheCollector(_cache, options.CacheBytes ?? 0, Fail);
-        _collector?.Start();
-        RouterContext router = Roles.CreateRouter(options, _node, (stores, _cache), logging, random);
-        CapacityTasks capacity = StartCapacity(_node, random);
-        JobSetup jobs = new(_folder, stores, capacity, logging, random) { Keys = secrets.Keys, Identities = keys };
-        _jobs = new JobRole(options, _node, router, jobs, Fail);
-        _jobs.Start();
-        await StartKeyTasksAsync(_node, _folder, keys, secrets).WaitAsync(token);
+        _grpcPort = _components.AddDisposable(ReservedPort.Take(
+            options.GrpcBind, options.GrpcPort, ServerOptions.GrpcPortDefault, OptionTable.GrpcPort.Name));
+        ComponentStack outlivesNode = _components.Reserve(); // the node writes to the audit log until it has stopped
+        ClusterNode node = _node = _components.Add(await Roles.OpenNodeAsync(
+            options, new NodeSetup(folder, _grpcPort.EndPoint.Port, secrets, kinesis), logging, random, token));
+        KeyEditor keys = Roles.CreateKeys(options, node, secrets, random);
+        AuditLog audit = outlivesNode.AddDisposable(Roles.CreateAudit(options, node, keys.State, _meter, random));
+        node.Host.Audit = audit;
+        await Roles.StartNodeAsync(node, keys, folder, token);
+        ComponentStack keyTasks = _components.Reserve(); // they follow the catalog for as long as jobs can change it
+        RouterContext router = Roles.CreateRouter(options, node, (stores, StartCache(node, random)), logging, random);
+        CapacityTasks capacity = StartCapacity(node, random);
+        JobSetup setup = new(folder, stores, capacity, logging, random) { Keys = secrets.Keys, Identities = keys };
+        JobRole jobs = _components.Add(new JobRole(options, node, router, setup, Fail));
+        jobs.Start();
+        await StartKeyTasksAsync(keyTasks, node, folder, keys, secrets).WaitAsync(token);
         WriteOperatorFile(keys.State.Operator, _grpcPort.EndPoint);
-        Gatekeeper gate = new(keys.State, Roles.RouterOptionsOf(options)) { Audit = _audit };
-        List<GrpcListenerService> services = OperatorServicesOf(_node, keys, _jobs, capacity, router);
+        Gatekeeper gate = new(keys.State, Roles.RouterOptionsOf(options)) { Audit = audit };
+        List<GrpcListenerService> services = OperatorServicesOf(node, keys, jobs, capacity, router);
         RegionTrust trust =
             new(secrets.Node, options.TakesClearText) { AsksForCredentials = () => gate.Mode == AuthMode.On };
         router.ReplicaPolicies = Roles.ReplicaPoliciesOf(router, trust);
-        _forwarder = options.RoutesByRegion ? Roles.CreateForwarder(router, gate, trust) : null;
+        _forwarder = _components.AddDisposable(
+            options.RoutesByRegion ? Roles.CreateForwarder(router, gate, trust) : null);
         if (options.IsReplicator)
         {
-            _replicator = Roles.CreateReplicator(_node, trust, logging, random);
+            _replicator = _components.Add(Roles.CreateReplicator(node, trust, logging, random));
             services.Add(new(
                 () => [Regions.Descriptor, RegionAdmin.Descriptor], _replicator.AddServices,
                 RegionReplicator.MapServices));
         }
 
         OperatorServices operators =
-            new(_node.Admin, keys.ForConsole, _replicator?.Admin, _jobs.Service, capacity.Service);
-        await _jobs.WaitForFirstReportAsync(token);
+            new(node.Admin, keys.ForConsole, _replicator?.Admin, jobs.Service, capacity.Service);
+        await jobs.WaitForFirstReportAsync(token);
         string? endpoint = await OpenApisAsync(operators, secrets, gate, router, services);
-        _grpc = GrpcListener.Build(
+        WebApplication listener = GrpcListener.Build(
             _grpcPort, logging, services, secrets, (new CallGate(gate, options.TakesClearText), options.DefersGrpc));
-        string grpc = await HttpHost.StartAsync(_grpc, _grpcPort.EndPoint, OptionTable.GrpcPort.Name);
+        string grpc = await StartApiAsync(listener, _grpcPort.EndPoint, OptionTable.GrpcPort.Name);
         _replicator?.Start();
-        _node.History.Start();
+        node.History.Start();
         _ready = true;
         if (gate.Mode == AuthMode.On && !IPAddress.IsLoopback(options.GrpcBind)
             && secrets.Node is not { AllowsClearText: false })
         {
-            _log.NodePortOpen(_node.Address);
+            _log.NodePortOpen(node.Address);
         }
 
         if (endpoint is not null)
@@ -214,7 +185,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
         else
         {
-            _startupLog.ListeningToNodes(_node.Address, admin, options.Data);
+            _startupLog.ListeningToNodes(node.Address, admin, options.Data);
         }
     }
 
@@ -231,7 +202,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     /// <summary>The catalog has been heard by now, so no listener opens with keys that were disabled while this node
     /// was away.</summary>
     /// <returns>Completes when the node has the access keys that it can get soon.</returns>
-    private Task StartKeyTasksAsync(ClusterNode node, DataFolder folder, KeyEditor keys, ServerSecrets secrets)
+    private Task StartKeyTasksAsync(
+        ComponentStack tasks, ClusterNode node, DataFolder folder, KeyEditor keys, ServerSecrets secrets)
     {
         if (options.Security.MasterKeys.Count > 0 && node.Host.Catalog.Current is { Cluster.Encryption: null } catalog
             && EncryptionFacts.ObstacleOf(catalog.Nodes.Values) is { } obstacle)
@@ -240,13 +212,22 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
 
         KeyringSynchronizer synchronizer = new(keys, secrets.FirstKey, _log, Fail);
-        _duties =
-        [
-            new FolderGuard(node.Host.Catalog, folder, Fail), synchronizer,
-            new EncryptionConverter(node, secrets.Keys, keys, logging.CreateLogger("DynaCluster.Node"), Fail),
-        ];
-        Array.ForEach(_duties, static duty => duty.Start());
+        tasks.Start(new FolderGuard(node.Host.Catalog, folder, Fail));
+        tasks.Start(synchronizer);
+        tasks.Start(new EncryptionConverter(node, secrets.Keys, keys, logging.CreateLogger("DynaCluster.Node"), Fail));
         return synchronizer.Settled;
+    }
+
+    /// <returns>Null without --cache.</returns>
+    private CachingChannel? StartCache(ClusterNode node, Random random)
+    {
+        CachingChannel? cache = _components.Add(Roles.CreateCache(options, node, _meter, random, Fail));
+        if (cache is not null)
+        {
+            _components.Start(new CacheCollector(cache, options.CacheBytes ?? 0, Fail));
+        }
+
+        return cache;
     }
 
     private CapacityTasks StartCapacity(ClusterNode node, Random random)
@@ -257,9 +238,9 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             _log.ThroughputDiffers(mode.ToString().ToLowerInvariant(), wanted.ToString().ToLowerInvariant());
         }
 
-        _capacity = Roles.CreateCapacity(node, logging, random, Fail);
-        _capacity.Start();
-        return _capacity;
+        CapacityTasks capacity = _components.Add(Roles.CreateCapacity(node, logging, random, Fail));
+        capacity.Start();
+        return capacity;
     }
 
     /// <returns>Where it listens.</returns>
@@ -267,9 +248,10 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     {
         _meter.Observe(MetricList.Ready, () => WhyNotReady() is null ? 1 : 0);
         _meter.Observe(MetricList.HeapLimit, static () => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        _admin = AdminListener.Build(options, logging, secrets, WhyNotReady);
+        WebApplication admin = AdminListener.Build(options, logging, secrets, WhyNotReady);
+        _components.OnStop(async () => await HttpHost.StopAsync(admin));
         return await HttpHost.StartAsync(
-            _admin, new IPEndPoint(options.AdminBind, options.AdminPort), OptionTable.AdminPort.Name,
+            admin, new IPEndPoint(options.AdminBind, options.AdminPort), OptionTable.AdminPort.Name,
             OptionTable.AdminBind.Name);
     }
 
@@ -303,13 +285,21 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             GrpcLocation.FingerprintOf(router.Catalog.Current.Cluster.ClusterId));
         if (options.DaxPort is not null)
         {
-            _dax = new DaxListener(options, _node!); // it has started
-            _daxUrl = await _dax.StartAsync(router, operations, gate, logging, secrets.ForClients);
+            DaxListener dax = _dax = new DaxListener(options, _node!); // it has started
+            _apiDrains.Add(async () => await dax.DisposeAsync());
+            _daxUrl = await dax.StartAsync(router, operations, gate, logging, secrets.ForClients);
         }
 
         DatabaseReset? reset = options.IsEphemeral ? new(router, operations, seeder) : null;
-        _door = DynamoListener.Build(options, logging, secrets, endpoint, (WhyNotReady, grpc, reset));
-        return await HttpHost.StartAsync(_door, new IPEndPoint(options.Bind, options.Port), OptionTable.Port.Name);
+        WebApplication listener = DynamoListener.Build(options, logging, secrets, endpoint, (WhyNotReady, grpc, reset));
+        return await StartApiAsync(listener, new IPEndPoint(options.Bind, options.Port), OptionTable.Port.Name);
+    }
+
+    /// <inheritdoc cref="HttpHost.StartAsync"/>
+    private Task<string> StartApiAsync(WebApplication listener, IPEndPoint address, string portOption)
+    {
+        _apiDrains.Add(() => HttpHost.StopAsync(listener));
+        return HttpHost.StartAsync(listener, address, portOption);
     }
 
     private static void Fail(Exception fault) => ProcessEnd.Now("A background task failed. Restart the node.", fault);
