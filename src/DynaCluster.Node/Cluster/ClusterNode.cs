@@ -37,7 +37,7 @@ public sealed class ClusterNode : IAsyncDisposable
     private readonly NodeDefinition _definition;
     private readonly DiskNodeSettings _settings;
     private readonly CatalogView _catalog = new();
-    private readonly long _begun;
+    private readonly long _startedAt;
     private readonly CatalogFollower _follower;
     private readonly PlacementFollower _replicas;
     private readonly PlacementDriver _placement;
@@ -46,18 +46,19 @@ public sealed class ClusterNode : IAsyncDisposable
     private readonly ReadinessMonitor _readiness;
     private readonly LastHeard _heard;
     private readonly NodeMeter _meter;
-    private HeldPort? _held;
+    private HeldPort? _port;
     private ClusterPartitions? _cluster;
 
     private ClusterNode(
-        Entered entered, ComponentStack components, DiskNodeSettings settings, ILoggerFactory logging, FatalStop fatal)
+        Membership membership, ComponentStack components, DiskNodeSettings settings, ILoggerFactory logging,
+        FatalStop fatal)
     {
-        (Identity, _definition, _clients, _held) =
-            (entered.Identity, entered.Definition, entered.Clients, entered.Port);
+        (Identity, _definition, _clients, _port) =
+            (membership.Identity, membership.Definition, membership.Clients, membership.Port);
         (_components, _settings, _logging, _fatal) = (components, settings, logging, fatal);
-        _begun = settings.Time.GetTimestamp();
+        _startedAt = settings.Time.GetTimestamp();
         settings.Keys.Required = () => _catalog.Current.Cluster.Encryption?.Generation ?? 0;
-        settings.Keys.IsAccepted = entered.Port is not null; // the node has just joined
+        settings.Keys.IsAccepted = membership.Port is not null; // the node has just joined
         _heard = new LastHeard(settings.Time);
         History = new MetricHistory(settings.Time);
         Dax = new DaxNodes(AskNodesAsync, settings.Time);
@@ -91,7 +92,7 @@ public sealed class ClusterNode : IAsyncDisposable
                 To = ChannelTo,
             },
             _catalog, Partitions, settings.Time, _events);
-        _announcer = new NodeAnnouncer(_definition, Partitions, Refuse, settings.Time, _events)
+        _announcer = new NodeAnnouncer(_definition, Partitions, FailAsRejected, settings.Time, _events)
         {
             HeldBy = settings.HoldsLevel ? _catalog : null,
         };
@@ -107,7 +108,7 @@ public sealed class ClusterNode : IAsyncDisposable
             IsUnreached = () => _fitness.IsUnreached,
         };
         Observe(Host.Metrics.Meter);
-        components.Add(_held); // after the disk, so that the port is released before the replicas flush
+        components.Add(_port); // after the disk, so that the port is released before the replicas flush
     }
 
     public NodeIdentity Identity { get; }
@@ -115,8 +116,8 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <summary>The replicas on this node.</summary>
     public NodeHost Host => _disk.Host;
 
-    /// <summary>The way to all groups of the cluster.</summary>
-    public IPartitionChannel Partitions => _cluster!; // made while the disk's host is
+    /// <summary>The channel to all groups of the cluster.</summary>
+    public IPartitionChannel Partitions => _cluster!; // set while the constructor opens the disk
 
     /// <inheritdoc cref="ClusterPartitions.To"/>
     public IPartitionChannel? ChannelTo(ulong node) => _cluster!.To(node); // as above
@@ -124,10 +125,10 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <inheritdoc cref="DiskNode.LargeReads"/>
     public ReadScheduler LargeReads => _disk.LargeReads;
 
-    /// <summary>Where other nodes reach this one.</summary>
+    /// <summary>The address at which other nodes reach this node.</summary>
     public string Address => _definition.NodeAddress;
 
-    /// <summary>The node that is thought to lead a group; 0: not known.</summary>
+    /// <summary>The last known leader of a group, or 0 if none is known.</summary>
     public ulong LeaderOf(uint group) => Host.LeaderOf(group) is var own and not 0 ? own : _cluster!.LeaderOf(group);
 
     /// <summary>Whether another node has not responded to this one for a duration.</summary>
@@ -144,16 +145,16 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <inheritdoc cref="DiskNode.Transfers"/>
     public TransferThrottle Transfers => _disk.Transfers;
 
-    /// <summary>What all requests of the process may hold.</summary>
+    /// <summary>The memory budget that all requests of the process share.</summary>
     public MemoryBudget Memory { get; }
 
-    /// <summary>What an operator asks, to be mapped where operators come.</summary>
+    /// <summary>The Admin service, for the gRPC listener.</summary>
     public NodePortService AdminService => NodePortService.Of<AdminService>(AdminParts);
 
-    /// <summary>The same for a door that does not speak gRPC.</summary>
+    /// <summary>The same service, for the console.</summary>
     public Admin.AdminBase Admin => new AdminService(AdminParts);
 
-    /// <summary>Empty until it is started.</summary>
+    /// <summary>Recent values of the metrics. It is empty until the server starts it.</summary>
     public MetricHistory History { get; }
 
     public DaxNodes Dax { get; }
@@ -170,39 +171,39 @@ public sealed class ClusterNode : IAsyncDisposable
 
     private RoutingTable Table => _directory?.Table ?? RoutingTable.Empty; // null only while composing
 
-    /// <summary>Finds out which cluster the node belongs to, which may take until other nodes answer, and opens what is
-    /// in its folder; nothing runs yet.</summary>
-    /// <param name="fatal">How the process ends when a part cannot go on rightly.</param>
+    /// <summary>Determines the node's cluster, which may require waiting for other nodes, and opens the data directory.
+    /// Nothing runs until <see cref="StartAsync"/>.</summary>
+    /// <param name="fatal">Ends the process when a component cannot continue correctly.</param>
     /// <inheritdoc cref="DiskNode.Open" path="/exception"/>
-    /// <exception cref="IOException">The node port cannot be had.</exception>
+    /// <exception cref="IOException">The node port cannot be bound.</exception>
     public static async Task<ClusterNode> OpenAsync(
         DiskNodeSettings settings, ILoggerFactory logging, FatalStop fatal, CancellationToken token)
     {
         ComponentStack components = new();
         ClusterClients clients = components.AddDisposable(new ClusterClients(settings.Time, settings.Tls));
-        Entered? entered = null;
+        Membership? membership = null;
         try
         {
-            entered = await EnterAsync(settings, clients, logging, token);
-            settings.Identified(entered.Identity);
-            return new ClusterNode(entered, components, settings, logging, fatal);
+            membership = await JoinAsync(settings, clients, logging, token);
+            settings.Identified(membership.Identity);
+            return new ClusterNode(membership, components, settings, logging, fatal);
         }
         catch
         {
-            components.Add(entered?.Port); // only a constructor that completes adds the port
+            components.Add(membership?.Port); // only a constructor that completes adds the port
             await components.DisposeAsync();
             throw;
         }
     }
 
     /// <inheritdoc cref="NodeHost.StartAsync"/>
-    /// <param name="more">Further services of the node port.</param>
+    /// <param name="more">Additional services for the node port.</param>
     public async Task StartAsync(CancellationToken token, params NodePortService[] more)
     {
         _follower.LoadSaved();
         await _directory.FollowAsync(_catalog.Current);
-        _held ??= _components.Add(TakePort(_settings));
-        LastPort.Save(_settings.Folder, _held.Port);
+        _port ??= _components.Add(TakePort(_settings));
+        LastPort.Save(_settings.Folder, _port.Port);
         List<NodePortService> services = NodePort.ServicesOf(
             _disk.Links, _disk.Snapshots,
             [
@@ -212,9 +213,9 @@ public sealed class ClusterNode : IAsyncDisposable
                 .. more,
             ]);
         _components.Add(await NodePort.OpenAsync(
-            _held, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall));
-        _components.OnStop(_held.CloseAsync); // rejects new connections while the listener finishes its calls
-        _definition.NodeAddress = AddressOf(_settings, _held);
+            _port, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall));
+        _components.OnStop(_port.CloseAsync); // rejects new connections while the listener finishes its calls
+        _definition.NodeAddress = AddressOf(_settings, _port);
         _components.Start(_replicas);
         _components.Start(_fitness); // before the first election
         await Host.StartAsync(token);
@@ -226,12 +227,13 @@ public sealed class ClusterNode : IAsyncDisposable
         _components.Start(_readiness);
     }
 
-    /// <summary>Of a started node; null: it is ready.</summary>
+    /// <summary>Why a started node is not ready, or null if it is ready.</summary>
     public string? WhyNotReady() => _readiness.WhyNotReady() is not { } reason ? null
         : _disk.IsCritical ? $"{reason}; the disk is nearly full, so free some space or enlarge it"
         : reason;
 
-    /// <summary>It goes on serving, but takes no leadership and lets nobody wait for a table.</summary>
+    /// <summary>The node continues to serve, but declines leadership and ends all waits for table transitions.
+    /// </summary>
     public void BeginStop()
     {
         _fitness.NoteNodeStop();
@@ -245,10 +247,10 @@ public sealed class ClusterNode : IAsyncDisposable
         await _components.DisposeAsync();
     }
 
-    private static async Task<Entered> EnterAsync(
+    private static async Task<Membership> JoinAsync(
         DiskNodeSettings settings, ClusterClients clients, ILoggerFactory logging, CancellationToken token)
     {
-        NodeDefinition said = new()
+        NodeDefinition definition = new()
         {
             Zone = settings.Zone,
             // Joining and announcing replace a held level with that of the cluster, if there is one.
@@ -262,23 +264,24 @@ public sealed class ClusterNode : IAsyncDisposable
             Storage = settings.IsStorage,
             Replicator = settings.IsReplicator,
         };
-        (NodeIdentity identity, HeldPort? port) = await FindIdentityAsync(settings, said, clients, logging, token);
-        said.Id = identity.Node;
-        said.State = NodeState.Active;
-        said.Incarnation = ClusterClient.NameOf(identity.Incarnation);
-        said.JoinedAtMs = settings.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        return new Entered(identity, said, clients, port);
+        (NodeIdentity identity, HeldPort? port) =
+            await FindIdentityAsync(settings, definition, clients, logging, token);
+        definition.Id = identity.Node;
+        definition.State = NodeState.Active;
+        definition.Incarnation = ClusterClient.NameOf(identity.Incarnation);
+        definition.JoinedAtMs = settings.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        return new Membership(identity, definition, clients, port);
     }
 
-    /// <returns>With the port that others were told of, if any were.</returns>
+    /// <returns>The identity, and the port if joining has already advertised one.</returns>
     private static async Task<(NodeIdentity Identity, HeldPort? Port)> FindIdentityAsync(
-        DiskNodeSettings settings, NodeDefinition said, ClusterClients clients, ILoggerFactory logging,
+        DiskNodeSettings settings, NodeDefinition definition, ClusterClients clients, ILoggerFactory logging,
         CancellationToken token)
     {
         Guid incarnation = RandomIds.Guid(settings.Random);
         ILogger events = logging.CreateLogger("DynaCluster.Node");
         ClusterEntry entry = new(
-            settings.Folder, said, settings.Entry,
+            settings.Folder, definition, settings.Entry,
             new ClusterEntryParts(
                 settings.Region, settings.Account, clients, settings.Random, settings.Time, events))
         {
@@ -294,13 +297,13 @@ public sealed class ClusterNode : IAsyncDisposable
         {
             incarnation = settings.Entry.Rank(incarnation, AddressOf(settings, port));
 
-            // Whoever makes the cluster waits until every other node says that it knows none.
-            await using NodePort door = await NodePort.OpenAsync(
+            // The founder waits until every other node reports through this listener that it knows no cluster.
+            await using NodePort listener = await NodePort.OpenAsync(
                 port, logging,
                 [NodePortService.Of<EntryService>(
                     new EntryServiceParts(incarnation, settings.Entry.Bootstraps))],
                 settings.Certificates);
-            said.NodeAddress = AddressOf(settings, port);
+            definition.NodeAddress = AddressOf(settings, port);
             NodeIdentity identity = await entry.FindAsync(incarnation, token);
             events.NodeJoined(identity.Node, identity.Cluster);
             return (identity, port);
@@ -312,14 +315,14 @@ public sealed class ClusterNode : IAsyncDisposable
         }
     }
 
-    /// <exception cref="IOException">The port cannot be had.</exception>
+    /// <exception cref="IOException">The port cannot be bound.</exception>
     private static HeldPort TakePort(DiskNodeSettings settings)
     {
         (IPAddress address, int wanted) = (settings.NodePort.Address, settings.NodePort.Port);
         int[] ports = settings.IsNodePortFixed && wanted != 0
             ? [wanted]
             : [LastPort.Find(settings.Folder) ?? wanted, wanted, 0];
-        SocketException? refusal = null;
+        SocketException? failure = null;
         foreach (int choice in ports.Distinct())
         {
             try
@@ -328,16 +331,16 @@ public sealed class ClusterNode : IAsyncDisposable
             }
             catch (SocketException e)
             {
-                refusal = e;
+                failure = e;
             }
         }
 
         throw new IOException(
-            $"Cannot listen on port {wanted} of {address}: {refusal!.Message}", refusal); // one was tried
+            $"Cannot listen on port {wanted} of {address}: {failure!.Message}", failure); // ports is never empty
     }
 
-    private static string AddressOf(DiskNodeSettings settings, IPEndPoint listens)
-        => NodeAddresses.Format(settings.AdvertisedHost ?? listens.Address.ToString(), listens.Port);
+    private static string AddressOf(DiskNodeSettings settings, IPEndPoint bound)
+        => NodeAddresses.Format(settings.AdvertisedHost ?? bound.Address.ToString(), bound.Port);
 
     private DiskNodeParts DiskParts() => new()
     {
@@ -350,7 +353,7 @@ public sealed class ClusterNode : IAsyncDisposable
             ? disks.IsLackedBy(members, isNearlyFull)
             : isNearlyFull,
         IsOtherDiskLow = members => _fitness?.Disks.IsLowOnAnyOf(members) == true,
-        Voters = shelf => new CatalogVoterPlan(_catalog, shelf),
+        Voters = snapshots => new CatalogVoterPlan(_catalog, snapshots),
         ReachCluster = own => _cluster = new ClusterPartitions(() => Table, _links.Find, own)
         {
             Learn = _catalog.Learn,
@@ -380,15 +383,15 @@ public sealed class ClusterNode : IAsyncDisposable
     private async ValueTask HandOverAsync()
     {
         BeginStop();
-        using CancellationTokenSource late = new(Limits.HandOverDuration, _settings.Time);
-        bool[] first = await Host.HandOverAsync(late.Token);
+        using CancellationTokenSource timeout = new(Limits.HandOverDuration, _settings.Time);
+        bool[] first = await Host.HandOverAsync(timeout.Token);
         if (first.Contains(false))
         {
-            // A transfer that was under way, to this node or from it, stands in the way for a moment.
+            // A transfer to or from this node that is already in progress briefly blocks a new one.
             await Task.Delay(Limits.HandOverPause, _settings.Time, CancellationToken.None);
         }
 
-        int left = (await Host.HandOverAsync(late.Token)).Count(static isTaken => !isTaken);
+        int left = (await Host.HandOverAsync(timeout.Token)).Count(static isTaken => !isTaken);
         int taken = Math.Max(0, first.Length - left);
         if (taken + left > 0)
         {
@@ -399,7 +402,7 @@ public sealed class ClusterNode : IAsyncDisposable
     private NodeStatus ReportStatus()
     {
         NodeStatus status = NodeStatuses.Of(Identity.Node, Host, _fitness, _readiness, _heard);
-        status.UptimeMs = (long)_settings.Time.GetElapsedTime(_begun).TotalMilliseconds;
+        status.UptimeMs = (long)_settings.Time.GetElapsedTime(_startedAt).TotalMilliseconds;
         status.DaxAddress = Dax.OwnAddress;
         return _meter.Complete(status);
     }
@@ -423,12 +426,12 @@ public sealed class ClusterNode : IAsyncDisposable
 
     private async Task<DigestResponse> DigestAsync(DigestRequest request, CancellationToken token)
     {
-        TimeSpan patience = request.WaitMs > 0
+        TimeSpan timeout = request.WaitMs > 0
             ? TimeSpan.FromMilliseconds(request.WaitMs)
             : Timeout.InfiniteTimeSpan;
         try
         {
-            return await Host.DigestAsync(request.Group, request.Index, patience, token) is { } digest
+            return await Host.DigestAsync(request.Group, request.Index, timeout, token) is { } digest
                 ? new DigestResponse
                 {
                     AppliedIndex = digest.AppliedIndex,
@@ -444,8 +447,8 @@ public sealed class ClusterNode : IAsyncDisposable
         }
     }
 
-    /// <summary>What the folder shows of the catalog may be older than what was acknowledged before a crash: a node
-    /// that served by it would deny tables.</summary>
+    /// <summary>The catalog in the data directory may lack changes that were acknowledged before a crash. A node that
+    /// served from that copy would report existing tables as missing.</summary>
     private async Task WaitForCatalogAsync(CancellationToken token)
     {
         await _catalog.WaitForAsync(await _announcer.Heard.WaitAsync(token), token);
@@ -464,10 +467,10 @@ public sealed class ClusterNode : IAsyncDisposable
 
     private void Fail(Exception fault) => _fatal("A component of the node failed. Restart the node.", fault);
 
-    private void Refuse(string reason) => _fatal(
+    private void FailAsRejected(string reason) => _fatal(
         "The cluster rejected this node.", new InvalidOperationException(reason));
 
     /// <param name="Port">The port advertised to other nodes; null if none has been advertised yet.</param>
-    private sealed record Entered(
+    private sealed record Membership(
         NodeIdentity Identity, NodeDefinition Definition, ClusterClients Clients, HeldPort? Port);
 }
