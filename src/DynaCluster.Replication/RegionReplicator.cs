@@ -27,8 +27,8 @@ public sealed class RegionReplicator : IAsyncDisposable
     private readonly GroupSurvey _survey;
     private readonly RegionPump _pump;
     private readonly RegionsServiceParts _service;
-    private readonly FlowSet<RegionLink> _exchanges;
-    private readonly FlowSet<(LaneKey Lane, RegionLink Link)> _lanes;
+    private readonly KeyedTasks<RegionLink> _exchanges;
+    private readonly KeyedTasks<(LaneKey Lane, RegionLink Link)> _lanes;
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
@@ -47,14 +47,17 @@ public sealed class RegionReplicator : IAsyncDisposable
             Ranges = new RegionRanges(parts),
         };
         LaneParts shared = new(parts, _service.Gossip, _service.Ranges, Metrics);
-        _exchanges = new FlowSet<RegionLink>(
+
+        // A replication failure must never stop the node from serving its own region.
+        RestartPolicy restart = new(Limits.ShipmentDelayMax, parts.Time);
+        _exchanges = new KeyedTasks<RegionLink>(
             (link, token) => new RegionExchange(parts, link, _service.Gossip).RunAsync(token),
             (link, fault) => parts.Log.ReplicationFaulted($"exchange with {link.Definition.Name}", fault),
-            parts.Time);
-        _lanes = new FlowSet<(LaneKey Lane, RegionLink Link)>(
+            restart);
+        _lanes = new KeyedTasks<(LaneKey Lane, RegionLink Link)>(
             (key, token) => new ShippingLane(key.Lane, key.Link, shared).RunAsync(token),
             (key, fault) => parts.Log.ReplicationFaulted($"{key.Lane}", fault),
-            parts.Time);
+            restart);
     }
 
     internal ReplicationMetrics Metrics { get; }

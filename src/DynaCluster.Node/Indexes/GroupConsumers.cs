@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Collections.Concurrent;
 using DynaCluster.Consensus;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Flows;
@@ -15,8 +15,7 @@ namespace DynaCluster.Node.Indexes;
 /// </summary>
 internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : BackgroundTask(core.Failed)
 {
-    private volatile ImmutableDictionary<uint, TableShipping> _shipping =
-        ImmutableDictionary<uint, TableShipping>.Empty;
+    private readonly ConcurrentDictionary<uint, TableShipping> _shipping = new();
 
     /// <summary>Up to where all destinations of the table's global indexes have its changes; null: that is not known
     /// here, and everything has to be kept.</summary>
@@ -51,7 +50,8 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Back
     {
         using CancellationTokenSource ending =
             CancellationTokenSource.CreateLinkedTokenSource(Stopping, leadership.Lost);
-        Dictionary<uint, (CancellationTokenSource Ending, Task Running)> running = [];
+        await using KeyedTasks<uint> tasks =
+            new(ShipAsync, (_, fault) => core.Failed(fault), restart: null, ending.Token);
         try
         {
             for (GroupTables seen = GroupTables.Empty; !ending.IsCancellationRequested;)
@@ -59,7 +59,7 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Back
                 Task changed = core.SchemasChanged.Next;
                 GroupTables earlier = seen;
                 seen = core.State.Tables;
-                await UpdateAsync(running, [.. seen.ChangedSince(earlier).Distinct()], ending.Token);
+                await UpdateAsync(tasks, [.. seen.ChangedSince(earlier).Distinct()]);
                 await changed.WaitAsync(ending.Token);
             }
         }
@@ -67,67 +67,42 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Back
         {
             // The leadership or the replica ends.
         }
-        finally
-        {
-            foreach (uint table in running.Keys.Order().ToArray())
-            {
-                await EndAsync(running, table);
-            }
-        }
     }
 
     /// <summary>Begins for tables that have indexes now, and ends for those that have none any more.</summary>
-    private async Task UpdateAsync(
-        Dictionary<uint, (CancellationTokenSource Ending, Task Running)> running, uint[] changed,
-        CancellationToken token)
+    private async Task UpdateAsync(KeyedTasks<uint> tasks, uint[] changed)
     {
-        HashSet<uint> wanted = [.. changed.Where(table => core.Schemas.Find(table) is { GlobalIndexes.Count: > 0 })];
-        foreach (uint table in changed.Except(wanted).Where(running.ContainsKey).Order().ToArray())
+        SortedSet<uint> wanted = [.. changed.Where(table => core.Schemas.Find(table) is { GlobalIndexes.Count: > 0 })];
+        SortedSet<uint> unwanted = [.. changed.Except(wanted).Where(_shipping.ContainsKey)];
+        await tasks.StopAsync(unwanted.Contains);
+        foreach (uint table in unwanted)
         {
-            await EndAsync(running, table);
             core.Backlog.Forget(table);
         }
 
-        foreach (uint table in wanted.Order())
+        foreach (uint table in wanted)
         {
-            if (ShippingOf(table) is { } begun)
-            {
-                begun.NoteSchemaChange();
-                continue;
-            }
-
-            var shipping = new TableShipping(table, core, parts);
-            CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(token);
-            _shipping = _shipping.SetItem(table, shipping);
-            running.Add(table, (ending, GuardAsync(shipping.RunAsync(ending.Token))));
+            ShippingOf(table)?.NoteSchemaChange();
         }
+
+        tasks.Start(wanted);
     }
 
-    private async Task EndAsync(Dictionary<uint, (CancellationTokenSource Ending, Task Running)> running, uint table)
+    private async Task ShipAsync(uint table, CancellationToken token)
     {
-        (CancellationTokenSource ending, Task task) = running[table];
-        _shipping = _shipping.Remove(table);
-        await ending.CancelOnContextAsync();
-        await task;
-        ending.Dispose();
-        running.Remove(table);
-        core.Changes.Forget(table);
-    }
-
-    /// <summary>Never faults: a fault ends the node.</summary>
-    private async Task GuardAsync(Task shipping)
-    {
+        TableShipping shipping = _shipping[table] = new TableShipping(table, core, parts);
         try
         {
-            await shipping;
+            await shipping.RunAsync(token);
         }
         catch (OperationCanceledException)
         {
-            // It was ended.
+            // The shipping may notice the end of the leadership or the replica before its token is cancelled.
         }
-        catch (Exception fault)
+        finally
         {
-            core.Failed(fault);
+            _shipping.TryRemove(table, out _);
+            core.Changes.Forget(table);
         }
     }
 }

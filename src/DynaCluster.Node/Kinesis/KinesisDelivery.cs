@@ -1,4 +1,4 @@
-using System.Collections.Immutable;
+using System.Collections.Concurrent;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
@@ -9,10 +9,10 @@ namespace DynaCluster.Node.Kinesis;
 /// <summary>Runs a <see cref="KinesisSender"/> for each of a group's feeds while this replica is the leader.</summary>
 internal sealed class KinesisDelivery(GroupCore core, KinesisParts parts) : BackgroundTask(core.Failed)
 {
-    private volatile ImmutableDictionary<(uint Table, uint Since), (KinesisSender Sender, Task Task)> _senders = [];
+    private readonly ConcurrentDictionary<FeedKey, KinesisSender> _senders = new();
 
-    public IEnumerable<(string Table, ChangeLag Lag)> Lags => _senders.Values
-        .Where(static one => !one.Task.IsCompleted).Select(static one => (one.Sender.Table, one.Sender.Lag));
+    public IEnumerable<(string Table, ChangeLag Lag)> Lags
+        => _senders.Select(static one => (one.Value.Table, one.Value.Lag));
 
     protected override async Task ActAsync()
     {
@@ -25,11 +25,16 @@ internal sealed class KinesisDelivery(GroupCore core, KinesisParts parts) : Back
 
         using CancellationTokenSource ending =
             CancellationTokenSource.CreateLinkedTokenSource(Stopping, leadership.Lost);
+        Dictionary<FeedKey, KinesisFeed> feeds = [];
+        await using KeyedTasks<FeedKey> tasks = new(
+            (key, token) => SendAsync(feeds[key], token), (_, fault) => core.Failed(fault), restart: null,
+            ending.Token);
         try
         {
             for (; !ending.IsCancellationRequested; changed = core.SchemasChanged.Next)
             {
-                StartSenders(await core.Reads.RunAsync(0, () => KinesisFeeds.All(core.State)), ending.Token);
+                feeds = (await core.Reads.RunAsync(0, () => KinesisFeeds.All(core.State))).ToDictionary(KeyOf);
+                tasks.Start(feeds.Keys); // a sender ends by itself when its feed is removed
                 await changed.WaitAsync(ending.Token);
             }
         }
@@ -37,42 +42,25 @@ internal sealed class KinesisDelivery(GroupCore core, KinesisParts parts) : Back
         {
             // The next leader continues from the checkpoints.
         }
-        finally
-        {
-            await ending.CancelOnContextAsync();
-            await Task.WhenAll(_senders.Values.Select(static one => one.Task));
-            _senders = [];
-        }
     }
 
-    private void StartSenders(List<KinesisFeed> feeds, CancellationToken token)
-    {
-        _senders = _senders.RemoveRange(
-            _senders.Where(static one => one.Value.Task.IsCompleted).Select(static one => one.Key));
-        foreach (KinesisFeed feed in feeds.Where(one => !_senders.ContainsKey((one.Table, one.SinceVersion))))
-        {
-            KinesisSender sender = new(feed, core, parts);
-            _senders = _senders.Add((feed.Table, feed.SinceVersion), (sender, RunAsync(sender, feed.Table, token)));
-        }
-    }
+    private static FeedKey KeyOf(KinesisFeed feed) => new(feed.Table, feed.SinceVersion);
 
-    private async Task RunAsync(KinesisSender sender, uint table, CancellationToken token)
+    private async Task SendAsync(KinesisFeed feed, CancellationToken token)
     {
+        KinesisSender sender = _senders[KeyOf(feed)] = new KinesisSender(feed, core, parts);
         try
         {
             await sender.RunAsync(token);
         }
-        catch (OperationCanceledException) when (token.IsCancellationRequested)
+        finally
         {
-            // The leadership has ended.
+            _senders.TryRemove(KeyOf(feed), out _);
+            core.Changes.Forget(feed.Table);
         }
-        catch (Exception fault)
-        {
-            core.Failed(fault);
-        }
-
-        core.Changes.Forget(table);
     }
+
+    private readonly record struct FeedKey(uint Table, uint SinceVersion);
 }
 
 /// <summary>What a group's senders need from the node.</summary>
