@@ -32,7 +32,7 @@ public sealed class RegionReplicator : IAsyncDisposable
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
-    /// <param name="trust">Null: regions are taken at their word.</param>
+    /// <param name="trust">With null, other regions are not authenticated.</param>
     public RegionReplicator(ReplicatorParts parts, RegionTrust? trust = null)
     {
         _parts = parts;
@@ -62,16 +62,16 @@ public sealed class RegionReplicator : IAsyncDisposable
 
     internal ReplicationMetrics Metrics { get; }
 
-    /// <summary>What operators ask, for a door that does not speak gRPC.</summary>
+    /// <summary>The RegionAdmin service, for the console.</summary>
     public RegionAdmin.RegionAdminBase Admin => new RegionAdminService(AdminParts);
 
-    /// <summary>What other regions ask, without a way in between.</summary>
+    /// <summary>The service for other regions, to be called directly instead of over gRPC.</summary>
     internal RegionsService Answers => new(_service);
 
     private RegionAdminParts AdminParts
         => new(_parts, _links, _survey, _service.Ranges) { Trust = _service.Gossip.Trust };
 
-    /// <summary>Maps what other regions and operators ask, where <see cref="AddServices"/> registered it.</summary>
+    /// <summary>Maps the region and operator services that <see cref="AddServices"/> has registered.</summary>
     public static void MapServices(IEndpointRouteBuilder routes)
     {
         routes.MapGrpcService<RegionsEndpoint>();
@@ -82,14 +82,14 @@ public sealed class RegionReplicator : IAsyncDisposable
     {
         services.AddSingleton(_service).AddSingleton(AdminParts);
         services.AddGrpc().AddServiceOptions<RegionsEndpoint>(
-            static options => options.ResponseCompressionAlgorithm = "gzip"); // it comes with the fastest level
+            static options => options.ResponseCompressionAlgorithm = "gzip"); // uses the fastest level by default
     }
 
     /// <inheritdoc cref="RegionCallers.Admit(HttpContext, uint)"/>
-    public bool AdmitRegion(HttpContext call, uint said)
-        => new RegionCallers(_parts, _service.Gossip.Trust).Admit(call, said);
+    public bool AdmitRegion(HttpContext call, uint claimedRegion)
+        => new RegionCallers(_parts, _service.Gossip.Trust).Admit(call, claimedRegion);
 
-    public void Start() => _running = Task.WhenAll(SurveyAsync(), FollowAsync());
+    public void Start() => _running = Task.WhenAll(SurveyAsync(), FollowCatalogAsync());
 
     public async ValueTask DisposeAsync()
     {
@@ -102,8 +102,8 @@ public sealed class RegionReplicator : IAsyncDisposable
         _stop.Dispose();
     }
 
-    /// <summary>Regions and lanes as the catalog and the leaders of groups want them.</summary>
-    private Task FollowAsync() => RepeatAsync("lanes", async () =>
+    /// <summary>Starts and stops exchanges and lanes to match the catalog and the groups' leaders.</summary>
+    private Task FollowCatalogAsync() => RepeatAsync("lanes", async () =>
     {
         CatalogSnapshot catalog = _parts.Catalog.Current;
         _links.Follow(catalog);
@@ -120,16 +120,15 @@ public sealed class RegionReplicator : IAsyncDisposable
             return null;
         }
 
-        long begun = _parts.Time.GetTimestamp();
+        long startedAt = _parts.Time.GetTimestamp();
         await _survey.LookAsync(_stop.Token);
-        TimeSpan rest = _parts.Time.GetElapsedTime(begun) * Limits.SurveyRest;
+        TimeSpan rest = _parts.Time.GetElapsedTime(startedAt) * Limits.SurveyRest;
         TimeSpan pause = RegionNews.IsAnyCreating(catalog) ? Limits.RegionSyncPauseMin : Limits.RegionSyncPause;
         return rest > pause ? rest : pause;
     });
 
-    /// <summary>Never faults.</summary>
-    /// <param name="act">Says after which time it is to be done again at the latest; null: when the catalog changes.
-    /// </param>
+    /// <summary>Runs an action after each change of the catalog. Failures are logged and retried.</summary>
+    /// <param name="act">Returns the longest delay before its next run, or null to wait only for a change.</param>
     private async Task RepeatAsync(string name, Func<Task<TimeSpan?>> act)
     {
         try
@@ -154,7 +153,7 @@ public sealed class RegionReplicator : IAsyncDisposable
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
-            // Stopping is the one reason to leave.
+            // The replicator is stopping.
         }
     }
 }

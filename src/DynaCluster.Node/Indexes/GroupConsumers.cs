@@ -17,32 +17,32 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Back
 {
     private readonly ConcurrentDictionary<uint, TableShipping> _shipping = new();
 
-    /// <summary>Up to where all destinations of the table's global indexes have its changes; null: that is not known
-    /// here, and everything has to be kept.</summary>
+    /// <summary>The offset up to which all GSI destinations have confirmed the table's changes. Null if this replica
+    /// does not know it, in which case all changes must be kept.</summary>
     public ChangeOffset? ConfirmedOf(uint table) => _shipping.GetValueOrDefault(table)?.Confirmed;
 
     public TableShipping? ShippingOf(uint table) => _shipping.GetValueOrDefault(table);
 
-    /// <summary>Null: nothing has begun here yet.</summary>
+    /// <summary>The progress of an index's backfill, or null if it has not started on this replica.</summary>
     public BackfillResponse? Report(uint table, uint index) => _shipping.GetValueOrDefault(table)?.Report(index);
 
     /// <summary>Whether the table's GSIs have all of the group's changes up to a log index.</summary>
     public bool HasDelivered(uint table, long index) => core.State.AppliedIndex >= index
         && (core.Schemas.Find(table) is not { GlobalIndexes.Count: > 0 } || ShippingOf(table)?.ConfirmedIndex >= index);
 
-    /// <summary>Of the tables whose changes this replica brings to their global indexes.</summary>
+    /// <summary>The lag of each table whose changes this replica ships to GSIs.</summary>
     public IEnumerable<(uint Table, ChangeLag Lag)> Lags => _shipping.Select(one => (one.Key, one.Value.Lag));
 
     protected override async Task ActAsync()
     {
-        Task began = core.SchemasChanged.Next;
+        Task changed = core.SchemasChanged.Next;
         if (core.Sequencer.Leadership is { } leadership && !leadership.Lost.IsCancellationRequested)
         {
             await LeadAsync(leadership);
         }
         else
         {
-            await began.WaitAsync(Stopping);
+            await changed.WaitAsync(Stopping);
         }
     }
 
@@ -65,11 +65,12 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Back
         }
         catch (OperationCanceledException) when (ending.IsCancellationRequested)
         {
-            // The leadership or the replica ends.
+            // The leadership was lost, or the replica is stopping.
         }
     }
 
-    /// <summary>Begins for tables that have indexes now, and ends for those that have none any more.</summary>
+    /// <summary>Starts shipping for changed tables that have GSIs, and stops it for those that have none left.
+    /// </summary>
     private async Task UpdateAsync(KeyedTasks<uint> tasks, uint[] changed)
     {
         SortedSet<uint> wanted = [.. changed.Where(table => core.Schemas.Find(table) is { GlobalIndexes.Count: > 0 })];

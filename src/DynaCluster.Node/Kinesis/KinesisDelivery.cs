@@ -63,6 +63,6 @@ internal sealed class KinesisDelivery(GroupCore core, KinesisParts parts) : Back
     private readonly record struct FeedKey(uint Table, uint SinceVersion);
 }
 
-/// <summary>What a group's senders need from the node.</summary>
+/// <summary>The node's settings and services that a group's senders use.</summary>
 internal sealed record KinesisParts(
     KinesisSettings Settings, string Region, Func<bool> IsDiskLow, Func<Random> NewRandom);
