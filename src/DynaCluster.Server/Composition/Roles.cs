@@ -46,9 +46,9 @@ public static class Roles
     /// join others it waits until they answer.</summary>
     /// <exception cref="StartRefusedException">The folder's content or the node port cannot be used.</exception>
     public static async Task<ClusterNode> OpenNodeAsync(
-        ServerOptions options, NodeSetup place, ILoggerFactory logging, Random random, CancellationToken token)
+        ServerOptions options, DataFolder folder, int grpcPort, ServerSecrets secrets, IKinesisEndpoint? kinesis,
+        ILoggerFactory logging, Random random, CancellationToken token)
     {
-        (DataFolder folder, int grpcPort, ServerSecrets secrets, IKinesisEndpoint? kinesis) = place;
         DiskNodeSettings settings = new()
         {
             Folder = folder.Path,
@@ -160,21 +160,21 @@ public static class Roles
     };
 
     internal static RouterContext CreateRouter(
-        ServerOptions options, ClusterNode node, (ArchiveStores Stores, CachingChannel? Cache) parts,
-        ILoggerFactory logging, Random random)
+        ServerOptions options, ClusterNode node, ArchiveStores stores, CachingChannel? cache, ILoggerFactory logging,
+        Random random)
         => new()
         {
             Options = RouterOptionsOf(options),
             Node = node.Identity.Node,
             Catalog = node.Host.Catalog,
-            Partitions = CreateClient(node, random, parts.Cache),
-            Cache = parts.Cache,
+            Partitions = CreateClient(node, random, cache),
+            Cache = cache,
             Expressions = new ExpressionCompiler(),
             LeaderOf = node.LeaderOf,
             Memory = node.Memory,
             Capacity = node.Host.Capacity,
             LargeReads = node.LargeReads,
-            Buckets = parts.Stores.OpenBuckets(() => node.IsDiskLow),
+            Buckets = stores.OpenBuckets(() => node.IsDiskLow),
             HasArchive = options.IsStorage || options.Backups.Archive is not null,
             Time = TimeProvider.System,
             Random = random,

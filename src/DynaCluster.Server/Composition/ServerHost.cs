@@ -135,13 +135,13 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             options.GrpcBind, options.GrpcPort, ServerOptions.GrpcPortDefault, OptionTable.GrpcPort.Name));
         ComponentStack outlivesNode = _components.Reserve(); // the node writes to the audit log until it has stopped
         ClusterNode node = _node = _components.Add(await Roles.OpenNodeAsync(
-            options, new NodeSetup(folder, _grpcPort.EndPoint.Port, secrets, kinesis), logging, random, token));
+            options, folder, _grpcPort.EndPoint.Port, secrets, kinesis, logging, random, token));
         KeyEditor keys = Roles.CreateKeys(options, node, secrets, random);
         AuditLog audit = outlivesNode.AddDisposable(Roles.CreateAudit(options, node, keys.State, _meter, random));
         node.Host.Audit = audit;
         await Roles.StartNodeAsync(node, keys, folder, token);
         ComponentStack keyTasks = _components.Reserve(); // they follow the catalog for as long as jobs can change it
-        RouterContext router = Roles.CreateRouter(options, node, (stores, StartCache(node, random)), logging, random);
+        RouterContext router = Roles.CreateRouter(options, node, stores, StartCache(node, random), logging, random);
         CapacityTasks capacity = StartCapacity(node, random);
         JobSetup setup = new(folder, stores, capacity, logging, random) { Keys = secrets.Keys, Identities = keys };
         JobRole jobs = _components.Add(new JobRole(options, node, router, setup, Fail));
@@ -168,7 +168,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         await jobs.WaitForFirstReportAsync(token);
         string? endpoint = await OpenApisAsync(operators, secrets, gate, router, services);
         WebApplication listener = GrpcListener.Build(
-            _grpcPort, logging, services, secrets, (new CallGate(gate, options.TakesClearText), options.DefersGrpc));
+            _grpcPort, logging, services, secrets, new CallGate(gate, options.TakesClearText), options.DefersGrpc);
         string grpc = await StartApiAsync(listener, _grpcPort.EndPoint, OptionTable.GrpcPort.Name);
         _replicator?.Start();
         node.History.Start();
@@ -291,7 +291,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
 
         DatabaseReset? reset = options.IsEphemeral ? new(router, operations, seeder) : null;
-        WebApplication listener = DynamoListener.Build(options, logging, secrets, endpoint, (WhyNotReady, grpc, reset));
+        WebApplication listener = DynamoListener.Build(options, logging, secrets, endpoint, WhyNotReady, grpc, reset);
         return await StartApiAsync(listener, new IPEndPoint(options.Bind, options.Port), OptionTable.Port.Name);
     }
 

@@ -20,7 +20,7 @@ public static class DynamoListener
 {
     public static WebApplication Build(
         ServerOptions options, ILoggerFactory logging, ServerSecrets secrets, DynamoEndpoint endpoint,
-        (Func<string?> WhyNotReady, GrpcLocation Grpc, DatabaseReset? Reset) node)
+        Func<string?> whyNotReady, GrpcLocation grpc, DatabaseReset? reset)
     {
         IPEndPoint address = new(options.Bind, options.Port);
         WebApplication app = HttpHost.CreateBuilder(address, logging, secrets.ForClients).Build();
@@ -33,8 +33,8 @@ public static class DynamoListener
                 return next(context);
             }
 
-            context.Response.Headers[GrpcLocation.HeaderName] = node.Grpc.Format();
-            return AdminListener.AnswerReadinessAsync(context, node.WhyNotReady());
+            context.Response.Headers[GrpcLocation.HeaderName] = grpc.Format();
+            return AdminListener.AnswerReadinessAsync(context, whyNotReady());
         });
         IReadOnlyList<IPNetwork> proxies = options.Security.Proxies;
         if (options.HttpRequiresTls)
@@ -65,7 +65,7 @@ public static class DynamoListener
 
         HttpHost.FollowTraces(app);
         app.Run(context => DatabaseReset.IsRequested(context.Request)
-            ? ResetAsync(context, node.Reset, endpoint.Gate?.Mode)
+            ? ResetAsync(context, reset, endpoint.Gate?.Mode)
             : endpoint.HandleAsync(context));
         return app;
     }

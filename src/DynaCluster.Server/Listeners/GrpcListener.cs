@@ -12,7 +12,7 @@ public static class GrpcListener
 {
     public static WebApplication Build(
         ReservedPort port, ILoggerFactory logging, IReadOnlyList<GrpcListenerService> services, ServerSecrets secrets,
-        (CallGate Gate, bool MapsOnFirstCall) calls)
+        CallGate gate, bool mapsOnFirstCall)
     {
         WebApplicationBuilder builder = HttpHost.CreateBuilder(
             port.EndPoint, logging, secrets.ForRegions, HttpProtocols.Http2);
@@ -40,9 +40,9 @@ public static class GrpcListener
             _ => new ReflectionV1ServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
         builder.Services.AddSingleton(_ => new ReflectionServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
         WebApplication app = builder.Build();
-        app.Use(calls.Gate.ServeAsync);
+        app.Use(gate.ServeAsync);
         HttpHost.FollowTraces(app);
-        ServiceRoutes.Map(app, calls.MapsOnFirstCall, routes =>
+        ServiceRoutes.Map(app, mapsOnFirstCall, routes =>
         {
             foreach (GrpcListenerService service in services)
             {

@@ -46,9 +46,16 @@ public sealed class SizeTests
             from file in Repository.Instance.Files
             from node in file.Unit.DescendantNodes()
             let parameters = ParametersOf(node)
-            where parameters is { Parameters.Count: > ParametersMax }
+            where parameters is { Parameters.Count: > ParametersMax } && !IsComposition(file, node)
             select $"{file.At(node)} {NameOf(node)}: {parameters.Parameters.Count} parameters",
             "Methods with more than 5 parameters");
+
+    /// <summary>Code that connects the server's components has one parameter for each of them. A limit would only
+    /// hide them in tuples.</summary>
+    private static bool IsComposition(SourceFile file, SyntaxNode node)
+        => file.Path.StartsWith("src/DynaCluster.Server/Composition/", StringComparison.Ordinal)
+            || (file.Path.StartsWith("src/DynaCluster.Server/Listeners/", StringComparison.Ordinal)
+                && NameOf(node) == "Build");
 
     private static ParameterListSyntax? ParametersOf(SyntaxNode node) => node switch
     {
