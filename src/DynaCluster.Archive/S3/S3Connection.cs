@@ -2,6 +2,7 @@ using System.Net;
 using Amazon;
 using Amazon.Runtime;
 using Amazon.S3;
+using DynaCluster.Archive.Aws;
 using DynaCluster.Archive.Stores;
 
 namespace DynaCluster.Archive.S3;

@@ -1,6 +1,6 @@
 using System.CommandLine;
+using DynaCluster.Archive.Aws;
 using DynaCluster.Cli.Lab;
-using DynaCluster.Cli.Security;
 using DynaCluster.Client;
 using DynaCluster.Client.Admin;
 using DynaCluster.Model.Errors;

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
+using DynaCluster.Archive.Aws;
 using DynaCluster.Cli.Moving;
 using DynaCluster.Cli.Security;
 using DynaCluster.Client;

@@ -1,3 +1,4 @@
+using DynaCluster.Archive.Aws;
 using DynaCluster.Cli.Security;
 using DynaCluster.Cli.Views;
 

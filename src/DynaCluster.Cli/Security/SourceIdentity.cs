@@ -1,6 +1,7 @@
 using System.Globalization;
 using Amazon.Runtime;
 using Amazon.SecurityToken.Model;
+using DynaCluster.Archive.Aws;
 using DynaCluster.Model;
 using DynaCluster.Protocol.Security;
 

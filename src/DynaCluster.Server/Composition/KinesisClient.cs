@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using Amazon.Kinesis;
 using Amazon.Kinesis.Model;
 using Amazon.Runtime;
-using DynaCluster.Archive.S3;
+using DynaCluster.Archive.Aws;
 using DynaCluster.Model;
 using DynaCluster.Node.Kinesis;
 using DynaCluster.Server.Options;

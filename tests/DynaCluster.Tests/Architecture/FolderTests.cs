@@ -31,7 +31,7 @@ public sealed class FolderTests
         ["DynaCluster.Files"] = ["Text", "Json", "Csv", "Ion", "Sources", Root],
         ["DynaCluster.Testing"] = [Root],
         ["DynaCluster.Placement"] = ["Catalog", "Rules", "Identity", "Plans", Root],
-        ["DynaCluster.Archive"] = ["Stores", "Formats", "Journals", "Reading", "Buckets", "S3", Root],
+        ["DynaCluster.Archive"] = ["Stores", "Formats", "Journals", "Reading", "Buckets", "Aws", "S3", Root],
         ["DynaCluster.Capacity"] = ["Metering", "Coordinating", "Scaling", "Usage", "HotKeys", "Overload", "Services"],
         ["DynaCluster.Node"] =
         [

@@ -1,3 +1,4 @@
+using DynaCluster.Archive.Aws;
 using DynaCluster.Cli;
 using DynaCluster.Cli.Security;
 using DynaCluster.Tests.Storage;

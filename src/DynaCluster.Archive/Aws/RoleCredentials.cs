@@ -3,11 +3,11 @@ using Amazon.Runtime;
 using Amazon.SecurityToken;
 using Amazon.SecurityToken.Model;
 
-namespace DynaCluster.Cli.Security;
+namespace DynaCluster.Archive.Aws;
 
 /// <summary>Temporary credentials of an IAM role, renewed before they expire. The SDK's own providers for roles load
 /// the STS client by reflection, which the native build cannot do.</summary>
-internal sealed class RoleCredentials : RefreshingAWSCredentials
+public sealed class RoleCredentials : RefreshingAWSCredentials
 {
     private readonly AWSCredentials _source;
     private readonly AmazonSecurityTokenServiceConfig _config;
@@ -50,4 +50,4 @@ internal sealed class RoleCredentials : RefreshingAWSCredentials
 }
 
 /// <param name="Url">Null selects the regional endpoint of AWS.</param>
-internal sealed record StsEndpoint(string Region, string? Url);
+public sealed record StsEndpoint(string Region, string? Url);

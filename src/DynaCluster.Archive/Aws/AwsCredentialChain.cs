@@ -4,7 +4,7 @@ using Amazon.Runtime.CredentialManagement;
 using Amazon.SecurityToken;
 using Amazon.SecurityToken.Model;
 
-namespace DynaCluster.Archive.S3;
+namespace DynaCluster.Archive.Aws;
 
 /// <summary>
 /// Selects AWS credentials in the order of the AWS CLI. The SDK's own chain is not used: it contacts the

@@ -1,9 +1,9 @@
 using DynaCluster.Protocol.Security;
 
-namespace DynaCluster.Cli.Security;
+namespace DynaCluster.Archive.Aws;
 
 /// <summary>One profile of the AWS CLI's credentials and config files. The credentials file takes precedence.</summary>
-internal sealed class AwsProfile(string name, CredentialsFile credentials, CredentialsFile config)
+public sealed class AwsProfile(string name, CredentialsFile credentials, CredentialsFile config)
 {
     public string Name => name;
 

@@ -1,11 +1,11 @@
 using System.Text.RegularExpressions;
 using DynaCluster.Protocol.Security;
 
-namespace DynaCluster.Cli.Security;
+namespace DynaCluster.Archive.Aws;
 
 /// <summary>The AWS CLI's settings: environment variables first, then a profile.</summary>
 /// <param name="profile">A profile that an option names. It takes precedence over the variables.</param>
-internal sealed partial class AwsSettings(string? profile = null)
+public sealed partial class AwsSettings(string? profile = null)
 {
     /// <summary>Reads an environment variable. Tests replace it.</summary>
     public Func<string, string?> Variables { get; init; } = Variable;
