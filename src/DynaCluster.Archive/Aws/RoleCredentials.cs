@@ -1,4 +1,3 @@
-using Amazon;
 using Amazon.Runtime;
 using Amazon.SecurityToken;
 using Amazon.SecurityToken.Model;
@@ -7,28 +6,27 @@ namespace DynaCluster.Archive.Aws;
 
 /// <summary>Temporary credentials of an IAM role, renewed before they expire. The SDK's own providers for roles load
 /// the STS client by reflection, which the native build cannot do.</summary>
-public sealed class RoleCredentials : RefreshingAWSCredentials
+internal sealed class RoleCredentials : RefreshingAWSCredentials
 {
     private readonly AWSCredentials _source;
     private readonly AmazonSecurityTokenServiceConfig _config;
     private readonly Func<AmazonSecurityTokenServiceClient, Task<Credentials>> _assume;
 
     private RoleCredentials(
-        AWSCredentials source, StsEndpoint sts, Func<AmazonSecurityTokenServiceClient, Task<Credentials>> assume)
+        AWSCredentials source, AmazonSecurityTokenServiceConfig sts,
+        Func<AmazonSecurityTokenServiceClient, Task<Credentials>> assume)
     {
-        (_source, _assume) = (source, assume);
-        _config = sts.Url is null
-            ? new() { RegionEndpoint = RegionEndpoint.GetBySystemName(sts.Region) }
-            : new() { ServiceURL = sts.Url, AuthenticationRegion = sts.Region };
-        _config.MaxErrorRetry = 2;
+        (_source, _config, _assume) = (source, sts, assume);
         PreemptExpiryTime = TimeSpan.FromMinutes(5); // a session lasts at least 15 minutes
     }
 
-    public static RoleCredentials Of(AWSCredentials source, AssumeRoleRequest request, StsEndpoint sts)
+    public static RoleCredentials Of(
+        AWSCredentials source, AssumeRoleRequest request, AmazonSecurityTokenServiceConfig sts)
         => new(source, sts, async client => (await client.AssumeRoleAsync(request)).Credentials);
 
     /// <param name="tokenFile">Is read for each renewal, because its issuer replaces it.</param>
-    public static RoleCredentials OfWebIdentity(string role, string session, string tokenFile, StsEndpoint sts)
+    public static RoleCredentials OfWebIdentity(
+        string role, string session, string tokenFile, AmazonSecurityTokenServiceConfig sts)
         => new(new AnonymousAWSCredentials(), sts, async client => (await client.AssumeRoleWithWebIdentityAsync(new()
         {
             RoleArn = role,
@@ -48,6 +46,3 @@ public sealed class RoleCredentials : RefreshingAWSCredentials
             session.Expiration ?? throw new AmazonClientException("STS returned credentials without an expiration."));
     }
 }
-
-/// <param name="Url">Null selects the regional endpoint of AWS.</param>
-public sealed record StsEndpoint(string Region, string? Url);

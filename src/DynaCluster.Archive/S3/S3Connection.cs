@@ -26,12 +26,12 @@ public sealed class S3Connection : IDisposable
     public S3Connection(S3Settings settings, Func<string, string?> variables, TimeProvider time)
     {
         (_settings, _time) = (settings, time);
-        AWSCredentials credentials = new AwsCredentialChain("S3", settings.Region, settings.CallDuration, variables)
-            .Resolve(settings.UsesInstanceCredentials);
+        AWSCredentials credentials = new ServerCredentials("S3", settings.Region, settings.CallDuration, variables)
+            .CreateProvider(settings.UsesInstanceCredentials);
         AmazonS3Config config = settings.Endpoint is { } url
             ? new() { ServiceURL = url, AuthenticationRegion = settings.Region }
             : new() { RegionEndpoint = RegionEndpoint.GetBySystemName(settings.Region) };
-        AwsCredentialChain.Configure(config);
+        ServerCredentials.Configure(config);
 
         // Many other stores support neither bucket subdomains nor the SDK's default checksums.
         config.ForcePathStyle = true;

@@ -183,15 +183,15 @@ internal sealed class CopyCommand(CliContext context)
         AwsSettings aws = new(parsed.GetValue(_profile));
         AwsHost? host = AwsHost.Of(tables);
         string region = parsed.GetValue(_region) ?? host?.Region ?? aws.Region ?? Lab.LabState.RegionDefault;
-        SourceIdentity identity = new(aws, region, isAws: host is not null);
-        progress.Say($"Reading from {tables.GetLeftPart(UriPartial.Authority)} with {identity.Resolve().Description}.");
+        AwsIdentity identity = new SourceIdentity(aws, region, isAws: host is not null).Resolve();
+        progress.Say($"Reading from {tables.GetLeftPart(UriPartial.Authority)} with {identity.Description}.");
         return new SourceSettings(
             tables,
             parsed.GetValue(_streams) is { } streams ? UrlOf(streams)
                 : host is null ? tables
                 : new UriBuilder(tables) { Host = host.StreamsHost }.Uri,
             region,
-            () => identity.Resolve().Provider,
+            identity.CreateProvider,
             parsed.GetValue(_authority) is { } file ? Authorities.Read(file) : null);
     }
 }

@@ -1,3 +1,4 @@
+using DynaCluster.Archive.Aws;
 using DynaCluster.Archive.S3;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Server.Folders;
@@ -45,15 +46,11 @@ internal sealed class ArchiveStores : IDisposable
 
     public void Dispose() => _s3?.Dispose();
 
-    /// <returns>Null if the environment variable is empty or not set.</returns>
-    public static string? Variable(string name)
-        => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
-
     private static S3Connection Connect(S3Settings settings)
     {
         try
         {
-            return new S3Connection(settings, Variable, TimeProvider.System);
+            return new S3Connection(settings, AwsSettings.Variable, TimeProvider.System);
         }
         catch (IOException failure)
         {

@@ -24,12 +24,13 @@ internal sealed partial class KinesisClient : IKinesisEndpoint, IDisposable
     public KinesisClient(KinesisOptions options)
     {
         AmazonKinesisConfig config = new() { ServiceURL = options.Endpoint, AuthenticationRegion = options.Region };
-        AwsCredentialChain.Configure(config);
+        ServerCredentials.Configure(config);
         (config.MaxErrorRetry, config.AllowAutoRedirect) = (0, false); // the senders retry
-        AwsCredentialChain chain = new("Kinesis", options.Region, Limits.KinesisCallDuration, ArchiveStores.Variable);
+        ServerCredentials credentials =
+            new("Kinesis", options.Region, Limits.KinesisCallDuration, AwsSettings.Variable);
         try
         {
-            _client = new AmazonKinesisClient(chain.Resolve(options.UsesInstanceCredentials), config);
+            _client = new AmazonKinesisClient(credentials.CreateProvider(options.UsesInstanceCredentials), config);
         }
         catch (IOException failure)
         {
