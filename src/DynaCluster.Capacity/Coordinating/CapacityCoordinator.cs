@@ -145,10 +145,17 @@ internal sealed class CapacityCoordinator(uint group, CatalogView view, TimeProv
                 bucket.Adopt(one.Balance, now - report.AnswerAgeMs, now);
             }
 
-            bucket.Take(process, one, now, ref bucket.Minutes.Open(minute));
+            if (!report.IsIdle)
+            {
+                bucket.Take(process, one, now, ref bucket.Minutes.Open(minute));
+            }
+
             if (BucketLimit.Of(resource, one.IsWrite, catalog.ModeOf(table)).IsEnforced)
             {
-                (BucketGrant grant, bool isTight) = bucket.Grant(process, routers, now);
+                (BucketGrant grant, bool isTight) = report.IsIdle
+                    ? (bucket.TellBalance(process, routers, now), false)
+                    : bucket.Grant(process, routers, now);
+                answer.KeepReporting |= bucket.NeedsReportsOf(process, routers, now);
                 (grant.Resource, grant.IsWrite) = (one.Resource, one.IsWrite);
                 answer.Buckets.Add(grant);
                 answer.NextReportMs =

@@ -46,24 +46,14 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
         if (_limit.IsEnforced && toldMs > _adoptedMs && nowMs - (_firstReportMs ?? nowMs) <= TakeoverMs)
         {
             _adoptedMs = toldMs;
-            _tokens.Balance = Math.Min(_limit.Burst, balance + (_limit.Rate * (nowMs - toldMs) / 1000)) - _charged;
+            _tokens.Balance = Estimate(balance, toldMs, nowMs) - _charged;
         }
     }
 
     /// <summary>Counts what a router has added to its totals. A late or repeated report adds nothing.</summary>
     public void Take(ulong process, BucketReport report, long nowMs, ref Minute minute)
     {
-        _firstReportMs ??= nowMs;
-        if (!_routers.TryGetValue(process, out Router? router))
-        {
-            foreach (ulong gone in _routers.Where(one => nowMs - one.Value.SeenMs > RouterMemoryMs)
-                .Select(static one => one.Key).ToArray())
-            {
-                _routers.Remove(gone);
-            }
-
-            _routers[process] = router = new Router { SeenMs = nowMs - TableMeter.FastReportMs };
-        }
+        Router router = Find(process, nowMs, seenMs: nowMs - TableMeter.FastReportMs);
 
         // What another coordinator has answered is already counted.
         BucketTotals known = Highest(router.Totals, report.Answered);
@@ -98,7 +88,7 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
         Router[] others = [.. _routers.Values.Where(one => one != own && nowMs - one.SeenMs <= GrantLifeMs)];
         double demand = own.Demand + others.Sum(static one => one.Demand);
         double share = demand > 0 ? own.Demand / demand : 1.0 / (others.Length + 1);
-        double balance = _tokens.Balance, free = balance - others.Sum(static one => one.Granted);
+        double balance = Tell(own, routers, nowMs), free = balance - others.Sum(static one => one.Granted);
         bool isAmple = balance > _limit.Rate && (routers > 1 || others.Length > 0);
 
         // Half of a burst is held back for routers whose demand has yet to come.
@@ -119,6 +109,71 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
         return (grant, halves <= 2 * own.Demand * SlowReportMs / 1000);
     }
 
+    /// <summary>Answers an idle router, which takes no part in the sharing.</summary>
+    public BucketGrant TellBalance(ulong process, int routers, long nowMs)
+        => new() { Balance = Tell(Find(process, nowMs, seenMs: nowMs - GrantLifeMs - 1), routers, nowMs) };
+
+    /// <summary>
+    /// Whether the router that was just answered must report even while it is idle. A router that has paused does not
+    /// know what the others have spent since, and a new coordinator that heard only its balance would grant those units
+    /// again. The last router to use the table therefore reports until no other router can overestimate the balance.
+    /// </summary>
+    public bool NeedsReportsOf(ulong process, int routers, long nowMs)
+    {
+        if (routers <= 1)
+        {
+            return false;
+        }
+
+        Router own = _routers[process];
+        if (IsUnconfirmed(nowMs))
+        {
+            return true;
+        }
+
+        // A router that this coordinator has not heard may remember any balance from an earlier one.
+        double highest = _routers.Count < routers
+            ? _limit.Burst
+            : _routers.Values.Max(one => Estimate(one.Told, one.ToldMs, nowMs));
+        return highest > _tokens.Balance + 1 && _routers.Values.All(one => one.SeenMs <= own.SeenMs);
+    }
+
+    /// <summary>The balance now, if nothing has been spent since it was told.</summary>
+    private double Estimate(double balance, long toldMs, long nowMs)
+        => Math.Min(_limit.Burst, balance + (_limit.Rate * (nowMs - toldMs) / 1000));
+
+    /// <summary>The adopted balance is old, and a router with a newer one has not yet had time to report it. The
+    /// coordinator's clock starts at 0.</summary>
+    private bool IsUnconfirmed(long nowMs)
+        => nowMs < GrantLifeMs && _adoptedMs is > long.MinValue and < -GrantLifeMs;
+
+    /// <returns>The balance for an answer. An unconfirmed one is limited to that of a new bucket.</returns>
+    private double Tell(Router router, int routers, long nowMs)
+    {
+        router.ToldMs = nowMs;
+        return router.Told = routers > 1 && IsUnconfirmed(nowMs)
+            ? Math.Min(_tokens.Balance, Estimate(_limit.Rate, 0, nowMs) - _charged)
+            : _tokens.Balance;
+    }
+
+    /// <param name="seenMs">For a router that is new.</param>
+    private Router Find(ulong process, long nowMs, long seenMs)
+    {
+        _firstReportMs ??= nowMs;
+        if (!_routers.TryGetValue(process, out Router? router))
+        {
+            foreach (ulong gone in _routers.Where(one => nowMs - one.Value.SeenMs > RouterMemoryMs)
+                .Select(static one => one.Key).ToArray())
+            {
+                _routers.Remove(gone);
+            }
+
+            _routers[process] = router = new Router { SeenMs = seenMs };
+        }
+
+        return router;
+    }
+
     private static BucketTotals Highest(BucketTotals one, BucketTotals? other) => other is null ? one : new()
     {
         Halves = Math.Max(one.Halves, other.Halves),
@@ -136,6 +191,12 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
         /// <summary>What it may still spend without the coordinator's knowledge.</summary>
         public double Granted { get; set; }
 
+        /// <summary>The time of its last report that was not idle.</summary>
         public long SeenMs { get; set; }
+
+        /// <summary>The balance in its last answer.</summary>
+        public double Told { get; set; }
+
+        public long ToldMs { get; set; }
     }
 }

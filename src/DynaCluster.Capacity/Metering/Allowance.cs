@@ -98,6 +98,9 @@ internal sealed class Allowance(MeterCells cells, bool isWrite)
         }
     }
 
+    /// <summary>Takes only the balance from the answer to an idle report.</summary>
+    public void AcceptBalance(BucketGrant? grant) => _balance = grant?.Balance;
+
     /// <summary>Sums the cells, and either sets the flag or gives each cell a further part of the grant.</summary>
     /// <returns>Whether the grant is used up, or so far that the router should ask for more.</returns>
     public bool Review()

@@ -2,7 +2,8 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Capacity.Metering;
 
-/// <summary>The table's reports to its coordinator, which are made only while the table is in use.</summary>
+/// <summary>The table's reports to its coordinator, which are made while the table is in use, and afterwards for as
+/// long as the coordinator asks for them.</summary>
 public sealed partial class TableMeter
 {
     /// <summary>The time between two reports while a grant could run out.</summary>
@@ -14,6 +15,7 @@ public sealed partial class TableMeter
     private volatile bool _isActive;
     private int _routers = 1;
     private bool _isReporting;
+    private bool _keepsReporting;
     private ulong _coordinator;
 
     // These times are in milliseconds of the owner's monotonic clock.
@@ -41,7 +43,8 @@ public sealed partial class TableMeter
                 return null;
             }
 
-            if (!Allowances.Any(static one => one.Allowance.HasNews) && TryRest())
+            bool isIdle = !Allowances.Any(static one => one.Allowance.HasNews) && TryRest();
+            if (isIdle && !_keepsReporting)
             {
                 return null;
             }
@@ -52,6 +55,7 @@ public sealed partial class TableMeter
                 Table = Definition.Id,
                 Coordinator = _coordinator,
                 AnswerAgeMs = now - _answeredMs,
+                IsIdle = isIdle,
                 Buckets = { Allowances.Select(static one => one.Allowance.Report(one.Resource)) },
             };
         }
@@ -71,13 +75,20 @@ public sealed partial class TableMeter
             }
 
             (_coordinator, _answeredMs, _grantedMs) = (grant.Coordinator, now, now);
-            long waitMs = grant.NextReportMs;
+            _keepsReporting = grant.KeepReporting;
+            long waitMs = report.IsIdle && _isActive ? ReportGapMs : grant.NextReportMs; // a request came meanwhile
             foreach (BucketReport bucket in report.Buckets.Where(one => Of(one.Resource).Id == one.Resource))
             {
                 Allowance allowance = Of(bucket.Resource)[bucket.IsWrite];
                 BucketGrant? own =
                     grant.Buckets.FirstOrDefault(
                         one => one.Resource == bucket.Resource && one.IsWrite == bucket.IsWrite);
+                if (report.IsIdle)
+                {
+                    allowance.AcceptBalance(own);
+                    continue;
+                }
+
                 allowance.Accept(bucket, own);
                 if (own is null && allowance.Limit.IsEnforced) // the coordinator's catalog is behind
                 {
@@ -125,6 +136,7 @@ public sealed partial class TableMeter
             Volatile.Write(ref _dueMs, now + ReportGapMs);
             _isActive = true;
             _owner.SetActive(this, isActive: true);
+            _owner.Changed.Set(); // the reporter may be waiting for a later idle report of this table
         }
     }
 
@@ -134,7 +146,7 @@ public sealed partial class TableMeter
         _isActive = false;
         Interlocked.MemoryBarrier(); // a request adds and then reads the flag; here the order is the opposite
         _isActive = Allowances.Any(static one => one.Allowance.HasNews);
-        _owner.SetActive(this, _isActive);
+        _owner.SetActive(this, _isActive || _keepsReporting);
         return !_isActive;
     }
 

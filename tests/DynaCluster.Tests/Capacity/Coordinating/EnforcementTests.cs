@@ -81,6 +81,31 @@ public sealed class EnforcementTests
         AssertNear(4000, await cluster.LoadAsync(8, 500, 1), 0.02);
     });
 
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void HazardK01_what_an_idle_router_has_spent_is_not_granted_again(int takeovers) => Run(3, async cluster =>
+    {
+        await cluster.LoadAsync(1, 1, 1);
+        for (int takeover = 1; takeover <= takeovers; takeover++)
+        {
+            await cluster.LoadAsync(60, 2 * Rate, 2);
+            await cluster.PassAsync(10);
+            cluster.Leader = takeover;
+        }
+
+        AssertNear((10 + 20) * Rate, await cluster.LoadAsync(20, 10 * Rate, 1), 0.05);
+    });
+
+    [Fact]
+    public void HazardK01_a_new_coordinator_keeps_the_burst_of_an_idle_table() => Run(3, async cluster =>
+    {
+        await cluster.LoadAsync(1, 1, 1);
+        await cluster.PassAsync(1000);
+        cluster.Leader = 2;
+        AssertNear(Rate * (Limits.BurstSeconds + 30), await cluster.LoadAsync(30, 1000, 1), 0.02);
+    });
+
     [Fact]
     public void HazardK01_the_rate_holds_when_the_coordinator_is_killed() => Run(3, async cluster =>
     {
@@ -152,6 +177,15 @@ public sealed class EnforcementTests
         Assert.Equal(0, reports);
     });
 
+    [Fact]
+    public void The_reports_of_an_idle_router_end_when_the_bucket_is_full() => Run(3, async cluster =>
+    {
+        await cluster.LoadAsync(3, 2 * Rate, 1);
+        await cluster.PassAsync(Limits.BurstSeconds + 5);
+        cluster.Forge = static request => Assert.IsNotType<CapacityRequest>(request);
+        await cluster.PassAsync(600);
+    });
+
     /// <summary>Compares the cluster with one ideal token bucket that is charged for the same requests.</summary>
     [Fact]
     public void Requests_are_admitted_as_by_one_token_bucket()
@@ -165,6 +199,13 @@ public sealed class EnforcementTests
         static (seed, rate) => CapacityCluster.Run(
             3, ThroughputMode.On, cluster => CompareAsync(cluster, rate, hasFaults: true), seed),
         iter: 25, threads: 1);
+
+    /// <summary>In these runs, the coordinator changes while the router with the newest balance is idle.</summary>
+    [Theory]
+    [InlineData(-16590230, 57)]
+    [InlineData(-533, 171)]
+    public void Changes_of_the_coordinator_add_nothing(int seed, int rate)
+        => CapacityCluster.Run(3, ThroughputMode.On, cluster => CompareAsync(cluster, rate, hasFaults: true), seed);
 
     private static async Task CompareAsync(CapacityCluster cluster, int rate, bool hasFaults)
     {
