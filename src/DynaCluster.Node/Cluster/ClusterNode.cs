@@ -196,7 +196,7 @@ public sealed class ClusterNode : IAsyncDisposable
         }
     }
 
-    /// <inheritdoc cref="NodeHost.StartAsync"/>
+    /// <inheritdoc cref="NodeHost.StartAsync(CancellationToken)"/>
     /// <param name="more">Additional services for the node port.</param>
     public async Task StartAsync(CancellationToken token, params NodePortService[] more)
     {
@@ -218,8 +218,7 @@ public sealed class ClusterNode : IAsyncDisposable
         _definition.NodeAddress = AddressOf(_settings, _port);
         _components.Start(_replicas);
         _components.Start(_fitness); // before the first election
-        await Host.StartAsync(token);
-        _components.Start(_follower);
+        await Host.StartAsync(() => _components.Start(_follower), token);
         _components.Add(_announcer).Start();
         _components.Start(_placement);
         await WaitForCatalogAsync(token);

@@ -141,7 +141,7 @@ public sealed class DiskNode : IAsyncDisposable
         DiskNodeSettings settings, DiskNodeParts parts, ILoggerFactory logging, FatalStop fatal)
         => new(settings, parts, logging, fatal);
 
-    /// <inheritdoc cref="NodeHost.StartAsync"/>
+    /// <inheritdoc cref="NodeHost.StartAsync(CancellationToken)"/>
     public Task StartAsync(CancellationToken token) => Host.StartAsync(token);
 
     public async ValueTask DisposeAsync()

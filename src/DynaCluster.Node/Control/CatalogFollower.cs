@@ -32,6 +32,7 @@ internal sealed class CatalogFollower(
     : BackgroundTask(failed)
 {
     private readonly Outage _outage = new(time);
+    private CatalogSnapshot _saved = CatalogSnapshot.Empty;
     private int _next;
 
     /// <summary>Starts from the saved copy, if there is one. It may be outdated.</summary>
@@ -39,7 +40,8 @@ internal sealed class CatalogFollower(
     {
         if (source.Load() is { } copy)
         {
-            view.Advance(CatalogCopies.Apply(copy, CatalogSnapshot.Empty));
+            _saved = CatalogCopies.Apply(copy, CatalogSnapshot.Empty);
+            view.Advance(_saved);
         }
     }
 
@@ -54,6 +56,7 @@ internal sealed class CatalogFollower(
             else
             {
                 _outage.End();
+                SaveAddressesWithoutSeeds();
             }
         }
         catch (IOException e)
@@ -74,14 +77,14 @@ internal sealed class CatalogFollower(
         await foreach (CatalogCopy copy in source.Peer(address).WatchCatalogAsync(source.Cluster, Stopping))
         {
             _outage.End();
-            isSaved &= HasSameTopology(copy, before);
             before = CatalogCopies.Apply(copy, before);
+            isSaved &= HasSameTopology(before, _saved);
 
             // A replica that was down serves an older catalog for a while, which must not replace the saved one.
             if (view.Advance(before) && !isSaved)
             {
                 isSaved = true;
-                source.Save(CatalogCopies.Of(before, null));
+                Save(before);
             }
 
             if (source.HasOwn())
@@ -91,26 +94,46 @@ internal sealed class CatalogFollower(
         }
     }
 
-    private static bool HasSameTopology(CatalogCopy copy, CatalogSnapshot before)
-        => copy.Nodes.Count == before.Nodes.Count
-            && copy.Nodes.All(
-                node => before.Nodes.TryGetValue(node.Id, out NodeDefinition? known) && known.Equals(node))
-            && copy.Placements.All(place => before.Placements.TryGetValue(place.Group, out GroupPlacement? known)
-                && known.Equals(place));
+    /// <summary>A node without seeds knows the others only from the catalog. After a crash, its own replica may show
+    /// none of them, and may have been removed from its group, so it saves a copy although it has a replica.</summary>
+    private void SaveAddressesWithoutSeeds()
+    {
+        if (source.Seeds.Count > 0 || view.Stored is not { Nodes.Count: > 1 } now || HasSameTopology(now, _saved))
+        {
+            return;
+        }
 
-    /// <summary>Returns in turn each node that may have the catalog: the catalog's replicas and the seeds.</summary>
+        try
+        {
+            Save(now);
+        }
+        catch (IOException)
+        {
+            // The disk is full, which the node reports elsewhere. The next round retries.
+        }
+    }
+
+    private void Save(CatalogSnapshot catalog)
+    {
+        source.Save(CatalogCopies.Of(catalog, null));
+        _saved = catalog;
+    }
+
+    private static bool HasSameTopology(CatalogSnapshot now, CatalogSnapshot before)
+        => now.Nodes.Count == before.Nodes.Count
+            && now.Nodes.All(node => node.Value.Equals(before.Nodes.GetValueOrDefault(node.Key)))
+            && now.Placements.All(group => group.Value.Equals(before.Placements.GetValueOrDefault(group.Key)));
+
+    /// <summary>Returns in turn each node that may have the catalog: those of its replicas, and the seeds. If none has
+    /// responded for a while, the catalog may have moved, so the other storage nodes are tried too.</summary>
     private string? NextSource()
     {
         CatalogSnapshot known = view.Current;
-        List<string> addresses = [];
-        if (known.Placements.TryGetValue(0, out GroupPlacement? placement))
-        {
-            addresses.AddRange(placement.Replicas
-                .Where(replica => replica.Node != source.Node)
-                .Select(replica => known.Nodes[replica.Node].NodeAddress));
-        }
-
-        addresses.AddRange(source.Seeds.Except(addresses));
-        return addresses.Count == 0 ? null : addresses[_next++ % addresses.Count];
+        IEnumerable<NodeDefinition> holders =
+            known.Placements.GetValueOrDefault(0U)?.Replicas.Select(replica => known.Nodes[replica.Node]) ?? [];
+        IEnumerable<NodeDefinition> others = _outage.IsPersistent ? RecoveryFacts.StorageNodes(known.Nodes.Values) : [];
+        string[] addresses = [.. holders.Concat(others).Where(node => node.Id != source.Node)
+            .Select(static node => node.NodeAddress).Union(source.Seeds)];
+        return addresses.Length == 0 ? null : addresses[_next++ % addresses.Length];
     }
 }

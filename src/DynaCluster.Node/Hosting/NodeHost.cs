@@ -156,11 +156,17 @@ public sealed class NodeHost : IAsyncDisposable
     /// <summary>The bytes that this node's replicas have applied but not yet flushed to disk.</summary>
     public long UnflushedBytes => _hosted.Values.Sum(static hosted => hosted.Open?.State.UnflushedBytes ?? 0);
 
+    /// <inheritdoc cref="StartAsync(Action, CancellationToken)" path="/summary"/>
+    public Task StartAsync(CancellationToken token) => StartAsync(static () => { }, token);
+
     /// <summary>
     /// Starts the node. Completes when it serves every group of which it is the only voter and, if it has a catalog
     /// replica, when the cluster is defined. Cancellation ends the wait, and the caller must then dispose the node.
     /// </summary>
-    public async Task StartAsync(CancellationToken token)
+    /// <param name="awaitsCatalog">Called before the wait for the catalog. A replica that was removed from its group
+    /// while the node was down never receives the catalog, so the caller must start to fetch it from another node.
+    /// </param>
+    public async Task StartAsync(Action awaitsCatalog, CancellationToken token)
     {
         _composer.Flusher.Start();
         ImmutableSortedDictionary<uint, HostedReplica> initial = _hosted;
@@ -178,6 +184,7 @@ public sealed class NodeHost : IAsyncDisposable
         await Task.WhenAll(initial.Values.Select(static hosted => hosted.Open)
             .Where(static replica => replica is { IsAlone: true })
             .Select(replica => replica!.Sequencer.WaitUntilServingAsync(token)));
+        awaitsCatalog();
         if (initial.ContainsKey(CatalogAuthority.Group))
         {
             await DefineClusterAsync(token);

@@ -33,7 +33,7 @@ internal sealed class NodeControl : IAsyncDisposable
     private readonly LastHeard _heard;
     private readonly FitnessMonitor _fitness;
     private readonly ReadinessMonitor _readiness;
-    private readonly Stack<IAsyncDisposable> _started = new();
+    private readonly ComponentStack _tasks = new();
     private Dictionary<ulong, (string Address, SimulatedLink Link)> _links = [];
     private ClusterPartitions? _partitions;
 
@@ -111,17 +111,15 @@ internal sealed class NodeControl : IAsyncDisposable
         follower.LoadSaved();
         await _directory.FollowAsync(Catalog.Current);
         _life.IsListening = true;
-        Start(new PlacementFollower(
+        _tasks.Start(new PlacementFollower(
             Catalog, _directory, new ReplicaReconciler(ClusterId, Id, Host, _events), Time, _failed));
-        Start(_fitness);
-        await Host.StartAsync(CancellationToken.None);
-        Start(follower);
+        _tasks.Start(_fitness);
+        await Host.StartAsync(() => _tasks.Start(follower), CancellationToken.None);
         NodeAnnouncer announcer = new(
             _definition, _partitions!,
             reason => _cluster.Found(Checker.None, $"the cluster rejected node {_life.Node}: {reason}"), Time, _events);
-        announcer.Start();
-        _started.Push(announcer);
-        Start(new PlacementDriver(
+        _tasks.Add(announcer).Start();
+        _tasks.Start(new PlacementDriver(
             new PlacementParts(ClusterId, Id, Peer, () => Host.LeadsCatalog, _failed)
             {
                 Settings = _cluster.Elasticity,
@@ -130,7 +128,7 @@ internal sealed class NodeControl : IAsyncDisposable
             },
             Catalog, _partitions, Time, _events));
         await Catalog.WaitForAsync(await announcer.Heard, CancellationToken.None);
-        Start(_readiness);
+        _tasks.Start(_readiness);
     }
 
     public HelloResponse Hello() => new() { ClusterId = ClusterClient.NameOf(ClusterId), Node = Id };
@@ -158,18 +156,8 @@ internal sealed class NodeControl : IAsyncDisposable
         _fitness.NoteNodeStop();
         Host.EndWaits();
         await Host.HandOverAsync(CancellationToken.None);
-        while (_started.TryPop(out IAsyncDisposable? task))
-        {
-            await task.DisposeAsync();
-        }
-
+        await _tasks.DisposeAsync();
         _life.IsListening = false;
-    }
-
-    private void Start(BackgroundTask task)
-    {
-        task.Start();
-        _started.Push(task);
     }
 
     private SimulatedPeer Peer(string address) => new(Calls, address);

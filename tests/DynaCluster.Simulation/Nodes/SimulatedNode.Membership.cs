@@ -24,8 +24,9 @@ public sealed partial class SimulatedNode
     /// <summary>Replaces the file catalog.copy.</summary>
     internal CatalogCopy? SavedCatalog { get; set; }
 
-    internal IReadOnlyList<string> Seeds
-        => [.. _cluster.Nodes.Except([this]).Select(static node => NodeCalls.AddressOf(node.Number))];
+    /// <summary>The node that created the cluster has none, as when it was started alone.</summary>
+    internal IReadOnlyList<string> Seeds => Id == DiskNode.FounderId ? []
+        : [.. _cluster.Nodes.Except([this]).Select(static node => NodeCalls.AddressOf(node.Number))];
 
     /// <summary>Makes this the node that creates the cluster.</summary>
     internal void Found()

@@ -90,6 +90,14 @@ public sealed class CatalogFollowerTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_node_without_seeds_saves_the_other_nodes_although_it_has_a_replica()
+    {
+        _view.Advance(Catalogs.Of(4, [Catalogs.Node(1), Catalogs.Node(9)], Catalogs.Placement(0, (1, 9))));
+        await FollowAsync(static () => Task.CompletedTask, hasOwn: static () => true); // the first round is synchronous
+        Assert.Equal(4, Recalled());
+    }
+
+    [Fact]
     public void A_torn_copy_is_worth_nothing()
     {
         File.WriteAllBytes(Path.Combine(_folder, "catalog.copy"), [0x0A, 0xFF]);
@@ -99,20 +107,22 @@ public sealed class CatalogFollowerTests : IAsyncLifetime
     private long Recalled()
     {
         _view = new CatalogView();
-        Follower([]).LoadSaved();
+        Follower([], HasOwn).LoadSaved();
         return _view.Current.Revision;
     }
 
-    private async Task FollowAsync(Func<Task> until, params ServedMember[] sources)
+    private Task FollowAsync(Func<Task> until, params ServedMember[] sources) => FollowAsync(until, HasOwn, sources);
+
+    private async Task FollowAsync(Func<Task> until, Func<bool> hasOwn, params ServedMember[] sources)
     {
-        await using CatalogFollower follower = Follower(sources);
+        await using CatalogFollower follower = Follower(sources, hasOwn);
         follower.Start();
         await until();
     }
 
-    private CatalogFollower Follower(ServedMember[] sources) => new(
+    private CatalogFollower Follower(ServedMember[] sources, Func<bool> hasOwn) => new(
         _view,
-        new CatalogSource(ServedMember.Cluster, 9, [.. sources.Select(source => source.Address)], _clients.To, HasOwn)
+        new CatalogSource(ServedMember.Cluster, 9, [.. sources.Select(source => source.Address)], _clients.To, hasOwn)
         {
             Load = new CatalogCopyFile(_folder, NodeKeys.None).Load,
             Save = new CatalogCopyFile(_folder, NodeKeys.None).Save,
