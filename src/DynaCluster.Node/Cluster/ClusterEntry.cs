@@ -116,7 +116,8 @@ public sealed class ClusterEntry(
                     return (identity, false, "");
                 }
 
-                reason = $"the cluster at {seed} cannot accept a node at the moment";
+                reason = $"the cluster at {seed} cannot accept a node at the moment; check that it has a quorum, and "
+                    + $"that it can reach this node at {self.NodeAddress}";
             }
             catch (IOException e)
             {

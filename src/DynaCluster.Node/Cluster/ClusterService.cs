@@ -31,61 +31,10 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
 
     public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
     {
-        CatalogSnapshot catalog = parts.View.Current;
-        if (catalog.Map is null)
-        {
-            return new JoinResponse(); // this node does not know its cluster yet
-        }
-
-        if (request.Region != catalog.Cluster.Region || request.Account != catalog.Cluster.Account)
-        {
-            return new JoinResponse
-            {
-                Refusal = $"The cluster has region {catalog.Cluster.Region} and account {catalog.Cluster.Account}. "
-                    + "Start the node with the same --region and --account.",
-            };
-        }
-
-        if (await FindRespondingNodeAsync(catalog, request.Node, context.CancellationToken) is { } other)
-        {
-            return new JoinResponse
-            {
-                Refusal = $"The address {other.NodeAddress} is in use by node {other.Id}, which still responds. Give "
-                    + "the new node a different --advertise or --node-port.",
-            };
-        }
-
-        CatalogResponse response = await parts.Cluster.AskAsync(
-            new CatalogRequest { RegisterNode = new RegisterNodeChange { Node = request.Node } },
-            context.CancellationToken);
-        return response.ErrorStatus >= 500 ? new JoinResponse()
-            : response.ErrorType.Length > 0 ? new JoinResponse { Refusal = response.ErrorMessage }
-            : new JoinResponse
-            {
-                ClusterId = OwnCluster,
-                Node = response.Node,
-                Catalog = CatalogCopies.Of(parts.View.Stored, null),
-            };
-    }
-
-    /// <summary>Finds a registered node that still responds at the address of a joining node. If there is none, the
-    /// joining node may take the address.</summary>
-    private async Task<NodeDefinition?> FindRespondingNodeAsync(
-        CatalogSnapshot catalog, NodeDefinition joining, CancellationToken token)
-    {
-        NodeDefinition? known = catalog.Nodes.Values.FirstOrDefault(node => node.State == NodeState.Active
-            && node.NodeAddress == joining.NodeAddress && !node.Incarnation.Equals(joining.Incarnation));
-        try
-        {
-            return known is not null
-                && (await parts.Clients.To(known.NodeAddress).HelloAsync(token)).Incarnation.Equals(known.Incarnation)
-                    ? known
-                    : null;
-        }
-        catch (IOException)
-        {
-            return null;
-        }
+        JoinResponse response = await new NodeAdmission(parts.View, parts.Cluster, parts.Clients.To)
+            .AdmitAsync(request, context.CancellationToken);
+        response.ClusterId = response.Node is null ? ByteString.Empty : OwnCluster;
+        return response;
     }
 
     public override async Task WatchCatalog(

@@ -97,11 +97,14 @@ public static partial class NodeRules
             return ApiErrors.TooManyNodes();
         }
 
-        foreach (NodeDefinition before in nodes.Where(
-            known => known.State == NodeState.Active && known.NodeAddress == node.NodeAddress))
+        NodeDefinition[] replaced =
+            [.. nodes.Where(known => known.State == NodeState.Active && known.NodeAddress == node.NodeAddress)];
+        if (change.HasReplaces && change.Replaces != replaced.Select(static one => one.Id).DefaultIfEmpty().Max())
         {
-            before.State = NodeState.Removed;
+            return ApiErrors.Unavailable("Another node has registered at this address meanwhile. Retry the request.");
         }
+
+        Array.ForEach(replaced, static before => before.State = NodeState.Removed);
 
         CatalogCounters counters = edit.ReadCounters();
         node.Id = ++counters.LastNodeId;

@@ -131,7 +131,8 @@ internal sealed class NodeControl : IAsyncDisposable
         _tasks.Start(_readiness);
     }
 
-    public HelloResponse Hello() => new() { ClusterId = ClusterClient.NameOf(ClusterId), Node = Id };
+    public Task<JoinResponse> AdmitAsync(JoinRequest request)
+        => new NodeAdmission(Catalog, _life.Partitions, Peer).AdmitAsync(request, CancellationToken.None);
 
     /// <summary>The real report, with invented sizes in place of those of <see cref="NodeMeter"/>.</summary>
     public NodeStatus Status()
@@ -160,7 +161,7 @@ internal sealed class NodeControl : IAsyncDisposable
         _life.IsListening = false;
     }
 
-    private SimulatedPeer Peer(string address) => new(Calls, address);
+    private SimulatedPeer Peer(string address) => new(_cluster, Calls, address);
 
     private Task SetLinks(IReadOnlyDictionary<ulong, string> addresses)
     {

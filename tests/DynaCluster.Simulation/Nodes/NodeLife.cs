@@ -9,6 +9,7 @@ using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
+using Google.Protobuf;
 
 namespace DynaCluster.Simulation.Nodes;
 
@@ -26,6 +27,8 @@ public sealed class NodeLife(SimulatedProcess process, int node)
 
     /// <summary>Whether other nodes can call this process. It begins before the node is ready.</summary>
     internal bool IsListening { get; set; }
+
+    internal ByteString Incarnation { get; set; } = ByteString.Empty;
 
     /// <summary>Null in a scripted cluster.</summary>
     internal NodeControl? Control { get; set; }

@@ -4,8 +4,8 @@ using DynaCluster.Model;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
-using DynaCluster.Routing;
 using DynaCluster.Simulation.Checkers;
+using DynaCluster.Simulation.Worlds;
 using Google.Protobuf;
 
 namespace DynaCluster.Simulation.Nodes;
@@ -13,6 +13,8 @@ namespace DynaCluster.Simulation.Nodes;
 /// <summary>How a node joins a cluster that has a controller, and finds and retires its replicas there.</summary>
 public sealed partial class SimulatedNode
 {
+    private const string Account = "000000000000";
+
     private NodeDefinition? _definition;
 
     /// <summary>The node's id in the catalog; 0 until its present disk has joined.</summary>
@@ -20,6 +22,9 @@ public sealed partial class SimulatedNode
 
     /// <summary>The process whose node port is open; null if there is none.</summary>
     internal NodeLife? Listening => _life is { Process.IsAlive: true, IsListening: true } life ? life : null;
+
+    /// <summary>The process that responds to Hello, as one does while it joins; null if there is none.</summary>
+    internal NodeLife? Greeting => Listening ?? (_definition is null && IsAlive ? _life : null);
 
     /// <summary>Replaces the file catalog.copy.</summary>
     internal CatalogCopy? SavedCatalog { get; set; }
@@ -81,16 +86,19 @@ public sealed partial class SimulatedNode
     {
         NodeCalls calls = new(_cluster, life);
         NodeDefinition joining = _definition ?? NewDefinition();
+        life.Incarnation = joining.Incarnation;
         while (_definition is null)
         {
-            CatalogRequest request = new() { RegisterNode = new RegisterNodeChange { Node = joining.Clone() } };
+            JoinRequest request = new() { Node = joining, Region = _cluster.Forms.Region, Account = Account };
             try
             {
-                CatalogResponse response = await calls.CallAsync(
+                JoinResponse response = await calls.CallAsync(
                     calls.Find(Seeds[_world.Random.Next(Seeds.Count)]),
-                    seed => seed.Partitions.AskAsync(request, CancellationToken.None),
+                    async seed => await seed.Control!.AdmitAsync(request), // it listens
                     Limits.ClusterJoinDuration, CancellationToken.None);
-                _definition = response.ErrorType.Length == 0 ? response.Node.Clone() : null;
+                _definition = response.Refusal.Length == 0
+                    ? response.Node?.Clone()
+                    : throw new SimulationException(response.Refusal);
             }
             catch (IOException)
             {

@@ -204,7 +204,7 @@ public sealed partial class SimulatedNode
             {
                 ClusterId = _cluster.Id,
                 Region = forms.Region,
-                Account = "000000000000",
+                Account = Account,
                 DataGroups = forms.DataGroups,
                 First = Id == DiskNode.FounderId ? _definition : null,
                 Replicas = control is not null ? FindReplicas(log.Store) : [.. _replicas.Values

@@ -1,18 +1,28 @@
 using System.Runtime.CompilerServices;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
+using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Control;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Simulation.Nodes;
 
 /// <summary>Replaces <c>ClusterClient</c> and the gRPC service that it calls.</summary>
-internal sealed class SimulatedPeer(NodeCalls calls, string address) : IClusterPeer
+internal sealed class SimulatedPeer(SimulatedCluster nodes, NodeCalls calls, string address) : IClusterPeer
 {
-    public Task<HelloResponse> HelloAsync(CancellationToken token) => AskAsync(static node => node.Hello(), token);
+    public Task<HelloResponse> HelloAsync(CancellationToken token) => calls.CallAsync(
+        nodes.Nodes[NodeCalls.NodeAt(address)].Greeting,
+        life => new ValueTask<HelloResponse>(new HelloResponse
+        {
+            ClusterId = ClusterClient.NameOf(nodes.Id),
+            Node = life.Control?.Id ?? 0,
+            Incarnation = life.Incarnation,
+        }),
+        Limits.ClusterAnswerDuration, token);
 
-    public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token)
-        => AskAsync(static node => node.Status(), token);
+    public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token) => calls.CallAsync(
+        calls.Find(address), static life => new ValueTask<NodeStatus>(life.Control!.Status()),
+        Limits.ClusterAnswerDuration, token);
 
     public Task<TransferResponse> TransferLeadershipAsync(
         Guid cluster, uint group, ulong replica, CancellationToken token)
@@ -43,7 +53,4 @@ internal sealed class SimulatedPeer(NodeCalls calls, string address) : IClusterP
             yield return copies!.Current; // the call has set it
         }
     }
-
-    private Task<T> AskAsync<T>(Func<NodeControl, T> ask, CancellationToken token) => calls.CallAsync(
-        calls.Find(address), life => new ValueTask<T>(ask(life.Control!)), Limits.ClusterAnswerDuration, token);
 }
