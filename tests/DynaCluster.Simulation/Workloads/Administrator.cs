@@ -116,7 +116,8 @@ internal sealed class Administrator : IClusterOperator
             => catalog.Nodes.GetValueOrDefault(task.Node) is { State: NodeState.Active, Evacuation: Evacuation.Draining });
         if (nodes.Length == 1 || Random.Next(3) == 0)
         {
-            return catalog.Cluster.Splits.Count < SplitsMax ? new() { Begin = ChooseSplit(catalog) } : null;
+            int splits = catalog.Cluster.Tasks.Count(static task => task.Kind == ClusterTaskKind.Split);
+            return splits < SplitsMax ? new() { Begin = ChooseSplit(catalog) } : null;
         }
 
         if (evacuation is not null && Random.Next(8) > 0)

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Keys;
@@ -64,7 +65,7 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
             return outcome.Value;
         }
 
-        return error == ApiErrors.InternalFailure ? null : new WriteResponse
+        return error.Code == ErrorCode.InternalFailure ? null : new WriteResponse
         {
             Error = new RequestError
             {
@@ -175,7 +176,7 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
         }
         catch (ProcessLostException)
         {
-            return new RouterResponse(ApiErrors.InternalFailure, new System.Text.Json.Nodes.JsonObject());
+            return new RouterResponse(ApiErrors.InternalFailure, new JsonObject());
         }
     }
 
@@ -185,7 +186,7 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
         while (true)
         {
             Outcome<TAnswer> outcome = await Client.AskAsync(KeyCodec.HashOf(key.Span), request, default);
-            if (outcome.Error != ApiErrors.NotApplied && !(request.IsRead && outcome.Error is { Status: >= 500 }))
+            if (outcome.Error?.Code != ErrorCode.NotApplied && !(request.IsRead && outcome.Error?.Status >= 500))
             {
                 return outcome;
             }
