@@ -62,6 +62,8 @@ Faults under load; the optional argument is the number of rounds
   histories           Leaders that are killed, stopped and changed, with a linearizability check (25).
   capacity            The rate that three nodes admit for a throttled table, also after kill -9 of its coordinator.
   chaos-mutants       Chaos runs must detect a server without syncs, and one without the read barrier. Needs root.
+  guards              The simulator must detect the removal of each of the router's and controller's guards in
+                      scripts/guards. The optional arguments are their names.
 
 With --processes, the suites backups, cache and elasticity leave out their simulations.
 END
@@ -404,6 +406,8 @@ suite_chaos_mutants() {
     --minutes 1 || status=$((status == 1 ? 1 : $?))
   return "$status"
 }
+
+suite_guards() { scripts/guards "$@"; }
 
 suite_kill_loop() { DYNA_KILL_ROUNDS=${1:-100} cluster_tests -class '*.KillTests'; }
 
