@@ -45,13 +45,17 @@ internal sealed class ControlProgress(SimulatedCluster cluster)
 
     private string? FindProblem(CatalogSnapshot catalog, uint group)
     {
-        if (cluster.Serving.FirstOrDefault(life => !life.Host!.Catalog.Stored.Placements.TryGetValue(
-            group, out GroupPlacement? known) || !known.Equals(catalog.Placements.GetValueOrDefault(group))) is { } lags)
+        if (catalog.Placements.GetValueOrDefault(group) is not { } placement)
+        {
+            return "is not in the catalog";
+        }
+
+        if (cluster.Serving.FirstOrDefault(life
+            => !placement.Equals(life.Host!.Catalog.Stored.Placements.GetValueOrDefault(group))) is { } lags)
         {
             return $"has an outdated placement in the catalog of node {lags.Node}";
         }
 
-        GroupPlacement placement = catalog.Placements[group];
         ulong[] placed = [.. placement.Replicas.Select(static one => one.Replica).Order()];
         int zones = placement.Replicas.DistinctBy(one => catalog.Nodes[one.Node].Zone).Count();
         if (zones != Math.Min(Replicas, cluster.Nodes.Count) || placed.Length != zones)

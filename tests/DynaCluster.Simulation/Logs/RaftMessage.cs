@@ -35,6 +35,6 @@ public sealed record ElectionBidden(long Term, LogPosition Last) : RaftMessage(T
 /// <param name="Call">Positive: asks for an answer under the negative of it; 0: for none.</param>
 public sealed record RaftFrame(Guid Cluster, uint Group, ulong From, ulong To, long Call, RaftMessage Message)
 {
-    /// <summary>The sender's node. A response returns on the connection of its request, so it needs no lookup.</summary>
+    /// <summary>The sender's node. A response returns on its request's connection, without a lookup.</summary>
     public int FromNode { get; init; }
 }

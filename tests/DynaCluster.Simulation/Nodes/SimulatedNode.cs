@@ -194,7 +194,8 @@ public sealed partial class SimulatedNode
 
     private NodeHost Compose(NodeLife life, NodeLog log)
     {
-        (SimulatedProcess process, NodeControl? control, NodeForms forms) = (life.Process, life.Control, _cluster.Forms);
+        (SimulatedProcess process, NodeControl? control) = (life.Process, life.Control);
+        NodeForms forms = _cluster.Forms;
         ReplicaLinks? links = forms.Nodes == 1 ? null : new ReplicaLinks(
             _cluster.Network, Number, process,
             control is null ? _cluster.Directory.Find : (_, replica) => control.FindNodeOf(replica));

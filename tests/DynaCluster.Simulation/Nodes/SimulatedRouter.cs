@@ -50,8 +50,8 @@ internal sealed class SimulatedRouter
         using ResponseWriter response = new();
         Call call = new(_operations.Find($"DynamoDB_20120810.{operation}")!, json, response); // a workload's name
         ApiError? error = await _pipeline.RunAsync(call, Rights.Unchecked(operation), late.Token);
-        return new RouterResponse(
-            error, error is null && !response.Written.IsEmpty ? JsonNode.Parse(response.Written.Span)! : new JsonObject());
+        bool hasBody = error is null && !response.Written.IsEmpty;
+        return new RouterResponse(error, hasBody ? JsonNode.Parse(response.Written.Span)! : new JsonObject());
     }
 
     private sealed class Call(DynamoOperation operation, string json, ResponseWriter response) : IOperationCall

@@ -48,10 +48,9 @@ internal sealed class Administrator : IClusterOperator
         await RequireAsync(catalog => Task.FromResult(progress.FindUnfinishedTask(catalog)));
         await RequireAsync(async catalog =>
         {
-            foreach (NodeDefinition node in catalog.Nodes.Values
-                .Where(static one => one is { State: NodeState.Active, Evacuation: Evacuation.Draining }))
+            foreach (ulong node in catalog.Nodes.Keys.Where(node => IsDraining(catalog, node)))
             {
-                await ChangeAsync(new() { Cancel = catalog.Cluster.Tasks.Last(task => task.Node == node.Id).Id });
+                await ChangeAsync(new() { Cancel = catalog.Cluster.Tasks.Last(task => task.Node == node).Id });
             }
 
             return progress.FindUnfinishedTask(catalog) ?? progress.FindUnsettledGroup(catalog);
@@ -63,6 +62,9 @@ internal sealed class Administrator : IClusterOperator
         _isStopping = true;
         return _replacing;
     }
+
+    private static bool IsDraining(CatalogSnapshot catalog, ulong node)
+        => catalog.Nodes.GetValueOrDefault(node) is { State: NodeState.Active, Evacuation: Evacuation.Draining };
 
     private async Task RequireAsync(Func<CatalogSnapshot, Task<string?>> findProblem)
     {
@@ -77,7 +79,8 @@ internal sealed class Administrator : IClusterOperator
             solved = _cluster.World.Now;
             if (solved - begun > s_settling.Ticks)
             {
-                _cluster.Found(Checker.Tasks, $"{s_settling} after the faults, {problem}{Environment.NewLine}{_cluster}");
+                _cluster.Found(
+                    Checker.Tasks, $"{s_settling} after the faults, {problem}{Environment.NewLine}{_cluster}");
                 return;
             }
         }
@@ -112,8 +115,7 @@ internal sealed class Administrator : IClusterOperator
     {
         ulong[] nodes = [.. catalog.Nodes.Values.Where(static one => one.State == NodeState.Active)
             .Select(static one => one.Id).Order()];
-        ClusterTask? evacuation = catalog.Cluster.Tasks.LastOrDefault(task
-            => catalog.Nodes.GetValueOrDefault(task.Node) is { State: NodeState.Active, Evacuation: Evacuation.Draining });
+        ClusterTask? evacuation = catalog.Cluster.Tasks.LastOrDefault(task => IsDraining(catalog, task.Node));
         if (nodes.Length == 1 || Random.Next(3) == 0)
         {
             int splits = catalog.Cluster.Tasks.Count(static task => task.Kind == ClusterTaskKind.Split);
@@ -154,12 +156,12 @@ internal sealed class Administrator : IClusterOperator
         {
             await PauseAsync(s_pause);
             CatalogSnapshot catalog = _cluster.NewestCatalog;
-            foreach (SimulatedNode node in _cluster.Nodes.Where(node
-                => catalog.Nodes.GetValueOrDefault(node.Id) is { Evacuation: Evacuation.Draining }
+            foreach (SimulatedNode node in _cluster.Nodes.Where(node => IsDraining(catalog, node.Id)
                 && catalog.Cluster.Tasks.Last(task => task.Node == node.Id) is { State: ClusterTaskState.Done } task
                 && _checked.Add(task.Id)))
             {
-                foreach (uint group in _cluster.Groups.Where(one => _cluster.Watch.Voters.IsNeeded(one, node.ReplicaIdOf(one))))
+                foreach (uint group in
+                    _cluster.Groups.Where(one => _cluster.Watch.Voters.IsNeeded(one, node.ReplicaIdOf(one))))
                 {
                     _cluster.Found(Checker.Tasks, $"node {node.Number} is drained, but still votes in group {group}");
                 }

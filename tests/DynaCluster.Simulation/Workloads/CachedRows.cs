@@ -128,8 +128,7 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
     /// <param name="reads">Reads have their own connection, so that in a scripted cluster they stay with a follower.
     /// </param>
     private CachingChannel NewCache(Connection reads, Connection others)
-    {
-        return new(
+        => new(
             Forms.Below(new ReadsApart(reads.Channel, others.Channel), World),
             new CacheSettings(CacheBytes, World.Time, fault => report.Find(Checker.None, $"cache: {fault}"))
             {
@@ -137,7 +136,6 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
                 IsAlone = _ => cluster.Nodes.Count == 1,
                 Seed = World.Random.Next(),
             });
-    }
 
     private sealed class ReadsApart(IPartitionChannel reads, IPartitionChannel others) : IPartitionChannel
     {

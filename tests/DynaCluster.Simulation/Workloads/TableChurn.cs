@@ -101,7 +101,8 @@ public sealed class TableChurn(SimulatedWorld world, Connection connection, RunR
 
     private async Task CheckEmptyAsync()
     {
-        RouterResponse page = await connection.ReadAsync("Scan", $$"""{"TableName":"{{Name}}","ConsistentRead":true}""");
+        RouterResponse page =
+            await connection.ReadAsync("Scan", $$"""{"TableName":"{{Name}}","ConsistentRead":true}""");
         Check((int?)page.Body["Count"] == 0, $"a new table has {page.Body["Count"]} rows");
     }
 

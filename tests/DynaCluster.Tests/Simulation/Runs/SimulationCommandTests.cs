@@ -49,6 +49,14 @@ public sealed class SimulationCommandTests
     }
 
     [Theory]
+    [InlineData("--seed 1", true)]
+    [InlineData("--seed 1 --regions 2", true)]
+    [InlineData("--seed 1 --scripted", false)]
+    [InlineData("--seed 1 --mutant reads-once", false)]
+    public void Nodes_run_the_controller_unless_the_cluster_is_scripted(string arguments, bool hasController)
+        => Assert.Equal(hasController, Parse(arguments)[0].Forms.HasController);
+
+    [Theory]
     [InlineData("--seeds", "--seeds")]
     [InlineData("--seeds 0", "--seeds must be between")]
     [InlineData("--jobs 0", "--jobs must be between")]

@@ -54,6 +54,17 @@ public sealed class SimulationRunTests
             SimulationRun.Run(3, NodeForms.Three, Operations).Hash);
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
+    public void The_controller_splits_and_moves_groups_under_faults_and_its_run_replays_to_the_byte()
+    {
+        NodeForms forms = (NodeForms.Three with { Elastic = new() }).WithController();
+        RunReport report = SimulationRun.Run(2, forms, operations: 20);
+        Assert.Empty(report.Findings);
+        Assert.True(report is { SplitCount: > 0, MoveCount: > 0, CrashCount: > 0 }, report.ToString());
+        Assert.Equal(report.Hash, SimulationRun.Run(2, forms, operations: 20).Hash);
+    }
+
+    [Fact(Explicit = true)]
     [Trait("Suite", "backups")]
     public void A_run_with_backups_checks_restores_and_replays_to_the_byte()
     {
