@@ -111,7 +111,7 @@ public sealed class SimulatedClusterContractTests : ReplicatedClusterContract
                 SimulatedLog log = new(node, identity, new WatchedState(_watch, identity, state))
                 {
                     Founding = _founding,
-                    Links = new ReplicaLinks(_network, (int)replica, process, _directory),
+                    Links = new ReplicaLinks(_network, (int)replica, process, _directory.Find),
                     Watch = _watch,
                 };
                 await log.StartAsync(CancellationToken.None);
