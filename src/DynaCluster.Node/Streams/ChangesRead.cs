@@ -32,6 +32,10 @@ internal static class ChangesRead
         }
 
         ChangeOffset from = Max(StartOf(request), new ChangeOffset(shard.StartIndex, 0));
+        ChangesResponse response = new();
+        ChangeOffset next = from < end ? Collect(state, request, response, (from, end)) : from;
+
+        // Read the trim mark after the changes. It only advances, so it covers every trim that the cursor saw.
         byte[] markKey = MetaKeys.Of(RecordKind.TrimMark, request.Table);
         ChangeOffset mark = ChangeRetention.MarkOf(state.Get(ColumnFamily.Meta, markKey));
         if (from < mark && from < end)
@@ -39,8 +43,6 @@ internal static class ChangesRead
             return new ChangesResponse { Trimmed = true, FirstKept = PositionOf(mark < end ? mark : end) };
         }
 
-        ChangesResponse response = new();
-        ChangeOffset next = from < end ? Collect(state, request, response, (from, end)) : from;
         response.Next = PositionOf(next);
         response.Ended = closed && next >= end;
         return response;
