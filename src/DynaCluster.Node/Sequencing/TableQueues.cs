@@ -23,12 +23,7 @@ internal sealed class TableQueues
     /// <summary>Returns false if the table's or the group's queue limit is reached.</summary>
     public bool TryAdd(GroupWrite write)
     {
-        uint table = write.Table.Table;
-        if (!_tables.TryGetValue(table, out TableQueue? queue))
-        {
-            queue = new TableQueue(table);
-            _tables.Add(table, queue);
-        }
+        TableQueue queue = QueueOf(write.Table.Table);
 
         // Large writes may fill only half of a queue, which leaves space for small writes to wait behind them.
         int bytes = write.QueuedBytes = Math.Min(write.Bytes + write.PrefetchedBytes, WriteBytesMax);
@@ -86,15 +81,10 @@ internal sealed class TableQueues
     public bool IsBlocked(uint table) => _tables.TryGetValue(table, out TableQueue? queue) && queue.Blocked;
 
     /// <summary>
-    /// Holds back the table's writes until a schema change, a drop or a postponed evaluation has finished.
+    /// Holds back the table's writes until a schema change, a drop or a postponed evaluation has finished. That
+    /// includes writes that arrive later, so a table without a queue gets one.
     /// </summary>
-    public void Block(uint table)
-    {
-        if (_tables.TryGetValue(table, out TableQueue? queue))
-        {
-            queue.Blocked = true;
-        }
-    }
+    public void Block(uint table) => QueueOf(table).Blocked = true;
 
     public void Unblock(uint table)
     {
@@ -130,6 +120,17 @@ internal sealed class TableQueues
             queue.Blocked = false;
             AddToRotation(queue);
         }
+    }
+
+    private TableQueue QueueOf(uint table)
+    {
+        if (!_tables.TryGetValue(table, out TableQueue? queue))
+        {
+            queue = new TableQueue(table);
+            _tables.Add(table, queue);
+        }
+
+        return queue;
     }
 
     private GroupWrite Remove(TableQueue queue)
