@@ -53,9 +53,10 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
     public void Lose(string problem)
     {
         _health = _health with { Problem = problem };
-        if (Volatile.Read(ref _reached) is { Task.IsCompleted: true })
+        if (Volatile.Read(ref _reached) is { Task.IsCompleted: true } completed)
         {
-            Interlocked.Exchange(ref _reached, NewSignal());
+            // If another caller has replaced the signal meanwhile, its signal may already have waiters and must stay.
+            Interlocked.CompareExchange(ref _reached, NewSignal(), completed);
         }
     }
 
