@@ -158,6 +158,10 @@ public sealed class SnapshotClient : ILogSource, IDisposable
             try
             {
                 offset = await FetchFromAsync(id, file.Path, handle, offset, token);
+                if (offset < (long)file.Length)
+                {
+                    throw new InvalidDataException($"{file.Path} ended after {offset} of {file.Length} bytes");
+                }
             }
             catch (Exception e) when (e is RpcException or InvalidDataException)
             {

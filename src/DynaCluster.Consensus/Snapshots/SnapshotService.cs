@@ -33,6 +33,13 @@ internal sealed class SnapshotService(SnapshotStore store) : Protocol.Snapshots.
             {
                 int bytes = await store.DiskReads.RunAsync(
                     0, () => RandomAccess.Read(file, buffer.AsSpan(0, Limits.SnapshotChunkBytes), offset));
+                if (bytes == 0)
+                {
+                    // A retry cannot help. NotFound makes the client start again with a new snapshot.
+                    throw new RpcException(new Status(
+                        StatusCode.NotFound, $"{request.Path} of snapshot {request.Id} was truncated"));
+                }
+
                 await store.Throttle.WaitAsync(bytes, call.CancellationToken);
                 await chunks.WriteAsync(
                     new FileChunk
