@@ -59,7 +59,7 @@ internal static class ContentCoding
             foreach (string coding in (line ?? "").Split(','))
             {
                 string[] parts = coding.Split(';', StringSplitOptions.TrimEntries);
-                if (parts[0].Equals(GZip, StringComparison.OrdinalIgnoreCase) && !parts.Contains("q=0"))
+                if (parts[0].Equals(GZip, StringComparison.OrdinalIgnoreCase) && !Array.Exists(parts, IsZeroWeight))
                 {
                     return true;
                 }
@@ -68,4 +68,9 @@ internal static class ContentCoding
 
         return false;
     }
+
+    /// <summary>A weight of zero rejects a coding. It may have decimals, as in <c>q=0.000</c>.</summary>
+    private static bool IsZeroWeight(string parameter)
+        => parameter.StartsWith("q=0", StringComparison.OrdinalIgnoreCase)
+            && !parameter.AsSpan("q=".Length).ContainsAnyExcept('0', '.');
 }
