@@ -22,12 +22,12 @@ internal static class BodyReader
     {
         if (!ContentCoding.IsCompressed(request))
         {
-            return ReadAsync(request, request.BodyReader, exchange);
+            return ReadAsync(request, request.BodyReader, exchange, isCompressed: false);
         }
 
         return isSigned
             ? ReadHashingAsync(request, exchange)
-            : ReadAsync(request, ContentCoding.Decode(request, request.Body), exchange);
+            : ReadAsync(request, ContentCoding.Decode(request, request.Body), exchange, isCompressed: true);
     }
 
     /// <summary>Whether the body is known to fit in the buffer that every request has.</summary>
@@ -43,7 +43,7 @@ internal static class BodyReader
     {
         using SHA256 hash = SHA256.Create();
         await using CryptoStream sent = new(request.Body, hash, CryptoStreamMode.Read, leaveOpen: true);
-        if (await ReadAsync(request, ContentCoding.Decode(request, sent), exchange) is { } error)
+        if (await ReadAsync(request, ContentCoding.Decode(request, sent), exchange, isCompressed: true) is { } error)
         {
             return error;
         }
@@ -58,7 +58,8 @@ internal static class BodyReader
     }
 
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
-    private static async ValueTask<ApiError?> ReadAsync(HttpRequest request, PipeReader reader, Exchange exchange)
+    private static async ValueTask<ApiError?> ReadAsync(
+        HttpRequest request, PipeReader reader, Exchange exchange, bool isCompressed)
     {
         if (request.ContentLength > Limits.RequestBodyBytesMax)
         {
@@ -71,8 +72,8 @@ internal static class BodyReader
             return ApiErrors.LargeBodies;
         }
 
-        // Only a body that may hold a lot of memory is worth the cost of a timer.
-        CancellationToken token = request.ContentLength <= Limits.KeptBufferBytesMax
+        // Only a body that may hold a lot of memory is worth the cost of a timer. A compressed body of any size may.
+        CancellationToken token = !isCompressed && request.ContentLength <= Limits.KeptBufferBytesMax
             ? CancellationToken.None
             : exchange.Begin(Limits.HttpBodyDuration);
         while (true)
