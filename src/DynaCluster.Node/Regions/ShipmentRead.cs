@@ -112,7 +112,7 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
         bool moved = false;
         for (long scanned = 0;
              _bytes < bytesMax && scanned < Limits.ShipmentLookedBytesMax;
-             scanned += walk.Item.Length)
+             scanned += walk.Key.Length + walk.Item.Length) // a tombstone has only a key
         {
             if (!walk.MoveNext())
             {
