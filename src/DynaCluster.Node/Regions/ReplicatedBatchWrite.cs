@@ -46,7 +46,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
 
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
     {
-        _replaced.Clear();
+        ReleasePrefetched();
         _units.Clear();
         (_bytes, _applied, _timestampsAhead) = (OverheadBytes, 0, 0);
         int read = 0;
@@ -75,16 +75,27 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
             done++;
         }
 
+        ReleasePrefetched();
+        Decide(new ReplicatedBatchAnswer(null, done, _applied, _timestampsAhead) { WriteUnits = _units });
+    }
+
+    public override void Refuse(ApiError error)
+    {
+        ReleasePrefetched();
+        base.Refuse(error);
+    }
+
+    protected override ReplicatedBatchAnswer Failure(RequestError error) => new(error, 0, 0, 0);
+
+    private void ReleasePrefetched()
+    {
         foreach (PrefetchedVersion replaced in _replaced)
         {
             replaced.Dispose(); // no staged mutation refers to its buffers
         }
 
         _replaced.Clear();
-        Decide(new ReplicatedBatchAnswer(null, done, _applied, _timestampsAhead) { WriteUnits = _units });
     }
-
-    protected override ReplicatedBatchAnswer Failure(RequestError error) => new(error, 0, 0, 0);
 
     private void Stage(Evaluation evaluation, in ForeignVersion version, in PrefetchedVersion prefetched)
     {
