@@ -99,7 +99,7 @@ internal sealed class RecoveryBed
         Node.Kill();
         Node.Skew = TimeSpan.FromSeconds(skewSeconds);
         Node.Start();
-        await _connection.CatalogAsync(revisionMin: 0);
+        await Client.UntilAsync(_ => Node.Serving is not null);
     }
 
     /// <summary>Enables point-in-time recovery, and waits for the first base copy.</summary>
