@@ -23,6 +23,26 @@ public sealed class GroupLogReceiveTests
     }
 
     [Fact]
+    public async Task The_sync_of_replaced_entries_does_not_acknowledge_their_replacements()
+    {
+        await using GroupLogBed bed = await FollowerAsync(term: 2);
+        TaskCompletionSource sync = new();
+        bed.Store.Sync = sync.Task;
+        Task replaced = bed.Log.ReceiveAsync(2, default, GroupLogBed.Entries(1, 1, 3)).AsTask();
+        ValueTask<bool> firstCommit = bed.Node.CommitOnceAsync();
+        ValueTask<ReceiveVerdict> replacing =
+            bed.Log.ReceiveAsync(2, new LogPosition(1, 1), GroupLogBed.Entries(2, 2, 2));
+
+        sync.SetResult();
+        await firstCommit;
+
+        Assert.InRange(bed.Log.DurableIndex, 0, 1);
+        await bed.Node.CommitOnceAsync();
+        await replaced;
+        Assert.Equal((ReceiveVerdict.Accepted, 3), (await replacing, bed.Log.DurableIndex));
+    }
+
+    [Fact]
     public async Task Entries_that_are_still_on_their_way_to_the_disk_are_not_acknowledged_when_they_come_again()
     {
         await using GroupLogBed bed = await FollowerAsync(term: 1);

@@ -50,6 +50,22 @@ public sealed class SegmentLogStoreTests : IDisposable
     }
 
     [Fact]
+    public void Metadata_survives_the_release_of_the_segment_that_it_was_written_to()
+    {
+        byte[] ballot = [1, 2, 3];
+        using (SegmentLogStore store = SegmentLogStore.Open(_folder["log"], sync: false, SmallSegment))
+        {
+            Commit(store, batch => batch.SetMetadata(Group, LogMetadataKey.Ballot, ballot));
+            Append(store, 1, 10, payloadBytes: SmallSegment / 4);
+            Commit(store, batch => batch.TruncatePrefix(Group, 10));
+            Append(store, 11, 20, payloadBytes: SmallSegment / 4);
+        }
+
+        using SegmentLogStore reopened = SegmentLogStore.Open(_folder["log"], sync: false, SmallSegment);
+        Assert.Equal(ballot, reopened.ReadMetadata(Group, LogMetadataKey.Ballot));
+    }
+
+    [Fact]
     public void A_conflict_is_truncated_and_replaced_in_one_commit()
     {
         using SegmentLogStore store = SegmentLogStore.Open(_folder["log"]);

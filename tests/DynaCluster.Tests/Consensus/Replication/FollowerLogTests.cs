@@ -1,6 +1,8 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Replication;
+using DynaCluster.Model;
+using DynaCluster.Model.Log;
 using DynaCluster.Tests.Consensus.Logs;
 
 namespace DynaCluster.Tests.Consensus.Replication;
@@ -77,6 +79,19 @@ public sealed class FollowerLogTests
         await bed.FollowAsync(3);
         EntriesAnswer answer = await TakeAsync(bed, Request(1, default, count: 1));
         Assert.Equal((EntriesVerdict.OtherTerm, 3), (answer.Verdict, answer.Term));
+    }
+
+    [Fact]
+    public async Task Entries_above_the_limit_of_unapplied_bytes_are_not_acknowledged()
+    {
+        await using GroupLogBed bed = await FollowerAsync();
+        await TakeAsync(bed, Request(1, default, count: 1));
+        byte[] payload = new byte[Limits.GroupLogUnappliedBytesMax / 32];
+        LogEntry[] entries = [.. GroupLogBed.Entries(1, 2, 32).Select(entry => entry with { Payload = payload })];
+
+        EntriesAnswer answer = await TakeAsync(bed, new EntriesRequest(1, new LogPosition(1, 1), entries, 0));
+
+        Assert.Equal((EntriesVerdict.Busy, 1), (answer.Verdict, bed.Store.EntryCount));
     }
 
     private static async Task<GroupLogBed> FollowerAsync()
