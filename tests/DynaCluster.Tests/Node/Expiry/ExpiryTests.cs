@@ -7,6 +7,7 @@ using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Records;
 using DynaCluster.Tests.Node.Items;
 using DynaCluster.Tests.Node.Sequencing;
+using Google.Protobuf;
 
 namespace DynaCluster.Tests.Node.Expiry;
 
@@ -171,6 +172,45 @@ public sealed class ExpiryTests
         bed.Log.Commit();
         await Task.WhenAll(rescue, expiry);
         Assert.Equal(Item("a", Now(bed) + 100), bed.Stored(NodeItems.Key("a")));
+    });
+
+    [Fact]
+    public void An_expired_item_that_a_transaction_has_locked_stays() => Run(async bed =>
+    {
+        byte[] entry = await PutExpiredAsync(bed);
+        await bed.PrepareDeletesAsync(ByteString.CopyFrom(new byte[16]), [NodeItems.Key("a")]);
+        Assert.Equal(new ExpireAnswer(null, ExpiryVerdict.Pending), await ExpireAsync(bed, entry));
+        Assert.NotNull(bed.Stored(NodeItems.Key("a")));
+    });
+
+    [Theory]
+    [InlineData(TtlStatus.Disabled, 1)]
+    [InlineData(TtlStatus.Enabling, 2)]
+    public void An_entry_from_an_earlier_ttl_setting_deletes_no_item(TtlStatus status, uint generation)
+        => Run(async bed =>
+        {
+            byte[] entry = await PutExpiredAsync(bed);
+            await ChangeAsync(bed, status, generation);
+            Assert.Equal(new ExpireAnswer(null, ExpiryVerdict.Gone), await ExpireAsync(bed, entry));
+            Assert.NotNull(bed.Stored(NodeItems.Key("a")));
+        });
+
+    [Fact]
+    public void An_item_that_was_deleted_after_it_was_found_is_not_deleted_again() => Run(async bed =>
+    {
+        byte[] entry = await PutExpiredAsync(bed);
+        await bed.DeleteAsync(NodeItems.Key("a"));
+        Assert.Equal(new ExpireAnswer(null, ExpiryVerdict.Gone), await ExpireAsync(bed, entry));
+    });
+
+    [Fact]
+    public void An_item_that_becomes_too_old_after_it_was_found_stays() => Run(async bed =>
+    {
+        await bed.PutAsync(Item("a", Now(bed) - Limits.TtlAgeMaxSeconds));
+        byte[] entry = Raw(bed).Single();
+        await bed.PassAsync(s_interval);
+        Assert.Equal(new ExpireAnswer(null, ExpiryVerdict.Gone), await ExpireAsync(bed, entry));
+        Assert.NotNull(bed.Stored(NodeItems.Key("a")));
     });
 
     [Fact]

@@ -145,17 +145,84 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
         await Assert.ThrowsAsync<LogStoreException>(() => OpenAsync(LearnerRoot, s_learner));
     }
 
+    [Fact]
+    public async Task A_retired_replica_leaves_only_the_directories_of_other_groups()
+    {
+        await InstallAsync();
+        Directory.CreateDirectory(Path.Combine(LearnerRoot, "groups/70"));
+
+        await ChangeFoldersAsync(static folders => folders.RetireAsync(s_learner));
+
+        Assert.Equal(["70"], Folders());
+    }
+
+    [Fact]
+    public async Task Discarding_a_fetched_state_leaves_the_current_one()
+    {
+        await InstallAsync();
+        using SnapshotClient client = Client();
+
+        await ChangeFoldersAsync(
+            async folders => folders.Discard(await folders.FetchAsync(s_learner, client, null, Token)));
+
+        Assert.Equal(["7.1"], Folders());
+    }
+
+    [Fact]
+    public async Task A_rebuilt_store_replaces_the_old_one()
+    {
+        await InstallAsync();
+        using StateMoment moment = await _leader.State.TakeMomentAsync(0, Token);
+
+        await ChangeFoldersAsync(async folders => Assert.True(await RebuildAsync(folders, moment)));
+
+        Assert.Equal(["7.2"], Folders());
+        await using OpenReplica learner = await OpenAsync(LearnerRoot, s_learner);
+        Assert.Equal("1", learner.Read("first"));
+    }
+
+    [Fact]
+    public async Task A_rebuilt_store_that_is_older_than_the_start_of_the_log_is_deleted()
+    {
+        using StateMoment moment = await _leader.State.TakeMomentAsync(0, Token);
+        await WriteAsync("second", "2");
+        await InstallAsync();
+
+        await ChangeFoldersAsync(async folders => Assert.False(await RebuildAsync(folders, moment)));
+
+        Assert.Equal(["7.1"], Folders());
+    }
+
+    [Fact]
+    public async Task A_split_that_is_applied_again_does_not_replace_the_state_of_its_child()
+    {
+        await InstallAsync();
+        ChildReplica child = new(
+            s_learner, new LogStart(new LogPosition(1, 1), new Membership(s_learner.Replica)), _leader.State, default);
+
+        await ChangeFoldersAsync(async folders => Assert.False(await folders.CreateChildAsync(child)));
+
+        Assert.Equal(["7.1"], Folders());
+    }
+
+    private static Task<bool> RebuildAsync(ReplicaFolders folders, StateMoment moment)
+        => folders.TrySwitchAsync(Group, folders.Copy(s_learner, moment, static _ => { }), moment.AppliedIndex);
+
     private string?[] Folders()
         => [.. Directory.EnumerateDirectories(Path.Combine(LearnerRoot, "groups")).Select(Path.GetFileName).Order()];
 
-    private async Task InstallAsync()
+    private Task InstallAsync() => ChangeFoldersAsync(async folders =>
+    {
+        using SnapshotClient client = Client();
+        await folders.InstallAsync(s_learner, await folders.FetchAsync(s_learner, client, null, Token));
+    });
+
+    private async Task ChangeFoldersAsync(Func<ReplicaFolders, Task> change)
     {
         using SegmentLogStore store = SegmentLogStore.Open(Path.Combine(LearnerRoot, "raftlog"));
         NodeLog node = new(store, static (_, cause) => throw cause);
         using NodeLogThread thread = new(node);
-        using SnapshotClient client = Client();
-        ReplicaFolders folders = FoldersOf(LearnerRoot, node);
-        await folders.InstallAsync(s_learner, await folders.FetchAsync(s_learner, client, null, Token));
+        await change(FoldersOf(LearnerRoot, node));
     }
 
     private SnapshotClient Client()

@@ -1,4 +1,5 @@
 using DynaCluster.Model.Time;
+using DynaCluster.Node.Regions;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Transactions;
 using DynaCluster.Protocol;
@@ -167,6 +168,23 @@ public sealed class TombstoneTests
             (Convert.ToHexString(TombstoneKeys.Of(item)), Convert.ToHexString(TombstoneKeys.TurnOf(0x102, item))));
         Assert.Equal(TombstoneKeys.Of(item), TombstoneKeys.OfTurn(TombstoneKeys.TurnOf(0x102, item)));
     }
+
+    [Fact]
+    public void A_purge_that_fails_is_repeated_for_the_same_horizon() => RegionsBed.Run(2, async bed =>
+    {
+        await DeleteAsync(bed, "a");
+        await bed[1].PassAsync(s_hold * 2);
+        TombstonePurger purger = new(bed[1].Core, new RegionBounds { TombstoneHold = s_hold });
+        purger.Raise(bed[1].Definition.Id, HybridTime.Of(bed.Time.GetUtcNow()));
+        bed[1].Log.Depose();
+        await purger.PurgeAsync(CancellationToken.None);
+        Assert.NotEmpty(bed.Tombstones(1));
+
+        await bed[1].LeadAsync();
+        await purger.PurgeAsync(CancellationToken.None);
+
+        Assert.Empty(bed.Tombstones(1));
+    });
 
     private static async Task DeleteAsync(RegionsBed bed, string key)
     {

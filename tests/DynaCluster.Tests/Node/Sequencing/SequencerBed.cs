@@ -38,8 +38,7 @@ internal sealed class SequencerBed : IDisposable
         Time = time;
         Definition = table;
         State = new PartitionState(1, Engine, time);
-        var inFlight = new EntriesInFlight();
-        Log.State = new GroupState(State, inFlight, static () => { });
+        Log.State = new GroupState(State, InFlight, static () => { });
         Schemas = new GroupSchemas(State);
         Sequencer = new GroupSequencer(new SequencerParts
         {
@@ -47,7 +46,7 @@ internal sealed class SequencerBed : IDisposable
             State = State,
             Reads = new StateReads(State, Disk, _metrics),
             Schemas = Schemas,
-            InFlight = inFlight,
+            InFlight = InFlight,
             Definitions = id => id == Definition.Id ? Definition : null,
             Backlog = Backlog,
             SchemaEffects = [ExpiryGenerations.Change, ShippingPositions.Change, StreamShards.Change],
@@ -103,6 +102,8 @@ internal sealed class SequencerBed : IDisposable
     public MemoryEngine Engine { get; } = new();
 
     public ManualDisk Disk { get; } = new();
+
+    public EntriesInFlight InFlight { get; } = new();
 
     public PartitionState State { get; }
 

@@ -37,6 +37,18 @@ public sealed class SettleWriteTests
         });
 
     [Fact]
+    public void A_commit_for_a_dropped_table_succeeds_and_releases_its_locks() => SequencerBed.RunLeading(async bed =>
+    {
+        bed.Log.CommitsAtOnce = true;
+        await bed.PutAsync(NodeItems.Item("a", 1));
+        await bed.PrepareDeletesAsync(s_try, [NodeItems.Key("a")]);
+        await bed.Sequencer.SubmitAsync(new DropTableWrite(bed.Definition));
+
+        Assert.Null((await SettleWrite.SubmitAsync(bed.Core, s_commit)).Error);
+        Assert.Equal(0, bed.Sequencer.Locks?.Tries.Count);
+    });
+
+    [Fact]
     public void HazardR28_A_new_leader_continues_with_the_items_that_are_still_locked() => SequencerBed.RunLeading(
         async bed =>
         {
