@@ -34,6 +34,21 @@ public sealed class CatalogStreamTests
     }
 
     [Fact]
+    public void The_policy_of_an_expired_stream_is_removed_with_it()
+    {
+        Create(StreamView.NewImage);
+        CatalogEdit edit = Edit();
+        StreamDefinition stream = new(Stream()) { Status = StreamStatus.Disabled };
+        AccessRecord policy = new() { Kind = AccessKind.StreamPolicy, Name = AccessRecords.NameOf(stream.Id) };
+        edit.Store(stream);
+        edit.Store(policy.Kind, policy.Name, policy);
+
+        TableRules.RemoveStream(edit, stream, s_retention, _now);
+
+        Assert.Null(edit.FindAccess(policy.Kind, policy.Name));
+    }
+
+    [Fact]
     public void A_stream_is_enabled_when_its_table_is_active()
     {
         Create(StreamView.NewImage);
