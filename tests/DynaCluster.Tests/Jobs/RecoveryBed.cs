@@ -102,6 +102,19 @@ internal sealed class RecoveryBed
         await Client.UntilAsync(_ => Node.Serving is not null);
     }
 
+    /// <summary>Moves the node's clock and the retention time ahead, and lets the jobs delete what has expired.
+    /// </summary>
+    public async Task AgeAsync(TimeSpan age)
+    {
+        await RestartAsync(age.TotalSeconds);
+        long nowMs = (Cluster.World.Time.GetUtcNow() + age).ToUnixTimeMilliseconds();
+        await Client.AskAsync(new JobRequest { RetentionTimeMs = nowMs });
+        await PassAsync(3);
+    }
+
+    public async Task<IReadOnlyList<Job>> ListAsync(JobKind kind) => (await Client.AskAsync(
+        new JobRequest { Query = new JobQuery { Id = new JobId { Kind = kind }, Limit = 10 } })).Jobs;
+
     /// <summary>Enables point-in-time recovery, and waits for the first base copy.</summary>
     public async Task ProtectAsync(string table = Name)
     {
@@ -172,9 +185,7 @@ internal sealed class RecoveryBed
         await Client.ChangeAsync(
             new CatalogRequest { DeleteTable = new DeleteTableChange { Name = Name } },
             static catalog => catalog.Find(Name) is null);
-        JobQuery backups = new() { Id = new JobId { Kind = JobKind.Backup }, Limit = 10 };
-        JobResponse listed = await Client.AskAsync(new JobRequest { Query = backups });
-        return new JobResponse { Job = Assert.Single(listed.Jobs) };
+        return new JobResponse { Job = Assert.Single(await ListAsync(JobKind.Backup)) };
     }
 
     public Task<JournalResponse> MarkAsync(uint group, ulong follow = 0)

@@ -60,6 +60,28 @@ public sealed class ExportJobTests
             },
             s_forms);
 
+    [Theory]
+    [InlineData(89, 1)]
+    [InlineData(91, 0)]
+    public void The_record_of_an_export_is_kept_for_90_days(int days, int records) => RecoveryBed.Run(
+        async bed =>
+        {
+            await bed.ProtectAsync();
+            Job job = new()
+            {
+                Id = JobId.Create(JobKind.Export, bed.Cluster.World.Time.GetUtcNow(), new Random(1)),
+                Table = new TableDefinition { Name = RecoveryBed.Name },
+                Source = new JobSource(),
+                Export = new() { Bucket = "b", Prefix = "out", Format = "DYNAMODB_JSON" },
+            };
+            job = await bed.Client.WaitAsync(await bed.Client.AskAsync(new JobRequest { Begin = new() { Job = job } }));
+
+            await bed.AgeAsync(TimeSpan.FromDays(days));
+
+            Assert.Equal(records, (await bed.ListAsync(JobKind.Export)).Count);
+        },
+        s_forms);
+
     /// <summary>A time that is later than every change so far, and earlier than the next one.</summary>
     private static async Task<long> NowAsync(RecoveryBed bed)
     {

@@ -123,6 +123,18 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
     }
 
     [Fact]
+    public async Task An_import_with_an_invalid_item_ends_as_failed()
+    {
+        _bed.Write("b/rows", "{id:1} {other:2}");
+        using RowSource rows = BucketImports.Open(_bed.Buckets, _job.Bucket, BucketBed.Table, null, Token);
+        _job.Source = rows.Identity;
+
+        await new ImportRunner(ContextOf(node: 1)).Tasks(_catalog.Current).Single().RunAsync(Token);
+
+        Assert.Equal((true, BucketImports.InvalidItems), (_notes[^1].Ends, _notes[^1].FailureCode));
+    }
+
+    [Fact]
     public async Task A_canceled_import_stops_retrying()
     {
         ImportRunner runner = new(ContextOf(node: 1) with
