@@ -86,6 +86,24 @@ public sealed class ShippingLaneTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Changes_that_the_other_region_does_not_want_are_not_confirmed()
+    {
+        _verdict = DeliveryVerdict.Unwanted;
+        await GiveAsync(Place(5), ReplicationBed.Version(1));
+        await DeliveredAsync();
+        await _bed.Time.AdvanceInStepsAsync(2 * Limits.ShipmentElsewherePause);
+        Assert.Null((await QuestionAsync()).Shipment.Confirmed);
+    }
+
+    [Fact]
+    public async Task A_copy_is_not_confirmed_if_its_comparison_times_out()
+    {
+        _bed.Other.OnDigest = static _ => throw new TimeoutException();
+        (await NextAsync()).Answer(new ShipmentResponse { Detached = true, Next = Place(5, copied: false) });
+        Assert.Null((await QuestionAsync()).Shipment.Confirmed);
+    }
+
+    [Fact]
     public async Task Hazard10_What_was_read_long_ago_is_not_delivered_but_read_again()
     {
         Asked asked = await NextAsync();

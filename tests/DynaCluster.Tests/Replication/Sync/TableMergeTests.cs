@@ -132,6 +132,16 @@ public sealed class TableMergeTests
         Assert.Equal((false, false, true), (IsDoneAt(10), IsDoneAt(14), IsDoneAt(15)));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Expiries_have_drained_to_a_detached_region_only_when_its_copy_is_complete(bool isCopied)
+    {
+        ExpiryDrain drain = new(new TableTtl());
+        drain.Note([(1, new ShippingState { Place = new() { Copied = isCopied }, Detached = true })]);
+        Assert.Equal(isCopied, drain.IsDone);
+    }
+
     private static void SetStatus(GlobalTable table, TableReplicaStatus status) => table.Replicas[2].Status = status;
 
     private static GlobalTable Members(TableReplicaStatus status)
