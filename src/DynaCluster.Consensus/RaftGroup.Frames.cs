@@ -41,7 +41,7 @@ public sealed partial class RaftGroup
             if (answer.IsYes)
             {
                 RecordLeader(frame.Route.Sender, heartbeat.Term);
-                Log.KeepBehind(heartbeat.CommonIndex);
+                Log.SetCommonIndex(heartbeat.CommonIndex);
                 NeedsSnapshot = !Log.Contains(heartbeat.Start);
                 _freshness.Heard(heartbeat.Committed.Index, Log.AppliedIndex);
             }

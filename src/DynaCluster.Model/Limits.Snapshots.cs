@@ -38,7 +38,7 @@ public static partial class Limits
     public static readonly TimeSpan LearnerPause = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Between two looks at whether a voter needs a snapshot.</summary>
-    public static readonly TimeSpan TendingPause = TimeSpan.FromMilliseconds(200);
+    public static readonly TimeSpan MaintenancePause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Between two attempts to fetch from another node; doubled with each that fails, with jitter.</summary>
     public static readonly TimeSpan FetchDelayFirst = TimeSpan.FromMilliseconds(100);

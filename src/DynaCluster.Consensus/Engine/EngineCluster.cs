@@ -95,7 +95,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
     public async ValueTask<TermAnswer> VoteAsync(ulong candidate, VoteRequest request)
     {
         await EnsureMemberAsync(candidate);
-        if (request.IsBidden)
+        if (request.IsRequested)
         {
             EngineFields.LeaderHeard(this) = default;
             parts.Log.ReleasePromise(request.Term - 1);
@@ -284,7 +284,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
 
         _rounds.RemoveAll(c => c.Ended.IsCompleted);
-        var request = new VoteRequest(term, parts.Log.Last, IsBidden: term == _requestedTerm);
+        var request = new VoteRequest(term, parts.Log.Last, IsRequested: term == _requestedTerm);
         var round = VoteRound.Begin(parts, kind, request, LifecycleToken);
         Invariant.That(round.Serves(kind, term, member));
         _rounds.Add(round);

@@ -2,11 +2,12 @@ using DynaCluster.Consensus.Links;
 
 namespace DynaCluster.Consensus.Frames;
 
-/// <summary>A vote or pre-vote request. Layout: format u8, IsBidden u8, term i64, index i64, term i64.</summary>
+/// <summary>A vote or pre-vote request. Layout: format u8, IsRequested u8, term i64, index i64, term i64.</summary>
 /// <param name="Term">The term that the candidate wants to lead.</param>
 /// <param name="Last">The candidate's last entry.</param>
-/// <param name="IsBidden">The leader requested this election, so a live leader is no reason to deny the vote.</param>
-internal readonly record struct VoteRequest(long Term, LogPosition Last, bool IsBidden) : IFrameBody
+/// <param name="IsRequested">The leader requested this election, so a live leader is no reason to deny the vote.
+/// </param>
+internal readonly record struct VoteRequest(long Term, LogPosition Last, bool IsRequested) : IFrameBody
 {
     private const int EncodedBytes = 2 + sizeof(long) + FrameFormat.PositionBytes;
 
@@ -28,7 +29,7 @@ internal readonly record struct VoteRequest(long Term, LogPosition Last, bool Is
     {
         var fields = new FieldWriter(body);
         fields.Byte(FrameFormat.Current);
-        fields.Byte(IsBidden ? (byte)1 : (byte)0);
+        fields.Byte(IsRequested ? (byte)1 : (byte)0);
         fields.Int64(Term);
         fields.Position(Last);
     }

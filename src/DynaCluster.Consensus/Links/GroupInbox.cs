@@ -50,7 +50,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
     }
 
     /// <returns>None if the term is confirmed.</returns>
-    public RefusalReason Confirm(in ConfirmQuestion question)
+    public RefusalReason Confirm(in ConfirmRequest question)
     {
         try
         {

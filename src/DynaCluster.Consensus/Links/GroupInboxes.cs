@@ -39,7 +39,7 @@ internal sealed class GroupInboxes(ILogger log)
     }
 
     /// <returns>None if the term is confirmed.</returns>
-    public RefusalReason Confirm(in ConfirmQuestion question)
+    public RefusalReason Confirm(in ConfirmRequest question)
     {
         if (!_inboxes.TryGetValue(question.Route.Group, out GroupInbox? inbox))
         {

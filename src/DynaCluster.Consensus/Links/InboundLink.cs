@@ -126,16 +126,16 @@ internal sealed class InboundLink
 
     private void RespondToConfirms(in FrameHeader header, ReadOnlySpan<byte> questions)
     {
-        int count = questions.Length / ConfirmQuestion.EncodedBytes;
-        byte[] answers = ArrayPool<byte>.Shared.Rent(count * ConfirmQuestion.AnswerBytes);
+        int count = questions.Length / ConfirmRequest.EncodedBytes;
+        byte[] answers = ArrayPool<byte>.Shared.Rent(count * ConfirmRequest.AnswerBytes);
         Span<byte> rest = answers.AsSpan();
         for (int i = 0; i < count; i++)
         {
-            var question = ConfirmQuestion.Read(questions[(i * ConfirmQuestion.EncodedBytes)..]);
+            var question = ConfirmRequest.Read(questions[(i * ConfirmRequest.EncodedBytes)..]);
             RefusalReason reason = header.Cluster != _scope.Cluster ? RefusalReason.OtherCluster : _groups.Confirm(
                 question);
             question.WriteAnswer(rest, reason);
-            rest = rest[ConfirmQuestion.AnswerBytes..];
+            rest = rest[ConfirmRequest.AnswerBytes..];
             if (reason is not (RefusalReason.None or RefusalReason.HigherTerm))
             {
                 _scope.Counters.Refused();
@@ -144,7 +144,7 @@ internal sealed class InboundLink
 
         Reply(
             header with { Kind = FrameKind.ConfirmReply, Route = header.Route.Back },
-            new EncodedBody(answers.AsMemory(0, count * ConfirmQuestion.AnswerBytes)));
+            new EncodedBody(answers.AsMemory(0, count * ConfirmRequest.AnswerBytes)));
         ArrayPool<byte>.Shared.Return(answers);
     }
 }

@@ -47,23 +47,23 @@ internal sealed class OutgoingFrames(LinkScope scope)
     /// costs no more than a frame with one.
     /// </summary>
     /// <returns>False if the queue is closed or full.</returns>
-    public bool TryAsk(in ConfirmQuestion question)
+    public bool TryAsk(in ConfirmRequest question)
     {
         bool wakesSender;
         lock (_gate)
         {
-            if (_closed || _confirms?.Length >= Limits.LinkConfirmsMax * ConfirmQuestion.EncodedBytes)
+            if (_closed || _confirms?.Length >= Limits.LinkConfirmsMax * ConfirmRequest.EncodedBytes)
             {
                 return false;
             }
 
             if (_confirms is null)
             {
-                _confirms = new FrameBatch(FrameHeader.EncodedBytes + ConfirmQuestion.EncodedBytes);
+                _confirms = new FrameBatch(FrameHeader.EncodedBytes + ConfirmRequest.EncodedBytes);
                 _confirms.AddFrame(FrameHeader.EncodedBytes);
             }
 
-            question.Write(_confirms.Add(ConfirmQuestion.EncodedBytes));
+            question.Write(_confirms.Add(ConfirmRequest.EncodedBytes));
             wakesSender = MaySendConfirms();
         }
 

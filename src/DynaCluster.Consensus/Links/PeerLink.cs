@@ -97,7 +97,7 @@ internal sealed class PeerLink : IAsyncDisposable
         }
 
         ValueTask<PeerReply> outcome = call.Outcome;
-        if (!outgoing.TryAsk(new ConfirmQuestion(call.Correlation, route, term)))
+        if (!outgoing.TryAsk(new ConfirmRequest(call.Correlation, route, term)))
         {
             _pending.TryComplete(call.Correlation, null, PeerReply.Unavailable);
         }
@@ -253,9 +253,9 @@ internal sealed class PeerLink : IAsyncDisposable
 
     private void ReceiveConfirms(ReadOnlySpan<byte> answers)
     {
-        for (; answers.Length >= ConfirmQuestion.AnswerBytes; answers = answers[ConfirmQuestion.AnswerBytes..])
+        for (; answers.Length >= ConfirmRequest.AnswerBytes; answers = answers[ConfirmRequest.AnswerBytes..])
         {
-            (ulong correlation, RefusalReason reason) = ConfirmQuestion.ReadAnswer(answers);
+            (ulong correlation, RefusalReason reason) = ConfirmRequest.ReadAnswer(answers);
             PeerReply reply = reason == RefusalReason.None ? PeerReply.Confirmed : PeerReply.Refused(reason);
             CompleteCall(correlation, null, reply);
         }

@@ -53,7 +53,7 @@ public sealed partial class GroupLog
     /// Records the common index that the leader reported. Later entries are retained for the other voters, up to a
     /// limit, because this replica may become the next leader.
     /// </summary>
-    public void KeepBehind(long common)
+    public void SetCommonIndex(long common)
     {
         lock (_gate)
         {

@@ -34,7 +34,7 @@ public sealed class FollowerLog(GroupLog log, Func<ulong, long, ValueTask> hear)
                 FailPoints.Reach(FailPoint.FollowerDurableBeforeAcknowledge);
             }
 
-            log.KeepBehind(request.CommonIndex);
+            log.SetCommonIndex(request.CommonIndex);
             log.Commit(request.CommitIndex);
         }
 

@@ -13,5 +13,5 @@ public enum CatchUpOutcome
     SnapshotNeeded,
 
     /// <summary>The node does not lead the group or is unreachable.</summary>
-    AskAnother,
+    TryAnother,
 }

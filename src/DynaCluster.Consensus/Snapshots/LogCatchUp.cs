@@ -23,7 +23,7 @@ public static class LogCatchUp
         }
         catch (IOException)
         {
-            return (CatchUpOutcome.AskAnother, 0);
+            return (CatchUpOutcome.TryAnother, 0);
         }
 
         switch (response.Answer)
@@ -33,7 +33,7 @@ public static class LogCatchUp
             case LogAnswer.CutOff or LogAnswer.Conflict:
                 return (CatchUpOutcome.SnapshotNeeded, response.CommitIndex - position.Index);
             default:
-                return (CatchUpOutcome.AskAnother, 0);
+                return (CatchUpOutcome.TryAnother, 0);
         }
     }
 
@@ -53,12 +53,12 @@ public static class LogCatchUp
                 LogAnswer.Entries when Membership.Decode(response.Members.Span) is { } founding
                     => (CatchUpOutcome.Advanced, founding),
                 LogAnswer.CutOff or LogAnswer.Conflict => (CatchUpOutcome.SnapshotNeeded, null),
-                _ => (CatchUpOutcome.AskAnother, null),
+                _ => (CatchUpOutcome.TryAnother, null),
             };
         }
         catch (IOException)
         {
-            return (CatchUpOutcome.AskAnother, null);
+            return (CatchUpOutcome.TryAnother, null);
         }
     }
 
@@ -70,7 +70,7 @@ public static class LogCatchUp
         ReceiveVerdict verdict = await log.ReceiveAsync(response.Term, position, entries);
         if (verdict is not ReceiveVerdict.Accepted)
         {
-            return (verdict is ReceiveVerdict.Mismatch ? CatchUpOutcome.SnapshotNeeded : CatchUpOutcome.AskAnother, 0);
+            return (verdict is ReceiveVerdict.Mismatch ? CatchUpOutcome.SnapshotNeeded : CatchUpOutcome.TryAnother, 0);
         }
 
         log.Commit(response.CommitIndex);

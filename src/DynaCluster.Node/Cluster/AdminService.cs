@@ -38,7 +38,7 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
     public override async Task<MetricHistoryResponse> MetricHistory(
         MetricHistoryRequest request, ServerCallContext context)
     {
-        NodeQuestions questions = new(parts.Identity, parts.View.Current, parts.Clients);
+        NodeQueries questions = new(parts.Identity, parts.View.Current, parts.Clients);
         NodeHistory[] nodes = await Task.WhenAll(questions.Catalog.Nodes.Values.Where(questions.TakesPart)
             .OrderBy(static node => node.Id)
             .Select(node => questions.HistoryAsync(node.Id, context.CancellationToken)));
@@ -49,7 +49,7 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
     {
         CatalogSnapshot catalog = parts.View.Current;
         return catalog.Placements.TryGetValue(request.Group, out GroupPlacement? placement)
-            ? new GroupComparison(new NodeQuestions(parts.Identity, catalog, parts.Clients), placement, parts.Time)
+            ? new GroupComparison(new NodeQueries(parts.Identity, catalog, parts.Clients), placement, parts.Time)
                 .CompareAsync(context.CancellationToken)
             : Task.FromResult(new VerifyGroupResponse { Refusal = NoGroup(request.Group) });
     }

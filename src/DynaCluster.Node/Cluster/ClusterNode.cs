@@ -349,7 +349,7 @@ public sealed class ClusterNode : IAsyncDisposable
         MayLead = () => _fitness is not { MayLead: false }, // null only while composing
         PausesFollower = replica => _fitness?.Disks.PausedReplicas.Contains(replica) == true,
         LacksRoom = (members, isNearlyFull) => _fitness is { Disks: var disks }
-            ? disks.IsLackedBy(members, isNearlyFull)
+            ? disks.LacksQuorum(members, isNearlyFull)
             : isNearlyFull,
         IsOtherDiskLow = members => _fitness?.Disks.IsLowOnAnyOf(members) == true,
         Voters = snapshots => new CatalogVoterPlan(_catalog, snapshots),
@@ -362,7 +362,7 @@ public sealed class ClusterNode : IAsyncDisposable
     };
 
     private Task<IReadOnlyList<NodeStatus>> AskNodesAsync(CancellationToken token)
-        => new NodeQuestions(Identity, _catalog.Current, _clients).StatusesAsync(token);
+        => new NodeQueries(Identity, _catalog.Current, _clients).StatusesAsync(token);
 
     private void Observe(Meter meter)
     {

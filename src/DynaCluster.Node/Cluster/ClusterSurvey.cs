@@ -14,7 +14,7 @@ internal sealed class ClusterSurvey(
     public async Task<ClusterStatusResponse> TakeAsync(CancellationToken token)
     {
         CatalogSnapshot catalog = view.Current;
-        NodeQuestions questions = new(identity, catalog, clients);
+        NodeQueries questions = new(identity, catalog, clients);
         NodeDefinition[] nodes = [.. catalog.Nodes.Values.OrderBy(node => node.Id)];
         (NodeStatus? Status, string Silence)[] statuses = await Task.WhenAll(nodes.Select(node
             => questions.TakesPart(node)

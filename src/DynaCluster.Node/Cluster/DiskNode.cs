@@ -80,7 +80,7 @@ public sealed class DiskNode : IAsyncDisposable
         };
         Encryption = new DiskEncryption(settings, log, _store, new StoreRebuilder(replicas, settings.Keys, Transfers)
         {
-            IsTurn = () => parts.Catalog.Current.MayRebuild(_identity.Node),
+            MayRebuild = () => parts.Catalog.Current.MayRebuild(_identity.Node),
             RoomBytes = () => RoomBytes,
         });
         try

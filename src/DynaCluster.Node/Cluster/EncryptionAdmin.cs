@@ -11,7 +11,7 @@ internal sealed class EncryptionAdmin(AdminServiceParts parts)
     public async Task<EncryptionStatusResponse> StatusAsync(CancellationToken token)
     {
         CatalogSnapshot catalog = await RefreshAsync(token);
-        NodeQuestions questions = new(parts.Identity, catalog, parts.Clients);
+        NodeQueries questions = new(parts.Identity, catalog, parts.Clients);
         NodeEncryption[] nodes = await Task.WhenAll(catalog.Nodes.Values.Where(questions.TakesPart)
             .OrderBy(static node => node.Id).Select(node => questions.EncryptionAsync(node, token)));
         if (catalog.Cluster.Encryption is not { } state)

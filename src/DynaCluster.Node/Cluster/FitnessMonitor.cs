@@ -81,7 +81,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         CompareDisks([.. others.Zip(responses).Where(static one => one.First.Storage)
             .Select(static one => (one.First.Id, one.Second.Hello?.DiskNearlyFull))]);
         HelloResponse[] hellos = [.. responses.Select(static one => one.Hello).OfType<HelloResponse>()];
-        Disks.HearOfLowDisks(hellos.Where(static hello => hello.DiskLow).Select(static hello => hello.Node));
+        Disks.SetLowDisks(hellos.Where(static hello => hello.DiskLow).Select(static hello => hello.Node));
         ChoosePaused([.. hellos, new() { Node = parts.Identity.Node, DiskNearlyFull = IsDiskNearlyFull }]);
     }
 

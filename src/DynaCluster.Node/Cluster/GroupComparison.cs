@@ -7,7 +7,7 @@ namespace DynaCluster.Node.Cluster;
 /// Collects digests from a group's replicas at the same applied index: a future index if the group is receiving writes,
 /// otherwise the current one.
 /// </summary>
-internal sealed class GroupComparison(NodeQuestions questions, GroupPlacement placement, TimeProvider time)
+internal sealed class GroupComparison(NodeQueries questions, GroupPlacement placement, TimeProvider time)
 {
     private readonly PlacedReplica[] _replicas = [.. placement.Replicas.OrderBy(static replica => replica.Node)];
 

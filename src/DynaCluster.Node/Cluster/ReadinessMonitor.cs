@@ -62,7 +62,7 @@ internal sealed class ReadinessMonitor(
     }
 
     protected override Task ActAsync()
-        => Task.Delay(WhyNotReady() is null ? Timeout.InfiniteTimeSpan : Limits.TendingPause, time, Stopping);
+        => Task.Delay(WhyNotReady() is null ? Timeout.InfiniteTimeSpan : Limits.MaintenancePause, time, Stopping);
 
     private List<uint> FindGroupsCatchingUp()
     {

@@ -59,7 +59,7 @@ internal sealed class TaskAdmin(AdminServiceParts parts, RequestOrigin? origin)
             return $"node {task.Replacement} is not another active storage node; `dyna status` lists the nodes";
         }
 
-        NodeQuestions questions = new(parts.Identity, catalog, parts.Clients);
+        NodeQueries questions = new(parts.Identity, catalog, parts.Clients);
         ClusterLoad load = new(catalog, await questions.StatusesAsync(token));
         return DrainChecks.FindObstacle(load, task.Node, task.Replacement)
             ?? (!isForced && DrainChecks.LocalFiles(catalog, task.Node).ToArray() is [_, ..] files

@@ -68,7 +68,7 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
     }
 
     /// <param name="nodes">The other nodes whose disks are low, or nearly full.</param>
-    public void HearOfLowDisks(IEnumerable<ulong> nodes) => _nodesLowOnSpace = nodes.ToFrozenSet();
+    public void SetLowDisks(IEnumerable<ulong> nodes) => _nodesLowOnSpace = nodes.ToFrozenSet();
 
     /// <summary>Every replica keeps the changes that wait for the archive, so a follower's disk can run low first.
     /// </summary>
@@ -77,7 +77,7 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
 
     /// <summary>Whether a group must reject writes that add data, because no quorum of its voters has space.</summary>
     /// <param name="isNearlyFull">Whether this node's disk is nearly full.</param>
-    public bool IsLackedBy(Membership members, bool isNearlyFull)
+    public bool LacksQuorum(Membership members, bool isNearlyFull)
     {
         FrozenSet<ulong> withoutSpace = _nodesWithoutSpace;
         if (!isNearlyFull && withoutSpace.Count == 0)

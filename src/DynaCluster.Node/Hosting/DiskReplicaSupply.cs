@@ -27,13 +27,13 @@ public sealed class DiskReplicaSupply(
         ReplicaIdentity replica, ulong from, CancellationToken token)
         => FindClient(from) is { } client
             ? LogCatchUp.FindFoundingAsync(client, replica.Group, replica.Replica, token)
-            : Task.FromResult<(CatchUpOutcome, Membership?)>((CatchUpOutcome.AskAnother, null));
+            : Task.FromResult<(CatchUpOutcome, Membership?)>((CatchUpOutcome.TryAnother, null));
 
     public override Task<(CatchUpOutcome Outcome, long Lag)> CatchUpAsync(
         IReplicatedLog learner, ulong from, CancellationToken token)
         => FindClient(from) is { } client
             ? ((RaftGroup)learner).CatchUpAsync(client, token)
-            : Task.FromResult((CatchUpOutcome.AskAnother, 0L));
+            : Task.FromResult((CatchUpOutcome.TryAnother, 0L));
 
     public override Task<FetchedState> FetchAsync(
         ReplicaIdentity replica, ulong from, IProgress<SnapshotProgress> progress, CancellationToken token)

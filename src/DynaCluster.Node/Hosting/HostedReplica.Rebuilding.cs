@@ -33,7 +33,7 @@ internal sealed partial class HostedReplica
             double seconds = Parts.Time.GetElapsedTime(begun).TotalSeconds;
             composer.Events.StoreRebuilt(Identity.Group, seconds);
             _backoff.Reset();
-            return Limits.TendingPause;
+            return Limits.MaintenancePause;
         }
         finally
         {

@@ -80,7 +80,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
     }
 
     /// <summary>Starts the background task, if the node can fetch snapshots and log entries from other nodes.</summary>
-    public void Tend()
+    public void StartMaintenance()
     {
         if (Parts.Supply is not null)
         {

@@ -173,7 +173,7 @@ public sealed class NodeHost : IAsyncDisposable
         await Task.WhenAll(initial.Values.Select(hosted => hosted.StartAsync(token)));
         foreach (HostedReplica hosted in initial.Values)
         {
-            hosted.Tend();
+            hosted.StartMaintenance();
         }
 
         foreach (BackgroundTask task in _backgroundTasks)
@@ -214,7 +214,7 @@ public sealed class NodeHost : IAsyncDisposable
         {
             ReplicaIdentity identity = placement.Identity;
             if ((_hosted.TryGetValue(identity.Group, out HostedReplica? known) && known.Identity == identity)
-                || _parts.Supply?.GaveUp(identity) == true || (isChild && _stopped))
+                || _parts.Supply?.IsRetired(identity) == true || (isChild && _stopped))
             {
                 return null;
             }
@@ -236,7 +236,7 @@ public sealed class NodeHost : IAsyncDisposable
             hosted.Compose();
             await hosted.StartAsync(token);
             _hosted = _hosted.Add(identity.Group, hosted);
-            hosted.Tend();
+            hosted.StartMaintenance();
             return hosted.Open;
         }
         finally
@@ -311,7 +311,7 @@ public sealed class NodeHost : IAsyncDisposable
         using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         try
         {
-            using StateMoment moment = await replica.State.TakeMomentAsync(index, linked.Token);
+            using StateSnapshot moment = await replica.State.TakeSnapshotAsync(index, linked.Token);
             return await Task.Factory.StartNew(
                 () => moment.Digest(token) with { RangeProblem = FindRangeProblem(replica.State) },
                 token, TaskCreationOptions.LongRunning, _parts.FlushScheduler);

@@ -147,7 +147,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         replica.Sequencer.Start();
         if (replica.Group != CatalogAuthority.Group)
         {
-            replica.BackgroundTasks = DutiesOf(replica);
+            replica.BackgroundTasks = CreateBackgroundTasks(replica);
         }
 
         foreach (BackgroundTask task in replica.BackgroundTasks)
@@ -159,7 +159,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     }
 
     /// <summary>Creates the background tasks of a data group's replica, in start order.</summary>
-    private IReadOnlyList<BackgroundTask> DutiesOf(GroupReplica replica)
+    private IReadOnlyList<BackgroundTask> CreateBackgroundTasks(GroupReplica replica)
     {
         IPartitionChannel cluster =
             Cluster ?? throw new InvariantBrokenException("the partition channel is set before the groups start");

@@ -145,9 +145,9 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
     }
 
     /// <summary>Copies a replica's own state into a new store with new data keys. It blocks.</summary>
-    /// <inheritdoc cref="StateMoment.CopyTo" path="/param"/>
+    /// <inheritdoc cref="StateSnapshot.CopyTo" path="/param"/>
     /// <returns>The name that the copy's directory has after <see cref="TrySwitchAsync"/>.</returns>
-    public string Copy(ReplicaIdentity identity, StateMoment moment, Action<int> copied)
+    public string Copy(ReplicaIdentity identity, StateSnapshot moment, Action<int> copied)
     {
         Sweep(identity.Group);
         string name = NextName(identity.Group);

@@ -15,7 +15,7 @@ public abstract class ReplicaSupply(ILogStore store)
     public ReplicaIdentity? Find(uint group) => GroupLog.FindIdentity(store, group);
 
     /// <summary>Whether the node has retired this replica permanently.</summary>
-    public bool GaveUp(ReplicaIdentity replica) => GroupLog.IsRetired(store, replica);
+    public bool IsRetired(ReplicaIdentity replica) => GroupLog.IsRetired(store, replica);
 
     /// <inheritdoc cref="LogCatchUp.FindFoundingAsync"/>
     public abstract Task<(CatchUpOutcome Outcome, Membership? Founding)> FindFoundingAsync(

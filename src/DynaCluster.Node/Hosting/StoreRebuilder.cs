@@ -19,7 +19,7 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
     private volatile RebuildProgress? _progress;
 
     /// <summary>Whether this node may rebuild now, because all nodes with lower ids have finished.</summary>
-    public required Func<bool> IsTurn { get; init; }
+    public required Func<bool> MayRebuild { get; init; }
 
     /// <summary>The free disk space above the reserve.</summary>
     public required Func<long> RoomBytes { get; init; }
@@ -36,7 +36,7 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
     /// <returns>True if the replica needs a rebuild and may start it now. The caller must then call
     /// <see cref="End"/>.</returns>
     internal bool TryBegin(GroupReplica replica)
-        => IsStale(replica) && IsTurn() && Interlocked.CompareExchange(ref _isBusy, 1, 0) == 0;
+        => IsStale(replica) && MayRebuild() && Interlocked.CompareExchange(ref _isBusy, 1, 0) == 0;
 
     internal void End()
     {
@@ -55,7 +55,7 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
         IDisposable? hold = ((RaftGroup)replica.Log).TryHold(replica.State.AppliedIndex + 1);
         try
         {
-            using StateMoment moment = await replica.State.TakeMomentAsync(0, CancellationToken.None);
+            using StateSnapshot moment = await replica.State.TakeSnapshotAsync(0, CancellationToken.None);
             string name = await Task.Factory.StartNew(
                 () => folders.Copy(replica.Identity, moment, bytes => NoteCopied(bytes, token)), token,
                 TaskCreationOptions.LongRunning, TaskScheduler.Default);

@@ -128,7 +128,7 @@ internal sealed class IndexBatchWrite : GroupWrite<IndexBatchResponse>
 
         byte[] key = ChangeKeys.Watermark(_request.Table, _request.SourceGroup);
         ReadOnlyMemory<byte> stored = evaluation.Read(RecordKind.IndexWatermark, key).GetValueOrDefault();
-        ChangeOffset storedOffset = ChangeKeys.DecodePlace(stored.Span);
+        ChangeOffset storedOffset = ChangeKeys.DecodeOffset(stored.Span);
         ChangeOffset last = ChangePositions.PlaceOf(_request.Last);
         if (_request.Ask || storedOffset != ChangePositions.PlaceOf(_request.Previous) || last <= storedOffset)
         {

@@ -62,7 +62,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         {
             DateTimeOffset now = core.Time.GetUtcNow();
             DateTimeOffset since = SlowestProgress() is { } slowest
-                ? parts.Retention.TimeBehind(table, slowest.Place) ?? now
+                ? parts.Retention.TimeAfter(table, slowest.Place) ?? now
                 : _startedAt;
             return since < now ? new ChangeLag(core.Backlog.BytesOf(table), now - since) : default;
         }

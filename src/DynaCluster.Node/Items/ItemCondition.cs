@@ -27,7 +27,7 @@ internal struct ItemCondition(ByteString plan)
         try
         {
             (_evaluatedVersion, _result) = (ItemVersion.Of(stored), null);
-            Judge();
+            EvaluatePending();
         }
         catch (Exception)
         {
@@ -36,7 +36,8 @@ internal struct ItemCondition(ByteString plan)
     }
 
     /// <summary>
-    /// Whether <see cref="Judge"/> must run for this version before <see cref="Holds"/> is called. If so, the version
+    /// Whether <see cref="EvaluatePending"/> must run for this version before <see cref="Holds"/> is called.
+    /// If so, the version
     /// is kept for it.
     /// </summary>
     public bool IsOpen(in ItemVersion version)
@@ -55,7 +56,7 @@ internal struct ItemCondition(ByteString plan)
     /// Evaluates the condition on the version that <see cref="IsOpen"/> kept. An existing result is not recomputed,
     /// because the memory of its version may have been returned to the pool.
     /// </summary>
-    public void Judge() => _result ??= Evaluate(_evaluatedVersion);
+    public void EvaluatePending() => _result ??= Evaluate(_evaluatedVersion);
 
     public readonly bool Holds(in ItemVersion version)
         => HasResultFor(version) ? _result.GetValueOrDefault() : Evaluate(version);

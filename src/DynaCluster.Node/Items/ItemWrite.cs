@@ -71,7 +71,7 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         }
     }
 
-    public override void Prepare() => _condition.Judge();
+    public override void Prepare() => _condition.EvaluatePending();
 
     public override void Evaluate(Evaluation evaluation)
     {
@@ -102,8 +102,8 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         }
 
         bool isLocked = request.Kind == WriteKind.Check
-            ? evaluation.Locks.IsHeldForLook(_key)
-            : evaluation.Locks.IsHeldForChange(_key);
+            ? evaluation.Locks.BlocksRead(_key)
+            : evaluation.Locks.BlocksWrite(_key);
         if (isLocked)
         {
             Fail(response, ApiErrors.TransactionConflict);

@@ -34,7 +34,7 @@ internal static class ChangeKeys
     }
 
     /// <param name="value">Empty if no change has been applied yet.</param>
-    public static ChangeOffset DecodePlace(ReadOnlySpan<byte> value)
+    public static ChangeOffset DecodeOffset(ReadOnlySpan<byte> value)
     {
         if (value.IsEmpty)
         {

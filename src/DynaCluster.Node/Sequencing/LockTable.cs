@@ -67,7 +67,7 @@ internal sealed class LockTable
     /// Like <see cref="IsHeld"/>, for a write that changes the item. If a shared lock blocks the write, new shared
     /// locks on the item are denied for a while, so that the writer does not starve.
     /// </summary>
-    public bool IsHeldForChange(ReadOnlySpan<byte> key)
+    public bool BlocksWrite(ReadOnlySpan<byte> key)
     {
         if (IsChanging(key))
         {
@@ -87,7 +87,7 @@ internal sealed class LockTable
     /// Whether a shared lock on the item is denied, because a transaction has an exclusive lock on it or a shared lock
     /// has recently blocked a writer.
     /// </summary>
-    public bool IsHeldForLook(ReadOnlySpan<byte> key)
+    public bool BlocksRead(ReadOnlySpan<byte> key)
         => IsChanging(key) || (Find(_writerBlockedAt, key) is > 0 and var since && IsRecent(since));
 
     public bool IsChanging(ReadOnlySpan<byte> key)

@@ -10,7 +10,8 @@ namespace DynaCluster.Node.Streams;
 
 /// <summary>
 /// Computes how much of a table's change log a group must keep: the records within a stream's retention period, and the
-/// changes that some GSI destination or region has not confirmed. Reads only the applied state. Thread-safe.
+/// changes that a GSI destination, a region, Kinesis or the journal has not confirmed. Reads only the applied state.
+/// Thread-safe.
 /// </summary>
 internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
 {
@@ -78,13 +79,13 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
         change => change.SchemaVersion >= version);
 
     /// <summary>The commit time of the first change after an offset; null if there is none yet.</summary>
-    public DateTimeOffset? TimeBehind(uint table, ChangeOffset place)
+    public DateTimeOffset? TimeAfter(uint table, ChangeOffset place)
         => FirstChange(place.Next.Key(table), new ChangeOffset(long.MaxValue, 0).Key(table)) is { } change
             ? DateTimeOffset.FromUnixTimeMilliseconds(HybridTime.Milliseconds(change.CommittedAt))
             : null;
 
     /// <summary>The keys of the shards that ended before the retention period.</summary>
-    public IReadOnlyList<byte[]> PassedShards(uint table)
+    public IReadOnlyList<byte[]> ExpiredShards(uint table)
     {
         long cutoff = CutoffMs();
         List<byte[]> passed = [];

@@ -64,7 +64,7 @@ internal sealed class ChangeTrim(uint table, ChangeOffset upTo, ChangeRetention 
     private void FindTrimmable()
     {
         _kept = retention.NextMark(table);
-        _expiredShards = retention.PassedShards(table);
+        _expiredShards = retention.ExpiredShards(table);
     }
 
     private ChangeOffset Limit() => upTo < _kept ? upTo : _kept;

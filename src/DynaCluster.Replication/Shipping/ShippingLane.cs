@@ -91,7 +91,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             return (LaneStep.Elsewhere, null); // the table is being deleted, and this lane with it
         }
 
-        TableMerge merge = parts.Gossip.AccordOf(table);
+        TableMerge merge = parts.Gossip.MergeOf(table);
         ShipmentRequest request = new()
         {
             Table = lane.Table,
@@ -200,7 +200,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             (request, callToken) => parts.Ranges.DigestAsync(lane.Table, lane.Group, request, callToken),
             async (request, callToken) => await link.DigestAsync(table.Definition.Global.Id, request, callToken))
         {
-            TombstonesAbove = parts.Gossip.AccordOf(table).PurgeHorizon(),
+            TombstonesAbove = parts.Gossip.MergeOf(table).PurgeHorizon(),
         };
         List<HashRange> differing = await comparison.FindAsync(new HashRange(low, high), token);
         parts.Role.Log.RegionCompared(link.Definition.Name, table.Schema.Name, lane.Group, differing.Count);

@@ -52,7 +52,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
     }
 
     /// <summary>Combines this region's report on a table with the latest reports of the others.</summary>
-    public TableMerge AccordOf(TableEntry table)
+    public TableMerge MergeOf(TableEntry table)
     {
         GlobalTable own = table.Definition.Global;
         Dictionary<uint, GlobalTableNews> reports = new() { [own.OwnRegion] = Compose(table) };
@@ -79,7 +79,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
             MergeTableChange change = new() { Theirs = news.Definition, EnforcesPolicies = Trust.AsksForCredentials() };
             if (catalog.GlobalTables.TryGetValue(news.Definition.Global.Id, out TableEntry? own))
             {
-                TableMerge reports = AccordOf(own);
+                TableMerge reports = MergeOf(own);
                 change.Copied.Add(reports.Copied());
                 change.Confirmed.Add(reports.Confirmed(own.Definition.UnconfirmedSettings));
                 change.ConfirmedFor = own.Definition.Version;

@@ -85,11 +85,11 @@ public sealed partial class DynamoEndpoint
     private Task RejectOriginAsync(HttpContext context, StringValues origin)
     {
         _failures.AddPage(PageOrigins.Normalize(origin[0]));
-        return TurnAwayAsync(context, ApiErrors.PageRefused);
+        return RejectAsync(context, ApiErrors.PageRefused);
     }
 
     /// <summary>Rejects a request without inspecting it.</summary>
-    public async Task TurnAwayAsync(HttpContext context, ApiError error)
+    public async Task RejectAsync(HttpContext context, ApiError error)
     {
         context.Response.Headers.Connection = "close"; // the request's body is not read
         context.Response.ContentType = AmzJsonType;

@@ -42,7 +42,7 @@ public static class DynamoListener
             app.Use((context, next)
                 => TlsListener.IsEncrypted(context) || IsProxy(proxies, context.Connection.RemoteIpAddress)
                     ? next(context)
-                    : endpoint.TurnAwayAsync(context, ApiErrors.TlsRequired));
+                    : endpoint.RejectAsync(context, ApiErrors.TlsRequired));
         }
 
         if (proxies.Count > 0)

@@ -6,7 +6,7 @@ internal sealed class MemoryBatch : StorageBatch
 
     public override void Dispose() => _mutations.Clear();
 
-    public MemoryMoment ApplyTo(MemoryMoment moment)
+    public MemorySnapshot ApplyTo(MemorySnapshot moment)
     {
         foreach ((MutationKind kind, ColumnFamily family, byte[] key, byte[] value) in _mutations)
         {
@@ -34,9 +34,9 @@ internal sealed class MemoryBatch : StorageBatch
 
     private protected override void ClearMutations() => _mutations.Clear();
 
-    private static MemoryMoment WithoutRange(MemoryMoment moment, ColumnFamily family, byte[] low, byte[] high)
+    private static MemorySnapshot WithoutRange(MemorySnapshot moment, ColumnFamily family, byte[] low, byte[] high)
     {
-        MemoryMoment rest = moment;
+        MemorySnapshot rest = moment;
         using MemoryCursor cursor = new(moment[family], low, high, reverse: false);
         while (cursor.MoveNext())
         {

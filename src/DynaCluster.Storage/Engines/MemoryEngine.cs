@@ -11,16 +11,16 @@ namespace DynaCluster.Storage.Engines;
 public sealed class MemoryEngine : IStorageEngine
 {
     private readonly Lock _writeLock = new();
-    private volatile MemoryMoment _written;
-    private volatile MemoryMoment _flushed;
+    private volatile MemorySnapshot _written;
+    private volatile MemorySnapshot _flushed;
     private long _unflushedBytes;
 
     public MemoryEngine()
-        : this(MemoryMoment.Empty)
+        : this(MemorySnapshot.Empty)
     {
     }
 
-    private MemoryEngine(MemoryMoment moment)
+    private MemoryEngine(MemorySnapshot moment)
     {
         _written = moment;
         _flushed = moment;
@@ -88,7 +88,7 @@ public sealed class MemoryEngine : IStorageEngine
         if (CachedReads.Current is { } cached && Misses())
         {
             cached.Miss();
-            return new MemoryCursor(MemoryMoment.Empty[family], low, high, reverse);
+            return new MemoryCursor(MemorySnapshot.Empty[family], low, high, reverse);
         }
 
         return new MemoryCursor(_written[family], low, high, reverse);
@@ -114,9 +114,9 @@ public sealed class MemoryEngine : IStorageEngine
 
 /// <summary>An immutable snapshot of all column families.</summary>
 /// <param name="digest">The sum of a hash of each row.</param>
-internal sealed class MemoryMoment(ImmutableArray<ImmutableSortedSet<MemoryRow>> families, ulong digest = 0)
+internal sealed class MemorySnapshot(ImmutableArray<ImmutableSortedSet<MemoryRow>> families, ulong digest = 0)
 {
-    public static MemoryMoment Empty { get; } = new(
+    public static MemorySnapshot Empty { get; } = new(
         [.. Enum.GetValues<ColumnFamily>().Select(_ => ImmutableSortedSet.Create<MemoryRow>(MemoryRowOrder.Instance))]);
 
     public ImmutableSortedSet<MemoryRow> this[ColumnFamily family] => families[IndexOf(family)];
@@ -129,13 +129,13 @@ internal sealed class MemoryMoment(ImmutableArray<ImmutableSortedSet<MemoryRow>>
 
     public ulong Digest => digest;
 
-    public MemoryMoment With(ColumnFamily family, MemoryRow row)
+    public MemorySnapshot With(ColumnFamily family, MemoryRow row)
     {
-        MemoryMoment rest = Without(family, row);
+        MemorySnapshot rest = Without(family, row);
         return rest.Replace(family, rest[family].Add(row), unchecked(rest.Digest + HashOf(family, row)));
     }
 
-    public MemoryMoment Without(ColumnFamily family, MemoryRow key)
+    public MemorySnapshot Without(ColumnFamily family, MemoryRow key)
         => this[family].TryGetValue(key, out MemoryRow row)
             ? Replace(family, this[family].Remove(row), unchecked(digest - HashOf(family, row)))
             : this;
@@ -143,7 +143,7 @@ internal sealed class MemoryMoment(ImmutableArray<ImmutableSortedSet<MemoryRow>>
     private static ulong HashOf(ColumnFamily family, MemoryRow row)
         => XxHash3.HashToUInt64(row.Value, unchecked((long)XxHash3.HashToUInt64(row.Key, (long)family)));
 
-    private MemoryMoment Replace(ColumnFamily family, ImmutableSortedSet<MemoryRow> rows, ulong sum)
+    private MemorySnapshot Replace(ColumnFamily family, ImmutableSortedSet<MemoryRow> rows, ulong sum)
         => new(families.SetItem(IndexOf(family), rows), sum);
 
     private static int IndexOf(ColumnFamily family)

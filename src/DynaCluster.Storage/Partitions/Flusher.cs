@@ -44,7 +44,7 @@ public sealed class Flusher : IAsyncDisposable
             _states.Add(state);
         }
 
-        state.FlushAsked = Wake;
+        state.OnFlushRequest = Wake;
     }
 
     /// <summary>
@@ -53,7 +53,7 @@ public sealed class Flusher : IAsyncDisposable
     /// </summary>
     public void Remove(PartitionState state)
     {
-        state.FlushAsked = null;
+        state.OnFlushRequest = null;
         lock (_statesLock)
         {
             _states.Remove(state);

@@ -9,7 +9,7 @@ public sealed partial class PartitionState
 {
     private readonly Lock _snapshotLock = new();
     private long _awaitedIndex;
-    private TaskCompletionSource<StateMoment>? _awaitedSnapshot;
+    private TaskCompletionSource<StateSnapshot>? _awaitedSnapshot;
 
     /// <summary>
     /// Takes a snapshot of the whole state. If the index is 0 or already applied, the snapshot is taken immediately;
@@ -17,9 +17,9 @@ public sealed partial class PartitionState
     /// a time: a new wait cancels the previous one.
     /// </summary>
     /// <param name="token">Cancels the wait. A caller that merely stopped waiting would leak the snapshot.</param>
-    public async Task<StateMoment> TakeMomentAsync(long index, CancellationToken token)
+    public async Task<StateSnapshot> TakeSnapshotAsync(long index, CancellationToken token)
     {
-        TaskCompletionSource<StateMoment> taken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource<StateSnapshot> taken = new(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_snapshotLock)
         {
             if (index <= AppliedIndex)
@@ -56,7 +56,7 @@ public sealed partial class PartitionState
     private IStorageCursor Scan(StateRange range)
         => _engine.OpenCursor(range.Family, range.Low, range.High, reverse: false, range.Use);
 
-    private StateMoment TakeSnapshot() => new(
+    private StateSnapshot TakeSnapshot() => new(
         AppliedIndex,
         [.. Enum.GetValues<ColumnFamily>().Select(family => (family, Scan(new StateRange(family, [], []))))]);
 
@@ -79,7 +79,7 @@ public sealed partial class PartitionState
             if (_awaitedSnapshot is { } waiting && AppliedIndex >= _awaitedIndex)
             {
                 (_awaitedSnapshot, _awaitedIndex) = (null, 0);
-                StateMoment snapshot = TakeSnapshot();
+                StateSnapshot snapshot = TakeSnapshot();
                 if (!waiting.TrySetResult(snapshot))
                 {
                     snapshot.Dispose();
@@ -90,14 +90,14 @@ public sealed partial class PartitionState
 }
 
 /// <summary>A snapshot of a group's whole state at one applied index, to be read once.</summary>
-public sealed class StateMoment : IDisposable
+public sealed class StateSnapshot : IDisposable
 {
     private const long CopyBatchBytes = 256 * 1024;
     private const long CopyFlushBytes = 16 * 1024 * 1024;
 
     private readonly IReadOnlyList<(ColumnFamily Family, IStorageCursor Cursor)> _cursors;
 
-    internal StateMoment(long index, IReadOnlyList<(ColumnFamily Family, IStorageCursor Cursor)> cursors)
+    internal StateSnapshot(long index, IReadOnlyList<(ColumnFamily Family, IStorageCursor Cursor)> cursors)
     {
         AppliedIndex = index;
         _cursors = cursors;

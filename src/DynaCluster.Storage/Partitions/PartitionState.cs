@@ -72,7 +72,7 @@ public sealed partial class PartitionState : IDisposable
     public bool FlushRequested => _flushRequested;
 
     /// <summary>Called when a flush is requested. The flusher that serves this state sets it.</summary>
-    internal Action? FlushAsked { get; set; }
+    internal Action? OnFlushRequest { get; set; }
 
     /// <summary>How long the oldest unflushed write has waited; zero when all is flushed.</summary>
     public TimeSpan UnflushedAge
@@ -150,7 +150,7 @@ public sealed partial class PartitionState : IDisposable
     public void RequestFlush()
     {
         _flushRequested = true;
-        FlushAsked?.Invoke();
+        OnFlushRequest?.Invoke();
     }
 
     /// <summary>Blocks until all applied entries are durable in the state.</summary>

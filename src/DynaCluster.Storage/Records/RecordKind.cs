@@ -140,7 +140,7 @@ public static class RecordKinds
     public static bool IsWatched(this RecordKind kind) => kind == RecordKind.ExpiryEntry;
 
     /// <summary>Whether the entry that drops a table or a GSI deletes its records of this kind.</summary>
-    public static bool GoesWithTable(this RecordKind kind)
+    public static bool IsDeletedWithTable(this RecordKind kind)
         => kind == RecordKind.Schema || kind.Family() is ColumnFamily.Items or ColumnFamily.LocalIndex
             || kind.SharedMark() == RecordKind.TableTotals.SharedMark();
 

@@ -221,7 +221,7 @@ public sealed class ConversionTests : IDisposable
         {
             using PartitionState state = new(group, RocksEngine.Open(encrypted, store, identity), TimeProvider.System);
             using RocksEngine copy = RocksEngine.Open(plain, _site.At("copy"), identity);
-            using StateMoment moment = await state.TakeMomentAsync(0, CancellationToken.None);
+            using StateSnapshot moment = await state.TakeSnapshotAsync(0, CancellationToken.None);
             moment.CopyTo(copy, static _ => { });
         }
 

@@ -8,8 +8,8 @@ namespace DynaCluster.Simulation.Logs;
 public abstract record RaftMessage(long Term);
 
 /// <param name="IsTrial">A pre-vote: nobody's term changes.</param>
-/// <param name="IsBidden">The leader asked for this election: that it is alive is no reason to refuse.</param>
-public sealed record VoteAsked(long Term, LogPosition Last, bool IsTrial, bool IsBidden) : RaftMessage(Term);
+/// <param name="IsRequested">The leader asked for this election: that it is alive is no reason to refuse.</param>
+public sealed record VoteAsked(long Term, LogPosition Last, bool IsTrial, bool IsRequested) : RaftMessage(Term);
 
 public sealed record VoteAnswered(long Term, bool IsGiven) : RaftMessage(Term);
 

@@ -71,7 +71,7 @@ public sealed partial class SimulatedLog
         long term = isTrial ? Log.Term + 1 : await Log.IncrementTermAsync(_identity.Replica);
         Campaign campaign = new(term, isTrial, new VoteCount(Log.Members));
         _campaign = campaign;
-        VoteAsked asked = new(term, Log.Last, isTrial, IsBidden: term == bidder + 1);
+        VoteAsked asked = new(term, Log.Last, isTrial, IsRequested: term == bidder + 1);
         foreach (ulong voter in Log.Members.Voters)
         {
             if (voter != _identity.Replica)
@@ -123,12 +123,12 @@ public sealed partial class SimulatedLog
     {
         bool hearsLeader = _replicator is not null || (!IsFickle && Now - _heardAt < RaftTiming.Election.Ticks);
         bool isGiven = false;
-        if (asked.IsBidden)
+        if (asked.IsRequested)
         {
             Log.ReleasePromise(asked.Term - 1);
         }
 
-        if (asked.IsBidden || !hearsLeader)
+        if (asked.IsRequested || !hearsLeader)
         {
             if (!asked.IsTrial)
             {

@@ -18,7 +18,7 @@ public sealed class FormatsPageTests
     public void It_has_all_kinds_of_records() => Compare(
         "| number | kind | overlay | goes |",
         Enum.GetValues<RecordKind>().Select(kind => $"| {(int)kind.Family():X2} {kind.SharedMark():X2} {kind.Mark():X2}"
-            + $" | {kind} | {YesNo(kind.IsOnOverlay())} | {YesNo(kind.GoesWithTable())} |"));
+            + $" | {kind} | {YesNo(kind.IsOnOverlay())} | {YesNo(kind.IsDeletedWithTable())} |"));
 
     [Fact]
     public void It_has_all_records_of_the_catalog() => Compare(

@@ -36,7 +36,7 @@ public sealed class FrameTests
     [Fact]
     public void A_question_for_a_vote_is_read_as_it_was_written()
     {
-        VoteRequest request = new(9, new LogPosition(2, 1), IsBidden: true);
+        VoteRequest request = new(9, new LogPosition(2, 1), IsRequested: true);
         Assert.Equal(request, VoteRequest.Decode(Encode(request)));
     }
 

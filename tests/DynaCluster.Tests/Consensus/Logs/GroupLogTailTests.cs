@@ -70,7 +70,7 @@ public sealed class GroupLogTailTests
     public async Task A_new_leader_goes_on_from_what_the_leader_before_knew()
     {
         await using GroupLogBed bed = await OpenAsync();
-        bed.Log.KeepBehind(3);
+        bed.Log.SetCommonIndex(3);
         await AppendAsync(bed, await bed.LeadAsync(), 8); // the present one has these, of the other nothing is known
         Assert.Equal(3, bed.Log.CommonIndex);
     }
@@ -118,7 +118,7 @@ public sealed class GroupLogTailTests
             if (i == 9)
             {
                 bed.State.Flush();
-                bed.Log.KeepBehind(common);
+                bed.Log.SetCommonIndex(common);
             }
 
             bed.Log.Commit(i);

@@ -71,7 +71,7 @@ public sealed class LogCatchUpTests
         await using SnapshotBed bed = await SnapshotBed.OpenAsync();
         await bed.Leader.AppendAsync(await bed.Leader.LeadAsync(), 5, 10);
         bed.Leader.Log.EndLeadership();
-        Assert.Equal(CatchUpOutcome.AskAnother, (await StepAsync(bed)).Outcome);
+        Assert.Equal(CatchUpOutcome.TryAnother, (await StepAsync(bed)).Outcome);
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class LogCatchUpTests
     {
         await using SnapshotBed bed = await SnapshotBed.OpenAsync();
         await bed.ClosePortAsync();
-        Assert.Equal(CatchUpOutcome.AskAnother, (await StepAsync(bed)).Outcome);
+        Assert.Equal(CatchUpOutcome.TryAnother, (await StepAsync(bed)).Outcome);
     }
 
     private static async Task<(CatchUpOutcome Outcome, long Lag, RecordingState State)> StepAsync(SnapshotBed bed)

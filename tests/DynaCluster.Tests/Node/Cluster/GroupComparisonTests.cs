@@ -21,7 +21,7 @@ public sealed class GroupComparisonTests
         NodeDefinition node = Catalogs.Node(1);
         node.NodeAddress = member.Address;
         GroupPlacement placement = Catalogs.Placement(1, (1, 1));
-        NodeQuestions questions = new(
+        NodeQueries questions = new(
             new NodeIdentity(ServedMember.Cluster, 1, Guid.Empty, 1), Catalogs.Of(1, [node], placement), clients);
 
         VerifyGroupResponse compared = await new GroupComparison(questions, placement, TimeProvider.System)

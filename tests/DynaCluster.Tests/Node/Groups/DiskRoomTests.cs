@@ -36,14 +36,14 @@ public sealed class DiskRoomTests
         bool isFirstFull, bool isSecondFull, bool isThirdFull, bool isRefused)
     {
         Hear(isFirstFull, isSecondFull, isThirdFull);
-        Assert.Equal(isRefused, _room.IsLackedBy(s_three, isFirstFull));
+        Assert.Equal(isRefused, _room.LacksQuorum(s_three, isFirstFull));
     }
 
     [Fact]
     public void A_lone_voter_has_its_own_disk_only()
     {
         Hear(true, false, false);
-        Assert.True(_room.IsLackedBy(new Membership(11), isNearlyFull: true));
+        Assert.True(_room.LacksQuorum(new Membership(11), isNearlyFull: true));
     }
 
     [Theory]
@@ -87,10 +87,10 @@ public sealed class DiskRoomTests
     {
         Hear(true, false, false);
         Hear(true, false, null);
-        bool isRefusedAtOnce = _room.IsLackedBy(s_three, isNearlyFull: true);
+        bool isRefusedAtOnce = _room.LacksQuorum(s_three, isNearlyFull: true);
         _time.Advance(2 * Limits.DiskSilenceMax);
         Hear(true, false, null);
-        Assert.Equal((false, true), (isRefusedAtOnce, _room.IsLackedBy(s_three, isNearlyFull: true)));
+        Assert.Equal((false, true), (isRefusedAtOnce, _room.LacksQuorum(s_three, isNearlyFull: true)));
     }
 
     [Fact]

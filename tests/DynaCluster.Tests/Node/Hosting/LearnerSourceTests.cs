@@ -62,7 +62,7 @@ public sealed class LearnerSourceTests
             IReplicatedLog learner, ulong from, CancellationToken token)
         {
             Sources.Add(from);
-            return Task.FromResult((CatchUpOutcome.AskAnother, 0L));
+            return Task.FromResult((CatchUpOutcome.TryAnother, 0L));
         }
 
         public override Task<(CatchUpOutcome Outcome, Membership? Founding)> FindFoundingAsync(

@@ -87,7 +87,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
         await InstallAsync();
         OpenReplica learner = await OpenAsync(LearnerRoot, s_learner);
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => learner.State.TakeMomentAsync(learner.State.AppliedIndex + 1, new CancellationToken(true)));
+            () => learner.State.TakeSnapshotAsync(learner.State.AppliedIndex + 1, new CancellationToken(true)));
         await WriteAsync("second", "2");
         await CatchUpAsync(learner);
         Assert.Null(await Record.ExceptionAsync(() => learner.DisposeAsync().AsTask()));
@@ -172,7 +172,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
     public async Task A_rebuilt_store_replaces_the_old_one()
     {
         await InstallAsync();
-        using StateMoment moment = await _leader.State.TakeMomentAsync(0, Token);
+        using StateSnapshot moment = await _leader.State.TakeSnapshotAsync(0, Token);
 
         await ChangeFoldersAsync(async folders => Assert.True(await RebuildAsync(folders, moment)));
 
@@ -184,7 +184,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
     [Fact]
     public async Task A_rebuilt_store_that_is_older_than_the_start_of_the_log_is_deleted()
     {
-        using StateMoment moment = await _leader.State.TakeMomentAsync(0, Token);
+        using StateSnapshot moment = await _leader.State.TakeSnapshotAsync(0, Token);
         await WriteAsync("second", "2");
         await InstallAsync();
 
@@ -205,7 +205,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
         Assert.Equal(["7.1"], Folders());
     }
 
-    private static Task<bool> RebuildAsync(ReplicaFolders folders, StateMoment moment)
+    private static Task<bool> RebuildAsync(ReplicaFolders folders, StateSnapshot moment)
         => folders.TrySwitchAsync(Group, folders.Copy(s_learner, moment, static _ => { }), moment.AppliedIndex);
 
     private string?[] Folders()

@@ -181,9 +181,9 @@ public sealed class SlowDiskTests
             byte[] pooled = NodeItems.Map(("pk", "a"), ("v", new string('x', 350_000)));
             ItemVersion version = new(default, pooled.Length, pooled);
             Assert.True(condition.IsOpen(version));
-            condition.Judge();
+            condition.EvaluatePending();
             NodeItems.Map(("pk", "a"), ("w", new string('x', 350_000))).CopyTo(pooled, 0);
-            condition.Judge(); // a later action of the same transaction was postponed
+            condition.EvaluatePending(); // a later action of the same transaction was postponed
             Assert.True(condition.Holds(version));
             return Task.CompletedTask;
         });

@@ -109,7 +109,7 @@ public sealed class ChangeRetentionTests : IDisposable
         _bed.PutShard(3, end: 4);
         _bed.PutShard(4);
         _bed.Time.Advance(TimeSpan.FromHours(2));
-        Assert.Single(_bed.Retention.PassedShards(ChangeLogBed.Table));
+        Assert.Single(_bed.Retention.ExpiredShards(ChangeLogBed.Table));
     }
 
     [Fact]

@@ -307,11 +307,11 @@ public sealed class TransactionHazardTests
         Task<Outcome<TransactResponse>> looking = bed.WriteAsync("x+1 y=1");
         await bed.IdleAsync();
         LockTable locks = bed.BedOf("y").Sequencer.Locks!; // it leads
-        Assert.False(locks.IsHeldForLook(bed.StorageKeyOf("y")));
+        Assert.False(locks.BlocksRead(bed.StorageKeyOf("y")));
         await bed.WriteAloneAsync("y+1");
-        Assert.True(locks.IsHeldForLook(bed.StorageKeyOf("y")));
+        Assert.True(locks.BlocksRead(bed.StorageKeyOf("y")));
         await bed.PassAsync(Limits.WantedItemWait);
-        Assert.False(locks.IsHeldForLook(bed.StorageKeyOf("y"))); // nobody has come
+        Assert.False(locks.BlocksRead(bed.StorageKeyOf("y"))); // nobody has come
         deciding.Open();
         AssertDone(await looking);
     });

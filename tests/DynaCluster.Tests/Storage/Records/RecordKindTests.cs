@@ -49,7 +49,7 @@ public sealed class RecordKindTests
         state.Apply(
             [.. entries.Select((entry, at) => new LogEntry(at + 1, 1, LogEntryKind.Application, entry))],
             new ApplyVerdict[entries.Length]);
-        Assert.Equal(kind.GoesWithTable(), state.Get(kind.Family(), Sample(kind)) is null);
+        Assert.Equal(kind.IsDeletedWithTable(), state.Get(kind.Family(), Sample(kind)) is null);
     }
 
     /// <summary>Every key in a state is of a kind that the register has, and of one only.</summary>

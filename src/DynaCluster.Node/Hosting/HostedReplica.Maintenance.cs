@@ -56,12 +56,12 @@ internal sealed partial class HostedReplica
         {
             return Parts.Rebuilder is { } rebuilder && rebuilder.TryBegin(replica)
                 ? await RebuildAsync(rebuilder, replica)
-                : Limits.TendingPause;
+                : Limits.MaintenancePause;
         }
 
         _source = replica.Log.LeaderReplica;
         await ReplaceAsync(supply, replica);
-        return Limits.TendingPause;
+        return Limits.MaintenancePause;
     }
 
     /// <summary>

@@ -4,7 +4,7 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Node.Cluster;
 
 /// <summary>Sends queries to the nodes of a cluster, each on its node port.</summary>
-internal sealed record NodeQuestions(NodeIdentity Identity, CatalogSnapshot Catalog, ClusterClients Clients)
+internal sealed record NodeQueries(NodeIdentity Identity, CatalogSnapshot Catalog, ClusterClients Clients)
 {
     /// <returns>The status, or why there is none.</returns>
     public async Task<(NodeStatus? Status, string Silence)> StatusAsync(ulong node, CancellationToken token)

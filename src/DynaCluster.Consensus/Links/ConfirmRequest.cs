@@ -7,7 +7,7 @@ namespace DynaCluster.Consensus.Links;
 /// sender u64, receiver u64, term i64. Its response in <see cref="FrameKind.ConfirmReply"/>: correlation u64, reason u8
 /// (0: confirmed).
 /// </summary>
-internal readonly record struct ConfirmQuestion(ulong Correlation, FrameRoute Route, long Term)
+internal readonly record struct ConfirmRequest(ulong Correlation, FrameRoute Route, long Term)
 {
     public const int EncodedBytes = 36;
     public const int AnswerBytes = 9;
@@ -18,7 +18,7 @@ internal readonly record struct ConfirmQuestion(ulong Correlation, FrameRoute Ro
     private const int TermOffset = 28;
     private const int ReasonOffset = 8;
 
-    public static ConfirmQuestion Read(ReadOnlySpan<byte> bytes) => new(
+    public static ConfirmRequest Read(ReadOnlySpan<byte> bytes) => new(
         BinaryPrimitives.ReadUInt64LittleEndian(bytes),
         new FrameRoute(
             BinaryPrimitives.ReadUInt32LittleEndian(bytes[GroupOffset..]),
