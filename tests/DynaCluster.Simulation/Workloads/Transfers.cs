@@ -48,10 +48,10 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
     public async Task CheckAllAsync(Connection connection)
     {
         TransactionClient client = connection.Transactions();
-        long[]? balances = null;
-        while (balances is null)
+        long[]? balances;
+        while ((balances = await ReadAsync(connection, client)) is null)
         {
-            balances = await ReadAsync(connection, client);
+            await connection.PauseAsync();
         }
 
         Check(balances.AsSpan().SequenceEqual(_balances),
