@@ -47,8 +47,8 @@ public static partial class Limits
     /// <summary>Between two looks at whether other replicas should vote.</summary>
     public static readonly TimeSpan VoterPause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>A voter that is to go and has not applied the last change of voters for so long goes before others
-    /// come.</summary>
+    /// <summary>An unwanted voter that has not applied the last change of voters for this long is removed before
+    /// others are added. A voter that hears no leader for this long checks whether it was removed.</summary>
     public static readonly TimeSpan VoterSilenceMax = TimeSpan.FromSeconds(3);
 
     /// <summary>A change of the voters that takes longer is looked at again.</summary>

@@ -10,16 +10,23 @@ namespace DynaCluster.Consensus.Snapshots;
 /// </summary>
 public static class LogCatchUp
 {
-    /// <summary>Fetches one batch of entries from the node of the presumed leader.</summary>
+    /// <summary>Fetches one batch of entries from the node of the presumed leader. A replica whose own log still lists
+    /// it as a voter takes them only if the leader confirms that it was removed.</summary>
     /// <returns>What to do next, and how many committed entries were missing before this step.</returns>
     public static async Task<(CatchUpOutcome Outcome, long Lag)> StepAsync(
         GroupLog log, ILogSource leader, CancellationToken token)
     {
         LogResponse response;
         LogPosition position = log.Last;
+        (uint group, ulong self) = (log.Identity.Group, log.Identity.Replica);
+        bool isVoter = log.Members.Voters.Contains(self);
         try
         {
-            response = await leader.FetchLogAsync(log.Identity.Group, log.Identity.Replica, position, token);
+            response = await leader.FetchLogAsync(group, self, position, isMembersOnly: false, token);
+            if (isVoter && !await IsRemovedAsync(log, response, leader, token))
+            {
+                return (CatchUpOutcome.TryAnother, 0);
+            }
         }
         catch (IOException)
         {
@@ -47,7 +54,7 @@ public static class LogCatchUp
     {
         try
         {
-            LogResponse response = await leader.FetchLogAsync(group, asker, default, token);
+            LogResponse response = await leader.FetchLogAsync(group, asker, default, isMembersOnly: false, token);
             return response.Answer switch
             {
                 LogAnswer.Entries when Membership.Decode(response.Members.Span) is { } founding
@@ -60,6 +67,23 @@ public static class LogCatchUp
         {
             return (CatchUpOutcome.TryAnother, null);
         }
+    }
+
+    /// <summary>A voter must not replace its log with a snapshot, because it may have acknowledged later entries. Only
+    /// the committed membership of a leader that is not outdated shows that the replica no longer votes.</summary>
+    private static async Task<bool> IsRemovedAsync(
+        GroupLog log, LogResponse led, ILogSource leader, CancellationToken token)
+    {
+        if (led.Answer == LogAnswer.NotLeading || led.Term < log.Term)
+        {
+            return false;
+        }
+
+        // This position exists once the leader has committed an entry of its term, and so knows all earlier commits.
+        LogResponse committed = await leader.FetchLogAsync(
+            log.Identity.Group, log.Identity.Replica, new(led.CommitIndex, led.Term), isMembersOnly: true, token);
+        return committed.Answer == LogAnswer.Entries
+            && Membership.Decode(committed.Members.Span)?.Voters.Contains(log.Identity.Replica) == false;
     }
 
     private static async Task<(CatchUpOutcome Outcome, long Lag)> TakeAsync(

@@ -85,12 +85,7 @@ public sealed class SnapshotClient : ILogSource, IDisposable
         await ReleaseAsync(manifest.Id, token);
     }
 
-    /// <summary>Fetches the committed entries after a position.</summary>
-    /// <exception cref="IOException">The other node was unreachable or did not respond.</exception>
-    public Task<LogResponse> FetchLogAsync(uint group, ulong asker, LogPosition place, CancellationToken token)
-        => FetchLogAsync(group, asker, place, isMembersOnly: false, token);
-
-    private async Task<LogResponse> FetchLogAsync(
+    public async Task<LogResponse> FetchLogAsync(
         uint group, ulong asker, LogPosition place, bool isMembersOnly, CancellationToken token)
     {
         var request = new LogRequest

@@ -52,6 +52,11 @@ internal sealed partial class HostedReplica
             return await CatchUpAsLearnerAsync(supply, replica);
         }
 
+        if (IsTimeToCheckRemoval(replica))
+        {
+            return await CheckRemovalAsync(supply, replica);
+        }
+
         if (!replica.Log.NeedsSnapshot)
         {
             return Parts.Rebuilder is { } rebuilder && rebuilder.TryBegin(replica)
@@ -61,6 +66,44 @@ internal sealed partial class HostedReplica
 
         _source = replica.Log.LeaderReplica;
         await ReplaceAsync(supply, replica);
+        return Limits.MaintenancePause;
+    }
+
+    /// <summary>No leader notifies a voter that was removed while it was unreachable. If the catalog then keeps the
+    /// replica after all, it must find out by itself that it is a learner again.</summary>
+    private bool IsTimeToCheckRemoval(GroupReplica replica)
+    {
+        bool isSilent = !replica.IsServing && !replica.Log.IsFresh;
+        _silentSince = isSilent ? _silentSince ?? Parts.Time.GetTimestamp() : null;
+        if (_silentSince is not { } since || Parts.Time.GetElapsedTime(since) < Limits.VoterSilenceMax)
+        {
+            return false;
+        }
+
+        _silentSince = null;
+        return true;
+    }
+
+    /// <summary>A removed voter fetches until it has the entry that removed it, and then continues as a learner.
+    /// </summary>
+    private async Task<TimeSpan> CheckRemovalAsync(ReplicaSupply supply, GroupReplica replica)
+    {
+        CatchUpOutcome outcome;
+        do
+        {
+            (outcome, _) = await supply.CatchUpAsync(replica.Log, Source(), Stopping);
+        }
+        while (outcome == CatchUpOutcome.Advanced && replica.Log.Members.Voters.Contains(Identity.Replica));
+
+        if (outcome == CatchUpOutcome.SnapshotNeeded)
+        {
+            await ReplaceAsync(supply, replica);
+        }
+        else if (outcome == CatchUpOutcome.TryAnother)
+        {
+            SelectNextSource();
+        }
+
         return Limits.MaintenancePause;
     }
 

@@ -18,6 +18,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
     private readonly Outage _fetchOutage = new(composer.Parts.Time);
     private volatile FetchProgress? _fetching;
     private long _lag;
+    private long? _silentSince;
     private volatile GroupReplica? _open;
     private int _replacements;
     private bool _started;

@@ -52,12 +52,14 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
     /// <summary>
     /// Removes an unwanted voter that stays unreachable. Such a voter blocks every addition, because an addition waits
     /// until all remaining voters have applied the previous change (hazard 12). Removing it first costs nothing: the
-    /// others had to form a quorum without it anyway, and the addition follows immediately.
+    /// others had to form a quorum without it anyway, and the addition follows immediately. The removal makes the next
+    /// addition wait for a moment too, so the wait starts again, or a healthy voter would be removed as well. Two
+    /// voters always stay.
     /// </summary>
     private async Task<MembershipRefusal?> RemoveBlockingVoterAsync(GroupReplica replica, IReadOnlySet<ulong> wanted)
     {
         long since = _blockedSince.GetOrAdd(replica.Group, parts.Time.GetTimestamp());
-        if (parts.Time.GetElapsedTime(since) < Limits.VoterSilenceMax)
+        if (parts.Time.GetElapsedTime(since) < Limits.VoterSilenceMax || replica.Log.Members.Voters.Count <= 2)
         {
             return null;
         }
@@ -70,6 +72,7 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
                 replica, new MembershipStep(MembershipAction.RemoveVoter, extra));
             if (refusal == MembershipRefusal.None)
             {
+                _blockedSince.TryRemove(replica.Group, out _);
                 return refusal;
             }
         }

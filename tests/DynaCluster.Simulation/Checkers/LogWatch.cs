@@ -24,6 +24,9 @@ public sealed class LogWatch(Action<string> found)
     /// <summary>A larger entry could not be replicated.</summary>
     public int EntryBytesMax { get; init; } = int.MaxValue;
 
+    /// <summary>Whether a change that leaves a group with a single voter is a finding.</summary>
+    public bool KeepsTwoVoters { get; init; }
+
     public VoterHistory Voters { get; } = new();
 
     /// <summary>Elections that were won.</summary>
@@ -69,9 +72,10 @@ public sealed class LogWatch(Action<string> found)
         Entry entry = Entry.Of(kind, payload);
         if (_placed.TryAdd((replica.Group, position), entry))
         {
-            if (kind == LogEntryKind.Configuration && Membership.Decode(payload) is { } members)
+            if (kind == LogEntryKind.Configuration && Membership.Decode(payload) is { } members
+                && !Voters.Proposed(replica.Group, members) && KeepsTwoVoters)
             {
-                Voters.Proposed(replica.Group, members);
+                found($"group {replica.Group}: {position} leaves a single voter");
             }
         }
         else if (_placed[(replica.Group, position)] != entry)

@@ -19,12 +19,14 @@ public sealed class VoterHistory
     /// <summary>Whether the replica votes, and no leader has begun to remove it.</summary>
     public bool IsNeeded(uint group, ulong replica) => VotersOf(group).Contains(replica) && !_removed.Contains(replica);
 
-    public void Proposed(uint group, Membership members)
+    /// <returns>False if the change leaves the group with a single voter.</returns>
+    public bool Proposed(uint group, Membership members)
     {
         _proposed[group] = members;
         _removed.UnionWith(_committed.TryGetValue(group, out (long, Membership Members) before)
             ? before.Members.Voters.Except(members.Voters)
             : []);
+        return members.Voters.Count > 1;
     }
 
     /// <param name="index">0 for the voters that the group begins with.</param>

@@ -34,6 +34,7 @@ public sealed class SimulatedCluster
         Watch = new LogWatch(text => found(Checker.RaftLog, text))
         {
             Said = world.Trace.Add,
+            KeepsTwoVoters = forms.HasController,
             EntryBytesMax = forms.HasLargeTransactions ? LargeTransactions.FrameBytes : Limits.LogEntryBytesMax,
         };
         QuorumPatience = TimeSpan.FromMilliseconds(world.Random.Next(200, 3000));

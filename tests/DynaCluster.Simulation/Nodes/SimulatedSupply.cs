@@ -66,30 +66,31 @@ internal sealed class SimulatedSupply(SimulatedNode node, NodeControl control, N
     {
         (LogPosition position, Storage.Engines.MemoryEngine state) =
             source.CopyState(replica.Group) ?? throw new IOException("The node has no replica of the group");
-        LogRequest request = RequestOf(replica.Cluster, replica.Group, replica.Replica, position);
-        request.MembersOnly = true;
+        LogRequest request = RequestOf(replica, position, isMembersOnly: true);
         LogResponse response = source.Control!.Snapshots.FetchLog(request); // it listens
         return response.Answer == LogAnswer.Entries && Membership.Decode(response.Members.Span) is { } members
             ? new GroupSnapshot(new LogStart(position, members), state)
             : throw new IOException($"The node cannot provide the log after {position}: {response.Answer}");
     }
 
-    private static LogRequest RequestOf(Guid cluster, uint group, ulong replica, LogPosition position) => new()
+    private static LogRequest RequestOf(ReplicaIdentity replica, LogPosition position, bool isMembersOnly) => new()
     {
-        Cluster = ByteString.CopyFrom(cluster.ToByteArray(bigEndian: true)),
-        Group = group,
-        Replica = replica,
+        Cluster = ByteString.CopyFrom(replica.Cluster.ToByteArray(bigEndian: true)),
+        Group = replica.Group,
+        Replica = replica.Replica,
         Index = position.Index,
         Term = position.Term,
+        MembersOnly = isMembersOnly,
     };
 
     private sealed class LogSource(NodeControl control, ulong from) : ILogSource
     {
-        public Task<LogResponse> FetchLogAsync(uint group, ulong asker, LogPosition place, CancellationToken token)
+        public Task<LogResponse> FetchLogAsync(
+            uint group, ulong asker, LogPosition place, bool isMembersOnly, CancellationToken token)
             => control.Calls.CallAsync(
                 control.FindHostOf(from),
-                source => new ValueTask<LogResponse>(
-                    source.Control!.Snapshots.FetchLog(RequestOf(control.ClusterId, group, asker, place))),
+                source => new ValueTask<LogResponse>(source.Control!.Snapshots.FetchLog(
+                    RequestOf(new ReplicaIdentity(control.ClusterId, group, asker), place, isMembersOnly))),
                 Limits.FetchLogDuration, token);
     }
 }

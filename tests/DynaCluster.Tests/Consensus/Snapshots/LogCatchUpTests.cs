@@ -82,9 +82,27 @@ public sealed class LogCatchUpTests
         Assert.Equal(CatchUpOutcome.TryAnother, (await StepAsync(bed)).Outcome);
     }
 
-    private static async Task<(CatchUpOutcome Outcome, long Lag, RecordingState State)> StepAsync(SnapshotBed bed)
+    [Theory]
+    [InlineData(8UL, 0, CatchUpOutcome.CaughtUp)]
+    [InlineData(8UL, 9, CatchUpOutcome.TryAnother)] // the leader is outdated
+    [InlineData(SnapshotBed.Asker, 0, CatchUpOutcome.TryAnother)]
+    public async Task A_replica_that_takes_itself_for_a_voter_fetches_only_if_the_leader_has_removed_it(
+        ulong otherVoter, long ownTerm, CatchUpOutcome expected)
     {
-        (GroupLog log, RecordingState state, NodeLogThread thread) = await SnapshotBed.OpenLearnerAsync();
+        await using SnapshotBed bed = await SnapshotBed.OpenAsync(founding: new(GroupLogBed.Replica, otherVoter));
+        long term = await bed.Leader.LeadAsync();
+        await bed.Leader.AppendAsync(term, 5, 10);
+        bed.Leader.Log.Acknowledged(otherVoter, term, durable: 5, applied: 0);
+        (CatchUpOutcome outcome, _, RecordingState state) =
+            await StepAsync(bed, new Membership(GroupLogBed.Replica, SnapshotBed.Asker), ownTerm);
+        Assert.Equal((expected, expected == CatchUpOutcome.CaughtUp ? 5 : 0), (outcome, state.Entries.Count));
+    }
+
+    private static async Task<(CatchUpOutcome Outcome, long Lag, RecordingState State)> StepAsync(
+        SnapshotBed bed, Membership? voters = null, long term = 0)
+    {
+        (GroupLog log, RecordingState state, NodeLogThread thread) = await SnapshotBed.OpenLearnerAsync(voters);
+        await log.UpdateTermAsync(term, resetVote: true);
         using SnapshotClient client = bed.Client();
         (CatchUpOutcome outcome, long lag) = await LogCatchUp.StepAsync(log, client, Token);
         await log.WaitForAppliedAsync(log.CommitIndex, Token);

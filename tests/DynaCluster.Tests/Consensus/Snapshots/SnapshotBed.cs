@@ -82,12 +82,14 @@ public sealed class SnapshotBed : IAsyncDisposable
     }
 
     /// <summary>A new replica with an empty log, on its own thread.</summary>
-    public static async Task<(GroupLog Log, RecordingState State, NodeLogThread Thread)> OpenLearnerAsync()
+    public static async Task<(GroupLog Log, RecordingState State, NodeLogThread Thread)> OpenLearnerAsync(
+        Membership? voters = null)
     {
         RecordingState state = new();
         NodeLog node = new(new MemoryLogStore(), static (_, cause) => throw cause);
         NodeLogThread thread = new(node);
-        return (await GroupLog.OpenAsync(node, s_asker, new Membership(GroupLogBed.Replica), state), state, thread);
+        voters ??= new Membership(GroupLogBed.Replica);
+        return (await GroupLog.OpenAsync(node, s_asker, voters, state), state, thread);
     }
 
     public async ValueTask DisposeAsync()

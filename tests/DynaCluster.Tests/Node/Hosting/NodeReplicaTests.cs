@@ -143,6 +143,17 @@ public sealed class NodeReplicaTests
     });
 
     [Fact]
+    public void A_blocked_addition_never_leaves_a_single_voter() => Run(static async bed =>
+    {
+        bed.Wanted = new HashSet<ulong> { 1, 4, 5 };
+        await bed.OpenLeadingAsync();
+        bed.Log.Members = new Membership(1, 2, 3);
+        (bed.Log.AddRefusal, bed.Log.RemoveRefusal) = (MembershipRefusal.NotAppliedByAll, MembershipRefusal.None);
+        await Task.Delay(4 * Limits.VoterSilenceMax, bed.Time); // virtual: long enough for several removals
+        Assert.Equal([1UL, 3UL], bed.Log.Members.Voters);
+    });
+
+    [Fact]
     public void A_voter_that_is_to_go_stays_while_it_may_only_be_slow() => Run(static async bed =>
     {
         bed.Wanted = new HashSet<ulong> { 1, 2, 4 };
