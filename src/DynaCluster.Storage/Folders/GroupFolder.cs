@@ -20,7 +20,7 @@ internal static class GroupFolder
     private const int PlainFormat = 1;
 
     /// <summary>The format and minimum reader of an encrypted store.</summary>
-    private const int EncryptedFormat = 2;
+    private const int Format = 2;
 
     private const string FileName = "dynacluster.group";
     private const string Creating = "creating";
@@ -92,7 +92,7 @@ internal static class GroupFolder
 
     private static byte[] Encode(string folder, GroupIdentity identity, string state)
     {
-        int format = File.Exists(Path.Combine(folder, NodeKeys.FileName)) ? EncryptedFormat : PlainFormat;
+        int format = File.Exists(Path.Combine(folder, NodeKeys.FileName)) ? Format : PlainFormat;
         string text = string.Create(CultureInfo.InvariantCulture, $"""
             format {format}
             minimum-reader {format}
