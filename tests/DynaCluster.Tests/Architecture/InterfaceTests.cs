@@ -4,9 +4,13 @@ namespace DynaCluster.Tests.Architecture;
 
 public sealed class InterfaceTests
 {
-    /// <summary>The doors of the architecture, and the cursor that belongs to one of them.</summary>
+    /// <summary>The interfaces of the architecture page, whose other implementations are in the simulator, and the
+    /// cursor that belongs to one of them.</summary>
     private static readonly string[] s_doors =
-        ["IReplicatedLog", "IPartitionChannel", "IStorageEngine", "IStorageCursor", "ILogStore", "IRegionChannel"];
+    [
+        "IReplicatedLog", "IPartitionChannel", "IStorageEngine", "IStorageCursor", "ILogStore", "IRegionChannel",
+        "IClusterPeer", "ILogSource",
+    ];
 
     [Fact]
     public void Interfaces_have_several_implementations_or_are_one_of_the_doors()

@@ -2,7 +2,7 @@ using DynaCluster.Consensus.Links;
 
 namespace DynaCluster.Tests.Consensus.Links;
 
-public sealed class ConfirmQuestionTests
+public sealed class ConfirmRequestTests
 {
     private static readonly ConfirmRequest s_question = new(0x1122334455667788, new FrameRoute(3, 7, 9), 5);
 
