@@ -71,7 +71,7 @@ internal sealed class NodeAdmission(CatalogView view, IPartitionChannel cluster,
         }
         catch (IOException)
         {
-            return new JoinResponse();
+            return joining.Storage ? new JoinResponse() : null; // a router works although no node can reach it
         }
     }
 }

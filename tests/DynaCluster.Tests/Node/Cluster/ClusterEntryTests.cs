@@ -159,7 +159,8 @@ public sealed class ClusterEntryTests : IAsyncLifetime
         await using ServedMember other = await ServedMember.OpenAsync(node: 2);
         NodeDefinition known = Catalogs.Node(2);
         known.Incarnation = ClusterClient.NameOf(Guid.Empty); // as the other one says
-        known.NodeAddress = isSilent ? "127.0.0.1:2" : other.Address;
+        await BootstrapBesideAsync(s_incarnation); // the joining node's own port
+        known.NodeAddress = isSilent ? Other : other.Address;
         member.Show(Catalogs.Of(2, [Catalogs.Node(1), known], Catalogs.Placement(0, (1, 1))));
         using CancellationTokenSource late = new(TimeSpan.FromSeconds(30), TimeProvider.System);
         Task<NodeIdentity> joining = EntryOf([member.Address], bootstraps: false, address: known.NodeAddress)

@@ -52,6 +52,13 @@ public sealed class NodeAdmissionTests
         Assert.Equal(IncarnationOf("successor"), _leader.Active.Incarnation);
     }
 
+    [Fact]
+    public async Task A_router_that_no_node_can_reach_replaces_its_predecessor()
+    {
+        await RegisterAndShowAsync("old");
+        Assert.NotNull((await JoinAsync("new", isStorage: false)).Node);
+    }
+
     private static ByteString IncarnationOf(string name) => ByteString.CopyFromUtf8(name.PadRight(16));
 
     private async Task RegisterAndShowAsync(string name)
@@ -60,14 +67,14 @@ public sealed class NodeAdmissionTests
         _view.Advance(Catalogs.Of(2, [(await JoinAsync(name)).Node]));
     }
 
-    private Task<JoinResponse> JoinAsync(string name) => new NodeAdmission(_view, _leader, _ => _responder).AdmitAsync(
-        new JoinRequest
-        {
-            Region = "us-east-1",
-            Account = "000000000000",
-            Node = new NodeDefinition { Zone = "a", NodeAddress = Address, Incarnation = IncarnationOf(name) },
-        },
-        TestContext.Current.CancellationToken);
+    private Task<JoinResponse> JoinAsync(string name, bool isStorage = true)
+    {
+        NodeDefinition node =
+            new() { Zone = "a", NodeAddress = Address, Incarnation = IncarnationOf(name), Storage = isStorage };
+        return new NodeAdmission(_view, _leader, _ => _responder).AdmitAsync(
+            new JoinRequest { Region = "us-east-1", Account = "000000000000", Node = node },
+            TestContext.Current.CancellationToken);
+    }
 
     /// <summary>Applies the catalog's rule. Its edit is never committed, and reads its own writes.</summary>
     private sealed class Leader : IPartitionChannel
