@@ -25,6 +25,9 @@ public interface IReplicatedLog : IAsyncDisposable
     /// </summary>
     bool IsFresh { get; }
 
+    /// <inheritdoc cref="ReadFreshness.HearsLeader"/>
+    bool HearsLeader => IsFresh;
+
     /// <summary>
     /// Whether the leader has truncated entries that this replica lacks, so that it needs a snapshot.
     /// </summary>

@@ -52,6 +52,8 @@ public sealed partial class RaftGroup : IReplicatedLog
 
     public ulong LeaderReplica => _leader is var hint && hint.Term == _log?.Term ? hint.Replica : 0;
 
+    public bool HearsLeader => _freshness.HearsLeader();
+
     public bool IsFresh => _log is { } log && _freshness.IsFresh(log.AppliedIndex);
 
     public bool NeedsSnapshot { get; private set; }

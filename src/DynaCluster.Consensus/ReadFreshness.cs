@@ -11,6 +11,7 @@ public sealed class ReadFreshness(TimeProvider time)
 {
     private readonly Lock _gate = new();
     private long? _freshAt;
+    private long? _heardAt;
     private (long Index, long HeardAt)? _awaited;
 
     /// <summary>
@@ -21,6 +22,7 @@ public sealed class ReadFreshness(TimeProvider time)
         long now = time.GetTimestamp();
         lock (_gate)
         {
+            _heardAt = now;
             CheckAwaited(applied);
             if (applied >= leaderCommit)
             {
@@ -31,6 +33,15 @@ public sealed class ReadFreshness(TimeProvider time)
                 // Keep the oldest pending report, because it is applied first. Newer reports are taken after that.
                 _awaited ??= (leaderCommit, now);
             }
+        }
+    }
+
+    /// <summary>Whether a leader has reported recently, however far behind this replica is.</summary>
+    public bool HearsLeader()
+    {
+        lock (_gate)
+        {
+            return _heardAt is { } at && time.GetElapsedTime(at) < Limits.FollowerLagMax;
         }
     }
 

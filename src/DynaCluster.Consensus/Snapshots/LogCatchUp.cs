@@ -69,19 +69,19 @@ public static class LogCatchUp
         }
     }
 
-    /// <summary>A voter must not replace its log with a snapshot, because it may have acknowledged later entries. Only
-    /// the committed membership of a leader that is not outdated shows that the replica no longer votes.</summary>
+    /// <summary>A voter gets its entries from the leader, and must not act on the responses of a deposed one. Only the
+    /// committed membership of a leader that is not outdated shows that the replica no longer votes.</summary>
     private static async Task<bool> IsRemovedAsync(
-        GroupLog log, LogResponse led, ILogSource leader, CancellationToken token)
+        GroupLog log, LogResponse first, ILogSource leader, CancellationToken token)
     {
-        if (led.Answer == LogAnswer.NotLeading || led.Term < log.Term)
+        if (first.Answer == LogAnswer.NotLeading || first.Term < log.Term)
         {
             return false;
         }
 
         // This position exists once the leader has committed an entry of its term, and so knows all earlier commits.
         LogResponse committed = await leader.FetchLogAsync(
-            log.Identity.Group, log.Identity.Replica, new(led.CommitIndex, led.Term), isMembersOnly: true, token);
+            log.Identity.Group, log.Identity.Replica, new(first.CommitIndex, first.Term), isMembersOnly: true, token);
         return committed.Answer == LogAnswer.Entries
             && Membership.Decode(committed.Members.Span)?.Voters.Contains(log.Identity.Replica) == false;
     }

@@ -73,7 +73,7 @@ internal sealed partial class HostedReplica
     /// replica after all, it must find out by itself that it is a learner again.</summary>
     private bool IsTimeToCheckRemoval(GroupReplica replica)
     {
-        bool isSilent = !replica.IsServing && !replica.Log.IsFresh;
+        bool isSilent = replica.Log is { HearsLeader: false } && !replica.IsServing;
         _silentSince = isSilent ? _silentSince ?? Parts.Time.GetTimestamp() : null;
         if (_silentSince is not { } since || Parts.Time.GetElapsedTime(since) < Limits.VoterSilenceMax)
         {
