@@ -17,6 +17,9 @@ public interface IReplicatedLog : IAsyncDisposable
     /// <summary>The voters according to the latest membership in this replica's log, committed or not.</summary>
     Membership Members { get; }
 
+    /// <summary>The membership at the commit index; null if it is not known.</summary>
+    Membership? CommittedMembers => Members;
+
     /// <summary>The leader as far as this replica knows, or 0 if it knows none. The value may be stale.</summary>
     ulong LeaderReplica { get; }
 

@@ -50,6 +50,8 @@ public sealed partial class RaftGroup : IReplicatedLog
 
     public Membership Members => _log?.Members ?? _founding;
 
+    public Membership? CommittedMembers => _log?.FindMembersAt(CommitIndex);
+
     public ulong LeaderReplica => _leader is var hint && hint.Term == _log?.Term ? hint.Replica : 0;
 
     public bool HearsLeader => _freshness.HearsLeader();

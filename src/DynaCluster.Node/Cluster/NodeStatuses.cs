@@ -46,6 +46,7 @@ internal static class NodeStatuses
                 : ReplicaRole.Learner,
             AppliedIndex = replica.AppliedIndex,
             CommitIndex = replica.CommitIndex,
+            HasUncommittedVoters = replica.HasUncommittedVoters,
             Lag = replica.Lag,
             NeedsSnapshot = replica.NeedsSnapshot,
             FetchedBytes = replica.Fetching?.BytesDone ?? 0,

@@ -120,8 +120,9 @@ internal sealed class PlacementDriver(
         }
     }
 
-    /// <summary>Removes a group's leaving replicas from the catalog once exactly the desired replicas vote. A majority
-    /// must report that, because a membership that only the leader's log has may still be truncated.</summary>
+    /// <summary>Removes a group's leaving replicas from the catalog once exactly the desired replicas vote. The leader
+    /// must report that membership as committed, because a log lists it before it is durable. An older leader cannot,
+    /// so a majority must also report it: a membership that only the leader's log has may still be truncated.</summary>
     private async Task SettleAsync(CatalogSnapshot catalog, NodeStatus[] statuses)
     {
         foreach (GroupPlacement placement in catalog.Placements.Values
@@ -131,7 +132,7 @@ internal sealed class PlacementDriver(
                 .Select(replica => replica.Replica)];
             ReplicaState[] agreeing = [.. statuses.SelectMany(status => status.Replicas)
                 .Where(replica => replica.Group == placement.Group && wanted.SetEquals(replica.Voters))];
-            if (Array.Exists(agreeing, static replica => replica.Role == ReplicaRole.Leader)
+            if (Array.Exists(agreeing, static one => one is { Role: ReplicaRole.Leader, HasUncommittedVoters: false })
                 && agreeing.Count(replica => wanted.Contains(replica.Replica)) > wanted.Count / 2)
             {
                 await ChangeAsync(new CatalogRequest

@@ -42,6 +42,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
             {
                 Identity = Identity,
                 Voters = voters,
+                HasUncommittedVoters = open?.Log.CommittedMembers?.Voters.SequenceEqual(voters) != true,
                 IsOpen = open is not null,
                 IsServing = open is { IsServing: true },
                 IsFresh = open is { IsServing: true } or { Log.IsFresh: true },

@@ -11,6 +11,9 @@ public sealed record ReplicaStatus
     /// <summary>The group's voters; empty while the replica is closed or waits for its first state or log.</summary>
     public IReadOnlyList<ulong> Voters { get; init; } = [];
 
+    /// <summary>Whether the entry that names these voters is not known to be committed.</summary>
+    public bool HasUncommittedVoters { get; init; }
+
     /// <summary>
     /// Whether the replica's state and log are open. False until they exist, and briefly while they are replaced.
     /// </summary>

@@ -72,10 +72,13 @@ public sealed class LogWatch(Action<string> found)
         Entry entry = Entry.Of(kind, payload);
         if (_placed.TryAdd((replica.Group, position), entry))
         {
-            if (kind == LogEntryKind.Configuration && Membership.Decode(payload) is { } members
-                && !Voters.Proposed(replica.Group, members) && KeepsTwoVoters)
+            if (kind == LogEntryKind.Configuration && Membership.Decode(payload) is { } members)
             {
-                found($"group {replica.Group}: {position} leaves a single voter");
+                Voters.Proposed(replica.Group, position.Index, members);
+                if (KeepsTwoVoters && members.Voters.Count < 2)
+                {
+                    found($"group {replica.Group}: {position} leaves a single voter");
+                }
             }
         }
         else if (_placed[(replica.Group, position)] != entry)
@@ -87,6 +90,7 @@ public sealed class LogWatch(Action<string> found)
     /// <summary>A state is given an entry: it is committed.</summary>
     public void Applied(ReplicaIdentity replica, in LogEntry applied)
     {
+        Voters.Applied(replica.Group, applied.Index);
         if (applied.Kind == LogEntryKind.Configuration && Membership.Decode(applied.Payload.Span) is { } members)
         {
             Voters.Committed(replica.Group, applied.Index, members);

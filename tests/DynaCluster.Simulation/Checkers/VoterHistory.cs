@@ -6,27 +6,31 @@ namespace DynaCluster.Simulation.Checkers;
 public sealed class VoterHistory
 {
     private readonly Dictionary<uint, (long Index, Membership Members)> _committed = [];
-    private readonly Dictionary<uint, Membership> _proposed = [];
-    private readonly HashSet<ulong> _removed = [];
+    private readonly List<(uint Group, long Index, Membership Members)> _proposed = [];
+    private readonly Dictionary<uint, long> _applied = [];
 
     /// <summary>The voters of the newest membership that any replica has applied.</summary>
     public IReadOnlyList<ulong> VotersOf(uint group) => _committed[group].Members.Voters;
 
-    /// <summary>The fewest voters that the group has now, or will have if its last change commits.</summary>
-    public int FewestOf(uint group)
-        => Math.Min(VotersOf(group).Count, _proposed.GetValueOrDefault(group)?.Voters.Count ?? int.MaxValue);
+    /// <summary>The fewest voters that the group has now, or will have if a pending change commits.</summary>
+    public int FewestOf(uint group) => PossibleOf(group).Min(static voters => voters.Count);
 
-    /// <summary>Whether the replica votes, and no leader has begun to remove it.</summary>
-    public bool IsNeeded(uint group, ulong replica) => VotersOf(group).Contains(replica) && !_removed.Contains(replica);
+    /// <summary>Whether the replica votes, and no pending change removes it.</summary>
+    public bool IsNeeded(uint group, ulong replica) => PossibleOf(group).All(voters => voters.Contains(replica));
 
-    /// <returns>False if the change leaves the group with a single voter.</returns>
-    public bool Proposed(uint group, Membership members)
+    public void Proposed(uint group, long index, Membership members)
     {
-        _proposed[group] = members;
-        _removed.UnionWith(_committed.TryGetValue(group, out (long, Membership Members) before)
-            ? before.Members.Voters.Except(members.Voters)
-            : []);
-        return members.Voters.Count > 1;
+        if (index > _applied.GetValueOrDefault(group))
+        {
+            _proposed.Add((group, index, members));
+        }
+    }
+
+    /// <summary>The changes that were proposed up to this index are now committed or lost.</summary>
+    public void Applied(uint group, long index)
+    {
+        _applied[group] = Math.Max(index, _applied.GetValueOrDefault(group));
+        _proposed.RemoveAll(change => change.Group == group && change.Index <= index);
     }
 
     /// <param name="index">0 for the voters that the group begins with.</param>
@@ -37,4 +41,7 @@ public sealed class VoterHistory
             _committed[group] = (index, members);
         }
     }
+
+    private IEnumerable<IReadOnlyList<ulong>> PossibleOf(uint group) => _proposed
+        .Where(change => change.Group == group).Select(static change => change.Members.Voters).Append(VotersOf(group));
 }

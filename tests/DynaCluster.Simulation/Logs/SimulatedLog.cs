@@ -83,6 +83,8 @@ public sealed partial class SimulatedLog : IReplicatedLog
 
     public Membership Members => _log?.Members ?? Founding ?? new Membership(_identity.Replica);
 
+    public Membership? CommittedMembers => _log?.FindMembersAt(CommitIndex);
+
     public bool HearsLeader => _freshness?.HearsLeader() ?? false;
 
     public bool IsFresh => _freshness?.IsFresh(Log.AppliedIndex) ?? false;

@@ -60,6 +60,10 @@ public sealed class PlacementDriverTests : IAsyncLifetime
         => AssertNotAskedAsync([1, 2, 3], [1, 2, 3, 4]);
 
     [Fact]
+    public Task A_removal_that_the_leader_has_not_committed_is_none_yet()
+        => AssertNotAskedAsync([1, 2, 3], [1, 2, 3], isCommitted: false);
+
+    [Fact]
     public async Task HazardU14_A_node_gets_a_leadership_only_when_it_is_ready()
     {
         await using ServedMember other = await ServedMember.OpenAsync(node: 2);
@@ -104,9 +108,10 @@ public sealed class PlacementDriverTests : IAsyncLifetime
         Assert.Equal(expected, rounds);
     }
 
-    private async Task AssertNotAskedAsync(ulong[] leaders, ulong[] followers)
+    private async Task AssertNotAskedAsync(ulong[] leaders, ulong[] followers, bool isCommitted = true)
     {
         ShowLeaving(leaders, followers);
+        Member.Status.Replicas[0].HasUncommittedVoters = !isCommitted;
         await StepAsync();
         Assert.False(_asked.Task.IsCompleted);
     }
