@@ -12,9 +12,15 @@ internal sealed class ControlProgress(SimulatedCluster cluster)
 {
     private const int Replicas = 3;
 
-    /// <returns>A running task that nothing keeps from finishing; null if there is none.</returns>
+    /// <returns>A task that nothing keeps from finishing, but that runs or was given up; null if there is none.
+    /// </returns>
     public string? FindUnfinishedTask(CatalogSnapshot catalog)
     {
+        if (catalog.Cluster.Tasks.FirstOrDefault(task => IsGivenUp(catalog, task)) is { } cancelled)
+        {
+            return $"the controller has given up the task {cancelled}";
+        }
+
         NodeDefinition[] takers = [.. catalog.Nodes.Values.Where(static node => node.TakesReplicas)];
         bool hasZones = takers.DistinctBy(static node => node.Zone).Count() >= Math.Min(Replicas, cluster.Nodes.Count);
         return catalog.Cluster.Tasks.FirstOrDefault(task => task.State == ClusterTaskState.Running && hasZones
@@ -35,6 +41,16 @@ internal sealed class ControlProgress(SimulatedCluster cluster)
         return cluster.Groups.Select(group => FindProblem(catalog, group) is { } text ? $"group {group} {text}" : null)
             .FirstOrDefault(static problem => problem is not null);
     }
+
+    /// <summary>The administrator cancels only drains and replacements, which leaves no note. A repair ends when its
+    /// node returns, and any task when its node is removed.</summary>
+    private static bool IsGivenUp(CatalogSnapshot catalog, ClusterTask task)
+        => task.State == ClusterTaskState.Cancelled && task.Kind switch
+        {
+            ClusterTaskKind.Split => true,
+            ClusterTaskKind.Repair => false,
+            _ => task.Note.Length > 0 && catalog.Nodes[task.Node].State != NodeState.Removed,
+        };
 
     private static bool CanReplace(CatalogSnapshot catalog, ClusterTask task)
         => catalog.Nodes[task.Replacement] is { TakesReplicas: true } target
