@@ -16,7 +16,7 @@ public readonly record struct ChangeOffset(long Index, uint Ordinal) : IComparab
     /// <summary>Digits of a sequence number: generation 6, log index 19, ordinal 6.</summary>
     public const int SequenceNumberLength = 31;
 
-    /// <summary>Groups are not split yet.</summary>
+    /// <summary>Always 1, because a split's child continues its parent's log indexes.</summary>
     private const string Generation = "000001";
 
     private const int IndexDigits = 19;
