@@ -121,7 +121,7 @@ public sealed class RegionReplicator : IAsyncDisposable
         }
 
         long startedAt = _parts.Time.GetTimestamp();
-        await _survey.LookAsync(_stop.Token);
+        await _survey.PollAsync(_stop.Token);
         TimeSpan rest = _parts.Time.GetElapsedTime(startedAt) * Limits.SurveyRest;
         TimeSpan pause = RegionNews.IsAnyCreating(catalog) ? Limits.RegionSyncPauseMin : Limits.RegionSyncPause;
         return rest > pause ? rest : pause;

@@ -153,7 +153,7 @@ internal sealed class CapacityCoordinator(uint group, CatalogView view, TimeProv
             if (BucketLimit.Of(resource, one.IsWrite, catalog.ModeOf(table)).IsEnforced)
             {
                 (BucketGrant grant, bool isTight) = report.IsIdle
-                    ? (bucket.TellBalance(process, routers, now), false)
+                    ? (bucket.GrantIdle(process, routers, now), false)
                     : bucket.Grant(process, routers, now);
                 answer.KeepReporting |= bucket.NeedsReportsOf(process, routers, now);
                 (grant.Resource, grant.IsWrite) = (one.Resource, one.IsWrite);

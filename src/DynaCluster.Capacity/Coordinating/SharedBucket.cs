@@ -88,7 +88,7 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
         Router[] others = [.. _routers.Values.Where(one => one != own && nowMs - one.SeenMs <= GrantLifeMs)];
         double demand = own.Demand + others.Sum(static one => one.Demand);
         double share = demand > 0 ? own.Demand / demand : 1.0 / (others.Length + 1);
-        double balance = Tell(own, routers, nowMs), free = balance - others.Sum(static one => one.Granted);
+        double balance = SendBalance(own, routers, nowMs), free = balance - others.Sum(static one => one.Granted);
         bool isAmple = balance > _limit.Rate && (routers > 1 || others.Length > 0);
 
         // Half of a burst is held back for routers whose demand has yet to come.
@@ -110,8 +110,8 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
     }
 
     /// <summary>Answers an idle router, which takes no part in the sharing.</summary>
-    public BucketGrant TellBalance(ulong process, int routers, long nowMs)
-        => new() { Balance = Tell(Find(process, nowMs, seenMs: nowMs - GrantLifeMs - 1), routers, nowMs) };
+    public BucketGrant GrantIdle(ulong process, int routers, long nowMs)
+        => new() { Balance = SendBalance(Find(process, nowMs, seenMs: nowMs - GrantLifeMs - 1), routers, nowMs) };
 
     /// <summary>
     /// Whether the router that was just answered must report even while it is idle. A router that has paused does not
@@ -134,7 +134,7 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
         // A router that this coordinator has not heard may remember any balance from an earlier one.
         double highest = _routers.Count < routers
             ? _limit.Burst
-            : _routers.Values.Max(one => Estimate(one.Told, one.ToldMs, nowMs));
+            : _routers.Values.Max(one => Estimate(one.Sent, one.SentMs, nowMs));
         return highest > _tokens.Balance + 1 && _routers.Values.All(one => one.SeenMs <= own.SeenMs);
     }
 
@@ -148,10 +148,10 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
         => nowMs < GrantLifeMs && _adoptedMs is > long.MinValue and < -GrantLifeMs;
 
     /// <returns>The balance for an answer. An unconfirmed one is limited to that of a new bucket.</returns>
-    private double Tell(Router router, int routers, long nowMs)
+    private double SendBalance(Router router, int routers, long nowMs)
     {
-        router.ToldMs = nowMs;
-        return router.Told = routers > 1 && IsUnconfirmed(nowMs)
+        router.SentMs = nowMs;
+        return router.Sent = routers > 1 && IsUnconfirmed(nowMs)
             ? Math.Min(_tokens.Balance, Estimate(_limit.Rate, 0, nowMs) - _charged)
             : _tokens.Balance;
     }
@@ -195,8 +195,8 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
         public long SeenMs { get; set; }
 
         /// <summary>The balance in its last answer.</summary>
-        public double Told { get; set; }
+        public double Sent { get; set; }
 
-        public long ToldMs { get; set; }
+        public long SentMs { get; set; }
     }
 }

@@ -38,26 +38,26 @@ public sealed class NodePort : IAsyncDisposable
     /// <summary>Opens the port for the Raft links.</summary>
     /// <param name="address">The endpoint to listen on. A <see cref="HeldPort"/> stays bound after this listener
     /// closes.</param>
-    /// <param name="shelf">Serves snapshots to replicas that are new or too far behind; null to serve none.</param>
+    /// <param name="snapshots">Serves snapshots to replicas that are new or too far behind; null to serve none.</param>
     /// <param name="more">Additional node-to-node services.</param>
     /// <exception cref="IOException">The address cannot be bound.</exception>
     public static Task<NodePort> OpenAsync(
-        IPEndPoint address, PeerLinks links, ILoggerFactory logging, SnapshotStore? shelf = null,
+        IPEndPoint address, PeerLinks links, ILoggerFactory logging, SnapshotStore? snapshots = null,
         params IReadOnlyList<NodePortService> more)
-        => OpenAsync(address, logging, ServicesOf(links, shelf, more), links.Certificates);
+        => OpenAsync(address, logging, ServicesOf(links, snapshots, more), links.Certificates);
 
     /// <summary>Returns the Raft service, the given services and, if there is a store, the snapshot service.</summary>
     public static List<NodePortService> ServicesOf(
-        PeerLinks links, SnapshotStore? shelf, IReadOnlyList<NodePortService> more)
+        PeerLinks links, SnapshotStore? snapshots, IReadOnlyList<NodePortService> more)
     {
         NodePortService peers = new(
             services => services.AddSingleton(links)
                 .AddSingleton<IServiceMethodProvider<PeerService>, PeerServiceMethods>(),
             static routes => routes.MapGrpcService<PeerService>());
         List<NodePortService> services = [peers, .. more];
-        if (shelf is not null)
+        if (snapshots is not null)
         {
-            services.Add(NodePortService.Of<SnapshotService>(shelf));
+            services.Add(NodePortService.Of<SnapshotService>(snapshots));
         }
 
         return services;

@@ -375,7 +375,7 @@ public sealed class ClusterNode : IAsyncDisposable
         meter.Observe(MetricList.ClusterTasks, () => ((bool[])[false, true]).Select(waits => Instruments.Of(
             TaskDriver.Running(_catalog.Current).Count(task => task.Note.Length > 0 == waits),
             waits ? "waiting" : "running")));
-        meter.Observe(MetricList.ReplicaBehind, () => _readiness.Look()
+        meter.Observe(MetricList.ReplicaBehind, () => _readiness.Replicas()
             .Select(static replica => Instruments.Of(replica.IsBehind, replica.Group)));
     }
 

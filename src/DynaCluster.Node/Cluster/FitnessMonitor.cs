@@ -53,7 +53,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
 
     protected override async Task ActAsync()
     {
-        await LookAsync();
+        await PollAsync();
 
         // If no other node took a leadership, wait before retrying: each attempt briefly stops the group's writes.
         if (!IsFit && (_lastTransferAt is not { } at || time.GetElapsedTime(at) >= Limits.LeaderRest))
@@ -70,7 +70,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
     }
 
     /// <summary>Polls the other nodes once. If one is unreachable, this takes as long as the request timeout.</summary>
-    internal async Task LookAsync()
+    internal async Task PollAsync()
     {
         NodeDefinition[] others = [.. view.Current.Nodes.Values
             .Where(node => node.State == NodeState.Active && node.Id != parts.Identity.Node)];

@@ -55,7 +55,7 @@ internal sealed class ReadinessMonitor(
     }
 
     /// <summary>Reports whether each replica that the catalog places on this node is behind right now.</summary>
-    public IEnumerable<(uint Group, bool IsBehind)> Look()
+    public IEnumerable<(uint Group, bool IsBehind)> Replicas()
     {
         HashSet<ulong> current = [.. Current()];
         return Placed(view.Current).Select(one => (one.Group, !current.Contains(one.Replica)));

@@ -15,18 +15,18 @@ namespace DynaCluster.Replication.Services;
 /// </summary>
 internal sealed class RegionCallers(ReplicatorParts parts, RegionTrust trust)
 {
-    /// <param name="said">The id of the region that the message claims to be from.</param>
+    /// <param name="claimed">The id of the region that the message claims to be from.</param>
     /// <returns>True if a certificate proves the claim; false if the caller has no trusted certificate and none is
     /// required.</returns>
     /// <exception cref="RpcException">The caller is denied access.</exception>
-    public bool Admit(HttpContext call, uint said)
+    public bool Admit(HttpContext call, uint claimed)
     {
         if (Admit(call) is not { } region)
         {
             return false;
         }
 
-        if (RegionId.Of(region) != said)
+        if (RegionId.Of(region) != claimed)
         {
             throw Deny(call, $"the certificate belongs to {region} and is not valid for another region");
         }

@@ -25,7 +25,7 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     /// Polls every group. If a group does not respond, its previous report is kept, which is safe because progress only
     /// increases.
     /// </summary>
-    public async Task LookAsync(CancellationToken token)
+    public async Task PollAsync(CancellationToken token)
     {
         CatalogSnapshot catalog = parts.Catalog.Current;
         (uint Group, ulong Epoch)[] groups = [.. catalog.Map?.Owners ?? []];

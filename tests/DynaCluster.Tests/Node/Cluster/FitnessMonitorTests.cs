@@ -43,7 +43,7 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
         await using FitnessMonitor watch = Watch();
         Assert.True(watch.IsUnreached, "before anybody was asked");
         _others[1].Unreached.Add(node);
-        await watch.LookAsync();
+        await watch.PollAsync();
         Assert.Equal(isUnreached, watch.IsUnreached);
     }
 
@@ -52,10 +52,10 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
     {
         await using FitnessMonitor watch = Watch();
         _time.Skew = TimeSpan.FromSeconds(-100);
-        await watch.LookAsync();
+        await watch.PollAsync();
         ClockState before = watch.Clock;
         _time.Skew = TimeSpan.Zero;
-        await watch.LookAsync();
+        await watch.PollAsync();
         Assert.True(before.IsOff && before.Ahead.TotalSeconds is < -98 and >= -101 && !watch.Clock.IsOff);
     }
 
@@ -83,7 +83,7 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
         await using FitnessMonitor watch = Watch();
         _isDiskFull = true;
         _others.ForEach(static other => other.IsDiskNearlyFull = true);
-        await watch.LookAsync();
+        await watch.PollAsync();
         Assert.True(watch.MayLead);
     }
 
@@ -94,11 +94,11 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
             2, [.. _others[0].View.Current.Nodes.Values], Catalogs.Placement(1, (11, 1), (12, 2), (13, 3))));
         await using FitnessMonitor watch = Watch();
         _others[1].IsDiskLow = true;
-        await watch.LookAsync();
+        await watch.PollAsync();
         Assert.True(watch.Disks.IsLowOnAnyOf(new(11, 12, 13)));
         Assert.False(watch.Disks.IsLowOnAnyOf(new(11, 13)));
         _others[1].IsDiskLow = false;
-        await watch.LookAsync();
+        await watch.PollAsync();
         Assert.False(watch.Disks.IsLowOnAnyOf(new(11, 12, 13)));
     }
 

@@ -35,7 +35,7 @@ public sealed class ReadinessMonitorTests : IAsyncDisposable
         Assert.EndsWith("groups 1", _watch.WhyNotReady());
         _replicas = [Replica(0) with { IsFresh = false }, Replica(1)];
         Assert.Null(_watch.WhyNotReady());
-        Assert.Equal([(0u, true), (1u, false)], _watch.Look().Order());
+        Assert.Equal([(0u, true), (1u, false)], _watch.Replicas().Order());
     }
 
     [Fact]
