@@ -227,9 +227,13 @@ public sealed class ClusterNode : IAsyncDisposable
     }
 
     /// <summary>Why a started node is not ready, or null if it is ready.</summary>
-    public string? WhyNotReady() => _readiness.WhyNotReady() is not { } reason ? null
-        : _disk.IsCritical ? $"{reason}; the disk is nearly full, so free some space or enlarge it"
-        : reason;
+    public string? WhyNotReady()
+    {
+        string? reason = _readiness.WhyNotReady();
+        return reason is not null && _disk.IsCritical
+            ? $"{reason}; the disk is nearly full, so free some space or enlarge it"
+            : reason;
+    }
 
     /// <summary>The node continues to serve, but declines leadership and ends all waits for table transitions.
     /// </summary>

@@ -40,10 +40,13 @@ internal static class NodeStatuses
         {
             Group = replica.Identity.Group,
             Replica = replica.Identity.Replica,
-            Role = !replica.IsOpen ? ReplicaRole.Closed
-                : replica.IsServing ? ReplicaRole.Leader
-                : replica.IsVoter ? ReplicaRole.Follower
-                : ReplicaRole.Learner,
+            Role = replica switch
+            {
+                { IsOpen: false } => ReplicaRole.Closed,
+                { IsServing: true } => ReplicaRole.Leader,
+                { IsVoter: true } => ReplicaRole.Follower,
+                _ => ReplicaRole.Learner,
+            },
             AppliedIndex = replica.AppliedIndex,
             CommitIndex = replica.CommitIndex,
             HasUncommittedVoters = replica.HasUncommittedVoters,

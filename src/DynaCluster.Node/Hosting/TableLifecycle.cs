@@ -102,10 +102,19 @@ internal sealed class TableLifecycle(
     }
 
     private Task<bool> FinishAsync(TableDefinition table)
-        => table.Status == TableStatus.Deleting ? DropAsync(table)
-            : KinesisFacts.Unchecked(table) is { } destination ? CheckKinesisStreamAsync(table, destination)
-            : TableFacts.IsSchemaUnfinished(table) ? ActivateAsync(table)
-            : FinishIndexesAsync(table);
+    {
+        if (table.Status == TableStatus.Deleting)
+        {
+            return DropAsync(table);
+        }
+
+        if (KinesisFacts.Unchecked(table) is { } destination)
+        {
+            return CheckKinesisStreamAsync(table, destination);
+        }
+
+        return TableFacts.IsSchemaUnfinished(table) ? ActivateAsync(table) : FinishIndexesAsync(table);
+    }
 
     private async Task<bool> CheckKinesisStreamAsync(TableDefinition table, KinesisDestination destination)
     {

@@ -38,20 +38,42 @@ internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func
 
         SplitResponse response = new();
         WriteOutcome outcome = await core.Sequencer.SplitAsync(epoch => Write(split, epoch, response));
-        return outcome == WriteOutcome.Applied || response.Obstacle.Length > 0 ? response
-            : new() { Error = outcome == WriteOutcome.Unknown ? RequestErrors.Unknown() : RequestErrors.NotApplied() };
+        if (outcome == WriteOutcome.Applied || response.Obstacle.Length > 0)
+        {
+            return response;
+        }
+
+        return new() { Error = outcome == WriteOutcome.Unknown ? RequestErrors.Unknown() : RequestErrors.NotApplied() };
+    }
+
+    /// <returns>Empty if the group can split as planned.</returns>
+    private string FindObstacle(GroupSplit planned, GroupMeta meta)
+    {
+        if (meta.RangeEpoch != planned.RangeEpoch)
+        {
+            return "the group has already split";
+        }
+
+        if (planned.Hash <= planned.LowHash || planned.Hash > planned.HighHash)
+        {
+            return "the hash is outside of the range";
+        }
+
+        if (!core.Log.Members.Voters.SequenceEqual(planned.Founders.Select(static one => one.ParentReplica).Order()))
+        {
+            return "the group's voters have changed";
+        }
+
+        return SplitCleaner.FindPosition(core.State) is not null
+            ? "the group is still cleaning up after its last split"
+            : "";
     }
 
     private byte[]? Write(GroupSplit planned, LeaderEpoch epoch, SplitResponse response)
     {
         // The index is read before the voters. If they change afterwards, the entry gets another index (hazard E9).
         GroupMeta meta = core.State.Meta;
-        response.Obstacle = meta.RangeEpoch != planned.RangeEpoch ? "the group has already split"
-            : planned.Hash <= planned.LowHash || planned.Hash > planned.HighHash ? "the hash is outside of the range"
-            : !core.Log.Members.Voters.SequenceEqual(planned.Founders.Select(static one => one.ParentReplica).Order())
-                ? "the group's voters have changed"
-            : SplitCleaner.FindPosition(core.State) is not null ? "the group is still cleaning up after its last split"
-            : "";
+        response.Obstacle = FindObstacle(planned, meta);
         if (response.Obstacle.Length > 0)
         {
             return null;
