@@ -3,6 +3,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Ports;
+using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model.Log;
 using DynaCluster.Tests.Consensus.Logs;
 using DynaCluster.Tests.Storage;
@@ -174,11 +175,13 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
     {
         private readonly PeerLinks _links;
         private readonly NodePort _port;
+        private readonly SnapshotStore _snapshots;
         private readonly NodeLogThread _thread;
 
-        private Replica(PeerLinks links, NodePort port, NodeLogThread thread, RaftGroup group, RecordingState state)
+        private Replica(RaftNode node, NodePort port, NodeLogThread thread, RaftGroup group, RecordingState state)
         {
-            _links = links;
+            _links = node.Links;
+            _snapshots = node.Snapshots!; // given by StartAsync
             _port = port;
             _thread = thread;
             Group = group;
@@ -194,17 +197,19 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
         public static async Task<Replica> StartAsync(Place place, Membership founding, CancellationToken token)
         {
             PeerLinks links = new(place.Identity.Cluster, place.Node, TimeProvider.System, NullLogger.Instance);
+            SnapshotStore snapshots = new(
+                place.Identity.Cluster, $"{place.Folder}-snapshots", TimeProvider.System,
+                new TransferThrottle(long.MaxValue, TimeProvider.System));
             NodePort port = await NodePort.OpenAsync(
-                new IPEndPoint(IPAddress.Loopback, 0), links, NullLoggerFactory.Instance);
+                new IPEndPoint(IPAddress.Loopback, 0), links, NullLoggerFactory.Instance, snapshots);
             NodeLog log = new(
                 place.Store, static (message, cause) => throw new InvalidOperationException(message, cause));
             NodeLogThread thread = new(log);
             RecordingState state = new();
-            RaftGroup group = new(
-                new RaftNode(log, links, TimeProvider.System) { MayLead = place.MayLead },
-                place.Identity, founding, state, place.Folder);
+            RaftNode node = new(log, links, TimeProvider.System, snapshots) { MayLead = place.MayLead };
+            RaftGroup group = new(node, place.Identity, founding, state, place.Folder);
             await group.StartAsync(token);
-            return new Replica(links, port, thread, group, state);
+            return new Replica(node, port, thread, group, state);
         }
 
         public void Reach(ulong replica, NodeAddress? address)
@@ -223,6 +228,7 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
         {
             await _port.DisposeAsync();
             await Group.DisposeAsync();
+            _snapshots.Dispose();
             await _links.DisposeAsync();
             _thread.Dispose();
         }
