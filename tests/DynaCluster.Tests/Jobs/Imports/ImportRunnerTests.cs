@@ -114,6 +114,31 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
     }
 
     [Fact]
+    public async Task Only_its_owner_continues_an_import_with_deletes()
+    {
+        WriteExportsWithDelete();
+        List<bool> deletes = [];
+        InputException rejected = await Assert.ThrowsAsync<InputException>(() => LoadAsync(node: 2, deletes));
+        Assert.StartsWith("The import contains deletes, so only node 1 can continue it.", rejected.Message);
+        Assert.Equal((0, 0), (deletes.Count, _notes.Count));
+
+        await LoadAsync(node: 1, deletes);
+        Assert.Equal([false, true], deletes);
+        Assert.Equal((true, ""), (_notes[^1].Ends, _notes[^1].FailureCode));
+    }
+
+    [Fact]
+    public async Task Any_node_continues_an_import_with_deletes_whose_owner_has_left_the_cluster()
+    {
+        _job.Bucket.Node = 7;
+        WriteExportsWithDelete();
+        List<bool> deletes = [];
+        await LoadAsync(node: 2, deletes);
+        Assert.Equal([false, true], deletes);
+        Assert.Equal((true, ""), (_notes[^1].Ends, _notes[^1].FailureCode));
+    }
+
+    [Fact]
     public async Task Any_node_fails_an_import_whose_owner_has_left_the_cluster()
     {
         _job.Bucket.Node = 7;
@@ -148,6 +173,31 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
         await runner.Tasks(_catalog.Current).Single().RunAsync(Token).WaitAsync(TimeSpan.FromMinutes(1), Token);
         Assert.Empty(_notes);
     }
+
+    /// <summary>The job's source becomes a full export of one item and an incremental one that deletes it.</summary>
+    private void WriteExportsWithDelete()
+    {
+        void Write(string name, string text) => _bed.Write($"b/p/AWSDynamoDB/{name}", text);
+        Write("1/manifest-summary.json", "{'exportTime':'2030-01-01T00:00Z'}");
+        Write("1/manifest-files.json", "{'dataFileS3Key':'p/AWSDynamoDB/1/data/a.json'}");
+        Write("1/data/a.json", "{'Item':{'id':{'S':'a'}}}");
+        Write("2/manifest-summary.json", "{'exportFromTime':'2030-01-01T00:00Z','exportToTime':'2030-01-02T00:00Z'}");
+        Write("2/manifest-files.json", "{'dataFileS3Key':'p/AWSDynamoDB/data/b.json'}");
+        Write("data/b.json", "{'Metadata':{},'Keys':{'id':{'S':'a'}}}");
+        (_job.Bucket.Prefix, _job.Bucket.Format) = ("p", "DYNAMODB_JSON");
+        using RowSource rows = BucketImports.Open(_bed.Buckets, _job.Bucket, BucketBed.Table, null, Token);
+        _job.Source = rows.Identity;
+    }
+
+    /// <summary>Runs the job on a node, and notes for each loaded row whether it is a delete.</summary>
+    private Task LoadAsync(ulong node, List<bool> deletes) => new ImportRunner(ContextOf(node) with
+    {
+        LoadRows = (request, _, _) =>
+        {
+            deletes.AddRange(request.Rows.Select(static row => row.Deletes));
+            return default;
+        },
+    }).Tasks(_catalog.Current).Single().RunAsync(Token);
 
     /// <summary>Node 2 leads the catalog.</summary>
     private JobContext ContextOf(ulong node) => new()

@@ -40,6 +40,8 @@ internal sealed class ManualLog : IReplicatedLog
 
     public bool IsFresh { get; set; }
 
+    public bool NeedsSnapshot { get; set; }
+
     public ulong LeaderReplica => _leadership is null ? 0UL : 1UL;
 
     public IReadOnlyList<LogEntry> Entries => _entries;

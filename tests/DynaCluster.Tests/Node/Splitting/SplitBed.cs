@@ -1,3 +1,4 @@
+using DynaCluster.Node.Streams;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Nodes;
@@ -34,6 +35,9 @@ internal sealed class SplitBed(SimulatedCluster cluster)
     public static void Run(Func<SplitBed, Task> test) => Run(nodes: 1, new ElasticForms(), test);
 
     public static void Run(int nodes, ElasticForms elastic, Func<SplitBed, Task> test)
+        => Run(nodes, elastic, new StreamTimes(), test);
+
+    public static void Run(int nodes, ElasticForms elastic, StreamTimes streams, Func<SplitBed, Task> test)
     {
         SimulatedWorld world = new(1);
         RunReport report = new() { Seed = 1 };
@@ -42,7 +46,7 @@ internal sealed class SplitBed(SimulatedCluster cluster)
             DataGroups = 2,
             LosesDisks = false,
             Elastic = elastic with { HasFaults = false },
-            Streams = new(),
+            Streams = streams,
         };
         SplitBed bed = new(new SimulatedCluster(world, forms, report.Find));
         world.Run(async () =>
@@ -59,6 +63,11 @@ internal sealed class SplitBed(SimulatedCluster cluster)
     public async Task<TAnswer> AskAsync<TAnswer>(IGroupRequest<TAnswer> request)
         where TAnswer : class, IGroupAnswer, new()
         => await new ClusterChannel(cluster, cluster.World.Time, 0).AskAsync(request, default);
+
+    /// <summary>Waits until every group knows the table, and returns its definition.</summary>
+    public async Task<TableDefinition> WaitUntilActiveAsync()
+        => (await new BackupClient(cluster, Client).UntilAsync(
+            static catalog => catalog.Find("rows")?.Definition.Status == TableStatus.Active)).Find("rows")!.Definition;
 
     public async Task<GroupSplit> PlanAsync(uint group = 1)
     {

@@ -1,0 +1,118 @@
+using DynaCluster.Consensus;
+using DynaCluster.Consensus.Logs;
+using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Node.Hosting;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Simulation.Disks;
+using DynaCluster.Simulation.Worlds;
+using DynaCluster.Storage.Engines;
+using DynaCluster.Tests.Node.Cluster;
+using DynaCluster.Tests.Node.Sequencing;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace DynaCluster.Tests.Node.Hosting;
+
+/// <summary>What a replica does with a fetched snapshot if its log has committed two entries during the download.
+/// </summary>
+public sealed class SnapshotReplacementTests
+{
+    private const ulong Replica = 9;
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_snapshot_that_is_ahead_of_the_log_replaces_the_closed_replica(bool isVoter)
+        => Assert.Equal(("open, fetch while open, install while closed, open", 1), Run(isVoter, snapshotIndex: 3));
+
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(true, 2)]
+    [InlineData(false, 2)]
+    public void A_snapshot_that_the_log_has_reached_is_discarded(bool isVoter, long snapshotIndex)
+        => Assert.Equal(("open, fetch while open, discard, open", 0), Run(isVoter, snapshotIndex));
+
+    private static (string Steps, int Replacements) Run(bool isVoter, long snapshotIndex)
+    {
+        SimulatedWorld world = new(1);
+        CatalogView catalog = new();
+        catalog.Advance(Catalogs.Of(1, [Catalogs.Node(1), Catalogs.Node(2)], Catalogs.Placement(1, (9, 1), (2, 2))));
+        Membership voters = isVoter ? new(2, Replica) : new(2);
+        OneSnapshotSupply supply = new(world, new LogStart(new LogPosition(snapshotIndex, 2), voters));
+        int replacements = -1;
+        world.Run(async () =>
+        {
+            await using NodeHost host = new(
+                new NodeSettings
+                {
+                    ClusterId = ServedMember.Cluster,
+                    Region = "us-east-1",
+                    Account = "000000000000",
+                    DataGroups = 1,
+                    Replicas = [new(new ReplicaIdentity(ServedMember.Cluster, 1, Replica)) { Founding = voters }],
+                },
+                new NodeParts
+                {
+                    Catalog = catalog,
+                    OpenEngine = static _ => new MemoryEngine(),
+                    OpenLog = (_, _, state) => supply.OpenLog(state),
+                    Supply = supply,
+                    Time = world.Time,
+                    Random = new Random(1),
+                    Logging = NullLoggerFactory.Instance,
+                    Failed = static fault => Assert.Fail(fault.ToString()),
+                });
+            supply.Status = () => host.Replicas[0];
+            await host.StartAsync(CancellationToken.None);
+            await Task.Delay(TimeSpan.FromSeconds(10), world.Time);
+            replacements = host.Replicas[0].Replacements;
+        });
+        return (string.Join(", ", supply.Steps), replacements);
+    }
+
+    /// <summary>Only the first log that is opened needs a snapshot.</summary>
+    private sealed class OneSnapshotSupply(SimulatedWorld world, LogStart start)
+        : ReplicaSupply(new SimulatedLogStore(new SimulatedDisk(world), world.Time))
+    {
+        private ManualLog? _log;
+
+        public List<string> Steps { get; } = [];
+
+        public Func<ReplicaStatus>? Status { get; set; }
+
+        private string Condition => Status?.Invoke().IsOpen == true ? "open" : "closed";
+
+        public ManualLog OpenLog(ReplicatedState state)
+        {
+            Steps.Add("open");
+            _log = new() { State = state, Members = start.Members, IsFresh = true, NeedsSnapshot = _log is null };
+            return _log;
+        }
+
+        public override Task<(CatchUpOutcome Outcome, long Lag)> CatchUpAsync(
+            IReplicatedLog learner, ulong from, CancellationToken token)
+            => Task.FromResult((learner.NeedsSnapshot ? CatchUpOutcome.SnapshotNeeded : CatchUpOutcome.CaughtUp, 0L));
+
+        public override Task<FetchedState> FetchAsync(
+            ReplicaIdentity replica, ulong from, IProgress<SnapshotProgress> progress, CancellationToken token)
+        {
+            Steps.Add($"fetch while {Condition}");
+            _log!.CommitBarrierOfAnother(); // the replica is opened before it fetches
+            _log.CommitBarrierOfAnother();
+            return Task.FromResult(new FetchedState("fetched", start, Bytes: 1));
+        }
+
+        public override Task InstallAsync(ReplicaIdentity replica, FetchedState state)
+        {
+            Steps.Add($"install while {Condition}");
+            return Task.CompletedTask;
+        }
+
+        public override void Discard(FetchedState state) => Steps.Add("discard");
+
+        public override Task<(CatchUpOutcome Outcome, Membership? Founding)> FindFoundingAsync(
+            ReplicaIdentity replica, ulong from, CancellationToken token)
+            => throw new NotSupportedException();
+
+        public override Task RetireAsync(ReplicaIdentity replica) => throw new NotSupportedException();
+    }
+}
