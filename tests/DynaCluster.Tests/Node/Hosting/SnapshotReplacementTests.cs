@@ -73,7 +73,7 @@ public sealed class SnapshotReplacementTests
     private sealed class OneSnapshotSupply(SimulatedWorld world, LogStart start)
         : ReplicaSupply(new SimulatedLogStore(new SimulatedDisk(world), world.Time))
     {
-        private ManualLog? _log;
+        private readonly List<ManualLog> _logs = [];
 
         public List<string> Steps { get; } = [];
 
@@ -84,8 +84,9 @@ public sealed class SnapshotReplacementTests
         public ManualLog OpenLog(ReplicatedState state)
         {
             Steps.Add("open");
-            _log = new() { State = state, Members = start.Members, IsFresh = true, NeedsSnapshot = _log is null };
-            return _log;
+            bool isFirst = _logs.Count == 0;
+            _logs.Add(new() { State = state, Members = start.Members, IsFresh = true, NeedsSnapshot = isFirst });
+            return _logs[^1];
         }
 
         public override Task<(CatchUpOutcome Outcome, long Lag)> CatchUpAsync(
@@ -96,8 +97,8 @@ public sealed class SnapshotReplacementTests
             ReplicaIdentity replica, ulong from, IProgress<SnapshotProgress> progress, CancellationToken token)
         {
             Steps.Add($"fetch while {Condition}");
-            _log!.CommitBarrierOfAnother(); // the replica is opened before it fetches
-            _log.CommitBarrierOfAnother();
+            _logs[^1].CommitBarrierOfAnother(); // the replica is opened before it fetches
+            _logs[^1].CommitBarrierOfAnother();
             return Task.FromResult(new FetchedState("fetched", start, Bytes: 1));
         }
 

@@ -66,6 +66,6 @@ public sealed class SplitFeedTests
         using PartitionState state = new(group, bed.Cluster.Copy(group)!.State, bed.Cluster.World.Time);
         return (
             string.Join(' ', KinesisFeeds.All(state).Select(static feed => feed.StreamArn)),
-            MetaRecords.All(state, RecordKind.KinesisCheckpoint, KinesisCheckpoint.Parser).Count());
+            MetaRecords.All(state, RecordKind.KinesisCheckpoint, KinesisCheckpoint.Parser).Count);
     }
 }
