@@ -84,6 +84,9 @@ internal sealed class ClusterSurvey(
         // A deposed leader may still report itself as the leader. The higher commit index marks the newer one.
         (ulong leader, ReplicaState? leaderState) = reported.Where(one => one.State.Role == ReplicaRole.Leader)
             .OrderByDescending(one => one.State.CommitIndex).FirstOrDefault();
+
+        // Without a leader, an unreachable replica may be the voter that the others wait for.
+        ReplicaState? newest = reported.Select(static one => one.State).MaxBy(static one => one.CommitIndex);
         GroupReport report = new() { Group = placement.Group, Epoch = placement.Epoch, LeaderNode = leader };
         SetRange(report, cluster);
         report.Replicas.Add(placement.Replicas.OrderBy(replica => replica.Node).Select(replica =>
@@ -94,7 +97,7 @@ internal sealed class ClusterSurvey(
                 Replica = replica.Replica,
                 Node = replica.Node,
                 Leaving = replica.Leaving,
-                Voter = (leaderState ?? state)?.Voters.Contains(replica.Replica) ?? false,
+                Voter = (leaderState ?? state ?? newest)?.Voters.Contains(replica.Replica) ?? false,
                 State = state,
             };
         }));
