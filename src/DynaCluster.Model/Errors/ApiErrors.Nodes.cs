@@ -15,7 +15,8 @@ public static partial class ApiErrors
 
     public static ApiError NodeRemoved(ulong node) => Validation(string.Create(
         CultureInfo.InvariantCulture,
-        $"Node {node} was removed from the cluster. Start it with an empty data directory to join as a new node."));
+        $"Node {node} was removed from the cluster. To add it as a new node, start it with an empty data directory "
+            + $"and with --join HOST:NODEPORT of a running node."));
 
     public static ApiError LastNode(ulong node) => Validation(string.Create(
         CultureInfo.InvariantCulture, $"Node {node} is the last node that holds replicas. Add another node first."));
