@@ -24,7 +24,7 @@ public sealed class LogWatch(Action<string> found)
     /// <summary>A larger entry could not be replicated.</summary>
     public int EntryBytesMax { get; init; } = int.MaxValue;
 
-    /// <summary>Whether a change that leaves a group with a single voter is a finding.</summary>
+    /// <summary>Whether a change that leaves a replicated group with a single voter is a finding.</summary>
     public bool KeepsTwoVoters { get; init; }
 
     public VoterHistory Voters { get; } = new();
@@ -75,7 +75,7 @@ public sealed class LogWatch(Action<string> found)
             if (kind == LogEntryKind.Configuration && Membership.Decode(payload) is { } members)
             {
                 Voters.Proposed(replica.Group, position.Index, members);
-                if (KeepsTwoVoters && members.Voters.Count < 2)
+                if (KeepsTwoVoters && members.Voters.Count < 2 && Voters.WasReplicated(replica.Group))
                 {
                     found($"group {replica.Group}: {position} leaves a single voter");
                 }

@@ -8,9 +8,13 @@ public sealed class VoterHistory
     private readonly Dictionary<uint, (long Index, Membership Members)> _committed = [];
     private readonly List<(uint Group, long Index, Membership Members)> _proposed = [];
     private readonly Dictionary<uint, long> _applied = [];
+    private readonly HashSet<uint> _replicated = [];
 
     /// <summary>The voters of the newest membership that any replica has applied.</summary>
     public IReadOnlyList<ulong> VotersOf(uint group) => _committed[group].Members.Voters;
+
+    /// <summary>Whether the group has ever had three voters. Until then, it may move with a single one.</summary>
+    public bool WasReplicated(uint group) => _replicated.Contains(group);
 
     /// <summary>The fewest voters that the group has now, or will have if a pending change commits.</summary>
     public int FewestOf(uint group) => PossibleOf(group).Min(static voters => voters.Count);
@@ -36,6 +40,11 @@ public sealed class VoterHistory
     /// <param name="index">0 for the voters that the group begins with.</param>
     public void Committed(uint group, long index, Membership members)
     {
+        if (members.Voters.Count > 2)
+        {
+            _replicated.Add(group);
+        }
+
         if (!_committed.TryGetValue(group, out (long Index, Membership) known) || index > known.Index)
         {
             _committed[group] = (index, members);
