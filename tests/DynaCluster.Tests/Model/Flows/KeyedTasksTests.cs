@@ -39,7 +39,7 @@ public sealed class KeyedTasksTests
         await using KeyedTasks<string> tasks = new(WaitAsync, NoteFailure, new(s_delay, _world.Time), lifetime.Token);
         tasks.Start(["a"]);
         await lifetime.CancelOnContextAsync();
-        await Task.Delay(3 * s_delay, _world.Time);
+        await Task.Delay(3 * s_delay, _world.Time); // virtual: spans several restart delays
         Assert.Equal(["start a", "cancel a", "end a"], _events);
     });
 
@@ -49,7 +49,7 @@ public sealed class KeyedTasksTests
         await using KeyedTasks<string> tasks =
             new(static (_, _) => throw new IOException(), NoteFailure, new(s_delay, _world.Time));
         tasks.Start(["a"]);
-        await Task.Delay(2.5 * s_delay, _world.Time);
+        await Task.Delay(2.5 * s_delay, _world.Time); // virtual: spans several restart delays
         Assert.Equal(["fail a", "fail a", "fail a"], _events);
     });
 
@@ -58,7 +58,7 @@ public sealed class KeyedTasksTests
     {
         await using KeyedTasks<string> tasks = new(static (_, _) => throw new IOException(), NoteFailure, null);
         tasks.Start(["a"]);
-        await Task.Delay(3 * s_delay, _world.Time);
+        await Task.Delay(3 * s_delay, _world.Time); // virtual: spans several restart delays
         Assert.Equal(["fail a"], _events);
         tasks.Start(["a"]);
         Assert.Equal(["fail a", "fail a"], _events);
