@@ -10,6 +10,7 @@ public sealed class RunReport
     private const int FindingsMax = 20;
 
     private readonly List<Finding> _findings = [];
+    private readonly List<(string Name, Task Clients)> _workloads = [];
 
     public required int Seed { get; init; }
 
@@ -68,6 +69,18 @@ public sealed class RunReport
 
         FirstFinding.TrySetResult();
     }
+
+    /// <summary>Waits for a workload's clients, and remembers them for <see cref="DescribeUnfinished"/>.</summary>
+    public Task Track(string workload, IEnumerable<Task?> clients)
+    {
+        Task all = Task.WhenAll(clients.OfType<Task>());
+        _workloads.Add((workload, all));
+        return all;
+    }
+
+    public string DescribeUnfinished() => "Unfinished workloads: " + string.Join(
+        ", ", _workloads.Where(static one => !one.Clients.IsCompleted).Select(static one => one.Name)
+            .DefaultIfEmpty("none"));
 
     /// <summary>Only the first finding counts, because later ones may be its consequences.</summary>
     public bool IsDetectedBy(Checker checker)

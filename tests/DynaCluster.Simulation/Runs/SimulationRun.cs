@@ -35,7 +35,7 @@ public static class SimulationRun
         }
         catch (Exception fault)
         {
-            report.Find(Checker.None, $"{fault}{Environment.NewLine}{cluster}");
+            report.Find(Checker.None, string.Join(Environment.NewLine, fault, report.DescribeUnfinished(), cluster));
         }
 
         report.Conclude(world, [cluster]);
@@ -64,6 +64,7 @@ public static class SimulationRun
             new RowClient(cluster, table.Schema.Name, Connect(), report, id))];
         SharedCounter counter = new(world, table, report);
         bool isOver = false;
+        int half = operations / 2;
         SharedRows shared = new(world, table, report);
         Task watching = WatchAsync(cluster, sites, counter, shared, () => isOver);
         Transfers transfers = new(world, table, cluster.Forms, report);
@@ -76,18 +77,17 @@ public static class SimulationRun
         LargeTransactions? large = cluster.Forms.HasLargeTransactions ? new(cluster, Connect(), report) : null;
         KinesisRows? streamed = cluster.Forms.HasKinesis ? new(cluster, Connect(), report) : null;
         await Task.WhenAll(
-            [leases?.RunAsync(Connect(), operations) ?? Task.CompletedTask, large?.RunAsync() ?? Task.CompletedTask,
-            cached?.RunAsync(operations / 2) ?? Task.CompletedTask, churn.RunAsync(operations / OperationsPerTable),
-                streamed?.RunAsync(operations) ?? Task.CompletedTask,
-            .. clients.Select(client => client.RunAsync(operations)),
-            .. Enumerable.Range(0, CounterClientCount).Select(_ => counter.RunAsync(Connect(), operations)),
-            .. Enumerable.Range(1, SharingClientCount)
-                .Select(id => shared.WorkAsync(Connect(), id, operations / 2)),
-            .. Enumerable.Range(0, TransferringClientCount)
-                .Select(_ => transfers.WorkAsync(Connect(), operations / 2)),
-            .. Enumerable.Range(1, AppendingClientCount)
-                .Select(id => appends.WorkAsync(Connect(), id, operations / 2)),
-            .. Enumerable.Range(0, IndexingClientCount).Select(_ => indexed.WorkAsync(Connect(), operations / 2))]);
+            report.Track("leases", [leases?.RunAsync(Connect(), operations)]),
+            report.Track("large transactions", [large?.RunAsync()]),
+            report.Track("cached rows", [cached?.RunAsync(half)]),
+            report.Track("table churn", [churn.RunAsync(operations / OperationsPerTable)]),
+            report.Track("Kinesis rows", [streamed?.RunAsync(operations)]),
+            report.Track("rows", clients.Select(client => client.RunAsync(operations))),
+            report.Track("counter", Start(CounterClientCount, _ => counter.RunAsync(Connect(), operations))),
+            report.Track("shared rows", Start(SharingClientCount, id => shared.WorkAsync(Connect(), id, half))),
+            report.Track("transfers", Start(TransferringClientCount, _ => transfers.WorkAsync(Connect(), half))),
+            report.Track("appends", Start(AppendingClientCount, id => appends.WorkAsync(Connect(), id, half))),
+            report.Track("indexed rows", Start(IndexingClientCount, _ => indexed.WorkAsync(Connect(), half))));
         isOver = true;
         await watching;
         await churning;
@@ -107,6 +107,10 @@ public static class SimulationRun
         await (streamed?.CheckAllAsync() ?? Task.CompletedTask);
         await keeper.StopAsync();
     }
+
+    /// <summary>Starts clients with the ids from 1.</summary>
+    private static IEnumerable<Task> Start(int count, Func<int, Task> client)
+        => Enumerable.Range(1, count).Select(client);
 
     /// <summary>Runs readers beside each node.</summary>
     private static Task WatchAsync(
