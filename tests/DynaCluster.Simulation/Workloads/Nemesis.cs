@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
@@ -15,6 +16,10 @@ public sealed class Nemesis
     /// <summary>An election takes as long as this: a cluster that is hit more often than it can elect does
     /// nothing.</summary>
     private const int ElectionMilliseconds = 400;
+
+    /// <summary>A single node is otherwise killed again before its periodic tasks have run once, so the locks of an
+    /// abandoned transaction would block the clients forever.</summary>
+    private const int LonelyStrikesBeforeRest = 200;
 
     /// <summary>In some runs it strikes seldom, so that what others do lasts.</summary>
     private static readonly int[] s_paces = [1, 1, 2, 5];
@@ -57,8 +62,13 @@ public sealed class Nemesis
 
     public async Task RunAsync()
     {
-        while (!_ending)
+        for (int strike = 1; !_ending; strike++)
         {
+            if (IsAlone && strike % LonelyStrikesBeforeRest == 0)
+            {
+                await Task.Delay(Limits.TransactionPatience, _world.Time);
+            }
+
             await PauseAsync(_paceMilliseconds);
             SimulatedNode node = _cluster.Nodes[_world.Random.Next(_cluster.Nodes.Count)];
             await _strikes[_world.Random.Next(_strikes.Count)](node);
