@@ -33,6 +33,7 @@ Use from outside
                       argument is the minutes of chaos (0.5).
   cache               The simulator's mutants of the cache, and conformance and chaos through servers with --cache.
   elasticity          Splits, drains and repairs, and 3 to 6 to 3 nodes under load. Splits by heat need an idle machine.
+  faults              Damaged stores, lost log writes, full disks and lost quorums, and the mutant of the health rule.
   samples             The sample applications against a new server.
   clients             The AWS CLI, SDKs and object mappers of other languages. Needs node, boto3, the AWS CLI
                       and Chromium.
@@ -65,7 +66,7 @@ Faults under load; the optional argument is the number of rounds
   guards              The simulator must detect the removal of each of the router's and controller's guards in
                       scripts/guards. The optional arguments are their names.
 
-With --processes, the suites backups, cache and elasticity leave out their simulations.
+With --processes, the suites backups, cache, elasticity and faults leave out their simulations.
 END
 }
 
@@ -375,6 +376,11 @@ suite_containers() {
 suite_pods() {
   needs kubectl docker
   cluster_tests -trait Suite=pods
+}
+
+suite_faults() {
+  simulated_tests faults "$@"
+  run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=faults
 }
 
 suite_failpoints() {

@@ -27,6 +27,46 @@ groups:
         annotations:
           summary: 'The replica of group {{ $labels.group }} on {{ $labels.instance }} lags behind its leader.'
           runbook: docs/runbooks/replica-behind.md
+      - alert: DynaClusterGroupsDegraded
+        expr: 'max by (job) (dynacluster_groups_degraded) > 0'
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $value }} groups have too few healthy replicas. Run dyna status.'
+          runbook: docs/runbooks/replica-behind.md
+      - alert: DynaClusterReplicaDamaged
+        expr: 'dynacluster_replica_damaged == 1'
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The replica of group {{ $labels.group }} on {{ $labels.instance }} is damaged.'
+          runbook: docs/runbooks/damaged-replica.md
+      - alert: DynaClusterReplicaRepaired
+        expr: 'sum by (job, instance) (increase(dynacluster_replica_repairs_total[1h])) > 0 or sum by (job, instance) (dynacluster_replica_set_aside) > 0'
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} had a damaged replica. Check its disk.'
+          runbook: docs/runbooks/damaged-replica.md
+      - alert: DynaClusterLinkFailed
+        expr: 'dynacluster_links_failed > 0'
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} reaches another node only through a third one.'
+          runbook: docs/runbooks/node-not-ready.md
+      - alert: DynaClusterDiskSlow
+        expr: 'dynacluster_disk_slow == 1'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} has given up its leaderships, because its disk is slow.'
+          runbook: docs/runbooks/disk-hangs.md
       - alert: DynaClusterDiskFull
         expr: 'dynacluster_disk_free_bytes <= 2 * dynacluster_disk_reserve_bytes'
         for: 1m
@@ -90,6 +130,14 @@ groups:
           severity: warning
         annotations:
           summary: 'The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}.'
+          runbook: docs/runbooks/clock-offset.md
+      - alert: DynaClusterDeletionsPostponed
+        expr: 'dynacluster_clock_deletions_postponed == 1'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.instance }} postpones TTL, stream trimming and the expiry of backups.'
           runbook: docs/runbooks/clock-offset.md
       - alert: DynaClusterCertificateEnds
         expr: 'dynacluster_certificate_expires_seconds < 14 * 86400 or (dynacluster_certificate_expires_seconds and dynacluster_certificate_refused == 1)'

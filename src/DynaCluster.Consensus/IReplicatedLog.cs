@@ -1,3 +1,4 @@
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Log;
 
 namespace DynaCluster.Consensus;
@@ -35,6 +36,9 @@ public interface IReplicatedLog : IAsyncDisposable
     /// Whether the leader has truncated entries that this replica lacks, so that it needs a snapshot.
     /// </summary>
     bool NeedsSnapshot => false;
+
+    /// <inheritdoc cref="Logs.GroupLog.ForgetfulVoters"/>
+    IReadOnlyList<ulong> ForgetfulVoters => [];
 
     /// <summary>
     /// Recovers the log, applies the entries that are known to be committed, and joins the group. A single voter first
@@ -103,7 +107,8 @@ public readonly record struct LogPosition(long Index, long Term);
 
 /// <summary>
 /// The state machine that a group's log is applied to; one instance per replica. The log never calls it concurrently.
-/// Applying makes no decisions and must not fail: an exception terminates the process.
+/// Applying makes no decisions. If it throws a recoverable <see cref="StoreException"/>, the log applies nothing more,
+/// but keeps storing entries and voting. Any other exception terminates the process.
 /// </summary>
 public abstract class ReplicatedState
 {
@@ -117,6 +122,14 @@ public abstract class ReplicatedState
 
     /// <summary>Index up to which the applied state is on stable storage: the log may be truncated up to it.</summary>
     public abstract long FlushedIndex { get; }
+
+    /// <summary>A damaged state's replica declines leadership and supplies no snapshots.</summary>
+    public virtual bool IsDamaged => false;
+
+    /// <summary>Called when another replica has found a wrong checksum in a snapshot of this state.</summary>
+    public virtual void Suspect()
+    {
+    }
 
     /// <summary>Returns the number of bytes that a snapshot would have to copy.</summary>
     public virtual long MeasureBytes() => 0;

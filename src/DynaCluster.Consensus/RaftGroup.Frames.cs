@@ -26,7 +26,7 @@ public sealed partial class RaftGroup
             if (answer.Verdict == EntriesVerdict.Taken)
             {
                 RecordLeader(leader, request.Term);
-                _freshness.Heard(request.CommitIndex, Log.AppliedIndex);
+                _freshness.NoteContact();
             }
 
             frame.Reply(answer);
@@ -43,10 +43,10 @@ public sealed partial class RaftGroup
                 RecordLeader(frame.Route.Sender, heartbeat.Term);
                 Log.SetCommonIndex(heartbeat.CommonIndex);
                 NeedsSnapshot = !Log.Contains(heartbeat.Start);
-                _freshness.Heard(heartbeat.Committed.Index, Log.AppliedIndex);
+                _freshness.Heard(heartbeat.Committed.Index, Log.AppliedIndex, heartbeat.Echo);
             }
 
-            frame.Reply(answer);
+            frame.Reply(answer with { Stamp = _freshness.Stamp });
             if (answer.IsYes)
             {
                 await _follower!.LearnAsync(heartbeat.Term, heartbeat.Committed); // set before frames arrive
@@ -70,7 +70,7 @@ public sealed partial class RaftGroup
     {
         if (TimeoutNow.Decode(frame.Body.Span) is { } request && _engine is { } engine)
         {
-            bool canLead = _node.MayLead() && !Log.IsStalled && request.Term == Log.Term && Log.Last == request.Last;
+            bool canLead = MayLead() && request.Term == Log.Term && Log.Last == request.Last;
             frame.Reply(new TermAnswer(canLead, Log.Term, Log.AppliedIndex));
             if (canLead)
             {

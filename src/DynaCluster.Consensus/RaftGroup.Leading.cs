@@ -26,6 +26,9 @@ public sealed partial class RaftGroup
     private bool Holds(Leadership leadership)
         => ReferenceEquals(_leadership, leadership) && !leadership.Lost.IsCancellationRequested;
 
+    private bool MayLead()
+        => _node.MayLead() && !_node.MustStepDown(Log.Members) && !Log.IsStalled && !_state.IsDamaged;
+
     private async Task<EngineRun> StartEngineAsync(CancellationToken token)
     {
         if (Log.Members.IsAlone(_identity.Replica))
@@ -41,7 +44,8 @@ public sealed partial class RaftGroup
             Links = _node.Links,
             Time = _node.Time,
             Events = _node.Events,
-            MayLead = () => _node.MayLead() && !Log.IsStalled,
+            MayLead = MayLead,
+            MustStepDown = () => _node.MustStepDown(Log.Members),
             PausesFollower = _node.PausesFollower,
             Folder = EngineFolder,
         };
@@ -137,9 +141,10 @@ public sealed partial class RaftGroup
         }
     }
 
-    /// <summary>Whether an engine that does not lead is healthy. A single voter's engine should always lead.</summary>
-    private bool IsHealthyNonLeader(EngineRun engine)
-        => engine.Cluster.IsAlive && !Log.Members.IsAlone(_identity.Replica);
+    /// <summary>Whether an engine that does not lead is healthy. A single voter's engine should always lead. One that
+    /// waits for the disk to store a term is not at fault, and a new engine would wait too.</summary>
+    private bool IsHealthyNonLeader(EngineRun engine) => !Log.Members.IsAlone(_identity.Replica)
+        && (engine.Cluster.IsAlive || _node.Log.CommitAge > EngineTiming.Answer);
 
     private void GainLeadership(EngineRun engine, CancellationToken lost)
     {

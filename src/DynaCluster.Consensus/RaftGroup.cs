@@ -60,6 +60,8 @@ public sealed partial class RaftGroup : IReplicatedLog
 
     public bool NeedsSnapshot { get; private set; }
 
+    public IReadOnlyList<ulong> ForgetfulVoters => _log?.ForgetfulVoters ?? [];
+
     /// <summary>The number of engines that were replaced because they stalled or failed; 0 on a healthy node.</summary>
     public long RestartCount { get; private set; }
 
@@ -94,7 +96,7 @@ public sealed partial class RaftGroup : IReplicatedLog
         _barrier.Start();
         EngineRun engine = await StartEngineAsync(token);
         _node.Links.Register(Group, _identity.Replica, new GroupReceiver(this));
-        _node.Snapshots?.Register(Group, new SnapshotOrigin(_log, _state.Checkpoint));
+        _node.Snapshots?.Register(Group, SnapshotOrigin.Of(_log, _state));
         _running = RunAsync(engine);
     }
 

@@ -15,6 +15,10 @@ public sealed record RaftNode(NodeLog Log, PeerLinks Links, TimeProvider Time, S
     /// <summary>Returns false if this node declines leadership as long as another voter can lead.</summary>
     public Func<bool> MayLead { get; init; } = static () => true;
 
+    /// <summary>Whether this node must not lead these voters at all. A leader stops at once, because a transfer would
+    /// wait for its disk.</summary>
+    public Func<Membership, bool> MustStepDown { get; init; } = static _ => false;
+
     /// <summary>Whether a leader should withhold entries from a replica while the other voters commit them.</summary>
     public Func<ulong, bool> PausesFollower { get; init; } = static _ => false;
 

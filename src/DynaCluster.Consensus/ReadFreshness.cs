@@ -10,28 +10,50 @@ namespace DynaCluster.Consensus;
 public sealed class ReadFreshness(TimeProvider time)
 {
     private readonly Lock _gate = new();
+    private readonly long _startedAt = time.GetTimestamp();
     private long? _freshAt;
     private long? _heardAt;
     private (long Index, long HeardAt)? _awaited;
 
+    /// <summary>The value for a heartbeat's response, which the leader returns in its next heartbeat.</summary>
+    public long Stamp => time.GetTimestamp();
+
+    /// <summary>Records that the current term's leader has sent something.</summary>
+    public void NoteContact()
+    {
+        lock (_gate)
+        {
+            _heardAt = time.GetTimestamp();
+        }
+    }
+
     /// <summary>
-    /// Records a commit index that the current term's leader has reported itself, and this replica's applied index.
+    /// Records the commit index in a heartbeat of the current term's leader, and this replica's applied index.
     /// </summary>
-    public void Heard(long leaderCommit, long applied)
+    /// <param name="echo">The <see cref="Stamp"/> that the leader had received when it read its commit index. The index
+    /// is at least as new as that, however long the heartbeat was in transit. It is 0 if the leader has none yet. An
+    /// older leader sends none, and its heartbeat counts from its arrival.</param>
+    public void Heard(long leaderCommit, long applied, long? echo = null)
     {
         long now = time.GetTimestamp();
+        long asOf = echo ?? now;
         lock (_gate)
         {
             _heardAt = now;
             CheckAwaited(applied);
+            if (echo == 0 || asOf < _startedAt || asOf > now || asOf < _freshAt)
+            {
+                return; // a stamp outside this range is that of an earlier process, or was overtaken
+            }
+
             if (applied >= leaderCommit)
             {
-                _freshAt = now;
+                (_freshAt, _awaited) = (asOf, null);
             }
             else
             {
                 // Keep the oldest pending report, because it is applied first. Newer reports are taken after that.
-                _awaited ??= (leaderCommit, now);
+                _awaited ??= (leaderCommit, asOf);
             }
         }
     }

@@ -23,6 +23,7 @@ public static class FeatureLevels
         (NodeDefinition.KinesisLevel, "Kinesis destinations"),
         (NodeDefinition.ElasticityLevel, "splits, drains and the automatic replacement of nodes"),
         (NodeDefinition.TolerantPoliciesLevel, "policies with unknown actions or the condition key of auto scaling"),
+        (NodeDefinition.RepairLevel, "the renewal and comparison of replicas, and recovery from future timestamps"),
     ];
 
     /// <summary>The level that this version supports.</summary>

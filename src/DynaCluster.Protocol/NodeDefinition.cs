@@ -37,6 +37,9 @@ public sealed partial class NodeDefinition
     /// </summary>
     public const uint TolerantPoliciesLevel = 12;
 
+    /// <summary>The level of versions that renew replicas, act on comparisons and set a group's clock back.</summary>
+    public const uint RepairLevel = 13;
+
     public Evacuation Evacuation => Standing?.Evacuation ?? Evacuation.None;
 
     /// <summary>Whether replicas may be placed on the node.</summary>

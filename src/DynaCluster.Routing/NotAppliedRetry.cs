@@ -9,14 +9,15 @@ namespace DynaCluster.Routing;
 internal static class NotAppliedRetry
 {
     /// <param name="random">Used under a lock.</param>
-    internal static ResiliencePipeline Create(TimeProvider time, Random random)
+    /// <param name="isFutile">Whether no retry can succeed soon.</param>
+    internal static ResiliencePipeline Create(TimeProvider time, Random random, Func<bool> isFutile)
     {
         var chance = new Lock();
         return new ResiliencePipelineBuilder { TimeProvider = time }
             .AddRetry(new RetryStrategyOptions
             {
-                ShouldHandle = static attempt => ValueTask.FromResult(
-                    attempt.Outcome.Result is IGroupAnswer { Error.Fate: RequestFate.NotApplied }),
+                ShouldHandle = attempt => ValueTask.FromResult(
+                    attempt.Outcome.Result is IGroupAnswer { Error.Fate: RequestFate.NotApplied } && !isFutile()),
                 MaxRetryAttempts = Limits.RoutingRetriesMax,
                 Delay = Limits.RoutingDelayFirst,
                 MaxDelay = Limits.RoutingDelayMax,

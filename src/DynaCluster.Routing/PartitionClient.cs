@@ -37,7 +37,7 @@ public sealed class PartitionClient
         _map = map;
         _time = time;
         _lastRequestId = random.NextInt64(); // no other router counts from there
-        _retries = NotAppliedRetry.Create(time, random);
+        _retries = NotAppliedRetry.Create(time, random, () => IsIsolated());
     }
 
     /// <summary>Null before the cluster is defined.</summary>
@@ -84,6 +84,10 @@ public sealed class PartitionClient
 
     /// <summary>The newest version of a table's schema that this node knows; 0: it does not know the table.</summary>
     public Func<uint, uint> SchemaVersion { get; init; } = static _ => 0;
+
+    /// <summary>Whether this node has reached no group's quorum for a while. Requests then fail without retries.
+    /// </summary>
+    public Func<bool> IsIsolated { get; init; } = static () => false;
 
     /// <summary>A table as this node's copy of the catalog has it, or null.</summary>
     public Func<string, TableDefinition?> FindTable { get; init; } = static _ => null;
@@ -187,7 +191,7 @@ public sealed class PartitionClient
 
     private static CatalogRequest Refresh() => new() { Refresh = new RefreshChange() };
 
-    private static ApiError ToApiError(RequestError error, IGroupAnswer answer) => error.Fate switch
+    private ApiError ToApiError(RequestError error, IGroupAnswer answer) => error.Fate switch
     {
         RequestFate.Refused when error.Type == StaleRangeType => ApiErrors.RangeChanged,
         RequestFate.Refused => new ApiError(error.Type, ApiErrors.StatusOf(error.Type), error.Message)
@@ -197,6 +201,7 @@ public sealed class PartitionClient
             ItemBytes = answer is WriteResponse write ? write.SizeBefore : 0,
             Throttle = ThrottleOf(error),
         },
+        RequestFate.NotApplied when IsIsolated() => ApiErrors.NodeIsolated,
         RequestFate.NotApplied when answer is CatalogResponse => ApiErrors.Unavailable(error.Message),
         RequestFate.NotApplied => ApiErrors.NotApplied,
         _ => ApiErrors.InternalFailure,

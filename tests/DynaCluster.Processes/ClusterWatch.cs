@@ -5,6 +5,7 @@ using DynaCluster.Model.Keys;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
+using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Processes;
 
@@ -147,6 +148,11 @@ public sealed class ClusterWatch(IReadOnlyList<NodeSetup> places, ChannelTls? tl
                     || replica.Role is not (ReplicaRole.Leader or ReplicaRole.Follower))
                 {
                     return $"{places[node].Name} has no voter of group {group}";
+                }
+
+                if (ReplicaHealth.Describe(ReplicaHealth.ProblemOf(replica)) is { Length: > 0 } problem)
+                {
+                    return $"the replica of group {group} on {places[node].Name} is not healthy: {problem}";
                 }
 
                 if (led.CommitIndex - replica.AppliedIndex > LagMax)

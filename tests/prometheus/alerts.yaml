@@ -440,3 +440,115 @@ tests:
       - alertname: DynaClusterVerificationFailed
         eval_time: 65m
         exp_alerts: []
+
+  - name: damage that lasts fires the alert, and a prompt repair does not
+    interval: 1m
+    input_series:
+      - series: dynacluster_replica_damaged{job="dynacluster", instance="a", group="1"}
+        values: 1x20
+      - series: dynacluster_replica_damaged{job="dynacluster", instance="b", group="1"}
+        values: 0x18 1 1
+    alert_rule_test:
+      - alertname: DynaClusterReplicaDamaged
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical, instance: a, group: "1" }
+            exp_annotations:
+              summary: The replica of group 1 on a is damaged.
+              runbook: docs/runbooks/damaged-replica.md
+
+  - name: a repair fires the alert
+    interval: 1m
+    input_series:
+      - series: dynacluster_replica_repairs_total{job="dynacluster", instance="a"}
+        values: 0x10 1x10
+      - series: dynacluster_replica_repairs_total{job="dynacluster", instance="b"}
+        values: 0x20
+    alert_rule_test:
+      - alertname: DynaClusterReplicaRepaired
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, instance: a }
+            exp_annotations:
+              summary: a had a damaged replica. Check its disk.
+              runbook: docs/runbooks/damaged-replica.md
+
+  - name: a store that is set aside fires the alert
+    interval: 1m
+    input_series:
+      - series: dynacluster_replica_set_aside{job="dynacluster", instance="a"}
+        values: 1x20
+      - series: dynacluster_replica_set_aside{job="dynacluster", instance="b"}
+        values: 0x20
+    alert_rule_test:
+      - alertname: DynaClusterReplicaRepaired
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, instance: a }
+            exp_annotations:
+              summary: a had a damaged replica. Check its disk.
+              runbook: docs/runbooks/damaged-replica.md
+
+  - name: a degraded group fires the alert, and a restart does not
+    interval: 1m
+    input_series:
+      - series: dynacluster_groups_degraded{job="a"}
+        values: 2x20
+      - series: dynacluster_groups_degraded{job="b"}
+        values: 0x15 2x4
+    alert_rule_test:
+      - alertname: DynaClusterGroupsDegraded
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: a, severity: warning }
+            exp_annotations:
+              summary: 2 groups have too few healthy replicas. Run dyna status.
+              runbook: docs/runbooks/replica-behind.md
+
+  - name: a failed link fires the alert
+    interval: 1m
+    input_series:
+      - series: dynacluster_links_failed{job="dynacluster", instance="a"}
+        values: 1x20
+      - series: dynacluster_links_failed{job="dynacluster", instance="b"}
+        values: 0x19 1
+    alert_rule_test:
+      - alertname: DynaClusterLinkFailed
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, instance: a }
+            exp_annotations:
+              summary: a reaches another node only through a third one.
+              runbook: docs/runbooks/node-not-ready.md
+
+  - name: a slow disk fires the alert
+    interval: 1m
+    input_series:
+      - series: dynacluster_disk_slow{job="dynacluster", instance="a"}
+        values: 1x20
+      - series: dynacluster_disk_slow{job="dynacluster", instance="b"}
+        values: 0x18 1 1
+    alert_rule_test:
+      - alertname: DynaClusterDiskSlow
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, instance: a }
+            exp_annotations:
+              summary: a has given up its leaderships, because its disk is slow.
+              runbook: docs/runbooks/disk-hangs.md
+
+  - name: postponed deletions fire the alert
+    interval: 1m
+    input_series:
+      - series: dynacluster_clock_deletions_postponed{job="dynacluster", instance="a"}
+        values: 1x20
+      - series: dynacluster_clock_deletions_postponed{job="dynacluster", instance="b"}
+        values: 0x18 1 1
+    alert_rule_test:
+      - alertname: DynaClusterDeletionsPostponed
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, instance: a }
+            exp_annotations:
+              summary: a postpones TTL, stream trimming and the expiry of backups.
+              runbook: docs/runbooks/clock-offset.md

@@ -17,6 +17,9 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
     /// <summary>Accepts a time at which the groups' clocks disagreed.</summary>
     public bool AllowsInexact { get; init; }
 
+    /// <inheritdoc cref="Reading.PointInTime.IsLatest"/>
+    public bool IsLatest { get; init; }
+
     /// <summary>Returns at least all changes before the time, and all that the copy may contain.</summary>
     /// <param name="skipsBefore">Files that end before this time are not read.</param>
     /// <exception cref="ArchiveDamagedException">The journal does not cover the time exactly.</exception>
@@ -25,11 +28,19 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
     {
         string directory = JournalName.DirectoryOf(timeline, range.Group);
         JournalName[] all = await JournalName.ListAsync(store, directory, token);
+        List<JournalName> chain = JournalChain.Find(all, directory, range, time);
+        ClockHistory clock = new(all);
+        if (!AllowsInexact && (clock.MayBeFromFuture(chain[^1].To)
+            || (!IsLatest && clock.WasShownBefore(time, range.StartIndex, chain[^1].To))))
+        {
+            throw ClockWasSetBack();
+        }
+
         long end = long.MaxValue;
         IEnumerable<JournalSplit> splits = [];
         async IAsyncEnumerable<Section> FindSectionsAsync()
         {
-            await foreach ((JournalName name, byte[] start) in JournalChain.Find(all, directory, range, time)
+            await foreach ((JournalName name, byte[] start) in chain
                 .Where(name => name.To.Time >= skipsBefore).ToAsyncEnumerable()
                 .LoadAheadAsync(async name => (name, await LoadStartAsync(store, name, token))))
             {
@@ -37,13 +48,13 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
                 (end, splits) = (Math.Min(end, Check(header, name, time)), header.Splits);
                 foreach (JournalSection place in header.Sections.Where(section => section.Table == table.Id))
                 {
-                    yield return new Section(name.KeyOf(place.Part), place, start, end);
+                    yield return new Section(name, place, start, end);
                 }
             }
         }
 
         await foreach (IEnumerable<ArchiveRecord> changes in FindSectionsAsync()
-            .LoadAheadAsync(section => LoadAsync(section, token), static section => section.Place.Length))
+            .LoadAheadAsync(section => LoadAsync(section, time, token), static section => section.Place.Length))
         {
             foreach (ArchiveRecord change in changes)
             {
@@ -54,7 +65,11 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
         // A key's changes in the parent all come before those in the child.
         foreach (ArchiveRange child in JournalChain.ChildrenOf(range, splits.Where(one => one.Index < end), time))
         {
-            JournalReader reader = new(store, timeline, table, child) { AllowsInexact = AllowsInexact };
+            JournalReader reader = new(store, timeline, table, child)
+            {
+                AllowsInexact = AllowsInexact,
+                IsLatest = IsLatest,
+            };
             await foreach (ArchiveRecord change in reader.ReadAsync(time, skipsBefore, token))
             {
                 yield return change;
@@ -79,6 +94,10 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
 
         return start ?? throw ArchiveDamagedException.Missing(name.Key);
     }
+
+    private static ArchiveDamagedException ClockWasSetBack() => new(
+        "The table cannot be restored exactly to this time, because a clock was wrong and was set back. Choose an "
+        + "earlier time or the latest time, or accept an inexact result with `dyna backup restore --inexact`.");
 
     /// <returns>The log index at which the table's recording ends, or the highest index if it continues.</returns>
     private long Check(JournalHeader header, JournalName name, ulong time)
@@ -105,9 +124,10 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
             : ended?.EndIndex ?? long.MaxValue;
     }
 
-    private async Task<IEnumerable<ArchiveRecord>> LoadAsync(Section section, CancellationToken token)
+    private async Task<IEnumerable<ArchiveRecord>> LoadAsync(Section section, ulong time, CancellationToken token)
     {
-        (string key, JournalSection place, byte[] start, long end) = section;
+        (JournalName name, JournalSection place, byte[] start, long end) = section;
+        string key = name.KeyOf(place.Part);
         int offset = place.Offset + (place.Part == 0 ? Blocks.LengthOf(start, key) : 0);
         ReadOnlyMemory<byte> blocks = place.Part == 0 && offset + place.Length <= start.Length
             ? start.AsMemory(offset, place.Length)
@@ -116,10 +136,13 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
         // Changes outside these bounds may belong to another generation, with a gap in between.
         return blocks.Length == place.Length
             ? Blocks.Records(blocks, key).Where(change => change.Index >= range.StartIndex && change.Index < end)
+                .Select(change => AllowsInexact || change.Time < Math.Max(time, name.To.Time + ClockHistory.ResetLead)
+                    ? change
+                    : throw ClockWasSetBack()) // it is from the future, and no marker shows that
             : throw ArchiveDamagedException.Damaged(key);
     }
 
     /// <param name="Start">The first bytes of the file that has the header.</param>
     /// <param name="End">The log index at which the table's recording ends.</param>
-    private sealed record Section(string Key, JournalSection Place, byte[] Start, long End);
+    private sealed record Section(JournalName File, JournalSection Place, byte[] Start, long End);
 }

@@ -164,10 +164,18 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
     }
 
     private JournalReader Journal(PointInTime point)
-        => new(store, point.Timeline, point.Table, range) { AllowsInexact = point.AllowsInexact };
+        => new(store, point.Timeline, point.Table, range)
+        {
+            AllowsInexact = point.AllowsInexact,
+            IsLatest = point.IsLatest,
+        };
 }
 
 /// <summary>A time to which the journal of a timeline brings a copy.</summary>
 /// <param name="Table">The table as the copy's manifest has it.</param>
 /// <param name="Time">The result contains the changes with a lower commit time.</param>
-public sealed record PointInTime(string Timeline, TableDefinition Table, ulong Time, bool AllowsInexact = false);
+public sealed record PointInTime(string Timeline, TableDefinition Table, ulong Time, bool AllowsInexact = false)
+{
+    /// <summary>The time stands for the present, so it does not matter if a wrong clock has shown it before.</summary>
+    public bool IsLatest { get; init; }
+}

@@ -25,8 +25,8 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
         Option<bool> check = new("--check")
         {
             Description = $"Print only the summary and set the exit code: {CliExitCodes.Done} if every group has all "
-                + $"its replicas, {CliExitCodes.Failed} if a replica is missing, and {CliExitCodes.Unwritable} if a "
-                + "group does not accept writes or no node responds.",
+                + $"its replicas, {CliExitCodes.Failed} if one is missing, damaged or stalled or a link is down, and "
+                + $"{CliExitCodes.Unwritable} if a group does not accept writes or no node responds.",
         };
         ClusterConnector connector = new(context);
         Command command = new(

@@ -17,8 +17,9 @@ internal static class VerifyCommand
             "verify",
             "Compare the replicas of each partition group at the same applied log index, and check that the groups' "
             + "ranges cover the hash ring and that no group holds another group's keys. The exit code is 0 if all is "
-            + $"correct, {CliExitCodes.Failed} if replicas differ or a range is wrong, and {CliExitCodes.Incomplete} "
-            + "if no fault was found but some replicas could not be compared.")
+            + $"correct, {CliExitCodes.Failed} if replicas differ or are damaged or a range is wrong, and "
+            + $"{CliExitCodes.Incomplete} if no fault was found but some replicas could not be compared. A replica "
+            + "that differs twice from a majority is repaired.")
         {
             groups,
         };
@@ -34,14 +35,15 @@ internal static class VerifyCommand
             context.Console.Write(VerifyView.Of(verdicts));
             context.WriteLine(VerifyView.Sum(verdicts));
             string[] problems = [.. VerifyView.RingProblems(status)];
-            context.WriteLines(problems);
+            context.WriteLines([.. problems, .. VerifyView.Remedies(verdicts)]);
             return problems.Length > 0 ? CliExitCodes.Failed : ExitCodeOf(verdicts);
         });
         return command;
     }
 
     internal static int ExitCodeOf(IReadOnlyList<GroupVerdict> verdicts)
-        => verdicts.Any(one => one.Outcome is GroupOutcome.Differs or GroupOutcome.WrongRange) ? CliExitCodes.Failed
+        => verdicts.Any(one => one.Outcome is GroupOutcome.Differs or GroupOutcome.WrongRange or GroupOutcome.Damaged)
+            ? CliExitCodes.Failed
             : verdicts.Any(one => one.Outcome != GroupOutcome.Equal) ? CliExitCodes.Incomplete
             : CliExitCodes.Done;
 

@@ -18,6 +18,9 @@ internal enum GroupOutcome
 
     /// <summary>A replica's range or keys differ from the catalog's ring.</summary>
     WrongRange,
+
+    /// <summary>A replica cannot be read, or an earlier comparison has outvoted it.</summary>
+    Damaged,
 }
 
 /// <param name="Reason">Why the outcome is unknown, or what is wrong with the range.</param>
@@ -31,6 +34,11 @@ internal sealed record GroupVerdict(
         {
             return new GroupVerdict(
                 group, GroupOutcome.WrongRange, response.Index, response.Replicas, string.Join("; ", problems));
+        }
+
+        if (response.Replicas.Any(static one => one is { Damaged: true, Refusal.Length: > 0 }))
+        {
+            return new GroupVerdict(group, GroupOutcome.Damaged, response.Index, response.Replicas, "");
         }
 
         ReplicaDigest[] read = [.. response.Replicas.Where(one => one.Refusal.Length == 0)];

@@ -71,6 +71,10 @@ internal sealed record StatusReport(
             DiskIsNearlyFull = node.DiskNearlyFull,
             DiskIsCritical = node.Load?.DiskCritical == true,
             DiskGivesWay = node.DiskGivesWay,
+            DiskIsSlow = node.DiskSlow,
+            PostponesDeletions = node.DeletionsPostponed,
+            FailedLinks = [.. node.FailedLinks],
+            StoresSetAside = node.StoresSetAside,
             Level = Math.Max(said.Level, 1),
             SilentSince = node.SilentSinceMs > 0
                 ? DateTimeOffset.FromUnixTimeMilliseconds(node.SilentSinceMs)
@@ -133,6 +137,8 @@ internal sealed record StatusReport(
             NeedsSnapshot = state?.NeedsSnapshot ?? false,
             FetchedBytes = state?.FetchedBytes ?? 0,
             FetchBytes = state?.FetchBytes ?? 0,
+            Problem = replica.Problem.Length > 0 ? replica.Problem : null,
+            Damage = state is { Damage: not ReplicaDamage.None } ? state.DamageReason : null,
         };
     }
 
@@ -151,8 +157,14 @@ internal sealed record StatusReport(
 /// <param name="IsWritable">Every group accepts writes.</param>
 internal sealed record SafetyPart(string Summary, bool IsComplete, bool IsWritable)
 {
+    /// <summary>Whichever node fails next, every key stays readable and writable.</summary>
+    public bool ToleratesNodeFailure { get; init; }
+
     public static SafetyPart Of(DataSafety safety, TimeProvider time)
-        => new(safety.Tell(time), safety.IsComplete, safety.IsWritable);
+        => new(safety.Tell(time), safety.IsComplete, safety.IsWritable)
+        {
+            ToleratesNodeFailure = safety.ToleratesNodeFailure,
+        };
 }
 
 /// <param name="IsUsed">The cluster has written to an archive.</param>
@@ -213,6 +225,18 @@ internal sealed record NodePart(ulong Id, string Zone, string State, bool Alive)
     /// <summary>And others have room: the node leads nothing.</summary>
     public bool DiskGivesWay { get; init; }
 
+    /// <summary>The disk hangs, or is much slower than those of a quorum, so the node leads nothing.</summary>
+    public bool DiskIsSlow { get; init; }
+
+    /// <summary>Its clock has jumped, or no quorum agrees with it.</summary>
+    public bool PostponesDeletions { get; init; }
+
+    /// <summary>The storage nodes that it reaches only through another node.</summary>
+    public IReadOnlyList<ulong> FailedLinks { get; init; } = [];
+
+    /// <summary>Outvoted stores that wait for an operator.</summary>
+    public uint StoresSetAside { get; init; }
+
     /// <summary>What its program can do together with others: the least of all nodes counts.</summary>
     public uint Level { get; init; }
 
@@ -243,7 +267,7 @@ internal sealed record GroupLoadPart(
 /// <param name="Leader">The leader's node, or null if no leader is known.</param>
 internal sealed record GroupPart(uint Id, string? LowHash, string? HighHash, ulong Epoch, ulong? Leader)
 {
-    /// <summary>Complete ones on nodes that answer and stay.</summary>
+    /// <summary>The healthy voters.</summary>
     public int Copies { get; init; }
 
     public int CopiesWanted { get; init; }
@@ -277,6 +301,12 @@ internal sealed record ReplicaPart(ulong Id, ulong Node, string Role)
 
     /// <summary>0: it fetches no state.</summary>
     public long FetchBytes { get; init; }
+
+    /// <summary>Why the replica does not count; null if it is healthy. See <see cref="ReplicaHealth"/>.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>What a check has found; null if the replica is intact.</summary>
+    public string? Damage { get; init; }
 }
 
 /// <param name="State">creating, backfilling, updating or deleting.</param>

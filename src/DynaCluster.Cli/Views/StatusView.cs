@@ -20,6 +20,7 @@ internal static class StatusView
             new Markup($"Region {report.Cluster.Region.EscapeMarkup()}, reported by node {report.Cluster.AnsweredBy}"),
             Nodes(report, time),
             .. report.Nodes.SelectMany(node => Notes(node, report)).Select(static note => new Markup(note)),
+            .. FaultNotes.Of(report).Select(static note => new Text(note, new Style(Color.Yellow))),
             .. CapacityNotes(report.CapacityPaused).Select(static note => new Markup(note)),
             .. ArchiveNotes(report.Archive).Select(static note => new Markup(note)),
             .. Loads(report),
@@ -86,6 +87,11 @@ internal static class StatusView
         else if (replica.NeedsSnapshot)
         {
             words.Add("needs a snapshot");
+        }
+
+        if (replica is { Problem: "damaged" or "disputed" or "disk hangs" } or { Problem: "stalled", Voter: true })
+        {
+            words.Add(replica.Problem);
         }
 
         if (replica.Leaving)
@@ -268,6 +274,7 @@ internal static class StatusView
         string words = Words(replica).EscapeMarkup();
         return replica.Role switch
         {
+            "leader" or "follower" when replica.Problem is not null => $"[red]{words}[/]",
             "leader" => $"[bold]{words}[/]",
             "follower" => words,
             "unknown" => $"[red]{words}[/]",
@@ -280,6 +287,7 @@ internal static class StatusView
         { State: "removed" } => "[grey]removed[/]",
         { Evacuation: { } evacuation } => $"[{(node.Alive ? "yellow" : "red")}]{evacuation}[/]",
         { Alive: true, ClockIsOff: true } => "[yellow]clock offset[/]",
+        { Alive: true, DiskIsSlow: true } => "[yellow]slow disk[/]",
         { Alive: true, DiskIsNearlyFull: true } => "[yellow]disk nearly full[/]",
         { Alive: true } => $"[green]up {Duration(TimeSpan.FromSeconds(node.UptimeSeconds))}[/]",
         { SilentSince: { } since } => $"[red]unreachable{Environment.NewLine}since {DataSafety.Clock(since, time)}[/]",

@@ -44,11 +44,17 @@ internal static class VerifyView
         {
             Of(GroupOutcome.Equal, "equal"),
             Of(GroupOutcome.Differs, "DIFFER"),
+            Of(GroupOutcome.Damaged, "with a DAMAGED replica"),
             Of(GroupOutcome.WrongRange, "with a WRONG RANGE"),
             Of(GroupOutcome.Partial, "equal on the replicas that could be read"),
             Of(GroupOutcome.Unknown, "not compared"),
         }.Where(part => part.Length > 0));
     }
+
+    public static IEnumerable<string> Remedies(IReadOnlyList<GroupVerdict> verdicts)
+        => verdicts.Any(static one => one.Replicas.Any(static replica => replica.Damaged))
+            ? ["A node repairs its damaged or outvoted replica if another one is intact. Check with `dyna status`."]
+            : [];
 
     /// <summary>Names the hashes that have no owner or several.</summary>
     public static IEnumerable<string> RingProblems(ClusterStatusResponse status)
@@ -77,6 +83,7 @@ internal static class VerifyView
     {
         GroupOutcome.Equal => "[green]equal[/]",
         GroupOutcome.Differs => "[red]DIFFERS[/]",
+        GroupOutcome.Damaged => "[red]DAMAGED[/]",
         GroupOutcome.WrongRange => $"[red]WRONG RANGE on {verdict.Reason.EscapeMarkup()}[/]",
         GroupOutcome.Partial => "[yellow]equal, but some replicas could not be read[/]",
         _ => $"[yellow]{verdict.Reason.EscapeMarkup()}[/]",

@@ -146,7 +146,8 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             return false; // only voters stand for election
         }
 
-        if (!parts.MayLead() && parts.Time.GetElapsedTime(Volatile.Read(ref _leaderSeenAt)) < EngineTiming.Deference)
+        if (parts.MustStepDown() || (!parts.MayLead()
+            && parts.Time.GetElapsedTime(Volatile.Read(ref _leaderSeenAt)) < EngineTiming.Deference))
         {
             return false;
         }
@@ -182,13 +183,19 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             return new TermAnswer(true, term, 0); // the member is about to leave the engine's list
         }
 
+        if (parts.MustStepDown())
+        {
+            return null; // a round without a majority ends the leadership
+        }
+
+        (LogPosition committed, long echo) = log.CommittedFor(member);
         TermAnswer? answer = await CallAsync(
-            member, new Heartbeat(term, log.Committed, log.Start, log.CommonIndex), token);
+            member, new Heartbeat(term, committed, log.Start, log.CommonIndex) { Echo = echo }, token);
         _roundEnded.Change(EngineTiming.RoundEnd, Timeout.InfiniteTimeSpan);
         if (answer is { IsYes: true } alive)
         {
             RecordLeaderSeen();
-            log.Acknowledged(member, term, durable: 0, alive.Applied);
+            log.HeartbeatAnswered(member, term, alive.Applied, alive.Stamp);
         }
 
         return answer;

@@ -18,6 +18,9 @@ internal sealed class EngineParts
     /// <inheritdoc cref="RaftNode.MayLead"/>
     public required Func<bool> MayLead { get; init; }
 
+    /// <inheritdoc cref="RaftNode.MustStepDown"/>
+    public Func<bool> MustStepDown { get; init; } = static () => false;
+
     /// <inheritdoc cref="RaftNode.PausesFollower"/>
     public Func<ulong, bool> PausesFollower { get; init; } = static _ => false;
 

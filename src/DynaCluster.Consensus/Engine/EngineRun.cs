@@ -145,6 +145,7 @@ internal sealed class EngineRun : IAsyncDisposable
         var replicator = new Replicator(_parts.Log, term, pause.SendAsync, _parts.Time)
         {
             Failed = fault => _parts.Events.LogReplicationFailed(fault, _parts.Log.Identity.Group, term),
+            LostEntries = replica => _parts.Events.FollowerLostEntries(_parts.Log.Identity.Group, replica),
         };
         lock (_gate)
         {

@@ -3,7 +3,8 @@ using DynaCluster.Consensus.Links;
 namespace DynaCluster.Consensus.Frames;
 
 /// <summary>
-/// A leader's heartbeat. Layout: format u8, term i64, index i64 and term i64 of each position, common index i64.
+/// A leader's heartbeat. Layout: format u8, term i64, index i64 and term i64 of each position, common index i64,
+/// and optionally echo i64.
 /// </summary>
 /// <param name="Committed">The last committed entry.</param>
 /// <param name="Start">The log position before the leader's first entry.</param>
@@ -13,7 +14,10 @@ internal readonly record struct Heartbeat(
 {
     private const int EncodedBytes = 1 + (2 * sizeof(long)) + (2 * FrameFormat.PositionBytes);
 
-    public int Bytes => EncodedBytes;
+    /// <summary>The follower's last stamp, by which it dates the commit index. Older versions send none.</summary>
+    public long? Echo { get; init; }
+
+    public int Bytes => EncodedBytes + (Echo is null ? 0 : sizeof(long));
 
     public static Heartbeat? Decode(ReadOnlySpan<byte> body)
     {
@@ -23,7 +27,10 @@ internal readonly record struct Heartbeat(
         }
 
         var fields = new FieldReader(body[1..]);
-        return new Heartbeat(fields.Int64(), fields.Position(), fields.Position(), fields.Int64());
+        return new Heartbeat(fields.Int64(), fields.Position(), fields.Position(), fields.Int64())
+        {
+            Echo = fields.Left >= sizeof(long) ? fields.Int64() : null,
+        };
     }
 
     public void Write(Span<byte> body)
@@ -34,5 +41,9 @@ internal readonly record struct Heartbeat(
         fields.Position(Committed);
         fields.Position(Start);
         fields.Int64(CommonIndex);
+        if (Echo is { } echo)
+        {
+            fields.Int64(echo);
+        }
     }
 }

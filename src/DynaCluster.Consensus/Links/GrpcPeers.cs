@@ -10,7 +10,7 @@ namespace DynaCluster.Consensus.Links;
 /// Opens streams to other nodes. Each stream has its own channel and connection, so leftovers of a failed stream
 /// (gRPC's backoff or a half-open connection) cannot delay the next one.
 /// </summary>
-internal sealed class GrpcPeers(ulong node, ChannelTls? tls = null)
+internal sealed class GrpcPeers(Guid cluster, ulong node, ChannelTls? tls = null)
 {
     private static readonly ChannelSettings s_settings = new()
     {
@@ -31,7 +31,11 @@ internal sealed class GrpcPeers(ulong node, ChannelTls? tls = null)
         AsyncDuplexStreamingCall<FrameBatch, FrameBatch>? call = null;
         try
         {
-            Metadata headers = new() { { PeerMethods.NodeHeader, node.ToString(CultureInfo.InvariantCulture) } };
+            Metadata headers = new()
+            {
+                { PeerMethods.NodeHeader, node.ToString(CultureInfo.InvariantCulture) },
+                { PeerMethods.ClusterHeader, cluster.ToString() },
+            };
             call = channel.CreateCallInvoker()
                 .AsyncDuplexStreamingCall(_exchange, null, new CallOptions(headers));
             Metadata response = await call.ResponseHeadersAsync.WaitAsync(token);

@@ -22,7 +22,8 @@ public sealed class PeerLinks : IAsyncDisposable
 
     /// <param name="node">This node's id, which is sent to the peers. It is unique in the cluster.</param>
     public PeerLinks(Guid cluster, ulong node, TimeProvider time, ILogger log, NodeCertificates? certificates = null)
-        : this(cluster, node, time, log, new GrpcPeers(node, ChannelTls.BetweenNodes(certificates)).ConnectAsync)
+        : this(
+            cluster, node, time, log, new GrpcPeers(cluster, node, ChannelTls.BetweenNodes(certificates)).ConnectAsync)
         => Certificates = certificates;
 
     internal PeerLinks(Guid cluster, ulong node, TimeProvider time, ILogger log, PeerConnect connect)
@@ -32,6 +33,8 @@ public sealed class PeerLinks : IAsyncDisposable
         _groups = new GroupInboxes(log);
         Directory.Changed += CloseUnlistedLinks;
     }
+
+    public Guid Cluster => _scope.Cluster;
 
     public ulong Node { get; }
 

@@ -16,6 +16,9 @@ internal static class PeerMethods
     /// <summary>The header that carries the caller's node id in the request and the callee's in the response.</summary>
     public const string NodeHeader = "dyna-node";
 
+    /// <summary>The header that carries the caller's cluster id. Older versions send none.</summary>
+    public const string ClusterHeader = "dyna-cluster";
+
     /// <summary>Largest message: the largest frame, and its tag and length.</summary>
     public const int MessageBytesMax = Limits.FrameBytesMax + TagBytesMax;
 

@@ -18,6 +18,13 @@ internal sealed class PeerService(PeerLinks links, IHostApplicationLifetime life
                 new Status(StatusCode.InvalidArgument, $"the header {PeerMethods.NodeHeader} is missing or invalid"));
         }
 
+        // The stream would replace that of this cluster's node with the same id (hazard X4).
+        if (context.RequestHeaders.GetValue(PeerMethods.ClusterHeader) is { } cluster
+            && cluster != links.Cluster.ToString())
+        {
+            throw new RpcException(new Status(StatusCode.PermissionDenied, "this node belongs to another cluster"));
+        }
+
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(
             context.CancellationToken, lifetime.ApplicationStopping);
         try

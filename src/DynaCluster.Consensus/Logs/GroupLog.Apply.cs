@@ -1,5 +1,6 @@
 using DynaCluster.Consensus.Faults;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Log;
 
@@ -17,7 +18,7 @@ public sealed partial class GroupLog
     /// <summary>The total record size of the newest entries, which are cached in memory.</summary>
     public long RecentBytes => Read(() => _recent.Bytes);
 
-    /// <summary>Whether the state is temporarily unable to apply the next committed entry.</summary>
+    /// <summary>Whether the state is unable to apply the next committed entry.</summary>
     public bool IsStalled { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Completes when the state has applied the index.</summary>
@@ -70,6 +71,10 @@ public sealed partial class GroupLog
                     FinishApplyBatch(_applyBatch[count - 1].Index);
                 }
             }
+        }
+        catch (StoreException failure) when (failure.IsRecoverable)
+        {
+            IsStalled = true; // the state's owner reopens or replaces it
         }
         catch (Exception e)
         {

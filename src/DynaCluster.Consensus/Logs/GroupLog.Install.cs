@@ -1,6 +1,7 @@
 using System.Text;
 using DynaCluster.Consensus.Faults;
 using DynaCluster.Model;
+using DynaCluster.Model.Log;
 
 namespace DynaCluster.Consensus.Logs;
 
@@ -20,6 +21,32 @@ public sealed partial class GroupLog
         => StoredIdentity(store, group) is { } stored
             ? ReplicaIdentity.Decode(stored) ?? throw Unreadable(group, "identity")
             : null;
+
+    /// <summary>The index before the first entry of a group's log; 0 if the node has no log of the group.</summary>
+    public static long StartIndex(ILogStore store, uint group) => StoredIdentity(store, group) is null
+        ? 0
+        : LogStart.Decode(store.ReadMetadata(group, LogMetadataKey.Start))?.Position.Index ?? 0;
+
+    /// <summary>The latest membership in the log of a group that is not open; null if there is none.</summary>
+    public static Membership? FindMembers(ILogStore store, uint group)
+    {
+        if (store.Recover(group).Configurations is not [.., long last])
+        {
+            return LogStart.Decode(store.ReadMetadata(group, LogMetadataKey.Start))?.Members;
+        }
+
+        List<LogEntry> entries = [];
+        store.Read(group, last, last, int.MaxValue, entries);
+        return Membership.Decode(entries[0].Payload.Span);
+    }
+
+    /// <summary>Whether the log of a group that is not open continues from a snapshot's position without a gap.
+    /// </summary>
+    public static async ValueTask<bool> ContinuesFromAsync(NodeLog node, uint group, LogPosition position)
+    {
+        await node.SettleAsync();
+        return StartIndex(node.Store, group) <= position.Index;
+    }
 
     /// <summary>
     /// Whether the group's last replica on this node was retired, so that the files in its directory have no owner.
@@ -79,7 +106,9 @@ public sealed partial class GroupLog
             ballot = new Ballot(snapshot.Position.Term, 0);
         }
 
-        await node.InstallAsync(identity.Group, ContainsPosition(contents, snapshot.Position), snapshot.Position.Index,
+        // A repair may install a snapshot at the very start of the log, where the log has no entry.
+        bool keepsTail = before?.Position == snapshot.Position || ContainsPosition(contents, snapshot.Position);
+        await node.InstallAsync(identity.Group, keepsTail, snapshot.Position.Index,
             (LogMetadataKey.Identity, identity.Encode()),
             (LogMetadataKey.Ballot, ballot.Encode()),
             (LogMetadataKey.Start, snapshot.Encode()),

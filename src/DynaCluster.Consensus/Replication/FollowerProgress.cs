@@ -16,6 +16,7 @@ internal sealed class FollowerProgress(ulong replica, long next)
     private int _inFlight;
     private bool _isNoticeDue;
     private bool _isPaused;
+    private bool _isProbeDue;
     private bool _isProbing = true;
     private bool _isReading;
     private long _matched;
@@ -41,6 +42,15 @@ internal sealed class FollowerProgress(ulong replica, long next)
         }
     }
 
+    /// <summary>Sends an empty request if there are no entries to send, to check that the logs still match.</summary>
+    public void AskProbe()
+    {
+        lock (_gate)
+        {
+            _isProbeDue = true;
+        }
+    }
+
     /// <summary>The next request, if there is anything to send and it may be sent now.</summary>
     public Sending? TryTake(GroupLog log, long term)
     {
@@ -56,8 +66,8 @@ internal sealed class FollowerProgress(ulong replica, long next)
             _next = Math.Max(_next, start + 1); // earlier entries are truncated; the follower may have the start
             long commit = log.CommitIndex;
             long last = log.LastIndex;
-            bool hasNotice = _isNoticeDue && commit > _commitSent;
-            _isNoticeDue = false;
+            bool hasNotice = _isProbeDue || (_isNoticeDue && commit > _commitSent);
+            (_isNoticeDue, _isProbeDue) = (false, false);
             if ((_next > last && !hasNotice && !IsBehindStart) || TryRead(log, last) is not var (previous, entries))
             {
                 return null;
@@ -67,7 +77,7 @@ internal sealed class FollowerProgress(ulong replica, long next)
             _next = previous.Index + 1 + entries.Count;
             _commitSent = commit;
             var request = new EntriesRequest(term, previous, entries, commit) { CommonIndex = log.CommonIndex };
-            return new Sending(request, start, _probeRound);
+            return new Sending(request, start, _probeRound, _matched);
         }
     }
 
@@ -93,6 +103,23 @@ internal sealed class FollowerProgress(ulong replica, long next)
         {
             (_stored, _isReading) = (entries, false);
         }
+    }
+
+    /// <summary>Checks whether the follower lacks an entry that it had acknowledged before the request was sent. If so,
+    /// all of its acknowledgements are forgotten. Call it before <see cref="Note"/>.</summary>
+    public bool HasLostEntries(in Sending sending, in EntriesAnswer? answer)
+    {
+        if (answer is not { Verdict: EntriesVerdict.Mismatch } || sending.Request.Previous.Index > sending.Matched)
+        {
+            return false;
+        }
+
+        lock (_gate)
+        {
+            _matched = 0;
+        }
+
+        return true;
     }
 
     /// <summary>Records the outcome of a request.</summary>
@@ -170,5 +197,6 @@ internal sealed class FollowerProgress(ulong replica, long next)
     /// <param name="Start">The index before the log's first entry when the request was sent.</param>
     /// <param name="ProbeRound">Increases when probing restarts. Responses from an earlier turn do not decide where to
     /// resume.</param>
-    public readonly record struct Sending(EntriesRequest Request, long Start, int ProbeRound);
+    /// <param name="Matched">The index that the follower had acknowledged when the request was sent.</param>
+    public readonly record struct Sending(EntriesRequest Request, long Start, int ProbeRound, long Matched);
 }

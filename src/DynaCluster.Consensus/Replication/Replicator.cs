@@ -49,8 +49,12 @@ public sealed class Replicator : IAsyncDisposable
     /// <summary>Called once with the exception that ends replication.</summary>
     public Action<Exception>? Failed { get; init; }
 
+    /// <summary>Called with a voter that has lost entries which it had acknowledged.</summary>
+    public Action<ulong>? LostEntries { get; init; }
+
     public void Start()
     {
+        _log.FollowerLags += Probe;
         _log.MembersChanged += _work.Set;
         _running = ReplicateAsync();
         _notifying = NotifyCommitsAsync();
@@ -84,6 +88,7 @@ public sealed class Replicator : IAsyncDisposable
 
     public void Stop()
     {
+        _log.FollowerLags -= Probe;
         _log.MembersChanged -= _work.Set;
         _stopping.Cancel();
         _work.Set();
@@ -126,6 +131,12 @@ public sealed class Replicator : IAsyncDisposable
                 await sending;
             }
         }
+    }
+
+    private void Probe(ulong replica)
+    {
+        Array.Find(_followers, follower => follower.Replica == replica)?.AskProbe();
+        _work.Set();
     }
 
     private void SyncFollowers()
@@ -171,6 +182,11 @@ public sealed class Replicator : IAsyncDisposable
         {
             _log.Acknowledged(follower.Replica, Term, taken.Index, taken.Applied);
             Interlocked.Exchange(ref _acknowledged, null)?.TrySetResult();
+        }
+        else if (follower.HasLostEntries(sending, answer))
+        {
+            _log.NoteLostEntries(follower.Replica);
+            LostEntries?.Invoke(follower.Replica);
         }
 
         bool continues = follower.Note(sending, answer);

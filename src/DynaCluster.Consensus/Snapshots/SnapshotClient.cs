@@ -129,6 +129,20 @@ public sealed class SnapshotClient : ILogSource, IDisposable
         }
     }
 
+    /// <summary>Reports that the snapshot of a group had a wrong checksum, so that the other node verifies its store.
+    /// </summary>
+    public async Task ReportDamageAsync(uint group, CancellationToken token)
+    {
+        try
+        {
+            await _node.ReportDamageAsync(new() { Cluster = _cluster, Group = group }, OptionsWith(token));
+        }
+        catch (RpcException)
+        {
+            // The node is older or unreachable. Its next periodic verification finds the damage.
+        }
+    }
+
     private async Task<SnapshotManifest> PrepareAsync(uint group, ulong asker, CancellationToken token)
     {
         var request = new SnapshotRequest { Cluster = _cluster, Group = group, Replica = asker };

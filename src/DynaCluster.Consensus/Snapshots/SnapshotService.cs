@@ -18,7 +18,7 @@ internal sealed class SnapshotService(SnapshotStore store) : Protocol.Snapshots.
             TaskScheduler.Default);
         return manifest ?? throw new RpcException(new Status(
             StatusCode.Unavailable,
-            "this node has no replica of the group, or is serving too many snapshots; retry later"));
+            "this node has no intact replica of the group, or is serving too many snapshots; retry later"));
     }
 
     public override async Task FetchFile(
@@ -61,6 +61,12 @@ internal sealed class SnapshotService(SnapshotStore store) : Protocol.Snapshots.
     public override Task<SnapshotReleased> Release(SnapshotRelease request, ServerCallContext call)
     {
         store.Release(request.Id);
+        return Task.FromResult(new SnapshotReleased());
+    }
+
+    public override Task<SnapshotReleased> ReportDamage(SnapshotRequest request, ServerCallContext call)
+    {
+        store.Suspect(request);
         return Task.FromResult(new SnapshotReleased());
     }
 

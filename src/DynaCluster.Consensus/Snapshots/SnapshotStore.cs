@@ -110,7 +110,7 @@ public sealed class SnapshotStore : IDisposable
     /// <summary>
     /// Creates a checkpoint for the requester, replacing any that it already has. Blocks while the state is flushed.
     /// </summary>
-    /// <returns>Null if this node has no such group or is already serving too many checkpoints.</returns>
+    /// <returns>Null if this node has no intact replica of the group, or serves too many checkpoints.</returns>
     internal SnapshotManifest? Prepare(SnapshotRequest request)
     {
         ServedGroup? served;
@@ -120,7 +120,7 @@ public sealed class SnapshotStore : IDisposable
         {
             served = Find(request.Cluster.Span, request.Group);
             Drop(old => old.Group == request.Group && old.Asker == request.Replica);
-            if (served is null || _checkpoints.Count >= Limits.SnapshotsMax)
+            if (served is null || served.Origin.IsDamaged() || _checkpoints.Count >= Limits.SnapshotsMax)
             {
                 return null;
             }
@@ -168,6 +168,15 @@ public sealed class SnapshotStore : IDisposable
             }
 
             return found;
+        }
+    }
+
+    /// <inheritdoc cref="ReplicatedState.Suspect"/>
+    public void Suspect(SnapshotRequest request)
+    {
+        lock (_gate)
+        {
+            Find(request.Cluster.Span, request.Group)?.Origin.Suspect();
         }
     }
 

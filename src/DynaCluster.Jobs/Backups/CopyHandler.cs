@@ -153,7 +153,7 @@ internal sealed class CopyHandler(
         Job job = run.Job;
         TableAsOf copy = new(archive, context.SortSpace, job.Directory, range)
         {
-            Point = new PointInTime(CopyComparison.TimelineOf(job), job.Table, job.Time),
+            Point = new PointInTime(CopyComparison.TimelineOf(job), job.Table, job.Time) { IsLatest = true },
         };
         using DataFileWriter files = NewWriter(job, $"{range.Group}-corrections");
         await foreach (ArchiveRecord correction in context.PaceAsync(copy.ReadCorrectionsAsync(default, token), token))

@@ -5,6 +5,7 @@ using DynaCluster.Archive.S3;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
@@ -66,6 +67,9 @@ public sealed record JobContext
 
     public required TimeProvider Time { get; init; }
 
+    /// <summary>Decides whether anything may be deleted by time. By default, <see cref="Time"/> is trusted.</summary>
+    public GroupClock Clock { get => field ??= GroupClock.Of(Time); init; }
+
     /// <summary>Not thread-safe: use <see cref="NewRandom"/>.</summary>
     public required Random Random { private get; init; }
 
@@ -75,6 +79,10 @@ public sealed record JobContext
     public required Action<Exception> Failed { get; init; }
 
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Whether a wrong clock has put a time so far ahead that nothing should wait for it.</summary>
+    public bool IsInFuture(long timeMs)
+        => HybridClock.IsInFuture(HybridTime.Of(Math.Max(0, timeMs)), Time.GetUtcNow(), Clock.OffsetMax);
 
     public Random NewRandom()
     {

@@ -39,9 +39,12 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
     public async Task FlushAsync(
         string timeline, ArchiveRange range, ulong time, bool isNewCopy, CancellationToken token)
     {
-        bool Suffices(JournalMarker marker) => marker.Resolved >= time && marker.Index > range.EndIndex;
         bool wasBehind = false;
-        JournalResponse status;
+        JournalResponse status = new();
+
+        // A reader recognizes a marker from the future by the later one that has set the clock back.
+        bool Suffices(JournalMarker marker)
+            => marker.Resolved >= time && marker.Index > range.EndIndex && !(marker.Index < status.State.Reset?.Index);
         while ((status = await context.AskAsync(new JournalRequest { Group = range.Group }, token)).State is null
             || !Suffices(status.State.Archived))
         {
@@ -90,6 +93,11 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
         TimeSpan pause = context.Settings.Tick / 64;
         while ((await context.AskAsync(mark, token)).Marker.Resolved < time)
         {
+            if (context.IsInFuture(HybridTime.Milliseconds(time)))
+            {
+                throw new ApiException(ApiErrors.ClockTooFarAhead);
+            }
+
             await context.DelayAsync(pause, token);
             pause = pause < context.Settings.Tick ? 2 * pause : pause;
         }

@@ -25,6 +25,11 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
         // A job that is not in this copy of the catalog is younger than anything that is deleted below.
         await context.AskCatalogAsync(new JobRequest { Query = new JobQuery() }, token);
         CatalogSnapshot catalog = context.Catalog.Current;
+        if (context.Clock.PostponesDeletions)
+        {
+            return;
+        }
+
         long oldMs = catalog.Recovery.RetentionTimeMs - (long)context.Settings.SweepInterval.TotalMilliseconds;
         List<(uint Group, long Index)> needed =
         [
@@ -88,12 +93,13 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
         }
 
         // The window keeps the latest copy from before its period, and all later ones.
-        ulong since = ulong.MaxValue;
+        (ulong since, ulong start) = (ulong.MaxValue, 0);
         if (catalog.Find(id)?.Definition is { RecoveryWindow: { } window } table)
         {
-            ulong start = HybridTime.Of(
-                catalog.Recovery.RetentionTimeMs - (long)TimeSpan.FromDays(table.RecoveryPeriodDays).TotalMilliseconds);
-            since = copies.Select(static copy => copy.Manifest?.Time ?? 0).Where(time => time <= start)
+            long periodMs = (long)TimeSpan.FromDays(table.RecoveryPeriodDays).TotalMilliseconds;
+            ulong retained = HybridTime.Of(catalog.Recovery.RetentionTimeMs - periodMs);
+            start = Math.Min(retained, HybridTime.Of(Math.Max(0, context.NowMs - periodMs)));
+            since = copies.Select(static copy => copy.Manifest?.Time ?? 0).Where(time => time <= retained)
                 .Append(window.Since).Max();
             if (since > window.Since && !IsPinned(id))
             {
@@ -109,9 +115,10 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
         foreach ((string name, ArchiveManifest? manifest) in copies)
         {
             long createdMs = JobId.Parse(JobKind.BaseCopy, name)?.CreatedAtMs ?? long.MaxValue;
-            if (createdMs < oldMs && (manifest is not null || isFirstKnown)
-                && (manifest?.Time ?? HybridTime.Of(createdMs)) < since && !IsPinned(id)
-                && !(context.Catalog.Current.Find(id)?.Definition.RecoveryWindow?.Since <= manifest?.Time))
+            bool hasExpired = createdMs < oldMs && (manifest is not null || isFirstKnown)
+                && (manifest?.Time ?? HybridTime.Of(createdMs)) < since
+                && !(context.Catalog.Current.Find(id)?.Definition.RecoveryWindow?.Since <= manifest?.Time);
+            if ((hasExpired || copies.Exists(later => IsMisdated(manifest, later.Manifest, start))) && !IsPinned(id))
             {
                 await archive.DiscardAsync($"{parent}/{name}", token);
             }
@@ -123,6 +130,14 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
 
         return kept;
     }
+
+    /// <summary>Whether a copy is dated in the future, and one that was made later is from before the recovery period.
+    /// It would keep the journal until its date. The later copy must be that old, because the present clock may be
+    /// the wrong one.</summary>
+    private bool IsMisdated(ArchiveManifest? copy, ArchiveManifest? later, ulong periodStart)
+        => copy is { Ranges: [var range, ..] } && later?.Time <= periodStart
+            && context.IsInFuture(HybridTime.Milliseconds(copy.Time))
+            && later.Ranges.Any(other => other.Group == range.Group && other.StartIndex > range.StartIndex);
 
     private bool IsPinned(uint table) => context.Catalog.Current.Jobs.Any(
         job => job.IsActive && job.Table.Id == table && (job.BaseCopy is not null || job.Source?.Timeline.Length > 0));

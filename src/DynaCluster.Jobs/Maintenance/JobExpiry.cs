@@ -26,9 +26,15 @@ internal sealed class JobExpiry(JobContext context)
         while (true)
         {
             await context.DelayAsync(context.Settings.Period, token);
+            if (context.Clock is not { PostponesDeletions: false, ExpiryTime: { } now })
+            {
+                continue;
+            }
+
             RecoveryState state = context.Catalog.Current.Recovery;
             long nowMs = Math.Min(
-                context.NowMs, state.RetentionTimeMs + (long)(CatchUpRate * context.Settings.Period).TotalMilliseconds);
+                now.ToUnixTimeMilliseconds(),
+                state.RetentionTimeMs + (long)(CatchUpRate * context.Settings.Period).TotalMilliseconds);
             await context.AskCatalogAsync(new JobRequest { RetentionTimeMs = nowMs }, token);
             HashSet<JobId> damaged = await VerifyHandler.FindFailedAsync(context, token);
             foreach (JobKind kind in Enum.GetValues<JobKind>().Where(static kind => kind != JobKind.Unspecified))
@@ -43,9 +49,11 @@ internal sealed class JobExpiry(JobContext context)
 
     private IEnumerable<Job> Expired(List<Job> jobs, HashSet<JobId> damaged, long nowMs)
     {
-        // Only available backups count, so failing or damaged backups never displace good ones.
+        // Only available backups count, so failing or damaged backups never displace good ones. One that a wrong
+        // clock has dated into the future is older than those that were made after the clock was corrected.
         IEnumerable<Job> surplus = jobs
             .Where(static job => job is { Backup.IsScheduled: true, Phase: JobPhase.Completed })
+            .OrderByDescending(job => context.IsInFuture(job.Id.CreatedAtMs))
             .GroupBy(static job => job.Table.Id)
             .SelectMany(table => context.Catalog.Current.Find(table.Key)?.Definition.BackupSchedule is { } schedule
                 && table.Where(job => !damaged.Contains(job.Id)).ElementAtOrDefault(^schedule.Keep) is { } oldest

@@ -118,7 +118,7 @@ internal sealed class RecoveryScheduler(JobContext context)
         }
 
         if (table.BackupSchedule is { } schedule && !isDeleting && !open.Any(static job => job.Backup is not null)
-            && context.NowMs - schedule.LastAtMs >= schedule.IntervalMs)
+            && HasPassed(schedule.LastAtMs, TimeSpan.FromMilliseconds(schedule.IntervalMs)))
         {
             Job backup = NewJob(JobKind.Backup, table);
             backup.Backup = new BackupJob { Name = "scheduled", IsScheduled = true };
@@ -129,13 +129,15 @@ internal sealed class RecoveryScheduler(JobContext context)
     }
 
     /// <summary>A restore then reads at most about twice the table's size, and the journal always reaches a copy.
-    /// </summary>
+    /// After a group has set its clock back, exact restores need a new copy.</summary>
     private bool IsCopyDue(TableDefinition table, RecoveryWindow window)
     {
         JobSettings settings = context.Settings;
+        long convertedAtMs = context.Catalog.Current.Cluster.Encryption?.ConvertedAtMs ?? 0;
         return HasPassed(window.FailedAtMs, settings.Period) && (window.CopiedAtMs == 0
+            || _journals.Sum(static journal => journal.ClockResets) > window.ClockResets
             || (table.Status != TableStatus.Deleting
-                && window.CopiedAtMs < context.Catalog.Current.Cluster.Encryption?.ConvertedAtMs) // for new keys
+                && window.CopiedAtMs < convertedAtMs && !context.IsInFuture(convertedAtMs)) // for new keys
             || (table.Status != TableStatus.Deleting && HasPassed(window.CopiedAtMs, settings.SweepInterval)
                 && (HasPassed(window.CopiedAtMs, TimeSpan.FromDays(table.RecoveryPeriodDays) / 2)
                     || HasPassed(window.VerifiedAtMs, settings.VerifyInterval)
@@ -145,7 +147,8 @@ internal sealed class RecoveryScheduler(JobContext context)
     private long JournalBytesOf(uint table) => _journals.SelectMany(static journal => journal.ArchivedBytes)
         .Where(total => total.Table == table).Sum(static total => total.Bytes);
 
-    private bool HasPassed(long sinceMs, TimeSpan duration) => context.NowMs - sinceMs >= duration.TotalMilliseconds;
+    private bool HasPassed(long sinceMs, TimeSpan duration)
+        => context.NowMs - sinceMs >= duration.TotalMilliseconds || context.IsInFuture(sinceMs);
 
     private Job NewJob(JobKind kind, TableDefinition table)
         => new() { Id = context.NewId(kind), Table = new TableDefinition { Name = table.Name, Id = table.Id } };

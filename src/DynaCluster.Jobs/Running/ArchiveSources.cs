@@ -39,7 +39,10 @@ internal sealed class ArchiveSources(JobContext context, ClusterArchive archive,
         JobSource source = job.Source;
         PointInTime? point = source.Timeline.Length == 0
             ? null
-            : new PointInTime(source.Timeline, manifest.Table, job.Time, source.AllowsInexact);
+            : new PointInTime(source.Timeline, manifest.Table, job.Time, source.AllowsInexact)
+            {
+                IsLatest = source.IsLatest,
+            };
         List<TableAsOf> parts = [];
         foreach (ArchiveRange range in manifest.Ranges.Where(one => one.LowHash <= high && one.HighHash >= low))
         {

@@ -13,6 +13,8 @@ namespace DynaCluster.Jobs.Running;
 /// archive for this, and so works while that is down.</summary>
 internal sealed class JobStarter(JobContext context, JournalArchiver journals, ArchiveSources sources)
 {
+    private readonly ClockRecovery _clocks = new(context);
+
     /// <returns>The job with its time and parts.</returns>
     public async Task<Job> StartAsync(Job job, CancellationToken token)
     {
@@ -47,12 +49,19 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
 
     private async Task StartLiveAsync(Job job, PartitionMap map, CancellationToken token)
     {
+        await _clocks.SettleAsync(map, token);
         JournalResponse[] first = await FixTimeAsync(job, map, token);
+        if (first.Any(response => response.State.Inexact.Any(interval => interval.High > job.Time)))
+        {
+            first = await FixTimeAsync(job, map, token); // the copy's journal begins after those intervals are closed
+        }
+
         foreach ((JobPart part, JournalResponse response) in job.Parts.Zip(first))
         {
             part.StartIndex = response.Marker.Index;
         }
 
+        job.BaseCopy?.ClockResets = ClockRecovery.CountResets(first);
         job.BaseCopy?.JournalBytes = first.SelectMany(static response => response.State.ArchivedBytes)
             .Where(total => total.Table == job.Table.Id).Sum(static total => total.Bytes);
         job.ExpectedBytes = await EstimateAsync(job, token);
@@ -68,7 +77,9 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
             await context.AskCatalogAsync(new JobRequest { Note = note }, token);
         }
 
-        RecoveryWindow? window = await WaitForFirstCopyAsync(job.Table.Id, token);
+        (JournalResponse[] groups, bool wasAhead) = await _clocks.SettleAsync(map, token);
+        RecoveryWindow? window = await _clocks.WaitForCopyAsync(
+            job.Table.Id, job.Backup is not null || job.Source.IsLatest ? ClockRecovery.CountResets(groups) : 0, token);
         job.ExpectedBytes = await EstimateAsync(job, token);
         if (job.Backup is not null)
         {
@@ -79,7 +90,13 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
         }
         else if (job.Source.IsLatest)
         {
-            job.Time = Math.Max(job.Time, HybridTime.Of(HybridTime.CeilingMilliseconds(window?.Since ?? 0)));
+            // The latest time must include the writes that a wrong clock has dated later than the request.
+            ulong least = Math.Max(window?.Since ?? 0, window?.ResumedAt ?? 0);
+            least = wasAhead ? Math.Max(least, groups.Max(static group => group.Clock) + 1) : least;
+            least = HybridTime.Of(HybridTime.CeilingMilliseconds(least));
+            job.Time = context.IsInFuture(HybridTime.Milliseconds(job.Time)) // the window began in the future
+                ? Math.Max(least, HybridTime.Of(context.NowMs + 1))
+                : Math.Max(least, job.Time);
         }
     }
 
@@ -117,21 +134,6 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
         job.Time = first.Max(static response => response.Marker.Time);
         await MarkAsync(new JournalMark { Follow = job.Time });
         return first;
-    }
-
-    /// <returns>Null if the table or its point-in-time recovery is gone; its files may still be enough.</returns>
-    private async Task<RecoveryWindow?> WaitForFirstCopyAsync(uint table, CancellationToken token)
-    {
-        while (true)
-        {
-            Task replaced = context.Catalog.Replaced;
-            if (context.Catalog.Current.Find(table)?.Definition.RecoveryWindow is not { CopiedAtMs: 0 } and var window)
-            {
-                return window;
-            }
-
-            await replaced.WaitAsync(token);
-        }
     }
 
     private async Task<long> EstimateAsync(Job job, CancellationToken token)

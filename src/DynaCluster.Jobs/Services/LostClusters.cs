@@ -178,7 +178,7 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
         }
 
         JournalName[] files = await JournalName.ListAsync(archive, directory, token);
-        if (files.MaxBy(static file => file.To.Resolved) is not { } last)
+        if (files.MaxBy(static file => (file.To.Index, file.To.Resolved)) is not { } last)
         {
             return null;
         }

@@ -60,7 +60,10 @@ public sealed class MasterKeys(IEnumerable<byte[]> keys)
         return id != 0 && cipher is null
             ? throw new MasterKeyException(Missing(id, file))
             : cipher?.Decrypt(wrapped[HeaderBytes..], wrapped[..HeaderBytes])
-                ?? throw new MasterKeyException($"{file} is damaged and cannot be decrypted. Restore it from a copy.");
+                ?? throw new MasterKeyException($"{file} is damaged and cannot be decrypted. Restore it from a copy.")
+                {
+                    IsDamage = true,
+                };
     }
 
     /// <summary>The message for a file whose master key this process does not have.</summary>

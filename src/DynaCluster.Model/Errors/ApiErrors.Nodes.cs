@@ -25,6 +25,11 @@ public static partial class ApiErrors
         CultureInfo.InvariantCulture,
         $"Node {node} is still reachable at {address}. Stop it first, or use --force to remove it anyway."));
 
+    public static ApiError NodeHasLastIntactReplica(ulong node, uint group) => ResourceInUse(string.Create(
+        CultureInfo.InvariantCulture,
+        $"No other node has an intact replica of group {group}. Start node {node} again, so that it can repair the "
+            + $"others, or use --force to remove it anyway."));
+
     /// <param name="group">One that cannot be given other replicas.</param>
     public static ApiError NodeNeeded(ulong node, uint group) => ResourceInUse(string.Create(
         CultureInfo.InvariantCulture,

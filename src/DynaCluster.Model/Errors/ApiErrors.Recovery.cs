@@ -16,7 +16,8 @@ public static partial class ApiErrors
         + "the node, without --hold-level.");
 
     public static ApiError ClockTooFarAhead { get; } = Validation(
-        "The clock of a partition group is further ahead than --clock-offset-max allows. Check the nodes' clocks.");
+        "The clock of a partition group is further ahead than --clock-offset-max allows. Check the nodes' clocks, "
+        + "and retry a minute after they are right.");
 
     public static ApiError JournalMoved { get; } =
         Validation(ErrorCode.JournalMoved, "The group's journal position has moved.");

@@ -26,6 +26,17 @@ public static partial class ApiErrors
     public static ApiError NotApplied { get; } =
         Unavailable("The service is unavailable. Please try again shortly.") with { Code = ErrorCode.NotApplied };
 
+    public static ApiError NodeIsolated { get; } = NotApplied with
+    {
+        Message = "This node cannot reach a quorum of any partition group. Send the request to another node, and check "
+            + "the other nodes and the network with `dyna status`.",
+    };
+
+    public static ApiError StoreDamaged { get; } = InternalFailure with
+    {
+        Message = "The only replica of this data is damaged. Run `dyna status`, and restore the table from a backup.",
+    };
+
     public static ApiError LargeBodies { get; } = Unavailable(
         "The memory for large requests and responses is currently exhausted; nothing was changed. Retry shortly.");
 

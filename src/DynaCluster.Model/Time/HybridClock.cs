@@ -12,6 +12,7 @@ public sealed class HybridClock(
     TimeProvider time, uint region, TimeSpan offsetMax, ulong highestStamp, ulong highestCommittedAt)
 {
     private readonly ulong _offsetMax = HybridTime.Of((long)offsetMax.TotalMilliseconds);
+    private bool _wasReset;
 
     /// <summary>The group clock: the floor that the group's state keeps for the next leader.</summary>
     public ulong HighestStamp { get; private set; } = highestStamp;
@@ -56,7 +57,7 @@ public sealed class HybridClock(
     /// <returns>The stamps of all later local writes lie above it, also those of a later leader.</returns>
     public ulong Advance() => HighestStamp = Math.Max(Now(), HighestStamp);
 
-    /// <summary>The time of an entry: grows strictly along the group's log.</summary>
+    /// <summary>The time of an entry: grows strictly along the group's log, except at a reset.</summary>
     public ulong NextCommittedAt() => HighestCommittedAt = Math.Max(Now(), HighestCommittedAt + 1);
 
     /// <summary>The time of something that several groups do: above the entries of this one, and above what the others
@@ -79,6 +80,32 @@ public sealed class HybridClock(
 
     /// <summary>Whether a time is further ahead of this node's clock than clocks may differ.</summary>
     public bool IsFarAhead(ulong other) => other > Now() + _offsetMax;
+
+    /// <summary>Whether a commit time is so far ahead that the group's clock is set back instead of waiting for it.
+    /// </summary>
+    public static bool IsInFuture(ulong committedAt, DateTimeOffset now, TimeSpan offsetMax)
+        => committedAt > HybridTime.Of(now + offsetMax + Limits.ClockResetLead);
+
+    /// <summary>Sets the commit clock back to the node's time, if it is in the future. Version timestamps never go
+    /// back, because other regions rely on their order.</summary>
+    /// <returns>False if nothing has changed. Otherwise, the next entry must carry <see cref="TakeReset"/>.</returns>
+    public bool TryReset()
+    {
+        if (!IsInFuture(HighestCommittedAt, time.GetUtcNow(), offsetMax))
+        {
+            return false;
+        }
+
+        (HighestCommittedAt, _wasReset) = (Now(), true);
+        return true;
+    }
+
+    /// <summary>Returns true once after each reset.</summary>
+    public bool TakeReset()
+    {
+        (bool wasReset, _wasReset) = (_wasReset, false);
+        return wasReset;
+    }
 
     private ulong Now() => HybridTime.Of(time.GetUtcNow());
 }

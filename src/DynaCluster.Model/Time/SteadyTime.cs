@@ -1,45 +1,33 @@
 namespace DynaCluster.Model.Time;
 
-/// <summary>
-/// System time that ignores a jump of the wall clock until the jump has persisted for a while. That gives the other
-/// nodes time to detect the faulty clock, so the node loses its leaderships before it gives any write a timestamp in
-/// the far future. Thread-safe.
-/// </summary>
-/// <param name="leap">How far the wall clock may deviate from the elapsed time between two readings.</param>
-public sealed class SteadyTime(TimeProvider time, TimeSpan leap) : TimeProvider
+/// <summary>Wall-clock time that ignores a jump against the monotonic clock until the jump has lasted for a while.
+/// Thread-safe.</summary>
+/// <param name="tolerance">How far the wall clock may deviate from the elapsed time between two readings.</param>
+/// <param name="delayMax">A jump is ignored for as long as it is large, but for at least
+/// <see cref="Limits.ClockJumpDelay"/>, and at most this long.</param>
+public sealed class SteadyTime(TimeProvider time, TimeSpan tolerance, TimeSpan delayMax)
 {
     private readonly Lock _gate = new();
     private DateTimeOffset _seen = time.GetUtcNow();
     private long _seenAt = time.GetTimestamp();
-    private long? _leaptAt;
+    private long? _jumpedAt;
 
-    public override long TimestampFrequency => time.TimestampFrequency;
-
-    public override TimeZoneInfo LocalTimeZone => time.LocalTimeZone;
-
-    public override DateTimeOffset GetUtcNow()
+    public DateTimeOffset GetUtcNow()
     {
         lock (_gate)
         {
             DateTimeOffset wall = time.GetUtcNow();
             long now = time.GetTimestamp();
             DateTimeOffset steady = _seen + time.GetElapsedTime(_seenAt, now);
-            if ((wall - steady).Duration() <= leap)
-            {
-                _leaptAt = null;
-            }
-            else if (time.GetElapsedTime(_leaptAt ??= now, now) < Limits.ClockLeapPatience)
+            TimeSpan jump = (wall - steady).Duration();
+            if (jump > tolerance && time.GetElapsedTime(_jumpedAt ??= now, now) is var lasted && lasted < delayMax
+                && (lasted < jump || lasted < Limits.ClockJumpDelay))
             {
                 return steady;
             }
 
-            (_seen, _seenAt) = (wall, now);
+            (_seen, _seenAt, _jumpedAt) = (wall, now, null);
             return wall;
         }
     }
-
-    public override long GetTimestamp() => time.GetTimestamp();
-
-    public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        => time.CreateTimer(callback, state, dueTime, period);
 }

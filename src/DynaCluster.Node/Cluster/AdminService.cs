@@ -127,6 +127,11 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
             return "";
         }
 
+        if (target.State is { Damage: ReplicaDamage.Unreadable or ReplicaDamage.Outvoted })
+        {
+            return $"node {request.Node} cannot lead: its replica is damaged";
+        }
+
         switch (status.Nodes.First(node => node.Definition.Id == request.Node))
         {
             case { ClockOff: true } off:
@@ -137,6 +142,8 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
                 return $"node {request.Node} cannot lead: it is being drained, or has only just returned";
             case { DiskGivesWay: true }:
                 return $"node {request.Node} cannot lead: its disk is nearly full";
+            case { DiskSlow: true }:
+                return $"node {request.Node} cannot lead: its disk hangs or is slow";
         }
 
         NodeReport leader = status.Nodes.First(node => node.Definition.Id == group.LeaderNode);

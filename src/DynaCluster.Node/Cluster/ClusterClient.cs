@@ -69,7 +69,12 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<DigestResponse> DigestAsync(DigestRequest request, CancellationToken token)
-        => CallAsync(_node.DigestAsync, request, Limits.ClusterDigestDuration, token);
+        => CallAsync(
+            _node.DigestAsync, request, request.Paced ? Limits.CheckInterval : Limits.ClusterDigestDuration, token);
+
+    /// <inheritdoc cref="HelloAsync"/>
+    public Task<VerdictRecorded> RecordVerdictAsync(ComparisonVerdict verdict, CancellationToken token)
+        => CallAsync(_node.RecordVerdictAsync, verdict, Limits.ClusterJoinDuration, token);
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<NodeAuthReport> ReportAccessAsync(NodeAuthRequest request, CancellationToken token) => CallAsync(

@@ -15,20 +15,7 @@ namespace DynaCluster.Node.Cluster;
 /// bootstrapping nodes list each other as seeds, the one with the smallest incarnation creates it and the others
 /// join.</param>
 /// <param name="DataGroups">Number of data groups, if this node creates the cluster.</param>
-public sealed record ClusterEntrySettings(IReadOnlyList<string> Seeds, bool Bootstraps, int DataGroups)
-{
-    /// <summary>
-    /// Adjusts a new incarnation so that nodes that are among their own seeds sort before all others. Seeds do not
-    /// contact the other nodes, so if one of those sorted first, both it and a seed would create a cluster.
-    /// </summary>
-    public Guid Rank(Guid incarnation, string ownAddress)
-    {
-        const byte last = 0x80;
-        byte[] bytes = incarnation.ToByteArray(bigEndian: true);
-        bytes[0] = (byte)(Seeds.Contains(ownAddress) ? bytes[0] & ~last : bytes[0] | last);
-        return new Guid(bytes, bigEndian: true);
-    }
-}
+public sealed record ClusterEntrySettings(IReadOnlyList<string> Seeds, bool Bootstraps, int DataGroups);
 
 /// <summary>
 /// Determines a node's identity: reads it from the data directory, or else creates or joins a cluster.
@@ -37,6 +24,11 @@ public sealed record ClusterEntrySettings(IReadOnlyList<string> Seeds, bool Boot
 public sealed class ClusterEntry(
     string folder, NodeDefinition self, ClusterEntrySettings settings, ClusterEntryParts parts)
 {
+    private volatile ByteString[] _seen = [];
+
+    /// <summary>The incarnations of the waiting seeds that have responded to this node.</summary>
+    public IReadOnlyList<ByteString> Seen => _seen;
+
     /// <summary>Whether the node joins with the cluster's feature level instead of its own.</summary>
     public bool HoldsLevel { get; init; }
 
@@ -102,9 +94,12 @@ public sealed class ClusterEntry(
                 HelloResponse hello = await parts.Clients.To(seed).HelloAsync(token);
                 if (hello.ClusterId.Length == 0)
                 {
-                    if (hello.Bootstraps && IsBefore(hello.Incarnation, incarnation))
+                    _seen = [.. _seen.Union([hello.Incarnation])];
+                    if (hello.Bootstraps && GoesFirst(hello, ClusterClient.NameOf(incarnation)))
                     {
-                        (allKnowNone, reason) = (false, $"{seed} is creating the cluster");
+                        allKnowNone = false;
+                        reason = $"{seed} is creating the cluster (nodes with --bootstrap can wait for each other "
+                            + "forever unless they have the same --join)";
                     }
 
                     continue;
@@ -130,11 +125,13 @@ public sealed class ClusterEntry(
     }
 
     /// <summary>
-    /// Decides which of two bootstrapping nodes creates the cluster. Incarnations do not change while the nodes wait,
-    /// and two nodes that see each other always agree on their order.
+    /// Decides which of two bootstrapping nodes creates the cluster, without comparing addresses. A seed that has not
+    /// contacted this node would not wait for it, so it goes first. Two nodes that see each other agree on the order of
+    /// their incarnations. An older seed does not say whom it has seen.
     /// </summary>
-    private static bool IsBefore(ByteString other, Guid own)
-        => other.Span.SequenceCompareTo(ClusterClient.NameOf(own).Span) < 0;
+    private static bool GoesFirst(HelloResponse seed, ByteString own)
+        => (seed.SeenIncarnations.Count > 0 && !seed.SeenIncarnations.Contains(own))
+            || seed.Incarnation.Span.SequenceCompareTo(own.Span) < 0;
 
     private async Task<NodeIdentity?> JoinAsync(
         string seed, HelloResponse hello, Guid incarnation, CancellationToken token)

@@ -1,11 +1,9 @@
-using System.Diagnostics.Metrics;
-using System.Net;
-using System.Net.Sockets;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
@@ -14,7 +12,6 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Links;
-using DynaCluster.Telemetry.Metrics;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Cluster;
@@ -46,13 +43,21 @@ public sealed class ClusterNode : IAsyncDisposable
     private readonly ReadinessMonitor _readiness;
     private readonly LastHeard _heard;
     private readonly NodeMeter _meter;
+    private readonly NodeClock _clock;
+    private readonly NodeMembership _membership;
+    private readonly ClusterMetrics _metrics;
     private HeldPort? _port;
     private ClusterPartitions? _cluster;
 
     private ClusterNode(
-        Membership membership, ComponentStack components, DiskNodeSettings settings, ILoggerFactory logging,
+        NodeMembership membership, ComponentStack components, DiskNodeSettings settings, ILoggerFactory logging,
         FatalStop fatal)
     {
+        _membership = membership;
+        _clock = new(settings.Time, settings.Groups.ClockOffsetMax, settings.Groups.DeletionDelayMax)
+        {
+            IsCompared = true,
+        };
         (Identity, _definition, _clients, _port) =
             (membership.Identity, membership.Definition, membership.Clients, membership.Port);
         (_components, _settings, _logging, _fatal) = (components, settings, logging, fatal);
@@ -89,6 +94,7 @@ public sealed class ClusterNode : IAsyncDisposable
             {
                 Settings = settings.Elasticity,
                 OwnStatus = ReportStatus,
+                Surveyed = statuses => _metrics?.NoteSurvey(statuses), // null only while composing
                 To = ChannelTo,
             },
             _catalog, Partitions, settings.Time, _events);
@@ -96,18 +102,12 @@ public sealed class ClusterNode : IAsyncDisposable
         {
             HeldBy = settings.HoldsLevel ? _catalog : null,
         };
-        _fitness = new FitnessMonitor(
-            new FitnessMonitorParts(Identity, _clients.To, settings.Groups.ClockOffsetMax, Host.HandOverAsync, Fail)
-            {
-                IsDiskNearlyFull = () => _disk.IsNearlyFull,
-                Heard = _heard.Note,
-            },
-            _catalog, settings.Time, _events);
+        _fitness = CreateFitness();
         _readiness = new ReadinessMonitor(Identity.Node, _catalog, () => Host.Replicas, settings.Time, Fail)
         {
             IsUnreached = () => _fitness.IsUnreached,
         };
-        Observe(Host.Metrics.Meter);
+        _metrics = new ClusterMetrics(Host, _fitness, _readiness, () => _disk.StoresSetAside);
         components.Add(_port); // after the disk, so that the port is released before the replicas flush
     }
 
@@ -134,6 +134,9 @@ public sealed class ClusterNode : IAsyncDisposable
     /// <summary>Whether another node has not responded to this one for a duration.</summary>
     public bool IsUnreachable(ulong node, TimeSpan duration)
         => node != Identity.Node && _heard.SilenceOf(node) >= duration;
+
+    /// <inheritdoc cref="NodeReach.IsIsolated"/>
+    public bool IsIsolated => _fitness.Reach.IsIsolated;
 
     /// <inheritdoc cref="DiskNode.IsLow"/>
     public bool IsDiskLow => _disk.IsLow;
@@ -181,10 +184,10 @@ public sealed class ClusterNode : IAsyncDisposable
     {
         ComponentStack components = new();
         ClusterClients clients = components.AddDisposable(new ClusterClients(settings.Time, settings.Tls));
-        Membership? membership = null;
+        NodeMembership? membership = null;
         try
         {
-            membership = await JoinAsync(settings, clients, logging, token);
+            membership = await NodeMembership.JoinAsync(settings, clients, logging, token);
             settings.Identified(membership.Identity);
             return new ClusterNode(membership, components, settings, logging, fatal);
         }
@@ -202,21 +205,23 @@ public sealed class ClusterNode : IAsyncDisposable
     {
         _follower.LoadSaved();
         await _directory.FollowAsync(_catalog.Current);
-        _port ??= _components.Add(TakePort(_settings));
+        _port ??= _components.Add(NodeMembership.TakePort(_settings));
+        _definition.NodeAddress = NodeMembership.AddressOf(_settings, _port);
+        await _membership.CheckNotCopyAsync(_catalog.Current, token);
         LastPort.Save(_settings.Folder, _port.Port);
         List<NodePortService> services = NodePort.ServicesOf(
             _disk.Links, _disk.Snapshots,
             [
                 NodePortService.Of<PartitionsService>(
-                    new PartitionsServiceParts(Identity.Cluster, Host.ForOtherNodes, Memory)),
+                    new PartitionsServiceParts(Identity.Cluster, Host.ForOtherNodes, Memory) { Link = _links.Find }),
                 NodePortService.Of<ClusterService>(ServiceParts()),
                 .. more,
             ]);
         _components.Add(await NodePort.OpenAsync(
             _port, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall));
         _components.OnStop(_port.CloseAsync); // rejects new connections while the listener finishes its calls
-        _definition.NodeAddress = AddressOf(_settings, _port);
         _components.Start(_replicas);
+        _components.Start(_disk.Probe);
         _components.Start(_fitness); // before the first election
         await Host.StartAsync(() => _components.Start(_follower), token);
         _components.Add(_announcer).Start();
@@ -224,12 +229,13 @@ public sealed class ClusterNode : IAsyncDisposable
         await WaitForCatalogAsync(token);
         _components.Add(History); // the server starts it when all of its metrics exist
         _components.Start(_readiness);
+        _components.Start(new ComparisonTask(Host, Queries, _settings.Groups.CheckInterval, _settings.Time, Fail));
     }
 
     /// <summary>Why a started node is not ready, or null if it is ready.</summary>
     public string? WhyNotReady()
     {
-        string? reason = _readiness.WhyNotReady();
+        string? reason = _readiness.WhyNotReady() ?? _fitness.FindFault();
         return reason is not null && _disk.IsCritical
             ? $"{reason}; the disk is nearly full, so free some space or enlarge it"
             : reason;
@@ -250,114 +256,21 @@ public sealed class ClusterNode : IAsyncDisposable
         await _components.DisposeAsync();
     }
 
-    private static async Task<Membership> JoinAsync(
-        DiskNodeSettings settings, ClusterClients clients, ILoggerFactory logging, CancellationToken token)
-    {
-        NodeDefinition definition = new()
-        {
-            Zone = settings.Zone,
-            // Joining and announcing replace a held level with that of the cluster, if there is one.
-            Level = settings.HoldsLevel ? FeatureLevels.Lowest : FeatureLevels.Supported,
-            Tls = settings.Certificates is not null,
-            MasterKeys = { settings.Keys.Master.Ids },
-            ThrowawayKey = settings.Keys.IsThrowaway,
-            Kinesis = settings.Groups.Kinesis.HasEndpoint,
-            GrpcAddress = settings.GrpcAddress,
-            HttpAddress = settings.HttpAddress,
-            Storage = settings.IsStorage,
-            Replicator = settings.IsReplicator,
-        };
-        (NodeIdentity identity, HeldPort? port) =
-            await FindIdentityAsync(settings, definition, clients, logging, token);
-        definition.Id = identity.Node;
-        definition.State = NodeState.Active;
-        definition.Incarnation = ClusterClient.NameOf(identity.Incarnation);
-        definition.JoinedAtMs = settings.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        return new Membership(identity, definition, clients, port);
-    }
-
-    /// <returns>The identity, and the port if joining has already advertised one.</returns>
-    private static async Task<(NodeIdentity Identity, HeldPort? Port)> FindIdentityAsync(
-        DiskNodeSettings settings, NodeDefinition definition, ClusterClients clients, ILoggerFactory logging,
-        CancellationToken token)
-    {
-        Guid incarnation = RandomIds.Guid(settings.Random);
-        ILogger events = logging.CreateLogger("DynaCluster.Node");
-        ClusterEntry entry = new(
-            settings.Folder, definition, settings.Entry,
-            new ClusterEntryParts(
-                settings.Region, settings.Account, clients, settings.Random, settings.Time, events))
-        {
-            HoldsLevel = settings.HoldsLevel,
-        };
-        if (settings.Entry.Seeds.Count == 0 || NodeIdentity.Find(settings.Folder) is not null)
-        {
-            return (await entry.FindAsync(incarnation, token), null);
-        }
-
-        HeldPort port = TakePort(settings);
-        try
-        {
-            incarnation = settings.Entry.Rank(incarnation, AddressOf(settings, port));
-
-            // The founder waits until every other node reports through this listener that it knows no cluster.
-            await using NodePort listener = await NodePort.OpenAsync(
-                port, logging,
-                [NodePortService.Of<EntryService>(
-                    new EntryServiceParts(incarnation, settings.Entry.Bootstraps))],
-                settings.Certificates);
-            definition.NodeAddress = AddressOf(settings, port);
-            NodeIdentity identity = await entry.FindAsync(incarnation, token);
-            events.NodeJoined(identity.Node, identity.Cluster);
-            return (identity, port);
-        }
-        catch
-        {
-            await port.DisposeAsync();
-            throw;
-        }
-    }
-
-    /// <exception cref="IOException">The port cannot be bound.</exception>
-    private static HeldPort TakePort(DiskNodeSettings settings)
-    {
-        (IPAddress address, int wanted) = (settings.NodePort.Address, settings.NodePort.Port);
-        int[] ports = settings.IsNodePortFixed && wanted != 0
-            ? [wanted]
-            : [LastPort.Find(settings.Folder) ?? wanted, wanted, 0];
-        SocketException? failure = null;
-        foreach (int choice in ports.Distinct())
-        {
-            try
-            {
-                return HeldPort.Take(new IPEndPoint(address, choice));
-            }
-            catch (SocketException e)
-            {
-                failure = e;
-            }
-        }
-
-        throw new IOException(
-            $"Cannot listen on port {wanted} of {address}: {failure!.Message}", failure); // ports is never empty
-    }
-
-    private static string AddressOf(DiskNodeSettings settings, IPEndPoint bound)
-        => NodeAddresses.Format(settings.AdvertisedHost ?? bound.Address.ToString(), bound.Port);
-
     private DiskNodeParts DiskParts() => new()
     {
         Identity = Identity,
         Definition = _definition,
         Catalog = _catalog,
         MayLead = () => _fitness is not { MayLead: false }, // null only while composing
+        MustStepDown = members => _fitness?.MustStepDown(members) == true,
+        Clock = _clock,
         PausesFollower = replica => _fitness?.Disks.PausedReplicas.Contains(replica) == true,
         LacksRoom = (members, isNearlyFull) => _fitness is { Disks: var disks }
             ? disks.LacksQuorum(members, isNearlyFull)
             : isNearlyFull,
         IsOtherDiskLow = members => _fitness?.Disks.IsLowOnAnyOf(members) == true,
         Voters = snapshots => new CatalogVoterPlan(_catalog, snapshots),
-        ReachCluster = own => _cluster = new ClusterPartitions(() => Table, _links.Find, own)
+        ReachCluster = own => _cluster = new ClusterPartitions(() => Table, LinkTo, own)
         {
             Learn = _catalog.Learn,
             Heard = group => _disk?.Host.LeaderOf(group) ?? 0, // null only while composing
@@ -365,23 +278,23 @@ public sealed class ClusterNode : IAsyncDisposable
         AskNodesAsync = AskNodesAsync,
     };
 
-    private Task<IReadOnlyList<NodeStatus>> AskNodesAsync(CancellationToken token)
-        => new NodeQueries(Identity, _catalog.Current, _clients).StatusesAsync(token);
+    private Task<IReadOnlyList<NodeStatus>> AskNodesAsync(CancellationToken token) => Queries().StatusesAsync(token);
 
-    private void Observe(Meter meter)
-    {
-        meter.Observe(MetricList.ClockAhead, () => _fitness.Clock.Ahead.TotalSeconds);
-        meter.Observe(MetricList.ClockOffsetMax, () => _settings.Groups.ClockOffsetMax.TotalSeconds);
-        meter.Observe(MetricList.PeerSilent, () => _fitness.Peers
-            .Select(static peer => Instruments.Of(peer.IsSilent, peer.Address)));
-        meter.Observe(MetricList.Leading, () => _catalog.Current.Placements.Keys
-            .Select(group => Instruments.Of(Host.Leads(group), group)));
-        meter.Observe(MetricList.ClusterTasks, () => ((bool[])[false, true]).Select(waits => Instruments.Of(
-            TaskDriver.Running(_catalog.Current).Count(task => task.Note.Length > 0 == waits),
-            waits ? "waiting" : "running")));
-        meter.Observe(MetricList.ReplicaBehind, () => _readiness.Replicas()
-            .Select(static replica => Instruments.Of(replica.IsBehind, replica.Group)));
-    }
+    private NodeQueries Queries() => new(Identity, _catalog.Current, _clients);
+
+    private IPartitionChannel? LinkTo(ulong node)
+        => _fitness?.Reach.RelayFor(node) is { } relay and not 0 ? _links.FindRelayed(node, relay) : _links.Find(node);
+
+    private FitnessMonitor CreateFitness() => new(
+        new FitnessMonitorParts(Identity, _clients.To, _clock, Host.HandOverAsync, Fail)
+        {
+            IsDiskNearlyFull = () => _disk.IsNearlyFull,
+            Sync = () => _disk.Probe.Current,
+            PostponesDeletions = () => Host.Clock.PostponesDeletions,
+            HasFreshReplica = () => Host.HasFreshReplica,
+            Heard = _heard.Note,
+        },
+        _catalog, _settings.Time, _events);
 
     private async ValueTask HandOverAsync()
     {
@@ -406,6 +319,7 @@ public sealed class ClusterNode : IAsyncDisposable
     {
         NodeStatus status = NodeStatuses.Of(Identity.Node, Host, _fitness, _readiness, _heard);
         status.UptimeMs = (long)_settings.Time.GetElapsedTime(_startedAt).TotalMilliseconds;
+        status.StoresSetAside = (uint)_disk.StoresSetAside;
         status.DaxAddress = Dax.OwnAddress;
         return _meter.Complete(status);
     }
@@ -424,31 +338,10 @@ public sealed class ClusterNode : IAsyncDisposable
         History = History,
         Encryption = Encryption.Survey,
         TransferAsync = Host.TransferLeadershipAsync,
-        DigestAsync = DigestAsync,
+        DigestAsync = Host.Digests.ComputeAsync,
+        RecordVerdict = Host.Digests.Record,
+        Describe = _fitness.Describe,
     };
-
-    private async Task<DigestResponse> DigestAsync(DigestRequest request, CancellationToken token)
-    {
-        TimeSpan timeout = request.WaitMs > 0
-            ? TimeSpan.FromMilliseconds(request.WaitMs)
-            : Timeout.InfiniteTimeSpan;
-        try
-        {
-            return await Host.DigestAsync(request.Group, request.Index, timeout, token) is { } digest
-                ? new DigestResponse
-                {
-                    AppliedIndex = digest.AppliedIndex,
-                    Digest = digest.Digest,
-                    Entries = digest.Entries,
-                    RangeProblem = digest.RangeProblem,
-                }
-                : new DigestResponse { Refusal = "this node has no open replica of the group" };
-        }
-        catch (TimeoutException)
-        {
-            return new DigestResponse { Late = true, Refusal = $"index {request.Index} was not applied in time" };
-        }
-    }
 
     /// <summary>The catalog in the data directory may lack changes that were acknowledged before a crash. A node that
     /// served from that copy would report existing tables as missing.</summary>
@@ -472,8 +365,4 @@ public sealed class ClusterNode : IAsyncDisposable
 
     private void FailAsRejected(string reason) => _fatal(
         "The cluster rejected this node.", new InvalidOperationException(reason));
-
-    /// <param name="Port">The port advertised to other nodes; null if none has been advertised yet.</param>
-    private sealed record Membership(
-        NodeIdentity Identity, NodeDefinition Definition, ClusterClients Clients, HeldPort? Port);
 }

@@ -17,17 +17,16 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
     private ByteString OwnCluster => ClusterClient.NameOf(parts.Identity.Cluster);
 
     public override Task<HelloResponse> Hello(HelloRequest request, ServerCallContext context)
-        => Task.FromResult(new HelloResponse
+        => Task.FromResult(parts.Describe(new HelloResponse
         {
             ClusterId = OwnCluster,
             Node = parts.Identity.Node,
             Incarnation = ClusterClient.NameOf(parts.Identity.Incarnation),
-            ClockUs = (long)(parts.Time.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds,
             DiskNearlyFull = parts.IsDiskNearlyFull(),
             DiskLow = parts.IsDiskLow(),
             DiskCritical = parts.IsDiskCritical(),
             Unreached = { parts.Unreached() },
-        });
+        }));
 
     public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
     {
@@ -105,6 +104,13 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
         return await parts.DigestAsync(request, context.CancellationToken);
     }
 
+    public override Task<VerdictRecorded> RecordVerdict(ComparisonVerdict request, ServerCallContext context)
+    {
+        Check(request.ClusterId);
+        parts.RecordVerdict(request);
+        return Task.FromResult(new VerdictRecorded());
+    }
+
     private void Check(ByteString cluster)
     {
         if (cluster != OwnCluster)
@@ -150,4 +156,9 @@ internal sealed record ClusterServiceParts(NodeIdentity Identity, CatalogView Vi
     public required Func<uint, ulong, CancellationToken, Task<TransferOutcome?>> TransferAsync { get; init; }
 
     public required Func<DigestRequest, CancellationToken, Task<DigestResponse>> DigestAsync { get; init; }
+
+    public required Action<ComparisonVerdict> RecordVerdict { get; init; }
+
+    /// <inheritdoc cref="FitnessMonitor.Describe"/>
+    public required Func<HelloResponse, HelloResponse> Describe { get; init; }
 }

@@ -1,6 +1,7 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Node.Cluster;
 
@@ -23,28 +24,16 @@ internal sealed class ClusterSurvey(
         ClusterStatusResponse status = Compose(
             catalog, [.. statuses.Select(answer => answer.Status).OfType<NodeStatus>()]);
         status.AnsweredBy = identity.Node;
-        foreach (((NodeStatus? reported, string silence), NodeDefinition node) in statuses.Zip(nodes))
+        foreach (((NodeStatus? reported, string silence), NodeReport node) in statuses.Zip(status.Nodes))
         {
-            status.Nodes.Add(new NodeReport
-            {
-                Definition = node,
-                Alive = reported is not null,
-                Silence = silence,
-                Load = reported?.Load,
-                UptimeMs = reported?.UptimeMs ?? 0,
-                CatalogRevision = reported?.CatalogRevision ?? 0,
-                ClockAheadUs = reported?.ClockAheadUs ?? 0,
-                ClockOff = reported?.ClockOff ?? false,
-                DiskNearlyFull = reported?.DiskNearlyFull ?? false,
-                DiskGivesWay = reported?.DiskGivesWay ?? false,
-                SilentSinceMs = reported is null ? heard.Find(node.Id)?.ToUnixTimeMilliseconds() ?? 0 : 0,
-            });
+            node.Silence = silence;
+            node.SilentSinceMs = reported is null ? heard.Find(node.Definition.Id)?.ToUnixTimeMilliseconds() ?? 0 : 0;
         }
 
         return status;
     }
 
-    /// <summary>Builds the whole status except the node reports.</summary>
+    /// <summary>Builds the whole status, except why and since when nodes are unreachable.</summary>
     internal static ClusterStatusResponse Compose(CatalogSnapshot catalog, IReadOnlyList<NodeStatus> statuses)
     {
         ClusterStatusResponse status = new()
@@ -54,6 +43,8 @@ internal sealed class ClusterSurvey(
             Account = catalog.Cluster.Account,
             CatalogRevision = catalog.Revision,
         };
+        status.Nodes.Add(catalog.Nodes.Values.OrderBy(static node => node.Id)
+            .Select(node => ReportOf(node, statuses.FirstOrDefault(reported => reported.Node == node.Id))));
         status.Groups.Add(catalog.Placements.Values.OrderBy(placement => placement.Group)
             .Select(placement => ReportOf(placement, catalog.Cluster, statuses)));
         ClusterLoad load = new(catalog, statuses);
@@ -74,6 +65,25 @@ internal sealed class ClusterSurvey(
             })));
         return status;
     }
+
+    private static NodeReport ReportOf(NodeDefinition node, NodeStatus? reported) => reported is null
+        ? new NodeReport { Definition = node }
+        : new NodeReport
+        {
+            Definition = node,
+            Alive = true,
+            Load = reported.Load,
+            UptimeMs = reported.UptimeMs,
+            CatalogRevision = reported.CatalogRevision,
+            ClockAheadUs = reported.ClockAheadUs,
+            ClockOff = reported.ClockOff,
+            DiskNearlyFull = reported.DiskNearlyFull,
+            DiskGivesWay = reported.DiskGivesWay,
+            DiskSlow = reported.DiskSlow,
+            DeletionsPostponed = reported.DeletionsPostponed,
+            FailedLinks = { reported.FailedLinks },
+            StoresSetAside = reported.StoresSetAside,
+        };
 
     private static GroupReport ReportOf(
         GroupPlacement placement, ClusterDefinition cluster, IReadOnlyList<NodeStatus> statuses)
@@ -99,6 +109,7 @@ internal sealed class ClusterSurvey(
                 Leaving = replica.Leaving,
                 Voter = (leaderState ?? state ?? newest)?.Voters.Contains(replica.Replica) ?? false,
                 State = state,
+                Problem = ReplicaHealth.Describe(ReplicaHealth.ProblemOf(state, leader != 0)),
             };
         }));
         return report;

@@ -20,8 +20,8 @@ namespace DynaCluster.Node.Cluster;
 
 /// <summary>
 /// A node on a real disk. Its data directory holds <c>node.id</c> (identity), <c>raftlog/</c> (the log of all groups),
-/// <c>groups/N/</c> (each group's state), <c>shelf/</c> (snapshots that other nodes fetch) and <c>ballast</c> (space
-/// that is released when the disk is nearly full).
+/// <c>groups/N/</c> (each group's state), <c>shelf/</c> (snapshots that other nodes fetch), <c>set-aside/</c> (outvoted
+/// stores), <c>probe</c> (times the disk) and <c>ballast</c> (space that is released when the disk is nearly full).
 /// </summary>
 public sealed class DiskNode : IAsyncDisposable
 {
@@ -38,6 +38,8 @@ public sealed class DiskNode : IAsyncDisposable
     private readonly DiskReplicaSupply _supply;
     private readonly DiskReserve _reserve;
     private readonly ReadPool _reads;
+    private readonly SetAsideStores _setAside;
+    private readonly TransferThrottle _checks;
     private readonly long _heldAtStart;
     private readonly NodeHost? _host;
     private bool _disposed;
@@ -63,6 +65,9 @@ public sealed class DiskNode : IAsyncDisposable
         {
             Installing = group => (group > _identity.DataGroups ? settings.TakingSplitGroup : null)?.Invoke(),
         };
+        _setAside = replicas.SetAside;
+        _checks = new TransferThrottle(Limits.CheckBytesPerSecond, settings.Time);
+        Probe = CreateProbe(settings, parts, log, fatal);
         Links = new PeerLinks(
             cluster, _identity.Node, settings.Time, logging.CreateLogger<PeerLinks>(), settings.Certificates);
         Transfers = new TransferThrottle(Limits.SnapshotBytesPerSecond, settings.Time);
@@ -70,6 +75,7 @@ public sealed class DiskNode : IAsyncDisposable
         var raft = new RaftNode(log, Links, settings.Time, Snapshots)
         {
             MayLead = parts.MayLead,
+            MustStepDown = parts.MustStepDown,
             PausesFollower = parts.PausesFollower,
             Events = logging.CreateLogger("DynaCluster.Consensus"),
         };
@@ -126,6 +132,11 @@ public sealed class DiskNode : IAsyncDisposable
     /// <summary>Limits the combined rate of snapshots and backups.</summary>
     public TransferThrottle Transfers { get; }
 
+    /// <summary>The caller starts and stops it.</summary>
+    public DiskProbe Probe { get; }
+
+    public int StoresSetAside => _setAside.Count;
+
     internal DiskEncryption Encryption { get; }
 
     public NodeHost Host => _host!; // set by the constructor
@@ -173,6 +184,10 @@ public sealed class DiskNode : IAsyncDisposable
         {
             Catalog = parts.Catalog,
             OpenEngine = own.Replicas.OpenState,
+            OpenDamagedEngine = replica => own.Replicas.OpenState(replica, compacts: false),
+            Clock = parts.Clock ?? new(settings.Time, settings.Groups.ClockOffsetMax, settings.Groups.DeletionDelayMax),
+            PaceCheck = (bytes, token) => PaceCheckAsync(bytes, token).GetAwaiter().GetResult(), // on its own thread
+            DiskFull = _reserve.NoteFull,
             OpenLog = (replica, founding, state) => new RaftGroup(
                 own.Raft, replica, founding ?? new Membership(), state, own.Replicas.Current(replica.Group)),
             Supply = _supply,
@@ -192,6 +207,20 @@ public sealed class DiskNode : IAsyncDisposable
             Flushing = own.Shares.Flushing,
             IsDiskNearlyFull = () => IsNearlyFull,
             IsDiskLow = members => IsLow || parts.IsOtherDiskLow(members),
+        };
+
+    private async Task PaceCheckAsync(int bytes, CancellationToken token)
+    {
+        await _checks.WaitAsync(bytes, token);
+        await Transfers.WaitAsync(bytes, token);
+    }
+
+    private static DiskProbe CreateProbe(DiskNodeSettings settings, DiskNodeParts parts, NodeLog log, FatalStop fatal)
+        => new(
+            () => DiskProbe.SyncAsync(Path.Combine(settings.Folder, "probe")), () => log.CommitAge, settings.Time,
+            fault => fatal("The disk probe failed. Restart the node.", fault))
+        {
+            IsNeeded = () => settings.IsStorage && parts.Catalog.Current.Nodes.Count > 1,
         };
 
     private NodeSettings HostSettings(DiskNodeSettings settings, DiskNodeParts parts, ReplicaFolders folders) => new()

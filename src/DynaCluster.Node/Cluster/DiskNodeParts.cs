@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -25,6 +26,12 @@ public sealed record DiskNodeParts
 
     /// <inheritdoc cref="RaftNode.MayLead"/>
     public Func<bool> MayLead { get; init; } = static () => true;
+
+    /// <inheritdoc cref="RaftNode.MustStepDown"/>
+    public Func<Membership, bool> MustStepDown { get; init; } = static _ => false;
+
+    /// <summary>Null for a clock that nothing compares with others.</summary>
+    public NodeClock? Clock { get; init; }
 
     /// <inheritdoc cref="RaftNode.PausesFollower"/>
     public Func<ulong, bool> PausesFollower { get; init; } = static _ => false;

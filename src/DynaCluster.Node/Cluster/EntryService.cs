@@ -1,4 +1,5 @@
 using DynaCluster.Protocol;
+using Google.Protobuf;
 using Grpc.Core;
 
 namespace DynaCluster.Node.Cluster;
@@ -11,9 +12,14 @@ internal sealed class EntryService(EntryServiceParts parts) : Protocol.Cluster.C
         {
             Incarnation = ClusterClient.NameOf(parts.Incarnation),
             Bootstraps = parts.Bootstraps,
+            SeenIncarnations = { parts.Seen().Append(ClusterClient.NameOf(parts.Incarnation)) },
         });
 }
 
 /// <param name="Incarnation">The incarnation of the waiting node.</param>
 /// <param name="Bootstraps">The node is waiting to create a cluster.</param>
-internal sealed record EntryServiceParts(Guid Incarnation, bool Bootstraps = false);
+internal sealed record EntryServiceParts(Guid Incarnation, bool Bootstraps = false)
+{
+    /// <inheritdoc cref="ClusterEntry.Seen"/>
+    public Func<IEnumerable<ByteString>> Seen { get; init; } = static () => [];
+}

@@ -10,8 +10,56 @@ namespace DynaCluster.Node.Cluster;
 internal sealed class GroupComparison(NodeQueries questions, GroupPlacement placement, TimeProvider time)
 {
     private readonly PlacedReplica[] _replicas = [.. placement.Replicas.OrderBy(static replica => replica.Node)];
+    private Dictionary<ulong, ReplicaState> _states = [];
 
+    /// <summary>Whether the replicas read slowly, so that requests are not delayed.</summary>
+    public bool IsPaced { get; init; }
+
+    /// <summary>Compares the replicas, twice if they differ, and has each one record its verdict.</summary>
     public async Task<VerifyGroupResponse> CompareAsync(CancellationToken token)
+    {
+        VerifyGroupResponse response = await CollectAsync(token);
+        Dictionary<ulong, ReplicaDamage> verdicts = Judge(response);
+        if (verdicts.Values.Any(static verdict => verdict != ReplicaDamage.None))
+        {
+            VerifyGroupResponse second = await CollectAsync(token);
+            response = second.Index == 0 ? response : second;
+            verdicts = verdicts.Intersect(Judge(second)).ToDictionary();
+        }
+
+        if (questions.Catalog.Reaches(NodeDefinition.RepairLevel))
+        {
+            foreach (ReplicaDigest replica in response.Replicas.Where(one => verdicts.ContainsKey(one.Replica)))
+            {
+                ReplicaDamage verdict = verdicts[replica.Replica];
+                replica.Damaged = await questions.TryRecordAsync(placement.Group, replica, verdict, token)
+                    && verdict == ReplicaDamage.Outvoted;
+            }
+        }
+
+        return response;
+    }
+
+    /// <summary>A majority of all replicas outvotes the others. Without one, a difference blames none of them.
+    /// </summary>
+    /// <returns>The verdicts by replica; none if too few replicas were read at the same index.</returns>
+    internal static Dictionary<ulong, ReplicaDamage> Judge(VerifyGroupResponse response)
+    {
+        IGrouping<(ulong, ulong), ReplicaDigest>[] sides = [.. response.Replicas
+            .Where(one => response.Index != 0 && one.Refusal.Length == 0)
+            .GroupBy(static one => (one.Digest, one.Entries))];
+        IGrouping<(ulong, ulong), ReplicaDigest>? majority =
+            Array.Find(sides, side => 2 * side.Count() > response.Replicas.Count);
+        return (
+            from side in sides
+            where majority is not null || sides.Length > 1
+            from replica in side
+            select KeyValuePair.Create(replica.Replica, majority is null ? ReplicaDamage.Disputed
+                : side == majority ? ReplicaDamage.None
+                : ReplicaDamage.Outvoted)).ToDictionary();
+    }
+
+    private async Task<VerifyGroupResponse> CollectAsync(CancellationToken token)
     {
         VerifyGroupResponse response = new();
         long lead = Limits.DigestLead;
@@ -72,11 +120,27 @@ internal sealed class GroupComparison(NodeQueries questions, GroupPlacement plac
     /// <summary>Returns the applied index of each open replica whose node responds, by replica id.</summary>
     private async Task<IReadOnlyDictionary<ulong, long>> ReadAppliedIndexesAsync(CancellationToken token)
     {
-        (NodeStatus? Status, string)[] answers = await Task.WhenAll(
-            _replicas.Select(replica => questions.StatusAsync(replica.Node, token)));
-        return answers.SelectMany(static answer => answer.Status?.Replicas ?? [])
-            .Where(replica => replica.Group == placement.Group && replica.Role != ReplicaRole.Closed)
+        (NodeStatus? Status, string)[] answers = await Task.WhenAll(_replicas.Select(static replica => replica.Node)
+            .Distinct().Select(node => questions.StatusAsync(node, token)));
+        _states = answers.SelectMany(static answer => answer.Status?.Replicas ?? [])
+            .Where(replica => replica.Group == placement.Group).ToDictionary(static replica => replica.Replica);
+        return _states.Values.Where(static replica => replica.Role != ReplicaRole.Closed)
             .ToDictionary(static replica => replica.Replica, static replica => replica.AppliedIndex);
+    }
+
+    private ReplicaDigest Unread(PlacedReplica replica)
+    {
+        ReplicaState? state = _states.GetValueOrDefault(replica.Replica);
+        bool isDamaged = state is { Damage: not ReplicaDamage.None };
+        return new ReplicaDigest
+        {
+            Replica = replica.Replica,
+            Node = replica.Node,
+            Damaged = isDamaged,
+            Refusal = isDamaged
+                ? $"it is damaged: {state!.DamageReason}" // as checked above
+                : "its node is unreachable or has not opened the replica yet",
+        };
     }
 
     private async Task<VerifyGroupResponse> RequestDigestsAsync(
@@ -88,16 +152,12 @@ internal sealed class GroupComparison(NodeQueries questions, GroupPlacement plac
             Group = placement.Group,
             Index = index,
             WaitMs = (long)Limits.DigestWaitDuration.TotalMilliseconds,
+            Paced = IsPaced,
         };
         VerifyGroupResponse response = new();
         response.Replicas.Add(await Task.WhenAll(_replicas.Select(replica => open.ContainsKey(replica.Replica)
             ? questions.DigestAsync(replica, request, token)
-            : Task.FromResult(new ReplicaDigest
-            {
-                Replica = replica.Replica,
-                Node = replica.Node,
-                Refusal = "its node is unreachable or has not opened the replica yet",
-            }))));
+            : Task.FromResult(Unread(replica)))));
         return response;
     }
 }

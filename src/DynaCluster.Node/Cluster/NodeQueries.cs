@@ -86,6 +86,7 @@ internal sealed record NodeQueries(NodeIdentity Identity, CatalogSnapshot Catalo
             digest.Entries = response.Entries;
             digest.Late = response.Late;
             digest.RangeProblem = response.RangeProblem;
+            digest.Damaged = response.Damaged;
         }
         catch (IOException e)
         {
@@ -93,6 +94,28 @@ internal sealed record NodeQueries(NodeIdentity Identity, CatalogSnapshot Catalo
         }
 
         return digest;
+    }
+
+    /// <returns>False if the replica's node is unreachable.</returns>
+    public async Task<bool> TryRecordAsync(
+        uint group, ReplicaDigest replica, ReplicaDamage damage, CancellationToken token)
+    {
+        ComparisonVerdict verdict = new()
+        {
+            ClusterId = ClusterClient.NameOf(Identity.Cluster),
+            Group = group,
+            Replica = replica.Replica,
+            Damage = damage,
+        };
+        try
+        {
+            await To(replica.Node).RecordVerdictAsync(verdict, token);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
     }
 
     private ClusterClient To(ulong node) => Clients.To(Catalog.Nodes[node].NodeAddress);

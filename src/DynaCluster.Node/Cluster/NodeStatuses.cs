@@ -19,11 +19,17 @@ internal static class NodeStatuses
             DiskNearlyFull = fitness.IsDiskNearlyFull,
             DiskGivesWay = fitness.Disks.GivesWay,
             NotReady = !readiness.IsReady || fitness.IsNodeStopping,
+            DeclinesLeadership = !fitness.MayLead || fitness.Speed.IsSlow,
+            DiskSlow = fitness.Speed.IsSlow,
+            DeletionsPostponed = fitness.PostponesDeletions,
+            FailedLinks = { fitness.Reach.FailedLinks },
         };
+        bool diskHangs = fitness.Sync.Hangs;
         status.Replicas.Add(host.Replicas.Select(Of));
         foreach (ReplicaState replica in status.Replicas)
         {
             replica.Load = host.MeasureLoad(replica.Group);
+            replica.DiskHangs = diskHangs;
         }
 
         status.UnrecordedSplits.Add(host.Catalog.UnrecordedSplits);
@@ -55,6 +61,12 @@ internal static class NodeStatuses
             FetchedBytes = replica.Fetching?.BytesDone ?? 0,
             FetchBytes = replica.Fetching?.BytesAll ?? 0,
             Replacements = replica.Replacements,
+            Damage = replica.Checks.Damage,
+            DamageReason = replica.Checks.DamageReason,
+            VerifiedAtMs = replica.Checks.VerifiedAtMs,
+            ComparedAtMs = replica.Checks.ComparedAtMs,
+            Stalled = replica.IsStalled,
+            ForgetfulVoters = { replica.ForgetfulVoters },
         };
         state.Voters.Add(replica.Voters);
         return state;

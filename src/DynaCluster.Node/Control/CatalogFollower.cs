@@ -56,7 +56,7 @@ internal sealed class CatalogFollower(
             else
             {
                 _outage.End();
-                SaveAddressesWithoutSeeds();
+                SaveAddresses();
             }
         }
         catch (IOException e)
@@ -94,11 +94,11 @@ internal sealed class CatalogFollower(
         }
     }
 
-    /// <summary>A node without seeds knows the others only from the catalog. After a crash, its own replica may show
-    /// none of them, and may have been removed from its group, so it saves a copy although it has a replica.</summary>
-    private void SaveAddressesWithoutSeeds()
+    /// <summary>After a crash, the node's own replica may show none of the other nodes, and may have been removed from
+    /// its group. The copy lets it find them without seeds, and report their status without a quorum.</summary>
+    private void SaveAddresses()
     {
-        if (source.Seeds.Count > 0 || view.Stored is not { Nodes.Count: > 1 } now || HasSameTopology(now, _saved))
+        if (view.Stored is not { Nodes.Count: > 1 } now || HasSameTopology(now, _saved))
         {
             return;
         }

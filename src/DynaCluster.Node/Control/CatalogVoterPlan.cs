@@ -6,7 +6,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Control;
 
-/// <summary>The desired voters according to the catalog: all placed replicas that are not leaving.</summary>
+/// <summary>The desired voters according to the catalog: see <see cref="GroupPlacement.WantedVoters"/>.</summary>
 internal sealed class CatalogVoterPlan(CatalogView catalog, SnapshotStore snapshots) : VoterPlan
 {
     /// <remarks>If the catalog has not issued a voter's id, this node's copy is outdated and must not change the
@@ -14,7 +14,7 @@ internal sealed class CatalogVoterPlan(CatalogView catalog, SnapshotStore snapsh
     public override IReadOnlySet<ulong>? FindWanted(uint group, IReadOnlyList<ulong> voters)
         => catalog.Current is var known && voters.All(voter => voter <= known.LastReplicaId)
             && known.Placements.TryGetValue(group, out GroupPlacement? placement)
-            ? placement.Replicas.Where(replica => !replica.Leaving).Select(replica => replica.Replica).ToHashSet()
+            ? placement.WantedVoters()
             : null;
 
     public override bool IsCaughtUp(uint group, ulong learner)

@@ -74,6 +74,7 @@ internal sealed class NodeDirectory(
                     .OrderBy(node => RoutingRank(node, zone))
                     .ThenBy(node => node.Id)
                     .Select(node => node.Id)
+                    .Distinct()
                     .ToArray()),
             self);
     }

@@ -4,6 +4,7 @@ using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 using DynaCluster.Routing;
 using Microsoft.Extensions.Logging;
 
@@ -49,10 +50,12 @@ internal sealed class PlacementDriver(
     {
         CatalogSnapshot catalog = view.Current;
         NodeStatus[] statuses = await CollectStatusesAsync(catalog);
+        parts.Surveyed(statuses);
         view.Learn(statuses.SelectMany(static status => status.UnrecordedSplits));
 
         // This comes first, because a new placement could otherwise keep a replica that has already left its group.
         await SettleAsync(catalog, statuses);
+        await RenewAsync(new ClusterLoad(view.Current, statuses));
         await PlaceAsync(statuses);
         if (IsSettled(catalog) && LeaderPlan.Next(LedGroups(catalog, statuses)) is { } move)
         {
@@ -60,6 +63,15 @@ internal sealed class PlacementDriver(
         }
 
         await tasks.StepAsync(new ClusterLoad(view.Current, statuses), Stopping);
+    }
+
+    private async Task RenewAsync(ClusterLoad load)
+    {
+        if (PlacementPlan.NextRenewal(load) is { } renewal
+            && await ChangeAsync(new CatalogRequest { RenewReplica = renewal }))
+        {
+            events.ReplicaRenewed(renewal.Group, renewal.Replica);
+        }
     }
 
     /// <summary>Places every group that can move now, one at a time, because each change affects the next plan.
@@ -122,18 +134,19 @@ internal sealed class PlacementDriver(
 
     /// <summary>Removes a group's leaving replicas from the catalog once exactly the desired replicas vote. The leader
     /// must report that membership as committed, because a log lists it before it is durable. An older leader cannot,
-    /// so a majority must also report it: a membership that only the leader's log has may still be truncated.</summary>
+    /// so a majority must also report it: a membership that only the leader's log has may still be truncated. One
+    /// of the staying replicas must be intact, or a leaving one may be the last that is.</summary>
     private async Task SettleAsync(CatalogSnapshot catalog, NodeStatus[] statuses)
     {
         foreach (GroupPlacement placement in catalog.Placements.Values
             .Where(placement => placement.Replicas.Any(replica => replica.Leaving)))
         {
-            HashSet<ulong> wanted = [.. placement.Replicas.Where(replica => !replica.Leaving)
-                .Select(replica => replica.Replica)];
+            HashSet<ulong> wanted = placement.WantedVoters();
             ReplicaState[] agreeing = [.. statuses.SelectMany(status => status.Replicas)
                 .Where(replica => replica.Group == placement.Group && wanted.SetEquals(replica.Voters))];
             if (Array.Exists(agreeing, static one => one is { Role: ReplicaRole.Leader, HasUncommittedVoters: false })
-                && agreeing.Count(replica => wanted.Contains(replica.Replica)) > wanted.Count / 2)
+                && agreeing.Count(replica => wanted.Contains(replica.Replica)) > wanted.Count / 2
+                && Array.Exists(agreeing, one => wanted.Contains(one.Replica) && ReplicaHealth.IsIntact(one)))
             {
                 await ChangeAsync(new CatalogRequest
                 {
@@ -150,6 +163,7 @@ internal sealed class PlacementDriver(
         List<LedGroup> groups = [];
         HashSet<ulong> mayLead = [.. statuses
             .Where(static status => status is { ClockOff: false, DiskGivesWay: false, NotReady: false })
+            .Where(static status => !status.DeclinesLeadership)
             .Select(static status => status.Node)
             .Where(node => !catalog.Nodes[node].DeclinesLeadership(time.GetUtcNow()))];
         ClusterLoad load = new(catalog, statuses);
@@ -166,6 +180,7 @@ internal sealed class PlacementDriver(
                 .Where(replica => leader.State.Voters.Contains(replica.State.Replica)
                     && mayLead.Contains(replica.Node)
                     && replica.State.Role is ReplicaRole.Leader or ReplicaRole.Follower
+                    && ReplicaHealth.ProblemOf(replica.State) is ReplicaProblem.None or ReplicaProblem.Disputed
                     && leader.State.CommitIndex - replica.State.AppliedIndex <= Limits.CatchUpLagMax)
                 .Select(replica => replica.Node)])
             {
@@ -212,6 +227,9 @@ internal sealed record PlacementParts(
     public required ElasticitySettings Settings { get; init; }
 
     public required Func<NodeStatus> OwnStatus { get; init; }
+
+    /// <summary>Receives the statuses of the storage nodes after each poll.</summary>
+    public Action<IReadOnlyList<NodeStatus>> Surveyed { get; init; } = static _ => { };
 
     /// <inheritdoc cref="ClusterPartitions.To"/>
     public required Func<ulong, IPartitionChannel?> To { get; init; }

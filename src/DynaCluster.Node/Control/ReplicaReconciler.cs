@@ -57,9 +57,8 @@ internal sealed class ReplicaReconciler(Guid cluster, ulong node, NodeHost host,
         Dictionary<uint, ReplicaPlacement> wanted = [];
         foreach (GroupPlacement placement in catalog.Placements.Values)
         {
-            // A leaving replica is kept until the group has settled, unless the node has a newer one of that group.
-            PlacedReplica? own = placement.Replicas.Where(replica => replica.Node == node)
-                .OrderBy(replica => replica.Leaving).FirstOrDefault();
+            // A leaving replica is kept until the group has settled, also if a newer one on this node waits for it.
+            PlacedReplica? own = placement.Replicas.Where(replica => replica.Node == node).MinBy(one => one.Replica);
             if (own is not null)
             {
                 wanted[placement.Group] = new ReplicaPlacement(

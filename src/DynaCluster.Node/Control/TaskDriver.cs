@@ -60,7 +60,9 @@ internal sealed class TaskDriver(
                 ?? load.GroupsOn(task.Node).SelectMany(static group => group.Replicas)
                     .Where(one => one.Node != task.Node && !load.IsUp(one.Node))
                     .Select(static one => $"node {one.Node}, which shares a group with it, is unreachable")
-                    .FirstOrDefault());
+                    .FirstOrDefault()
+                ?? load.GroupsOn(task.Node).Select(group => load.FindUnhealthy(group.Group, except: task.Node))
+                    .FirstOrDefault(static problem => problem is not null));
         }
 
         if (load.StatusOf(task.Node) is { Replicas.Count: > 0 })

@@ -69,8 +69,9 @@ internal sealed class ExpireWrite(TableVersion table, byte[] entry) : GroupWrite
             return ExpiryVerdict.Gone;
         }
 
-        long age = evaluation.Now.ToUnixTimeSeconds() - ExpiryKeys.SecondsOf(entry);
-        if (age is < 0 or > Limits.TtlAgeMaxSeconds)
+        long age = evaluation.ExpiryTime?.ToUnixTimeSeconds() - ExpiryKeys.SecondsOf(entry) ?? -1;
+        long oldest = evaluation.Now.ToUnixTimeSeconds() - Limits.TtlAgeMaxSeconds; // the expiry time may lag
+        if (age is < 0 or > Limits.TtlAgeMaxSeconds || ExpiryKeys.SecondsOf(entry) < oldest)
         {
             return age < 0 ? ExpiryVerdict.Pending : ExpiryVerdict.Gone;
         }

@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Placement.Catalog;
@@ -74,8 +75,7 @@ internal sealed class ExpirySweeper : BackgroundTask
         while (walks.TryDequeue(out TableWalk? walk))
         {
             long begun = _core.Time.GetTimestamp();
-            bool more = await BackfillAsync(walk) | await ExpireAsync(walk);
-            if (!more)
+            if (!await StepAsync(walk))
             {
                 continue;
             }
@@ -88,6 +88,19 @@ internal sealed class ExpirySweeper : BackgroundTask
             {
                 await Task.Delay(pause, _core.Time, Stopping);
             }
+        }
+    }
+
+    /// <returns>True if the table has more work.</returns>
+    private async Task<bool> StepAsync(TableWalk walk)
+    {
+        try
+        {
+            return await BackfillAsync(walk) | await ExpireAsync(walk);
+        }
+        catch (StoreException failure) when (failure.Fault == StoreFault.Damaged)
+        {
+            return false; // the replica has recorded the damage, and the other tables continue
         }
     }
 
@@ -178,5 +191,6 @@ internal sealed class ExpirySweeper : BackgroundTask
         return entries;
     }
 
-    private long Now() => _core.Time.GetUtcNow().ToUnixTimeSeconds();
+    /// <summary>While deletions are postponed, nothing is due, and only the backfill continues.</summary>
+    private long Now() => _core.Clock.ExpiryTime?.ToUnixTimeSeconds() ?? 0;
 }

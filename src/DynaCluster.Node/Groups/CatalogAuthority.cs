@@ -212,6 +212,8 @@ internal sealed class CatalogAuthority(
             => OfNode(NodeRules.RemoveNode(edit, request.RemoveNode, statuses, now)),
         CatalogRequest.ChangeOneofCase.PlaceGroup => (edit, _, _)
             => OfPlacement(NodeRules.PlaceGroup(edit, request.PlaceGroup)),
+        CatalogRequest.ChangeOneofCase.RenewReplica => (edit, _, _)
+            => OfPlacement(NodeRules.RenewReplica(edit, request.RenewReplica)),
         CatalogRequest.ChangeOneofCase.SettleGroup => (edit, _, _)
             => OfPlacement(NodeRules.SettleGroup(edit, request.SettleGroup)),
         CatalogRequest.ChangeOneofCase.BeginImport => (edit, now, random)

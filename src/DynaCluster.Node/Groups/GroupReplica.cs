@@ -22,6 +22,10 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 {
     private readonly ReadHolds _holds = new(core.Time);
 
+    /// <summary>The timestamp until which the last confirmation of this leader allows eventually consistent reads.
+    /// </summary>
+    private long _leaderFreshUntil;
+
     public ReplicaIdentity Identity => identity;
 
     public uint Group => identity.Group;
@@ -44,6 +48,11 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     public required GroupSplitter Splitter { get; init; }
 
     public ReplicaMeter Meter { get; } = new(core);
+
+    public ReplicaCondition Condition { get; init; } = new();
+
+    /// <summary>Cancelled when the replica begins to close, so that a long read leaves <see cref="Gate"/>.</summary>
+    public CancellationTokenSource Closing { get; } = new();
 
     /// <summary>
     /// Deliver changes to the GSIs while this replica is the leader. Null before the replica starts, and for the
@@ -329,9 +338,9 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 
     /// <summary>
     /// Checks whether this replica may serve a read. A strongly consistent read must pass the read barrier on a leader
-    /// that has applied its barrier entry. An eventually consistent read needs the leader, or a follower that has
-    /// applied what the leader had committed a short while ago, so that neither a restarted nor a partitioned replica
-    /// returns old data. A single voter qualifies once it has caught up.
+    /// that has applied its barrier entry. An eventually consistent read needs a leader that was confirmed a short
+    /// while ago, or an intact follower that has applied what the leader had committed then, so that no restarted,
+    /// paused or partitioned replica returns old data. A single voter qualifies once it has caught up.
     /// </summary>
     /// <param name="minIndex">The minimum applied index for an eventually consistent read.</param>
     private async ValueTask<RequestError?> AdmitAsync(
@@ -353,8 +362,25 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     }
 
     private async ValueTask<bool> IsFreshAsync(long minIndex, CancellationToken token)
-        => (IsServing || Log.IsFresh || (IsAlone && Sequencer.HasCaughtUp))
-            && (State.AppliedIndex >= minIndex || await WaitForAsync(minIndex, Limits.FollowerWait, token));
+    {
+        bool isFresh = IsAlone ? Sequencer.HasCaughtUp
+            : !IsServing ? Log.IsFresh && !Condition.IsDamaged
+            : core.Time.GetTimestamp() < Volatile.Read(ref _leaderFreshUntil) || await RenewFreshnessAsync(token);
+        return isFresh && (State.AppliedIndex >= minIndex || await WaitForAsync(minIndex, Limits.FollowerWait, token));
+    }
+
+    private async ValueTask<bool> RenewFreshnessAsync(CancellationToken token)
+    {
+        long until = core.Time.GetTimestamp()
+            + (long)(Limits.FollowerLagMax.TotalSeconds * core.Time.TimestampFrequency);
+        if (!await ConfirmAsync(token))
+        {
+            return false;
+        }
+
+        Volatile.Write(ref _leaderFreshUntil, until);
+        return true;
+    }
 
     /// <returns>False if the index was not applied in time.</returns>
     private async ValueTask<bool> WaitForAsync(long index, TimeSpan timeout, CancellationToken token)

@@ -29,6 +29,12 @@ public sealed record GroupSettings
     /// </summary>
     public TimeSpan ClockOffsetMax { get; init; } = Limits.ClockOffsetMax;
 
+    /// <summary>The longest time for which a jump of the wall clock postpones deletions.</summary>
+    public TimeSpan DeletionDelayMax { get; init; } = Limits.DeletionDelayMax;
+
+    /// <summary>The time between two verifications of a store; zero for no background checks.</summary>
+    public TimeSpan CheckInterval { get; init; } = Limits.CheckInterval;
+
     /// <summary>
     /// The number of queued writes that starts a new entry while another is in flight. With 1, any write does.
     /// </summary>

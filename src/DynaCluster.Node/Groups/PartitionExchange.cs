@@ -91,9 +91,10 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         {
             answer.Set(
                 request,
-                isAdmitted
-                    ? ReserveMemory(request, await parts.Groups.SendAsync(request, token))
-                    : request.Refused(RequestErrors.Busy()));
+                !isAdmitted ? request.Refused(RequestErrors.Busy())
+                : (call.RelayTo == 0 ? parts.Groups : parts.Link(call.RelayTo)) is { } channel
+                    ? ReserveMemory(request, await channel.SendAsync(request, token))
+                    : request.Refused(RequestErrors.NotApplied()));
             _answers.Writer.TryWrite(answer);
         }
         catch (OperationCanceledException)

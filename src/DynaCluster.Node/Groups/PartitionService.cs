@@ -88,11 +88,29 @@ internal sealed class PartitionService(
 
             return response;
         }
+        catch (Exception failure) when (Explain(failure, replica, request) is { } why)
+        {
+            return request.Refused(why);
+        }
         finally
         {
             replica.Gate.Exit();
         }
     }
+
+    /// <returns>The response to a request that a failed store has ended; null for any other failure.</returns>
+    private static RequestError? Explain(Exception failure, GroupReplica replica, IGroupRequest request)
+        => failure switch
+        {
+            // A request reads before it writes, so nothing was applied. Another voter serves it, if there is one.
+            StoreException { Fault: StoreFault.Damaged }
+                => replica.IsAlone ? RequestErrors.Refused(ApiErrors.StoreDamaged) : RequestErrors.NotApplied(),
+
+            // The log was closed while the request waited for entries that the store did not apply.
+            OperationCanceledException when replica.Closing.IsCancellationRequested
+                => new RequestError { Fate = request.IsRead ? RequestFate.NotApplied : RequestFate.Unknown },
+            _ => null,
+        };
 
     private async ValueTask<IGroupAnswer> SendToNodeAsync(CapacityRequest request, CancellationToken token)
         => await Capacity.AnswerAsync(request, token) ?? new CapacityResponse { Error = RequestErrors.NotApplied() };

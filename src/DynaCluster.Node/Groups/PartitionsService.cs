@@ -35,4 +35,9 @@ public sealed class PartitionsService(
 
 /// <param name="Groups">This node's local groups.</param>
 /// <param name="Memory">The memory budget shared by all requests in the process.</param>
-public sealed record PartitionsServiceParts(Guid Cluster, IPartitionChannel Groups, MemoryBudget Memory);
+public sealed record PartitionsServiceParts(Guid Cluster, IPartitionChannel Groups, MemoryBudget Memory)
+{
+    /// <summary>Returns the direct link to another node, for calls that this node relays; null if there is none.
+    /// </summary>
+    public Func<ulong, IPartitionChannel?> Link { get; init; } = static _ => null;
+}

@@ -1,6 +1,8 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
+using DynaCluster.Node.Recovery;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Streams;
 using DynaCluster.Placement.Catalog;
@@ -15,7 +17,8 @@ namespace DynaCluster.Node.Hosting;
 /// <summary>
 /// Maintains the change logs of the groups that this node leads: detaches regions that lag too far, rolls over stream
 /// shards, trims changes and tombstones that are no longer needed, and removes expired streams from the catalog. It
-/// depends only on the replicated state, so the next leader can continue.
+/// also sets back a commit clock that is in the future. It depends only on the replicated state, so the next
+/// leader can continue.
 /// </summary>
 internal sealed class ChangeLogMaintainer(
     ReplicaTable replicas, CatalogAuthority catalog, CatalogView view, NodeParts parts)
@@ -41,6 +44,11 @@ internal sealed class ChangeLogMaintainer(
 
         try
         {
+            if (replica.Sequencer.IsClockResetDue && replica.Group != CatalogAuthority.Group)
+            {
+                await replica.Sequencer.SubmitAsync(new MarkerWrite(0)).WaitAsync(Stopping);
+            }
+
             await replica.Regions.KeepAsync(Stopping);
             foreach (uint table in await replica.Core.Reads.RunAsync(0, replica.Retention.Tables))
             {
@@ -51,6 +59,10 @@ internal sealed class ChangeLogMaintainer(
                     await replica.Sequencer.SubmitAsync(trim).WaitAsync(Stopping);
                 }
             }
+        }
+        catch (StoreException failure) when (failure.IsRecoverable)
+        {
+            // The replica has recorded the damage, and the next leader continues.
         }
         finally
         {
@@ -73,9 +85,10 @@ internal sealed class ChangeLogMaintainer(
             key => replica.State.Get(ColumnFamily.Meta, key) is { } stored
                 ? new ReadOnlyMemory<byte>(stored)
                 : default(ReadOnlyMemory<byte>?));
-        long now = parts.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        long now = replica.Core.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+        long duration = (long)parts.Groups.Streams.ShardDuration.TotalMilliseconds;
         if (await replica.Core.Reads.RunAsync(table, () => shards.FindOpen(table, stream.Id)) is { } open
-            && now - open.StartedAtMs >= (long)parts.Groups.Streams.ShardDuration.TotalMilliseconds)
+            && Math.Abs(now - open.StartedAtMs) >= duration) // a wrong clock may have started it in the future
         {
             var roll = new ShardRoll(new TableVersion(table, schema.Version), stream.Id, open.StartIndex);
             await replica.Sequencer.SubmitAsync(roll).WaitAsync(Stopping);
@@ -103,5 +116,6 @@ internal sealed class ChangeLogMaintainer(
     }
 
     private bool HasExpired(StreamDefinition stream)
-        => TableRules.HasPassed(stream, parts.Groups.Streams.Retention, parts.Time.GetUtcNow());
+        => replicas.Find(CatalogAuthority.Group)?.Core.Clock.ExpiryTime is { } now
+            && TableRules.HasPassed(stream, parts.Groups.Streams.Retention, now);
 }

@@ -3,6 +3,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
 
 namespace DynaCluster.Node.Hosting;
@@ -13,7 +14,7 @@ namespace DynaCluster.Node.Hosting;
 /// </summary>
 public sealed class DiskReplicaSupply(
     Guid cluster, PeerDirectory directory, NodeLog log, ReplicaFolders folders, TimeProvider time)
-    : ReplicaSupply(log.Store), IDisposable
+    : ReplicaSupply(log), IDisposable
 {
     private readonly ConcurrentDictionary<NodeAddress, SnapshotClient> _clients = [];
 
@@ -43,6 +44,14 @@ public sealed class DiskReplicaSupply(
 
     public override Task InstallAsync(ReplicaIdentity replica, FetchedState state)
         => folders.InstallAsync(replica, state);
+
+    public override ReplicaChecks LoadChecks(uint group) => ReplicaChecksFile.Load(folders.Current(group));
+
+    public override bool TrySaveChecks(uint group, ReplicaChecks checks)
+        => ReplicaChecksFile.TrySave(folders.Current(group), checks);
+
+    public override void SetAside(ReplicaIdentity replica)
+        => folders.SetAside.Keep(folders.Current(replica.Group), replica);
 
     public override void Discard(FetchedState state) => folders.Discard(state);
 

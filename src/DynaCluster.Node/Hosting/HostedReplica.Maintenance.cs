@@ -3,6 +3,7 @@ using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
+using DynaCluster.Protocol;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Hosting;
@@ -10,6 +11,8 @@ namespace DynaCluster.Node.Hosting;
 /// <summary>Fetches snapshots and log entries for the replica from other nodes.</summary>
 internal sealed partial class HostedReplica
 {
+    private bool _hasFetchFailed;
+
     /// <summary>Runs only on a node that has a <see cref="ReplicaSupply"/>.</summary>
     protected override async Task ActAsync()
     {
@@ -33,6 +36,7 @@ internal sealed partial class HostedReplica
         {
             TimeSpan pause = _backoff.Next();
             _fetchOutage.NoteFailure();
+            _hasFetchFailed = true;
             LogLevel level = _fetchOutage.IsPersistent ? LogLevel.Warning : LogLevel.Information;
             composer.Events.FetchFailed(level, Identity.Group, Identity.Replica, _source, pause, failure.Message);
             SelectNextSource();
@@ -42,14 +46,30 @@ internal sealed partial class HostedReplica
 
     private async Task<TimeSpan> MaintainOnceAsync(ReplicaSupply supply)
     {
+        NoteFreshness();
+        SaveCondition(supply);
         if (_open is not { } replica)
         {
             return await InitializeAsync(supply);
         }
 
+        if (IsReopeningDue)
+        {
+            return await CloseAndReopenAsync(replica);
+        }
+
+        if (IsRepairable)
+        {
+            return await RepairAsync(supply, replica);
+        }
+
         if (!replica.Log.Members.Voters.Contains(Identity.Replica))
         {
-            return await CatchUpAsLearnerAsync(supply, replica);
+            // A leader with an outdated catalog would make a renewed replica a voter again if it caught up.
+            GroupPlacement? placed = Parts.Catalog.Current.Placements.GetValueOrDefault(Identity.Group);
+            return placed?.IsRenewed(Identity.Replica) == true
+                ? Limits.MaintenancePause
+                : await CatchUpAsLearnerAsync(supply, replica);
         }
 
         if (IsTimeToCheckRemoval(replica))
@@ -120,8 +140,7 @@ internal sealed partial class HostedReplica
             switch (outcome)
             {
                 case CatchUpOutcome.Advanced:
-                    await ReopenAsync(founding);
-                    return TimeSpan.Zero;
+                    return await ReopenAsync(founding);
                 case CatchUpOutcome.SnapshotNeeded:
                     await ReplaceAsync(supply, null);
                     return TimeSpan.Zero;
@@ -131,8 +150,15 @@ internal sealed partial class HostedReplica
             }
         }
 
-        await ReopenAsync(founding: null);
-        return TimeSpan.Zero;
+        // After a failed fetch, a damaged store is opened again, because its readable part may be all that is left.
+        if (IsRepairable && !_hasFetchFailed)
+        {
+            await ReplaceAsync(supply, null);
+            return TimeSpan.Zero;
+        }
+
+        _hasFetchFailed = false;
+        return await ReopenAsync(founding: null);
     }
 
     private async Task<TimeSpan> CatchUpAsLearnerAsync(ReplicaSupply supply, GroupReplica replica)
@@ -172,14 +198,24 @@ internal sealed partial class HostedReplica
                 await composer.CloseAsync(old);
             }
 
-            if (old is not null && fetched.Start.Position.Index <= old.Log.CommitIndex)
+            // An intact state may have received log entries meanwhile. A damaged one accepts any snapshot from which
+            // its log continues, because an idle group never has a newer one (hazard X9).
+            if (Condition.IsDamaged
+                ? !await supply.ContinuesFromAsync(Identity.Group, fetched.Start.Position)
+                : fetched.Start.Position.Index <= old?.Log.CommitIndex)
             {
-                supply.Discard(fetched); // log entries arrived meanwhile, so the local state is at least as new
+                supply.Discard(fetched);
+                SelectNextSource();
             }
             else
             {
+                if (Condition.Checks.Damage == ReplicaDamage.Outvoted)
+                {
+                    supply.SetAside(Identity); // the majority may be two copies of one wrong snapshot (hazard X10)
+                }
+
                 await supply.InstallAsync(Identity, fetched);
-                Interlocked.Increment(ref _replacements);
+                NoteReplaced();
                 double seconds = Parts.Time.GetElapsedTime(begun).TotalSeconds;
                 composer.Events.StateReplaced(
                     Identity.Group, Identity.Replica, _source, fetched.Start.Position.Index, fetched.Bytes, seconds);
@@ -192,6 +228,22 @@ internal sealed partial class HostedReplica
         {
             _fetching = null;
         }
+    }
+
+    /// <summary>The snapshot was verified on arrival. It is compared with the other replicas when the old state would
+    /// have been, and a dispute stays open until then.</summary>
+    private void NoteReplaced()
+    {
+        Interlocked.Increment(ref _replacements);
+        ReplicaChecks checks = Condition.Checks.Clone();
+        if (Condition.IsDamaged)
+        {
+            (checks.Damage, checks.DamageReason) = (ReplicaDamage.None, "");
+            composer.Metrics.Repaired();
+            composer.Events.ReplicaRepaired(Identity.Group, Identity.Replica, _source);
+        }
+
+        Condition.Reset(checks);
     }
 
     /// <summary>

@@ -60,6 +60,7 @@ internal sealed partial class HostedReplica
         }
 
         bool hasSwitched = await rebuilder.TrySwitchAsync(Identity.Group, copy);
+        _saved = new(); // the new directory lacks the checks
         await ReopenAsync(founding: null);
         return hasSwitched;
     }

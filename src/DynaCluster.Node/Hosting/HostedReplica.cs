@@ -1,15 +1,17 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
+using DynaCluster.Node.Sequencing;
 
 namespace DynaCluster.Node.Hosting;
 
 /// <summary>
 /// A replica for as long as this node hosts it, even while its state and log are closed and replaced. Its background
 /// task fetches the initial state, pulls the log while it is a learner, and replaces a state that has fallen too far
-/// behind. While a snapshot is fetched, the old replica keeps tracking the term and voting.
+/// behind or is damaged. While a snapshot is fetched, the old replica keeps tracking the term and voting.
 /// </summary>
 internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaComposer composer)
     : BackgroundTask(composer.Parts.Failed)
@@ -17,6 +19,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
     private readonly Backoff _backoff = new(composer.NextRandom(), Limits.FetchDelayFirst, Limits.FetchDelayMax);
     private readonly Outage _fetchOutage = new(composer.Parts.Time);
     private volatile FetchProgress? _fetching;
+    private long _freshAt;
     private long _lag;
     private long? _silentSince;
     private volatile GroupReplica? _open;
@@ -28,6 +31,8 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
 
     /// <summary>The open replica; null while it is closed.</summary>
     public GroupReplica? Open => _open;
+
+    public ReplicaCondition Condition { get; } = new();
 
     public ReplicaStatus Status
     {
@@ -45,7 +50,11 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
                 HasUncommittedVoters = open?.Log.CommittedMembers?.Voters.SequenceEqual(voters) != true,
                 IsOpen = open is not null,
                 IsServing = open is { IsServing: true },
-                IsFresh = open is { IsServing: true } or { Log.IsFresh: true },
+                IsFresh = NoteFreshness(),
+                IsStalled = Volatile.Read(ref _freshAt) is var at
+                    && (at == 0 || Parts.Time.GetElapsedTime(at) > Limits.StallDuration),
+                Checks = Condition.Checks,
+                ForgetfulVoters = open?.Log.ForgetfulVoters ?? [],
                 AppliedIndex = applied,
                 CommitIndex = commit,
                 Lag = isVoter ? Math.Max(0, commit - applied) : Volatile.Read(ref _lag),
@@ -61,13 +70,25 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
     private bool IsNew => placement.Founding is null && Parts.Supply is { } supply && !supply.Knows(Identity);
 
     /// <summary>
-    /// Opens the state, unless it must first be fetched from another node. Does not start the replica.
+    /// Opens the state, unless it must first be fetched from another node. Does not start the replica. A damaged state
+    /// that cannot be opened stays closed if the group has other voters to repair it from.
     /// </summary>
     public void Compose()
     {
-        if (!IsNew)
+        if (IsNew)
         {
-            _open = composer.Compose(Identity, placement.Founding);
+            return;
+        }
+
+        Condition.Reset(_saved = Parts.Supply?.LoadChecks(Identity.Group) ?? new());
+        try
+        {
+            _open = composer.Compose(Identity, placement.Founding, Condition);
+        }
+        catch (Exception failure) when (
+            FaultOf(failure) == StoreFault.Damaged && Parts.Supply?.HasOtherVoters(Identity) == true)
+        {
+            Condition.NoteFailure(StoreFault.Damaged, failure.InnerException?.Message ?? failure.Message);
         }
     }
 
@@ -110,10 +131,36 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
         }
     }
 
-    private async Task ReopenAsync(Membership? founding)
+    /// <returns>Whether the replica leads, or has applied what the leader had committed a short while ago.</returns>
+    private bool NoteFreshness()
     {
-        GroupReplica replica = composer.Compose(Identity, founding);
+        bool isFresh = _open is { IsServing: true, State.HasStopped: false } or { Log.IsFresh: true };
+        if (isFresh)
+        {
+            Volatile.Write(ref _freshAt, Math.Max(1, Parts.Time.GetTimestamp()));
+        }
+
+        return isFresh;
+    }
+
+    /// <summary>If the store is damaged or the disk is full, the replica stays closed until the next attempt.</summary>
+    /// <returns>How long to wait before the next iteration.</returns>
+    private async Task<TimeSpan> ReopenAsync(Membership? founding)
+    {
+        GroupReplica replica;
+        try
+        {
+            Condition.MustReopen = false;
+            replica = composer.Compose(Identity, founding, Condition);
+        }
+        catch (Exception failure) when (FaultOf(failure) is var fault and not StoreFault.Other)
+        {
+            Condition.NoteFailure(fault, failure.InnerException?.Message ?? failure.Message);
+            return _reopening.Next();
+        }
+
         _open = replica;
         await composer.StartAsync(replica, CancellationToken.None);
+        return TimeSpan.Zero;
     }
 }

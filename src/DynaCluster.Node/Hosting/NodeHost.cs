@@ -3,13 +3,13 @@ using DynaCluster.Capacity.Services;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
-using DynaCluster.Storage.Partitions;
 using DynaCluster.Telemetry.Audit;
 using Microsoft.Extensions.Logging;
 
@@ -101,6 +101,7 @@ public sealed class NodeHost : IAsyncDisposable
             new ChangeLogMaintainer(_composer.Replicas, _catalog, Catalog, parts),
             new SplitRecorder(_catalog, parts),
             _composer.Children,
+            new ReplicaChecker(_composer),
         ];
     }
 
@@ -109,6 +110,13 @@ public sealed class NodeHost : IAsyncDisposable
     public NodeMetrics Metrics => _composer.Metrics;
 
     public IPartitionChannel Partitions => _partitions;
+
+    public ReplicaDigests Digests => field ??= new(_composer);
+
+    /// <summary>The clock for work that concerns all groups. It needs a quorum unless this node has no replica that
+    /// shares its group with another voter.</summary>
+    public GroupClock Clock
+        => field ??= new(_parts.Clock, () => _composer.Replicas.Unordered.All(static one => one.IsAlone));
 
     /// <summary>
     /// Like <see cref="Partitions"/>, but for requests from other nodes, which are shed while this node is overloaded.
@@ -147,6 +155,9 @@ public sealed class NodeHost : IAsyncDisposable
 
     /// <returns>Null if the node has no open replica of the group.</returns>
     public ReplicaLoad? MeasureLoad(uint group) => _composer.Replicas.Find(group)?.MeasureLoad();
+
+    /// <summary>Whether any replica leads, or is up to date with its leader.</summary>
+    public bool HasFreshReplica => _composer.Replicas.Unordered.Any(static one => one.IsServing || one.Log.IsFresh);
 
     public bool Leads(uint group) => _composer.Replicas.Find(group) is { IsServing: true };
 
@@ -293,39 +304,6 @@ public sealed class NodeHost : IAsyncDisposable
     /// <inheritdoc cref="CatalogAuthority.EndWaits"/>
     public void EndWaits() => _catalog.EndWaits();
 
-    /// <summary>
-    /// Computes a digest of the part of a group's state that must be equal on all replicas, now or at an index that is
-    /// not applied yet. This can take long, but reads a snapshot of one moment.
-    /// </summary>
-    /// <param name="patience">How long to wait for the index to be applied.</param>
-    /// <returns>Null if the node has no open replica of the group.</returns>
-    /// <exception cref="TimeoutException">The index was not applied in time.</exception>
-    public async Task<StateDigest?> DigestAsync(uint group, long index, TimeSpan patience, CancellationToken token)
-    {
-        if (_composer.Replicas.Find(group) is not { } replica || !replica.Gate.TryEnter())
-        {
-            return null;
-        }
-
-        using CancellationTokenSource timeout = new(patience, _parts.Time);
-        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
-        try
-        {
-            using StateSnapshot moment = await replica.State.TakeSnapshotAsync(index, linked.Token);
-            return await Task.Factory.StartNew(
-                () => moment.Digest(token) with { RangeProblem = FindRangeProblem(replica.State) },
-                token, TaskCreationOptions.LongRunning, _parts.FlushScheduler);
-        }
-        catch (OperationCanceledException) when (!token.IsCancellationRequested)
-        {
-            throw new TimeoutException($"Group {group} did not apply index {index} in time.");
-        }
-        finally
-        {
-            replica.Gate.Exit();
-        }
-    }
-
     public async ValueTask DisposeAsync()
     {
         if (_stopped)
@@ -358,25 +336,6 @@ public sealed class NodeHost : IAsyncDisposable
         }
 
         _composer.Dispose();
-    }
-
-    private string FindRangeProblem(PartitionState state)
-    {
-        if ((state.Meta, Catalog.Current.Map) is not (var meta, { } map)
-            || map.EpochOf(state.Group) != meta.RangeEpoch
-            || map.Find(state.Group) is not var (low, high))
-        {
-            return "";
-        }
-
-        if (meta.HasSplit && meta.Hashes != (low, high))
-        {
-            return "its range differs from the catalog's";
-        }
-
-        return KeyPrefix.FindAll(state).Exists(prefix => prefix.HasKeyOutside(state, low, high))
-            ? "it holds keys of another group"
-            : "";
     }
 
     private (GroupReplica Replica, Task Served)[] CloseGates()

@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -18,6 +19,9 @@ public sealed record NodeParts
 
     /// <summary>Opens the state of a replica on its disk; the node disposes of it.</summary>
     public required Func<ReplicaIdentity, IStorageEngine> OpenEngine { get; init; }
+
+    /// <summary>Opens a damaged state without compactions, which would fail and stop its writes.</summary>
+    public Func<ReplicaIdentity, IStorageEngine> OpenDamagedEngine { get => field ?? OpenEngine; init; }
 
     public required OpenReplicaLog OpenLog { get; init; }
 
@@ -48,6 +52,15 @@ public sealed record NodeParts
     public GroupSettings Groups { get; init; } = new();
 
     public required TimeProvider Time { get; init; }
+
+    /// <summary>The wall clock for timestamps and deletions. By default, nothing compares it with others.</summary>
+    public NodeClock Clock { get => field ??= new(Time, Groups.ClockOffsetMax, Groups.DeletionDelayMax); init; }
+
+    /// <summary>Blocks until a background check may read this many more bytes.</summary>
+    public Action<int, CancellationToken> PaceCheck { get; init; } = static (_, _) => { };
+
+    /// <summary>Called when a store has found the disk full, before the store is reopened.</summary>
+    public Action DiskFull { get; init; } = static () => { };
 
     /// <summary>Seeds the random number generators of the node's components.</summary>
     public required Random Random { get; init; }

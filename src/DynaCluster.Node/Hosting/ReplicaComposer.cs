@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Expiry;
@@ -15,6 +16,7 @@ using DynaCluster.Node.Streams;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Node.Transactions;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
@@ -38,9 +40,6 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     private readonly Lock _randomLock = new();
     private readonly SemaphoreSlim _reclaiming = new(1);
 
-    /// <summary>The time source for the version timestamps of all groups.</summary>
-    private readonly SteadyTime _steadyTime = new(parts.Time, parts.Groups.ClockOffsetMax);
-
     /// <summary>The replicas that are open and started.</summary>
     public ReplicaTable Replicas { get; } = new();
 
@@ -61,10 +60,49 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     /// Opens a replica's state and creates its components without starting them. If the engine factory throws, the
     /// exception propagates and nothing stays open.
     /// </summary>
-    public GroupReplica Compose(ReplicaIdentity identity, Membership? founding)
+    public GroupReplica Compose(ReplicaIdentity identity, Membership? founding, ReplicaCondition condition)
     {
-        var state = new PartitionState(identity.Group, parts.OpenEngine(identity), parts.Time);
-        Flusher.Add(state);
+        IStorageEngine engine = (condition.IsDamaged ? parts.OpenDamagedEngine : parts.OpenEngine)(identity);
+        engine.Failing = failure => condition.NoteFailure(failure.Fault, failure.Message);
+        try
+        {
+            PartitionState state = new(identity.Group, engine, parts.Time)
+            {
+                Stopped = failure => Fail(identity, condition, failure),
+            };
+            GroupReplica replica = Compose(identity, founding, condition, state);
+            Flusher.Add(state);
+            return replica;
+        }
+        catch (StoreException)
+        {
+            engine.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>A damaged store or a full disk stops only the replica, until its maintenance task reopens it.</summary>
+    private void Fail(ReplicaIdentity identity, ReplicaCondition condition, Exception fault)
+    {
+        if (fault is not StoreException { IsRecoverable: true } failure || parts.Supply is null)
+        {
+            parts.Failed(fault);
+            return;
+        }
+
+        if (failure.Fault == StoreFault.DiskFull && !condition.MustReopen)
+        {
+            parts.DiskFull();
+            events.StoreOutOfSpace(identity.Group, failure.Message);
+        }
+
+        condition.MustReopen = true;
+    }
+
+    private GroupReplica Compose(
+        ReplicaIdentity identity, Membership? founding, ReplicaCondition condition, PartitionState state)
+    {
+        void Failed(Exception fault) => Fail(identity, condition, fault);
         var inFlight = new EntriesInFlight();
         var schemas = new GroupSchemas(state);
         var changes = new TableSignals();
@@ -83,7 +121,9 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         IReplicatedLog log = parts.OpenLog(identity, founding, new GroupState(state, inFlight, applied)
         {
             CreateChildAsync = entry => Children.CreateAsync(identity, state, entry),
+            Condition = condition,
         });
+        GroupClock clock = new(parts.Clock, () => log.Members.IsAlone(identity.Replica));
         var sequencer = new GroupSequencer(new SequencerParts
         {
             Log = log,
@@ -99,11 +139,13 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             ClockOffsetMax = parts.Groups.ClockOffsetMax,
             GatheredOperations = parts.Groups.GatheredOperations,
             Sizes = parts.Groups.EntrySizes,
-            Time = _steadyTime,
+            Time = clock,
+            Clock = clock,
+            AllowsClockReset = () => catalog.Current.Reaches(NodeDefinition.RepairLevel),
             Random = NextRandom(),
             Metrics = Metrics,
             Events = events,
-            Failed = parts.Failed,
+            Failed = Failed,
         });
         GroupCore core = new()
         {
@@ -114,20 +156,21 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Changes = changes,
             SchemasChanged = schemasChanged,
             Backlog = backlog,
-            Time = parts.Time,
+            Time = clock,
             Metrics = Metrics,
             Events = events,
-            Failed = parts.Failed,
+            Failed = Failed,
         };
-        return Assemble(identity, core);
+        return Assemble(identity, core, condition);
     }
 
-    private GroupReplica Assemble(ReplicaIdentity identity, GroupCore core)
+    private GroupReplica Assemble(ReplicaIdentity identity, GroupCore core, ReplicaCondition condition)
     {
         GroupReplica? replica = null;
         return replica = new GroupReplica(identity, core)
         {
-            Retention = new ChangeRetention(core.State, parts.Time)
+            Condition = condition,
+            Retention = new ChangeRetention(core.State, core.Clock)
             {
                 Kept = parts.Groups.Streams.Retention,
                 Confirmed = table => Confirmed(replica, core, table),
@@ -204,22 +247,24 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     /// </summary>
     public async Task EndRequestsAsync(GroupReplica replica, Task served)
     {
+        await replica.Closing.CancelOnContextAsync();
         await replica.Regions.StopAsync();
         foreach (BackgroundTask task in replica.BackgroundTasks.Reverse())
         {
             await task.DisposeAsync();
         }
 
+        TimeSpan patience = replica.State.HasStopped ? TimeSpan.Zero : s_stopTimeout; // a failed store ends nothing
         try
         {
-            await served.WaitAsync(s_stopTimeout, parts.Time);
+            await served.WaitAsync(patience, parts.Time);
         }
         catch (TimeoutException)
         {
             // Stopping the sequencer ends the requests that are still waiting.
         }
 
-        await replica.Sequencer.StopAsync(s_stopTimeout);
+        await replica.Sequencer.StopAsync(patience);
     }
 
     /// <summary>Disposes all of the replica's components except its state.</summary>
@@ -247,6 +292,14 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
                 schemasChanged.Pulse();
             }
         };
+    }
+
+    /// <summary>Counts bytes that a background check has read, and blocks until it may read more.</summary>
+    public void PaceCheck(int bytes, CancellationToken token)
+    {
+        token.ThrowIfCancellationRequested();
+        Metrics.CheckRead(bytes);
+        parts.PaceCheck(bytes, token);
     }
 
     /// <summary>Creates a generator seeded from the node's, so that each component has its own.</summary>
@@ -297,6 +350,10 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
                             index => new IndexLag(definition.Name, index.Name, lag)));
                     }
                 }
+            }
+            catch (StoreException failure) when (failure.IsRecoverable)
+            {
+                // The replica has recorded the damage, and the next leader reports the lag.
             }
             finally
             {

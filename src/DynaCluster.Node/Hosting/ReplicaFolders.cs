@@ -23,6 +23,9 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
     /// <summary>Called with a group before the node's log names a new directory for it.</summary>
     public Action<uint> Installing { get; init; } = static _ => { };
 
+    /// <summary>They are in the directory <c>set-aside</c> beside the root.</summary>
+    public SetAsideStores SetAside { get; } = new(Path.GetFullPath(Path.Combine(root, "..", "set-aside")));
+
     /// <summary>The groups that have a directory.</summary>
     public IEnumerable<uint> Groups => (Directory.Exists(root) ? Directory.GetDirectories(root) : [])
         .Select(static folder => uint.TryParse(Path.GetFileName(folder).Split('.')[0], out uint group) ? group : 0);
@@ -59,14 +62,21 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
     /// <summary>Opens the replica's state, or creates it if there is none.</summary>
     /// <exception cref="FolderRefusedException">The message says what to do.</exception>
     /// <inheritdoc cref="Current"/>
-    public RocksEngine OpenState(ReplicaIdentity identity)
+    public RocksEngine OpenState(ReplicaIdentity identity) => OpenState(identity, compacts: true);
+
+    /// <inheritdoc cref="OpenState(ReplicaIdentity)"/>
+    public RocksEngine OpenState(ReplicaIdentity identity, bool compacts)
     {
         Sweep(identity.Group);
-        return RocksEngine.Open(resources, Current(identity.Group), OwnerOf(identity));
+        string folder = Current(identity.Group);
+        return !Directory.Exists(folder) && GroupLog.StartIndex(log.Store, identity.Group) > 0
+            ? throw FolderRefusedException.Damaged($"The directory {folder} has lost its state: it is missing.")
+            : RocksEngine.Open(resources, folder, OwnerOf(identity), compacts);
     }
 
     /// <summary>
-    /// Fetches a snapshot of a group's state from another node. The local replica may stay open meanwhile.
+    /// Fetches a snapshot of a group's state from another node, and verifies every block of it. The local replica may
+    /// stay open meanwhile.
     /// </summary>
     /// <param name="leader">The client for the node that leads the group.</param>
     /// <exception cref="SnapshotException">The fetch failed. Nothing has changed, and the caller may retry.</exception>
@@ -101,8 +111,23 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
             throw new SnapshotException(unknown.Message);
         }
 
-        RocksEngine.Adopt(incoming, owner);
-        LogPosition position = AppliedPositionOf(incoming, owner);
+        LogPosition position;
+        try
+        {
+            position = await Task.Factory.StartNew(
+                () => Verify(incoming, owner), CancellationToken.None, TaskCreationOptions.LongRunning,
+                TaskScheduler.Default);
+        }
+        catch (Exception failure) when (
+            failure is RocksException or FolderRefusedException or MasterKeyException { IsDamage: true })
+        {
+            Sweep(group);
+            await leader.ReportDamageAsync(group, token);
+            throw new SnapshotException(
+                $"The snapshot of group {group} failed its verification: {(failure.InnerException ?? failure).Message}",
+                failure);
+        }
+
         Membership members = await leader.FetchMembersAsync(group, identity.Replica, position, token);
         return new FetchedState(name, new LogStart(position, members), BytesIn(incoming));
     }
@@ -216,10 +241,13 @@ public sealed class ReplicaFolders(string root, NodeLog log, RocksResources reso
                 folder => Path.GetFileName(folder).Split('.')[0] == NameOf(group, 0)).Order(StringComparer.Ordinal)
             : [];
 
-    private LogPosition AppliedPositionOf(string folder, GroupIdentity owner)
+    /// <returns>The position that the fetched state has applied.</returns>
+    private LogPosition Verify(string folder, GroupIdentity owner)
     {
-        using var state = new PartitionState(
-            owner.Group, RocksEngine.Open(resources, folder, owner, compacts: false), time);
+        RocksEngine.Adopt(folder, owner);
+        using RocksEngine engine = RocksEngine.Open(resources, folder, owner, compacts: false);
+        engine.VerifyAtOnce();
+        using var state = new PartitionState(owner.Group, engine, time);
         Invariant.That(state.AppliedIndex > 0);
         return new LogPosition(state.AppliedIndex, state.AppliedTerm);
     }

@@ -1,5 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model;
+using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Hosting;
 
@@ -24,6 +26,14 @@ public sealed record ReplicaStatus
 
     /// <summary>Whether the replica leads, or has applied what the leader had committed a short while ago.</summary>
     public bool IsFresh { get; init; }
+
+    /// <summary>Whether the replica has not been fresh for <see cref="Limits.StallDuration"/>, or ever.</summary>
+    public bool IsStalled { get; init; }
+
+    public ReplicaChecks Checks { get; init; } = new();
+
+    /// <inheritdoc cref="IReplicatedLog.ForgetfulVoters"/>
+    public IReadOnlyList<ulong> ForgetfulVoters { get; init; } = [];
 
     public long AppliedIndex { get; init; }
 

@@ -93,7 +93,14 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
             }
         }
 
-        return MembershipPlan.Next(members, wanted, ready, replica.Identity.Replica);
+        MembershipStep step = MembershipPlan.Next(members, wanted, ready, replica.Identity.Replica);
+
+        // A renewal leaves two voters for a while. If the other one is down, the removal would stop the group.
+        return step.Action == MembershipAction.RemoveVoter && wanted.Count == 2
+            && wanted.FirstOrDefault(one => one != replica.Identity.Replica) is var other
+            && !await replica.Log.ReachesAsync(other, Stopping)
+                ? new MembershipStep(MembershipAction.Wait)
+                : step;
     }
 
     /// <returns><see cref="MembershipRefusal.None"/> if the step is done and the next may follow, otherwise the reason

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using DynaCluster.Consensus;
+using DynaCluster.Model;
 using DynaCluster.Model.Changes;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
@@ -89,7 +91,24 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Back
         tasks.Start(wanted);
     }
 
+    /// <summary>A table that meets a damaged block pauses, and the others continue.</summary>
     private async Task ShipAsync(uint table, CancellationToken token)
+    {
+        while (!token.IsCancellationRequested)
+        {
+            try
+            {
+                await ShipOnceAsync(table, token);
+                return;
+            }
+            catch (StoreException failure) when (failure.Fault == StoreFault.Damaged)
+            {
+                await Task.WhenAny(Task.Delay(Limits.ReopenDelayMax, core.Time, token));
+            }
+        }
+    }
+
+    private async Task ShipOnceAsync(uint table, CancellationToken token)
     {
         TableShipping shipping = _shipping[table] = new TableShipping(table, core, parts);
         try

@@ -44,6 +44,7 @@ internal static class GroupJournal
         {
             State = JournalRecords.StateOf(state),
             Recordings = { JournalRecords.RecordingsOf(state) },
+            Clock = state.Meta.HighestCommittedAt,
         };
         return JournalRecords.StateOf(state)?.Archived.Id == status.State?.Archived.Id
             ? status

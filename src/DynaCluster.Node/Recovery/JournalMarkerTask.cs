@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
@@ -16,6 +17,8 @@ internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times, Func
     private long _markedAt = core.Time.GetTimestamp();
     private long _markedBytes = -1; // an earlier leader may have left changes after its last marker
     private (long Index, long Since) _waiting;
+    private (DateTimeOffset Time, long Timestamp, ulong GroupClock)? _polled;
+    private ulong _jumpedFrom;
 
     protected override async Task ActAsync()
     {
@@ -24,23 +27,24 @@ internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times, Func
             || await core.Reads.RunAsync(0, () => JournalRecords.RecordingsOf(core.State)) is not [_, ..] recordings)
         {
             await changed.WaitAsync(Stopping);
-            (_markedAt, _markedBytes) = (core.Time.GetTimestamp(), -1);
+            (_markedAt, _markedBytes, _polled) = (core.Time.GetTimestamp(), -1, null);
             return;
         }
 
+        DetectJump();
         await Task.Delay(times.PollInterval, core.Time, Stopping);
         JournalState? journal = await core.Reads.RunAsync(0, () => JournalRecords.StateOf(core.State));
         long bytes = core.Sequencer.RecordedBytes;
         bool isBusy = bytes != _markedBytes || recordings.Exists(static one => one.EndIndex != 0);
         bool givesUp = HasWaitedTooLong(journal) && isDiskLow();
-        if (givesUp || bytes - _markedBytes > Limits.JournalMarkerBytes
+        if (givesUp || _jumpedFrom != 0 || bytes - _markedBytes > Limits.JournalMarkerBytes
             || core.Time.GetElapsedTime(_markedAt) >= (isBusy ? times.MarkerInterval : times.IdleMarkerInterval))
         {
-            JournalResponse response =
-                await core.Sequencer.SubmitAsync(new MarkerWrite(0) { GivesUp = givesUp }).WaitAsync(Stopping);
+            MarkerWrite marker = new(0) { GivesUp = givesUp, JumpedFrom = _jumpedFrom };
+            JournalResponse response = await core.Sequencer.SubmitAsync(marker).WaitAsync(Stopping);
             if (response.Error is null)
             {
-                (_markedAt, _markedBytes) = (core.Time.GetTimestamp(), bytes);
+                (_markedAt, _markedBytes, _jumpedFrom) = (core.Time.GetTimestamp(), bytes, 0);
             }
 
             if (response.Error is null && givesUp)
@@ -48,6 +52,20 @@ internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times, Func
                 core.Events.JournalGivenUp(core.Log.Group);
             }
         }
+    }
+
+    /// <summary>The times that a clock skips are inexact, because it was wrong either before or after the jump.
+    /// </summary>
+    private void DetectJump()
+    {
+        (DateTimeOffset now, long timestamp) = (core.Clock.GetUtcNow(), core.Time.GetTimestamp());
+        if (_jumpedFrom == 0 && _polled is var (before, at, clock)
+            && now - before - core.Time.GetElapsedTime(at, timestamp) > core.Clock.OffsetMax)
+        {
+            _jumpedFrom = Math.Max(HybridTime.Of(before), clock);
+        }
+
+        _polled = (now, timestamp, core.State.Meta.HighestCommittedAt);
     }
 
     /// <summary>

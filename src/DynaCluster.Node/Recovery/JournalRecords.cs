@@ -91,14 +91,15 @@ internal static class JournalRecords
     {
         if (StateOf(evaluation) is { } journal)
         {
-            AddInexact(journal, one, other, evaluation.Now);
+            AddInexact(journal, one, other, evaluation.ExpiryTime);
             Put(evaluation, journal);
         }
     }
 
-    public static void AddInexact(JournalState journal, ulong one, ulong other, DateTimeOffset now)
+    /// <param name="now">The time by which old intervals expire; null to keep them.</param>
+    public static void AddInexact(JournalState journal, ulong one, ulong other, DateTimeOffset? now)
     {
-        long expiredMs = (now - TimeSpan.FromDays(Limits.RecoveryPeriodDaysMax + 1)).ToUnixTimeMilliseconds();
+        long expiredMs = (now - TimeSpan.FromDays(Limits.RecoveryPeriodDaysMax + 1))?.ToUnixTimeMilliseconds() ?? 0;
         List<InexactInterval> all =
         [
             .. journal.Inexact.Where(old => HybridTime.Milliseconds(old.High) > expiredMs)

@@ -8,7 +8,8 @@ using DynaCluster.Storage.Partitions;
 
 namespace DynaCluster.Node.Recovery;
 
-/// <summary>Writes a journal marker. It is a log entry, so its resolved time also binds every later leader.</summary>
+/// <summary>Writes a journal marker. It is a log entry, so its resolved time also binds every later leader. If the
+/// group's commit clock is in the future, the marker first sets it back.</summary>
 /// <param name="follow">A timestamp that the marker's time, and so that of every later change, must exceed.</param>
 internal sealed class MarkerWrite(ulong follow) : GroupWrite<JournalResponse>
 {
@@ -16,6 +17,10 @@ internal sealed class MarkerWrite(ulong follow) : GroupWrite<JournalResponse>
 
     /// <summary>Whether to discard the changes that are not archived, so that they can be trimmed.</summary>
     public bool GivesUp { get; init; }
+
+    /// <summary>The time from which the node's clock has jumped forward since the last marker; 0 if it has not.
+    /// </summary>
+    public ulong JumpedFrom { get; init; }
 
     public override TableVersion Table => default;
 
@@ -34,6 +39,8 @@ internal sealed class MarkerWrite(ulong follow) : GroupWrite<JournalResponse>
             return;
         }
 
+        JournalState journal = JournalRecords.StateOf(evaluation) ?? new JournalState();
+        ulong? resetFrom = evaluation.TryResetClock();
         evaluation.FollowTime(follow);
         JournalMarker marker = new()
         {
@@ -42,12 +49,13 @@ internal sealed class MarkerWrite(ulong follow) : GroupWrite<JournalResponse>
             Time = evaluation.CommitTime,
             Resolved = evaluation.ResolvedTime, // read after CommitTime, which advances the clock
         };
-        JournalState journal = JournalRecords.StateOf(evaluation) ?? new JournalState();
-        if (evaluation.IsFarAhead(marker.Time))
+        if (resetFrom is { } future)
         {
-            JournalRecords.AddInexact(journal, HybridTime.Of(evaluation.Now), marker.Time, evaluation.Now);
+            (journal.ClockResets, journal.Reset, journal.ResetFrom) = (journal.ClockResets + 1, marker, future);
+            journal.GapTime = Math.Min(journal.GapTime, marker.Time);
         }
 
+        NoteInexactTimes(evaluation, journal, marker, resetFrom);
         if (journal.Archived is null || GivesUp)
         {
             journal.GapTime = GivesUp ? marker.Time : 0;
@@ -65,6 +73,37 @@ internal sealed class MarkerWrite(ulong follow) : GroupWrite<JournalResponse>
 
         JournalRecords.Put(evaluation, journal);
         Decide(new JournalResponse { Marker = marker, State = journal });
+    }
+
+    private void NoteInexactTimes(Evaluation evaluation, JournalState journal, JournalMarker marker, ulong? resetFrom)
+    {
+        if (JumpedFrom != 0 && JumpedFrom < marker.Time)
+        {
+            JournalRecords.AddInexact(journal, JumpedFrom, marker.Time, evaluation.ExpiryTime);
+        }
+
+        if (resetFrom is { } future)
+        {
+            // The fault may have begun just after the last marker, if that is not from the future itself.
+            ulong last = (journal.Pending.LastOrDefault() ?? journal.Archived ?? marker).Time;
+            JournalRecords.AddInexact(journal, Math.Min(last, marker.Time), future, evaluation.ExpiryTime);
+        }
+        else if (evaluation.IsFarAhead(marker.Time) && evaluation.IsClockTrusted)
+        {
+            JournalRecords.AddInexact(journal, HybridTime.Of(evaluation.Now), marker.Time, evaluation.ExpiryTime);
+        }
+
+        // The time to follow is above the clocks of all groups. An interval that ends far beyond it is from before a
+        // reset, and does not concern the copy that begins now.
+        ulong bound = follow + HybridTime.Of((long)Limits.ClockResetLead.TotalMilliseconds);
+        foreach (InexactInterval stale in journal.Inexact.Where(one => follow != 0 && one.High > bound).ToArray())
+        {
+            stale.High = follow - 1;
+            if (stale.Low >= stale.High)
+            {
+                journal.Inexact.Remove(stale);
+            }
+        }
     }
 
     protected override JournalResponse Failure(RequestError error) => new() { Error = error };

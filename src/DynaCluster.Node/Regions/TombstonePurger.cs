@@ -23,8 +23,10 @@ internal sealed class TombstonePurger(GroupCore core, RegionBounds bounds)
     public async Task PurgeAsync(CancellationToken token)
     {
         ulong hold = HybridTime.Of((long)bounds.TombstoneHold.TotalMilliseconds);
-        foreach ((uint table, ulong horizon) in _horizons.ToArray().OrderBy(static one => one.Key))
+        ulong expiry = core.Clock.ExpiryTime is { } now ? HybridTime.Of(now) : 0;
+        foreach ((uint table, ulong reported) in _horizons.ToArray().OrderBy(static one => one.Key))
         {
+            ulong horizon = Math.Min(reported, expiry);
             if (core.Schemas.Find(table) is not { Replication: not null } schema)
             {
                 _horizons.TryRemove(table, out _);

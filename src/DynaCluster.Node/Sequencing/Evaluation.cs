@@ -38,7 +38,7 @@ internal readonly record struct ItemVersion(VersionStamp Stamp, int Size, ReadOn
 /// its own staged mutations; other writes see them only once the sequencer adds them to an entry. One per sequencer,
 /// used only by the sequencer's task.
 /// </summary>
-internal sealed class Evaluation(PartitionState state, TimeProvider time, Random random) : IDisposable
+internal sealed class Evaluation(PartitionState state, GroupClock time, Random random) : IDisposable
 {
     /// <summary>The maximum bytes that a mutation takes in an entry in addition to its key and value.</summary>
     private const int MutationOverheadBytes = 12;
@@ -57,6 +57,14 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
     public List<StagedPart> Parts { get; } = [];
 
     public DateTimeOffset Now => time.GetUtcNow();
+
+    /// <inheritdoc cref="GroupClock.ExpiryTime"/>
+    public DateTimeOffset? ExpiryTime => time.ExpiryTime;
+
+    /// <inheritdoc cref="GroupClock.IsTrusted"/>
+    public bool IsClockTrusted => time.IsTrusted;
+
+    public Func<bool> MayResetClock { private get; init; } = static () => false;
 
     /// <inheritdoc cref="TimeProvider.GetTimestamp"/>
     public long Timestamp => time.GetTimestamp();
@@ -315,6 +323,15 @@ internal sealed class Evaluation(PartitionState state, TimeProvider time, Random
 
     /// <inheritdoc cref="HybridClock.Follow"/>
     public void FollowTime(ulong time) => Epoch().Clock.Follow(time);
+
+    /// <summary>Sets the commit clock back if it is in the future, and the node trusts its own. The write must begin
+    /// its entry, and must not miss the cache afterwards.</summary>
+    /// <returns>The clock before the reset; null if there was none.</returns>
+    public ulong? TryResetClock()
+    {
+        ulong before = Epoch().Clock.HighestCommittedAt;
+        return MayResetClock() && Epoch().Clock.TryReset() ? before : null;
+    }
 
     /// <inheritdoc cref="HybridClock.IsFarAhead"/>
     public bool IsFarAhead(ulong time) => Epoch().Clock.IsFarAhead(time);

@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Storage.Partitions;
 using Microsoft.Extensions.Logging;
@@ -31,10 +32,14 @@ internal sealed record GroupCore
 
     public required TimeProvider Time { get; init; }
 
+    /// <inheritdoc cref="SequencerParts.Clock"/>
+    public GroupClock Clock => Sequencer.Clock;
+
     public required NodeMetrics Metrics { get; init; }
 
     public required ILogger Events { get; init; }
 
-    /// <summary>Stops the node because one of its components has failed.</summary>
+    /// <summary>Called when a component has ended with an exception. If the store is damaged or the disk is full, the
+    /// replica is reopened. Otherwise the node stops.</summary>
     public required Action<Exception> Failed { get; init; }
 }

@@ -178,6 +178,14 @@ internal sealed partial class GroupSequencer
 
     private void Fail(GroupWrite write, Exception fault)
     {
+        if (fault is StoreException { Fault: StoreFault.Damaged })
+        {
+            // Another voter leads soon, if there is one.
+            write.Refuse(ApiErrors.StoreDamaged);
+            write.End(_parts.Log.Members.Voters.Count > 1 ? WriteOutcome.NotApplied : WriteOutcome.Applied);
+            return;
+        }
+
         _parts.Events.EvaluationFailed(fault, _parts.Log.Group);
         write.Refuse(ApiErrors.InternalFailure);
         write.End(WriteOutcome.Applied);

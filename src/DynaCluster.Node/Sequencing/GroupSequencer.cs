@@ -1,6 +1,8 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Records;
@@ -37,7 +39,11 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     public GroupSequencer(SequencerParts parts)
     {
         _parts = parts;
-        _evaluation = new Evaluation(parts.State, parts.Time, parts.Random) { Sizes = parts.Sizes };
+        _evaluation = new Evaluation(parts.State, parts.Clock, parts.Random)
+        {
+            Sizes = parts.Sizes,
+            MayResetClock = () => MayResetClock,
+        };
         _deadlineTicks = parts.Time.TimestampFrequency / 1000 * Limits.WriteDeadlineMilliseconds;
         _pacer = new WritePacer(parts.State, parts.Reads, parts.Time, _signal.Set);
         parts.InFlight.Settled = _signal.Set;
@@ -54,6 +60,14 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     public BusyTime Busy { get; } = new();
 
     public StateReads Reads => _parts.Reads;
+
+    public GroupClock Clock => _parts.Clock;
+
+    /// <summary>Whether the applied commit clock is in the future, and a marker would set it back.</summary>
+    public bool IsClockResetDue => MayResetClock
+        && HybridClock.IsInFuture(_parts.State.Meta.HighestCommittedAt, Clock.GetUtcNow(), _parts.ClockOffsetMax);
+
+    private bool MayResetClock => Clock.IsTrusted && _parts.AllowsClockReset();
 
     /// <summary>The locks that transactions hold; null if this replica is not serving as leader.</summary>
     public LockTable? Locks => _serving?.Locks;
@@ -146,6 +160,10 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
             // The loop ends normally only when the sequencer is stopped.
+        }
+        catch (StoreException failure) when (failure.IsRecoverable)
+        {
+            _parts.Failed(failure);
         }
         catch (Exception fault)
         {

@@ -18,6 +18,11 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
     /// </summary>
     public Func<LogEntry, Task<bool>>? CreateChildAsync { get; init; }
 
+    /// <summary>The replica's condition; null if nothing checks it.</summary>
+    public ReplicaCondition? Condition { get; init; }
+
+    public override bool IsDamaged => Condition?.IsDamaged == true;
+
     public override long AppliedIndex => state.AppliedIndex;
 
     public override long AppliedTerm => state.AppliedTerm;
@@ -65,6 +70,8 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
         applied();
         inFlight.Applied(_entries.AsSpan(0, entries.Length));
     }
+
+    public override void Suspect() => Condition?.RequestVerification();
 
     public override void RequestFlush() => state.RequestFlush();
 

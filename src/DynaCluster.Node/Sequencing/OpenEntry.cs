@@ -77,7 +77,10 @@ internal sealed class OpenEntry
 
         HybridClock clock = _epoch.Clock;
         byte[] entry = _writer.Finish(
-            new EntryHeader(_epoch.Index, _epoch.LastEffect, clock.NextCommittedAt(), clock.HighestStamp));
+            new EntryHeader(_epoch.Index, _epoch.LastEffect, clock.NextCommittedAt(), clock.HighestStamp)
+            {
+                ResetsClock = clock.TakeReset(),
+            });
         Batch.Bytes = entry.Length;
         return entry;
     }

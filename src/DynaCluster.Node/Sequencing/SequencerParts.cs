@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Partitions;
@@ -49,6 +50,12 @@ internal sealed record SequencerParts
     public EntrySizes Sizes { get; init; } = EntrySizes.Default;
 
     public required TimeProvider Time { get; init; }
+
+    /// <summary>The same clock as <see cref="Time"/>, with the time by which data expires.</summary>
+    public GroupClock Clock { get => field ??= GroupClock.Of(Time); init; }
+
+    /// <summary>Whether all nodes can apply an entry that sets the commit clock back.</summary>
+    public Func<bool> AllowsClockReset { get; init; } = static () => true;
 
     /// <summary>Used only by the sequencer's task.</summary>
     public required Random Random { get; init; }

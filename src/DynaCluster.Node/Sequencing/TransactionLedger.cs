@@ -48,7 +48,7 @@ internal sealed class TransactionLedger
     /// <returns>Null if no transaction committed with this token within the token's lifetime.</returns>
     public DecidedTransaction? Find(Evaluation evaluation, ByteString token)
     {
-        long now = evaluation.Now.ToUnixTimeMilliseconds();
+        long now = ExpiryMs(evaluation);
         uint oldest = GenerationOf(now - s_generationMs);
         for (int at = _generations.Count - 1; at >= 0 && _generations.Keys[at] >= oldest; at--)
         {
@@ -116,23 +116,34 @@ internal sealed class TransactionLedger
     }
 
     /// <summary>
-    /// Finds the oldest generation if its tokens have expired. No more records are added to it in this epoch.
+    /// Finds the oldest generation if its tokens have expired.
     /// </summary>
     /// <param name="begunBefore">A log index before which all of the generation's attempts began.</param>
     public bool TryFindOld(Evaluation evaluation, out uint generation, out long begunBefore)
     {
         AdvanceGeneration(evaluation);
         (generation, begunBefore) = _generations.FirstOrDefault();
-        return _generations.Count > 0 && generation + 1 < _generation;
+        return _generations.Count > 0
+            && generation + 1 < Math.Min(_generation, GenerationOf(ExpiryMs(evaluation)));
     }
 
-    public void Trim(Evaluation evaluation, uint generation)
+    /// <summary>Does nothing if a record was added since <see cref="TryFindOld"/>, because the clock went back.
+    /// </summary>
+    public void Trim(Evaluation evaluation, uint generation, long begunBefore)
     {
+        if (_generations.GetValueOrDefault(generation) != begunBefore)
+        {
+            return;
+        }
+
         _generations.Remove(generation);
         evaluation.DeleteRange(
             RecordKind.DecidedTransaction, KeyOf(generation, ByteString.Empty),
             KeyOf(generation + 1, ByteString.Empty));
     }
+
+    /// <summary>While deletions are postponed, no token expires.</summary>
+    private static long ExpiryMs(Evaluation evaluation) => evaluation.ExpiryTime?.ToUnixTimeMilliseconds() ?? 0;
 
     private static uint GenerationOf(long unixMs) => (uint)(Math.Max(unixMs, 0) / s_generationMs);
 
@@ -145,7 +156,8 @@ internal sealed class TransactionLedger
             : null;
 
     /// <summary>
-    /// Starts a new generation if one is due. The generation never decreases, even if the clock does.
+    /// Starts a new generation if one is due. The generation decreases only if it is far in the future, because its
+    /// records would otherwise pile up until that time.
     /// </summary>
     private void AdvanceGeneration(Evaluation evaluation)
     {
@@ -154,6 +166,10 @@ internal sealed class TransactionLedger
         {
             _generation = generation;
             _fenceIndex = Math.Max(_fenceIndex, evaluation.NextIndex);
+        }
+        else if (generation + 1 < _generation && evaluation.IsClockTrusted)
+        {
+            _generation = generation;
         }
     }
 }

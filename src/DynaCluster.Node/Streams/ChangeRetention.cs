@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Time;
+using DynaCluster.Node.Recovery;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
@@ -13,7 +14,7 @@ namespace DynaCluster.Node.Streams;
 /// changes that a GSI destination, a region, Kinesis or the journal has not confirmed. Reads only the applied state.
 /// Thread-safe.
 /// </summary>
-internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
+internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
 {
     /// <summary>How long streams keep records.</summary>
     public TimeSpan Kept { get; init; } = Limits.StreamRetention;
@@ -134,14 +135,15 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
 
     /// <summary>
     /// Finds the first wanted change by binary search, which works because commit times and schema versions grow with
-    /// the log index.
+    /// the log index. Changes with a time from before a clock reset only delay the trimming: the search starts at the
+    /// first stored change, so it passes them once most of the later changes have expired too.
     /// </summary>
     /// <param name="end">The offset after the last change, which is returned if no change is wanted.</param>
     /// <param name="isWanted">Must be false up to some change and true from there on.</param>
     private ChangeOffset First(uint table, ChangeOffset end, Func<FoundChange, bool> isWanted)
     {
         ChangeOffset found = end;
-        long low = 0;
+        long low = FirstChange(new ChangeOffset(0, 0).Key(table), end.Key(table))?.Offset.Index ?? 0;
         long high = end.Index;
         while (low <= high)
         {
@@ -182,7 +184,25 @@ internal sealed class ChangeRetention(PartitionState state, TimeProvider time)
         return cursor.MoveNext() ? ChangeOffset.OfKey(cursor.Key) : null;
     }
 
-    private long CutoffMs() => (time.GetUtcNow() - Kept).ToUnixTimeMilliseconds();
+    /// <summary>While deletions are postponed, streams keep everything.</summary>
+    private long CutoffMs() => clock.ExpiryTime is { } now
+        ? (now - Kept).ToUnixTimeMilliseconds() - BackdatedMs(now.ToUnixTimeMilliseconds())
+        : 0;
+
+    /// <summary>If the clock has returned to the time from which the group's was set back, it may have been behind.
+    /// The changes of that period then look older than they are, until they have expired in any case.</summary>
+    private long BackdatedMs(long nowMs)
+    {
+        if (!state.Meta.MayHaveResetClock || JournalRecords.StateOf(state) is not { Reset: { } reset } journal)
+        {
+            return 0;
+        }
+
+        long fromMs = HybridTime.Milliseconds(journal.ResetFrom);
+        return nowMs >= fromMs && nowMs - fromMs < 2 * Kept.TotalMilliseconds
+            ? fromMs - HybridTime.Milliseconds(reset.Time)
+            : 0;
+    }
 
     private ulong Cutoff() => HybridTime.Of(Math.Max(CutoffMs(), 0));
 

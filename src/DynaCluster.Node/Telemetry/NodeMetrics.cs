@@ -22,6 +22,9 @@ public sealed class NodeMetrics : IDisposable
     private readonly MetricNames<(string Table, string Index)> _indexes = new((Others, Others));
     private readonly Counter<long> _stampsAhead;
     private readonly Counter<double> _paused;
+    private readonly Counter<long> _checks;
+    private readonly Counter<long> _checksRead;
+    private long _repairs;
     private long _cacheHits;
     private long _cacheMisses;
 
@@ -34,6 +37,9 @@ public sealed class NodeMetrics : IDisposable
         _expired = _meter.Counter<long>(MetricList.Expired);
         _stampsAhead = _meter.Counter<long>(MetricList.StampsAhead);
         _paused = _meter.Counter<double>(MetricList.WritesPaused);
+        _meter.Observe(MetricList.ReplicaRepairs, () => Interlocked.Read(ref _repairs)); // an alert needs its zero
+        _checks = _meter.Counter<long>(MetricList.Checks);
+        _checksRead = _meter.Counter<long>(MetricList.ChecksRead);
         Kinesis = new KinesisMetrics(_meter, _tables);
         _meter.Observe(MetricList.CacheHits, () => Interlocked.Read(ref _cacheHits));
         _meter.Observe(MetricList.CacheMisses, () => Interlocked.Read(ref _cacheMisses));
@@ -90,6 +96,13 @@ public sealed class NodeMetrics : IDisposable
     /// clock offset.
     /// </summary>
     public void StampsAhead(uint group, int versions) => _stampsAhead.Add(versions, Tag(group));
+
+    public void Repaired() => Interlocked.Increment(ref _repairs);
+
+    /// <summary>See <see cref="MetricList.Checks"/> for the values.</summary>
+    public void Checked(string kind, string result) => _checks.Add(1, new("kind", kind), new("result", result));
+
+    public void CheckRead(int bytes) => _checksRead.Add(bytes);
 
     public void CacheRead(bool hasMissed) => Interlocked.Increment(ref hasMissed ? ref _cacheMisses : ref _cacheHits);
 

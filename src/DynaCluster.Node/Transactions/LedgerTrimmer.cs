@@ -94,7 +94,7 @@ internal sealed class LedgerTrimmer(GroupCore core, IPartitionChannel cluster, F
         {
             if (evaluation.EpochIndex == old.Epoch)
             {
-                evaluation.Ledger.Trim(evaluation, old.Generation);
+                evaluation.Ledger.Trim(evaluation, old.Generation, old.BegunBefore);
             }
 
             Decide(new SchemaResponse());

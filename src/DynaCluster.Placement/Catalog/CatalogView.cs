@@ -150,6 +150,9 @@ public sealed record CatalogSnapshot
     /// <summary>False while an older node makes enforcement, scaling and usage records pause.</summary>
     public bool SupportsCapacity { get; init; }
 
+    /// <summary>Whether every node has reached a feature level.</summary>
+    public bool Reaches(uint level) => Nodes.Count > 0 && Nodes.Values.All(node => node.Reaches(level));
+
     /// <summary>The throughput mode that is in effect for a table.</summary>
     public ThroughputMode ModeOf(TableDefinition table)
         => SupportsCapacity ? CapacityTags.ModeOf(table, Cluster) : ThroughputMode.Off;

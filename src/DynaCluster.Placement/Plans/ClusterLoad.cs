@@ -1,5 +1,6 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Placement.Plans;
 
@@ -97,15 +98,26 @@ public sealed class ClusterLoad
     public bool IsSplitting(uint group)
         => Catalog.Cluster.Splits.LastOrDefault(split => split.Parent == group) is { } last && !HasMajority(last.Child);
 
-    /// <summary>Whether the group has a leader, and exactly its placed replicas vote and respond.</summary>
-    /// <param name="except">A node that need not respond.</param>
+    /// <summary>Whether the group has a leader, and exactly its placed replicas vote and are healthy.</summary>
+    /// <param name="except">A node whose replica need not be healthy.</param>
     public bool IsSteady(GroupPlacement placement, ulong except = 0)
         => placement.Replicas.All(static replica => !replica.Leaving) && (_statuses is null || (
             LeaderOf(placement.Group) is { State.Voters: var voters } && !IsSplitting(placement.Group)
             && voters.ToHashSet().SetEquals(placement.Replicas.Select(static replica => replica.Replica))
             && placement.Replicas.All(replica => replica.Node == except || _replicas[placement.Group].Any(one
                 => one.State.Replica == replica.Replica
-                && one.State is { Role: ReplicaRole.Leader or ReplicaRole.Follower, NeedsSnapshot: false }))));
+                && one.State.Role is ReplicaRole.Leader or ReplicaRole.Follower
+                    && ReplicaHealth.ProblemOf(one.State) == ReplicaProblem.None))));
+
+    /// <returns>What is wrong with one of the group's voters that respond; null if they are healthy.</returns>
+    /// <param name="except">A node whose replica need not be healthy.</param>
+    public string? FindUnhealthy(uint id, ulong except = 0) => (
+        from one in _replicas[id]
+        let problem = ReplicaHealth.ProblemOf(one.State, LeaderOf(id) is not null)
+        where one.Node != except && problem != ReplicaProblem.None
+            && (one.State.Damage != ReplicaDamage.None || one.State.Voters.Contains(one.State.Replica))
+        select $"the replica of group {id} on node {one.Node} is not healthy ({ReplicaHealth.Describe(problem)})")
+        .FirstOrDefault();
 
     /// <summary>Whether the group's size still includes the other half of its last split.</summary>
     public bool IsCleaning(uint group) => group != 0 && _replicas[group].Any(one

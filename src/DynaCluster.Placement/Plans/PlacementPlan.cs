@@ -24,6 +24,18 @@ public static class PlacementPlan
         return NextRepair(load) ?? new MovePlan(load, resting ?? []).Next();
     }
 
+    /// <summary>The next voter that has lost acknowledged entries, in a group whose other voters can do without it.
+    /// </summary>
+    public static RenewReplicaChange? NextRenewal(ClusterLoad load) => (
+        from placement in load.Catalog.Placements.Values
+        from forgetful in load.ReplicasOf(placement.Group).SelectMany(static one => one.State.ForgetfulVoters)
+        from replica in placement.Replicas
+        where replica.Replica == forgetful && placement.Replicas.Count >= Replicas
+            && load.IsSteady(placement, except: replica.Node) && load.Catalog.Reaches(NodeDefinition.RepairLevel)
+        orderby placement.Group
+        select new RenewReplicaChange { Group = placement.Group, Epoch = placement.Epoch, Replica = forgetful })
+        .FirstOrDefault();
+
     /// <summary>The next group that lacks a replica and can get one.</summary>
     public static PlaceGroupChange? NextRepair(ClusterLoad load) => load.Catalog.Placements.Values
         .Where(placement => NodeRules.IsPlaceable(placement, load.Catalog.Nodes.GetValueOrDefault))

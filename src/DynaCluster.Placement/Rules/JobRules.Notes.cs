@@ -1,4 +1,5 @@
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Rules;
@@ -60,6 +61,8 @@ public sealed partial class JobRules
         {
             (job.Time, job.Source, job.ExpectedBytes) = (next.Time, next.Source, next.ExpectedBytes);
             job.BaseCopy?.JournalBytes = next.BaseCopy.JournalBytes;
+            job.BaseCopy?.ClockResets = next.BaseCopy.ClockResets;
+            job.BaseCopy?.Compares &= next.BaseCopy.ClockResets <= table?.RecoveryWindow?.ClockResets;
             if (job.BaseCopy is not null && table?.RecoveryWindow is { CopiedAtMs: 0 } first)
             {
                 first.Since = job.Time;
@@ -120,9 +123,23 @@ public sealed partial class JobRules
             window.WasCompared |= copy.Compares;
             window.VerifiedAtMs = copy.Compares || window.CopiedAtMs == 0 ? _nowMs : window.VerifiedAtMs;
             (window.CopiedAtMs, window.CopyBytes, window.JournalBytes) = (_nowMs, job.StoredBytes, copy.JournalBytes);
+            if (copy.ClockResets > window.ClockResets)
+            {
+                Resume(window, job);
+            }
         }
 
         Close(job, mismatch.Length > 0 ? JobPhase.Failed : JobPhase.Completed, job.BaseCopy is not { Compares: false });
+    }
+
+    /// <summary>The first base copy after a clock reset makes restores exact again. Times that the wrong clock has put
+    /// after it are moved back.</summary>
+    private void Resume(RecoveryWindow window, Job copy)
+    {
+        (window.ClockResets, window.ResumedAt) = (copy.BaseCopy.ClockResets, copy.Time);
+        window.Since = Math.Min(window.Since, copy.Time);
+        window.VerifiedAtMs = Math.Min(window.VerifiedAtMs, _nowMs);
+        _state.ForkedAtMs = _state.ForkedAtMs > _nowMs ? HybridTime.Milliseconds(window.Since) : _state.ForkedAtMs;
     }
 
     private void Close(Job job, JobPhase phase, bool keeps)

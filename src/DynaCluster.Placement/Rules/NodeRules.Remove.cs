@@ -1,6 +1,7 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Placement.Rules;
 
@@ -64,6 +65,12 @@ public static partial class NodeRules
             if (!HasMajority(placement.Group, answers))
             {
                 return ApiErrors.NodeNeeded(node.Id, placement.Group);
+            }
+
+            if (!answers.SelectMany(static status => status.Replicas)
+                .Any(replica => replica.Group == placement.Group && ReplicaHealth.IsIntact(replica)))
+            {
+                return ApiErrors.NodeHasLastIntactReplica(node.Id, placement.Group);
             }
 
             int copies = placement.Replicas.Count(static replica => !replica.Leaving);

@@ -142,7 +142,8 @@ public static partial class NodeRules
         CatalogCounters counters = edit.ReadCounters();
         foreach (PlacedReplica replica in placement.Replicas)
         {
-            replica.Leaving = !change.Nodes.Contains(replica.Node);
+            // A renewed replica must never come back (hazard X8).
+            replica.Leaving = !change.Nodes.Contains(replica.Node) || placement.IsRenewed(replica.Replica);
         }
 
         foreach (ulong added in change.Nodes.Where(node => placement.Replicas.All(known => known.Node != node)))
@@ -151,6 +152,30 @@ public static partial class NodeRules
         }
 
         Invariant.That(placement.Replicas.Any(replica => !replica.Leaving));
+        placement.Epoch++;
+        edit.Store(placement);
+        edit.Store(counters);
+        return placement;
+    }
+
+    /// <summary>Marks a replica as leaving, and places a new one on the same node. A group's only replica is never
+    /// renewed.</summary>
+    public static Outcome<GroupPlacement> RenewReplica(CatalogEdit edit, RenewReplicaChange change)
+    {
+        if (edit.FindPlacement(change.Group) is not { } placement || placement.Epoch != change.Epoch
+            || placement.Replicas.FirstOrDefault(one => one.Replica == change.Replica) is not { } renewed)
+        {
+            return ApiErrors.PlacementChanged(change.Group);
+        }
+
+        if (placement.Replicas.Count == 1 || placement.Replicas.Any(static replica => replica.Leaving))
+        {
+            return ApiErrors.PlacementUnsettled(change.Group);
+        }
+
+        CatalogCounters counters = edit.ReadCounters();
+        renewed.Leaving = true;
+        placement.Replicas.Add(new PlacedReplica { Replica = ++counters.LastReplicaId, Node = renewed.Node });
         placement.Epoch++;
         edit.Store(placement);
         edit.Store(counters);

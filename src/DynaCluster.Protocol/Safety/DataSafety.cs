@@ -10,8 +10,15 @@ namespace DynaCluster.Protocol.Safety;
 public sealed record DataSafety(
     int Nodes, int Silent, DateTimeOffset? SilentSince, IReadOnlyList<GroupCopies> Groups)
 {
-    /// <summary>Every group has all copies that it is to have.</summary>
-    public bool IsComplete => Groups.Count > 0 && Groups.All(static group => group.IsComplete);
+    /// <summary>A link between two storage nodes that has failed while both are up; null if there is none. The nodes
+    /// then depend on a third one.</summary>
+    public (ulong From, ulong To)? FailedLink { get; init; }
+
+    /// <summary>Every group has all the healthy replicas that it should have, and they reach each other.</summary>
+    public bool IsComplete => Groups.Count > 0 && FailedLink is null && Groups.All(static group => group.IsComplete);
+
+    /// <summary>Whichever node fails next, every key stays readable and writable.</summary>
+    public bool ToleratesNodeFailure => IsComplete && IsWritable && Groups.All(static group => group.StandsLoss);
 
     /// <summary>Every group takes writes.</summary>
     public bool IsWritable => Groups.Count > 0 && Groups.All(static group => group.IsWritable);
@@ -25,7 +32,12 @@ public sealed record DataSafety(
             nodes.Length,
             silent.Length,
             since > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(since) : null,
-            [.. status.Groups.Select(group => GroupCopies.Of(status, group))]);
+            [.. status.Groups.Select(group => GroupCopies.Of(status, group))])
+        {
+            FailedLink = nodes.SelectMany(
+                static node => node.FailedLinks,
+                static (node, other) => ((ulong, ulong)?)(node.Definition.Id, other)).FirstOrDefault(),
+        };
     }
 
     /// <summary>One sentence, which fits a line of a terminal.</summary>
@@ -61,15 +73,21 @@ public sealed record DataSafety(
         string threatened = weak == Groups.Count ? "all groups"
             : weak == 1 ? "1 group"
             : FormattableString.Invariant($"up to {weak} groups");
+        int damaged = Groups.Sum(static group => group.Damaged);
+        string cause = damaged > 0 ? FormattableString.Invariant($"{damaged} damaged replica{(damaged > 1 ? "s" : "")}")
+            : Groups.Any(static group => !group.IsComplete) ? "replicas are missing"
+            : "a disk is nearly full";
         return stopped == Groups.Count ? "no group accepts writes"
             : stopped > 0 ? FormattableString.Invariant($"{stopped} of {Groups.Count} groups cannot accept writes")
             : !IsWritable ? "disks are nearly full, so only deletes are accepted"
+            : ToleratesNodeFailure ? FormattableString.Invariant(
+                $"each group has {Groups.Min(static group => group.There)} replicas and tolerates a node failure")
             : Groups.All(static group => group is { Wanted: 1, There: 1 })
                 ? "each group runs on one replica" + (Silent > 0 ? "" : ", so a disk failure loses data")
-            : weak > 0 && Silent == 0 ? $"replicas are missing; a node failure would stop {threatened}"
+            : damaged > 0 && Groups.All(static group => group.Wanted == 1) ? $"{cause}, and no other copy"
+            : weak > 0 && Silent == 0 ? $"{cause}; a node failure would stop {threatened}"
             : weak > 0 ? $"one more failure would stop {threatened}"
-            : !IsComplete ? "all groups are available, but replicas are missing"
-            : FormattableString.Invariant($"each group has {Groups.Min(static group => group.There)} replicas ")
-                + "and tolerates a node failure";
+            : FailedLink is var (from, to) ? FormattableString.Invariant($"node {from} cannot reach node {to}")
+            : "all groups are available, but replicas are missing";
     }
 }

@@ -24,6 +24,12 @@ public sealed class NodeLinks(Guid cluster, ulong own, TimeProvider time, ILogge
     public IPartitionChannel? Find(ulong node)
         => _links.TryGetValue(node, out (string Address, PartitionLink Link) known) ? known.Link : null;
 
+    /// <summary>The channel to a node through another one; null if that one is not known.</summary>
+    public IPartitionChannel? FindRelayed(ulong node, ulong relay)
+        => _links.TryGetValue(relay, out (string Address, PartitionLink Link) known)
+            ? new RelayChannel((request, token) => known.Link.SendAsync(request, node, token))
+            : null;
+
     /// <summary>From now on these are the nodes: new ones are connected to, those that went or moved are given up.
     /// </summary>
     /// <param name="addresses">host:port by node id, without this node.</param>

@@ -53,9 +53,14 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
         _stopping.Dispose();
     }
 
-    public async ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
+    public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
+        => SendAsync(request, relayTo: 0, token);
+
+    /// <param name="relayTo">The node to which the other one forwards the request; 0 if it serves it.</param>
+    public async ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, ulong relayTo, CancellationToken token)
     {
         PartitionCall call = PartitionCall.Of(request);
+        call.RelayTo = relayTo;
         call.TraceParent = Spans.Current?.Id ?? "";
         PendingAnswer pending = new() { IsRepeatable = request.IsRepeatable };
         if (!TryQueue(call, pending))

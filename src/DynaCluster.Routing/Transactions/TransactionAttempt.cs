@@ -29,13 +29,15 @@ internal sealed class TransactionAttempt(
     /// <summary>The coordinator confirmed the commit, but the response with the results was lost.</summary>
     public bool IsCommittedWithoutResults { get; private set; }
 
+    /// <summary>The deciding group was asked to commit.</summary>
+    public bool MayBeDecided { get; private set; }
+
     private IEnumerable<TransactionPart> Others => parts.Skip(1);
 
     /// <returns>Null: nothing was done, or what was done is found under the token; another attempt may be
     /// made.</returns>
     public async Task<Outcome<TransactResponse>?> RunAsync(CancellationToken token)
     {
-        bool mayBeDecided = false;
         try
         {
             Outcome<TransactResponse>[] prepared = await Task.WhenAll(Others.Select(part => PrepareAsync(part, token)));
@@ -45,10 +47,10 @@ internal sealed class TransactionAttempt(
                 return await ExplainAsync(prepared, token);
             }
 
-            mayBeDecided = true;
+            MayBeDecided = true;
             return await DecideAsync([.. prepared.Select(static one => one.Value)], token);
         }
-        catch (OperationCanceledException) when (!mayBeDecided)
+        catch (OperationCanceledException) when (!MayBeDecided)
         {
             _ = DropAsync(CancellationToken.None); // the caller has left: others need not wait
             throw;

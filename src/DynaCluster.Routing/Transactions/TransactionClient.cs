@@ -33,7 +33,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
     {
         ArgumentNullException.ThrowIfNull(request);
         long began = partitions.Time.GetTimestamp();
-        bool isCommitted = false;
+        (bool isCommitted, bool mayBeDecided) = (false, false);
         for (int conflicts = 0; ;)
         {
             if (partitions.Map is not { } map)
@@ -47,6 +47,12 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
             if (isCommitted && done is { Error: not null })
             {
                 return ApiErrors.InternalFailure; // any other error would tell the caller that nothing was written
+            }
+
+            mayBeDecided |= one.MayBeDecided;
+            if (done is null && partitions.IsIsolated())
+            {
+                return mayBeDecided ? ApiErrors.InternalFailure : ApiErrors.NodeIsolated;
             }
 
             if (Hear(one))

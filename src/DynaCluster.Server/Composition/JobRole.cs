@@ -76,7 +76,8 @@ internal sealed class JobRole : IAsyncDisposable
                 return await new TableLoader(router).LoadAsync(rows, response, Rights.Unchecked("Load"), token);
             },
             Settings = new JobSettings { Period = options.Backups.JournalInterval },
-            Time = TimeProvider.System,
+            Time = node.Host.Clock,
+            Clock = node.Host.Clock,
             Random = new Random(setup.Random.Next()),
             Log = setup.Logging.CreateLogger("DynaCluster.Jobs"),
             Failed = failed,

@@ -6,6 +6,7 @@ using DynaCluster.Capacity.Services;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Expressions;
+using DynaCluster.Model;
 using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
@@ -83,6 +84,8 @@ public static class Roles
             {
                 Ttl = options.Ttl,
                 ClockOffsetMax = options.ClockOffsetMax,
+                DeletionDelayMax = options.IsEphemeral ? TimeSpan.Zero : Limits.DeletionDelayMax,
+                CheckInterval = options.CheckInterval,
                 Regions = new RegionBounds { BacklogBytesMax = options.RegionBacklogBytes },
                 Journal = new JournalTimes { MarkerInterval = options.Backups.JournalInterval },
                 Kinesis = kinesis is null || options.Kinesis is null
@@ -256,6 +259,7 @@ public static class Roles
         {
             Follow = node.Host.Catalog.WaitForAsync,
             SchemaVersion = table => node.Host.Catalog.Current.Find(table)?.Schema.Version ?? 0,
+            IsIsolated = () => node.IsIsolated,
             FindTable = name => node.Host.Catalog.Current.Find(name)?.Definition,
         };
 

@@ -39,6 +39,8 @@ namespace DynaCluster.Server.Composition;
 /// </summary>
 public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : IAsyncDisposable
 {
+    private static readonly TimeSpan s_statusDelay = TimeSpan.FromSeconds(5);
+
     private readonly ILogger _log = ConsoleLogging.CreateServerLogger(logging, options.LogLevel);
     private readonly ILogger _startupLog = ConsoleLogging.CreateStartupLogger(logging);
     private readonly TaskCompletionSource<string> _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -139,7 +141,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         KeyEditor keys = Roles.CreateKeys(options, node, secrets, random);
         AuditLog audit = outlivesNode.AddDisposable(Roles.CreateAudit(options, node, keys.State, _meter, random));
         node.Host.Audit = audit;
-        await Roles.StartNodeAsync(node, keys, folder, token);
+        await ReportWhileWaitingAsync(Roles.StartNodeAsync(node, keys, folder, token), keys, secrets, stores, audit);
         ComponentStack keyTasks = _components.Reserve(); // they follow the catalog for as long as jobs can change it
         RouterContext router = Roles.CreateRouter(options, node, stores, StartCache(node, random), logging, random);
         CapacityTasks capacity = StartCapacity(node, random);
@@ -187,6 +189,44 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         {
             _startupLog.ListeningToNodes(node.Address, admin, options.Data);
         }
+    }
+
+    /// <summary>A node cannot finish its start without the catalog's quorum. If that takes long, it serves the
+    /// cluster's status meanwhile, and authorizes it by its last copy of the catalog.</summary>
+    private async Task ReportWhileWaitingAsync(
+        Task start, KeyEditor keys, ServerSecrets secrets, ArchiveStores stores, AuditLog audit)
+    {
+        await start.WaitAsync(s_statusDelay, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (start.IsCompleted || _node is not { Host.Catalog.Current.Nodes.Count: > 1 } node
+            || _grpcPort is not { } port)
+        {
+            await start;
+            return;
+        }
+
+        RouterContext router = Roles.CreateRouter(options, node, stores, cache: null, logging, new Random());
+        Gatekeeper gate = new(keys.State, router.Options) { Audit = audit };
+        GrpcListenerService[] services =
+        [
+            new(() => [Admin.Descriptor], node.AdminService.Add, node.AdminService.Map),
+            GrpcListenerService.Of(new OperatorInterceptor(router)),
+        ];
+        WebApplication listener = GrpcListener.Build(
+            port, logging, services, secrets, new CallGate(gate, options.TakesClearText) { IsStarting = true },
+            mapsOnFirstCall: true);
+        try
+        {
+            WriteOperatorFile(keys.State.Operator, port.EndPoint);
+            await HttpHost.StartAsync(listener, port.EndPoint, OptionTable.GrpcPort.Name);
+            await start;
+        }
+        finally
+        {
+            await HttpHost.StopAsync(listener);
+        }
+
+        port.Renew(OptionTable.GrpcPort.Name);
     }
 
     private static List<GrpcListenerService> OperatorServicesOf(

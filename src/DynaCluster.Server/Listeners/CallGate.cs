@@ -11,6 +11,11 @@ namespace DynaCluster.Server.Listeners;
 /// </summary>
 public sealed class CallGate(Gatekeeper gate, bool takesClearText)
 {
+    private const string StatusPath = "/dynacluster.v1.Admin/ClusterStatus";
+
+    /// <summary>The node is still waiting for the catalog's quorum, and reports nothing but the status.</summary>
+    public bool IsStarting { get; init; }
+
     public Task ServeAsync(HttpContext context, RequestDelegate next)
     {
         if (FindRefusal(context) is not { } refusal)
@@ -24,7 +29,11 @@ public sealed class CallGate(Gatekeeper gate, bool takesClearText)
 
     private RpcException? FindRefusal(HttpContext context)
         => !takesClearText && !TlsListener.IsEncrypted(context) ? ErrorStatus.Of(ApiErrors.TlsRequired)
-            : Rights.Find(context.Request.Path.Value ?? "") is not { } permit
+            : IsStarting && context.Request.Path.Value != StatusPath
+            ? new RpcException(new Status(
+                StatusCode.Unavailable,
+                "This node is starting, and waits for a quorum. Run `dyna status`, and start the nodes that are down."))
+        : Rights.Find(context.Request.Path.Value ?? "") is not { } permit
                 ? new RpcException(new Status(StatusCode.Unimplemented, "Method is unimplemented."))
             : gate.AdmitCall(context, permit, TlsListener.IsConfidential(context)) is { } error ? ErrorStatus.Of(error)
             : null;

@@ -10,12 +10,12 @@ namespace DynaCluster.Server.Listeners;
 /// </summary>
 public sealed class ReservedPort : IDisposable
 {
-    private readonly Socket _socket;
+    private Socket _socket;
 
-    private ReservedPort(Socket socket) => _socket = socket;
+    private ReservedPort(Socket socket) => (_socket, EndPoint) = (socket, (IPEndPoint)socket.LocalEndPoint!); // bound
 
     /// <summary>With the number that was picked for 0.</summary>
-    public IPEndPoint EndPoint => (IPEndPoint)_socket.LocalEndPoint!; // it is bound
+    public IPEndPoint EndPoint { get; }
 
     /// <param name="wanted">0: any free one. Null: the default one, or any free one when that is taken, since nobody
     /// typed it.</param>
@@ -40,6 +40,14 @@ public sealed class ReservedPort : IDisposable
 
     /// <summary>For the door, which closes it.</summary>
     public Socket Open() => _socket;
+
+    /// <summary>Reserves the port again after its listener has closed it.</summary>
+    /// <inheritdoc cref="Take" path="/exception"/>
+    public void Renew(string option)
+    {
+        _socket.Dispose();
+        _socket = Take(EndPoint.Address, EndPoint.Port, 0, option).Open();
+    }
 
     public void Dispose() => _socket.Dispose();
 }

@@ -69,6 +69,7 @@ public static class ConfigPrinter
         writer.WriteNumber(OptionTable.TtlChangeInterval.Name, (decimal)options.Ttl.ChangeInterval.TotalSeconds);
         writer.WriteNumber(OptionTable.ClockOffsetMax.Name, (decimal)options.ClockOffsetMax.TotalSeconds);
         WriteElasticity(writer, options.Elasticity);
+        writer.WriteNumber(OptionTable.CheckInterval.Name, (decimal)options.CheckInterval.TotalSeconds);
         writer.WriteNumber(OptionTable.RegionBacklog.Name, options.RegionBacklogBytes);
         writer.WriteBoolean(OptionTable.RouteByRegion.Name, options.RoutesByRegion);
         writer.WriteBoolean(OptionTable.StrictValidation.Name, options.HasStrictValidation);

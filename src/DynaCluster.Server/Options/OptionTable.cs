@@ -212,6 +212,10 @@ public static class OptionTable
         new("replace-after", "TIME", "How long a storage node must be unreachable before other nodes take over its "
             + "replicas, or 0 for never. Default: 15m.");
 
+    public static readonly OptionDefinition CheckInterval =
+        new("check-interval", "TIME", "How often the node verifies the checksums of each replica, or 0 for never. "
+            + "Replicas are compared at seven times this interval. Default: 1d, or 0 with --ephemeral.");
+
     public static readonly OptionDefinition RegionBacklog =
         new("region-backlog", "SIZE", "The maximum replication backlog kept for an unavailable region, per table and "
             + "partition group. If it is exceeded, the two regions are compared and resynchronized when the other one "
@@ -286,7 +290,7 @@ public static class OptionTable
         new("Cache and DAX", [Cache, DaxPort, DaxAdvertise]),
         new("Encryption at rest", [MasterKey, KmsKeys, AllowPlainArchive]),
         new("Cluster", [Zone, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, HoldLevel]),
-        new("Splits and repairs", [Split, SplitSize, SplitBusy, SplitAfter, ReplaceAfter]),
+        new("Splits and repairs", [Split, SplitSize, SplitBusy, SplitAfter, ReplaceAfter, CheckInterval]),
         new("Region and account", [Region, Account, RegionBacklog, RouteByRegion]),
         new("Time to live (TTL)", [TtlSweepInterval, TtlChangeInterval]),
         new("Testing and compatibility", [Ephemeral, Seed, SeedParameters, StrictValidation, ErrorStyle]),

@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Placement.Plans;
 
 namespace DynaCluster.Server.Options;
@@ -5,6 +6,12 @@ namespace DynaCluster.Server.Options;
 public sealed partial class OptionsBinder
 {
     private const long SplitBytesMin = 1024 * 1024;
+
+    private TimeSpan CheckInterval(bool isEphemeral) => values.Find(OptionTable.CheckInterval) is "0" or "0s"
+        ? TimeSpan.Zero
+        : Time(
+            OptionTable.CheckInterval, isEphemeral ? TimeSpan.Zero : Limits.CheckInterval, TimeSpan.FromSeconds(1),
+            TimeSpan.FromDays(365));
 
     private ElasticitySettings Elasticity()
     {

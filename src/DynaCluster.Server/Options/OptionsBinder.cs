@@ -71,6 +71,7 @@ public sealed partial class OptionsBinder(OptionValues values)
                 OptionTable.ClockOffsetMax, Limits.ClockOffsetMax, Limits.ClockOffsetLeast, Limits.ClockOffsetMost),
             RegionBacklogBytes = Size(OptionTable.RegionBacklog) ?? Limits.RegionBacklogBytesMax,
             Elasticity = Elasticity(),
+            CheckInterval = CheckInterval(ephemeral),
             HoldsLevel = Flag(OptionTable.HoldLevel),
             LogLevel = Level(),
         };

@@ -134,6 +134,9 @@ public sealed record ServerOptions
 
     public required TimeSpan ClockOffsetMax { get; init; }
 
+    /// <summary>Zero for no background checks.</summary>
+    public required TimeSpan CheckInterval { get; init; }
+
     /// <summary>Of one table in one group.</summary>
     public required long RegionBacklogBytes { get; init; }
 

@@ -86,6 +86,16 @@ public sealed class DiskReserve : IDisposable
 
     public long ReserveBytes => _reserveBytes ?? new DiskShares(Interlocked.Read(ref _capacityBytes)).ReserveBytes;
 
+    /// <summary>Measures the disk now, after a write has found it full, and releases the ballast.</summary>
+    public void NoteFull()
+    {
+        lock (_sampling)
+        {
+            Sample();
+            _ballast?.GiveUp();
+        }
+    }
+
     public void Dispose() => _ballast?.Dispose();
 
     private void Sample()

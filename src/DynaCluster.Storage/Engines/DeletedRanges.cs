@@ -109,7 +109,7 @@ internal sealed unsafe class DeletedRanges(RocksEngine engine, long baseLevelByt
                 &error);
         }
 
-        RocksNative.Check(error);
+        engine.Check(error);
         return (long)size;
     }
 

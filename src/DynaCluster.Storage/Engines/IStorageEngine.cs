@@ -1,3 +1,5 @@
+using DynaCluster.Model.Errors;
+
 namespace DynaCluster.Storage.Engines;
 
 /// <summary>The column families of a group's state. The values are part of the on-disk format.</summary>
@@ -22,6 +24,10 @@ public enum ColumnFamily : byte
 /// </summary>
 public interface IStorageEngine : IDisposable
 {
+    /// <summary>Called on the failing thread before any <see cref="StoreException"/> is thrown, so that no caller can
+    /// hide damage.</summary>
+    Action<StoreException>? Failing { get; set; }
+
     /// <summary>The value, or null. The array belongs to the caller.</summary>
     byte[]? Get(ColumnFamily family, ReadOnlySpan<byte> key);
 
@@ -73,6 +79,12 @@ public interface IStorageEngine : IDisposable
     void Compact(ColumnFamily family, CancellationToken closing)
     {
     }
+
+    /// <summary>Reads the store's files from the disk, bypassing the cache, and checks their checksums. It blocks.
+    /// </summary>
+    /// <param name="pace">Called with each portion of bytes. It may wait, or throw to end the verification.</param>
+    /// <exception cref="StoreException">The store is damaged, or could not be verified.</exception>
+    void Verify(Action<int> pace);
 
     /// <summary>Creates a consistent copy, using hard links, in a directory that must not exist yet.</summary>
     void Checkpoint(string folder);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.IO.Hashing;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 
 namespace DynaCluster.Storage.Engines;
 
@@ -40,11 +41,21 @@ public sealed class MemoryEngine : IStorageEngine
     /// <summary>Lets a test see how each cursor is opened.</summary>
     public Action<ColumnFamily, CursorUse>? CursorOpened { get; set; }
 
+    public Action<StoreException>? Failing { get; set; }
+
+    /// <summary>Reads of this family fail like those of a file with a wrong checksum. Copies inherit the damage.
+    /// </summary>
+    public ColumnFamily? DamagedFamily { get; set; }
+
+    /// <summary>Makes writes and flushes fail until the store is reopened, as a failed compaction or flush does.
+    /// </summary>
+    public StoreFault? WriteFault { get; set; }
+
     /// <summary>Returns an engine with only the flushed state, as a process would find it after a crash.</summary>
-    public MemoryEngine Crash() => new(_flushed);
+    public MemoryEngine Crash() => new(_flushed) { DamagedFamily = DamagedFamily };
 
     /// <summary>Returns an engine with all written state, as a fetched checkpoint would contain it.</summary>
-    public MemoryEngine Copy() => new(_written);
+    public MemoryEngine Copy() => new(_written) { DamagedFamily = DamagedFamily };
 
     public byte[]? Get(ColumnFamily family, ReadOnlySpan<byte> key)
     {
@@ -54,6 +65,7 @@ public sealed class MemoryEngine : IStorageEngine
             return null;
         }
 
+        Fail(family == DamagedFamily ? StoreFault.Damaged : null);
         return _written.Find(family, key);
     }
 
@@ -73,6 +85,7 @@ public sealed class MemoryEngine : IStorageEngine
 
     public void Write(StorageBatch batch)
     {
+        Fail(WriteFault);
         MemoryBatch memoryBatch = (MemoryBatch)batch;
         lock (_writeLock)
         {
@@ -91,11 +104,15 @@ public sealed class MemoryEngine : IStorageEngine
             return new MemoryCursor(MemorySnapshot.Empty[family], low, high, reverse);
         }
 
+        Fail(family == DamagedFamily ? StoreFault.Damaged : null);
         return new MemoryCursor(_written[family], low, high, reverse);
     }
 
+    public void Verify(Action<int> pace) => Fail(DamagedFamily is null ? null : StoreFault.Damaged);
+
     public void Flush()
     {
+        Fail(WriteFault);
         lock (_writeLock)
         {
             _flushed = _written;
@@ -109,6 +126,16 @@ public sealed class MemoryEngine : IStorageEngine
     public void Dispose()
     {
         // Nothing is held outside the heap.
+    }
+
+    private void Fail(StoreFault? fault)
+    {
+        if (fault is { } injected)
+        {
+            StoreException failure = new($"Injected fault: {injected}", injected);
+            Failing?.Invoke(failure);
+            throw failure;
+        }
     }
 }
 

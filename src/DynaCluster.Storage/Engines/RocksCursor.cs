@@ -100,9 +100,9 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         RocksNative.rocksdb_iter_get_error(_iterator, &error);
         if (_cached is null)
         {
-            RocksNative.Check(error);
+            _engine.Check(error);
         }
-        else if (RocksNative.IsIncomplete(error))
+        else if (_engine.IsIncomplete(error))
         {
             _cached.Miss();
         }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using DynaCluster.Model;
 using DynaCluster.Model.Encryption;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Files;
 using DynaCluster.Storage.Folders;
 
@@ -31,7 +32,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
     private RocksEngine(string folder, GroupIdentity identity, bool create, RocksResources resources, bool compacts)
     {
         StoreKey? key = create ? StoreKey.Create(folder, resources.Keys) : StoreKey.Open(folder, resources.Keys);
-        Cipher = key is null ? null : new StoreCipher(key);
+        Cipher = key is null ? null : new StoreCipher(key) { Failing = failure => Failing?.Invoke(failure) };
         RocksStore store = OpenStore(resources, GroupFolder.StateFolder(folder), create, Cipher, compacts);
         Resources = resources;
         _folder = folder;
@@ -50,6 +51,8 @@ public sealed unsafe class RocksEngine : IStorageEngine
         RocksNative.rocksdb_flushoptions_set_wait(_flushOptions, 1);
         _deletedRanges = new DeletedRanges(this, resources.BaseLevelBytes);
     }
+
+    public Action<StoreException>? Failing { get; set; }
 
     public long UnflushedBytes => Interlocked.Read(ref _unflushedBytes);
 
@@ -79,6 +82,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
             Directory.Delete(state, recursive: true);
         }
 
+        RocksVerification.DeleteLeftovers(folder);
         RocksEngine engine = new(folder, identity, create, resources, compacts);
         if (create)
         {
@@ -118,7 +122,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
     {
         ReadOnlySpan<byte> stored = StoreCipher.Stored(Cipher, family, key);
         nint pinned = Pin(family, stored, _flushedReadOptions, out nint error);
-        RocksNative.Check(error);
+        Check(error);
         return Copy(stored, pinned);
     }
 
@@ -171,7 +175,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         ObjectDisposedException.ThrowIf(_disposed, this);
         nint error = 0;
         RocksNative.rocksdb_write(Handle, _writeOptions, rocksBatch.Handle, &error);
-        RocksNative.Check(error);
+        Check(error);
         Interlocked.Add(ref _unflushedBytes, batch.Bytes);
         foreach (DeletedRange range in batch.DefersCompaction ? [] : rocksBatch.DeletedRanges)
         {
@@ -216,9 +220,32 @@ public sealed unsafe class RocksEngine : IStorageEngine
             RocksNative.rocksdb_flush_cfs(Handle, _flushOptions, families, _families.Length, &error);
         }
 
-        RocksNative.Check(error);
+        Check(error);
         Interlocked.Add(ref _unflushedBytes, -bytes);
         _deletedRanges.Reclaim(deletedRanges);
+    }
+
+    public void Verify(Action<int> pace)
+    {
+        ObjectDisposedException.ThrowIf(_disposed, this);
+        try
+        {
+            RocksVerification.Run(_store, _folder, Cipher, pace);
+        }
+        catch (RocksException failure) when (failure.Fault == StoreFault.Damaged)
+        {
+            Failing?.Invoke(failure);
+            throw;
+        }
+    }
+
+    /// <summary>Checks every block of every file at full speed, for a store that serves no requests yet.</summary>
+    /// <exception cref="RocksException">A block is damaged.</exception>
+    public void VerifyAtOnce()
+    {
+        nint error = 0;
+        RocksNative.rocksdb_verify_checksum(Handle, &error);
+        Check(error);
     }
 
     /// <summary>
@@ -267,6 +294,26 @@ public sealed unsafe class RocksEngine : IStorageEngine
         return _families[(int)family - 1];
     }
 
+    /// <inheritdoc cref="RocksNative.Check"/>
+    internal void Check(nint error)
+    {
+        if (error != 0)
+        {
+            RocksException failure = RocksNative.ExceptionOf(error);
+            Failing?.Invoke(failure);
+            throw failure;
+        }
+    }
+
+    /// <summary>Like <see cref="Check"/>, for a read that may use only the cache.</summary>
+    /// <returns>True if the read needs the disk.</returns>
+    internal bool IsIncomplete(nint error)
+    {
+        bool isIncomplete = RocksNative.TakeIncomplete(error);
+        Check(isIncomplete ? 0 : error);
+        return isIncomplete;
+    }
+
     internal void CursorClosed() => Interlocked.Decrement(ref _openCursors);
 
     internal static string Advice(string reason)
@@ -306,7 +353,10 @@ public sealed unsafe class RocksEngine : IStorageEngine
         {
             cipher?.Dispose();
             throw new FolderRefusedException(
-                $"The state in {state} cannot be opened: {failure.Message} {Advice(failure.Message)}", failure);
+                $"The state in {state} cannot be opened: {failure.Message} {Advice(failure.Message)}", failure)
+            {
+                Fault = failure.Fault,
+            };
         }
     }
 
@@ -354,9 +404,9 @@ public sealed unsafe class RocksEngine : IStorageEngine
         nint pinned = Pin(family, storedKey, cached is null ? _readOptions : _cachedReadOptions, out nint error);
         if (cached is null)
         {
-            RocksNative.Check(error);
+            Check(error);
         }
-        else if (RocksNative.IsIncomplete(error))
+        else if (IsIncomplete(error))
         {
             cached.Miss(family, key);
         }

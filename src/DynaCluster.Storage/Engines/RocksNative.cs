@@ -28,24 +28,47 @@ internal static unsafe partial class RocksNative
     {
         if (error != 0)
         {
-            Throw(error);
+            throw ExceptionOf(error);
         }
     }
 
-    /// <summary>Like <see cref="Check"/>, for a read that may use only the cache.</summary>
-    /// <returns>True if the read needs the disk.</returns>
-    public static bool IsIncomplete(nint error)
+    /// <summary>Whether a read that may use only the cache needs the disk. If so, the error is freed.</summary>
+    public static bool TakeIncomplete(nint error)
     {
-        if (error != 0 && MemoryMarshal.CreateReadOnlySpanFromNullTerminated((byte*)error)
-            .StartsWith("Result incomplete"u8))
+        bool isIncomplete = error != 0
+            && MemoryMarshal.CreateReadOnlySpanFromNullTerminated((byte*)error).StartsWith("Result incomplete"u8);
+        if (isIncomplete)
         {
             rocksdb_free(error);
-            return true;
         }
 
-        Check(error);
-        return false;
+        return isIncomplete;
     }
+
+    /// <summary>Frees the error.</summary>
+    public static RocksException ExceptionOf(nint error)
+    {
+        string text = Marshal.PtrToStringUTF8(error)!; // the pointer is not null
+        rocksdb_free(error);
+        return new RocksException(text);
+    }
+
+    [LibraryImport(Library)]
+    public static partial nint rocksdb_open_for_read_only_column_families(
+        nint options, byte* path, int count, byte** names, nint* familyOptions, nint* families, byte failsWithLog,
+        nint* error);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_verify_checksum(nint store, nint* error);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_options_set_use_direct_reads(nint options, byte value);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_block_based_options_set_no_block_cache(nint options, byte value);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_readoptions_set_ignore_range_deletions(nint options, byte value);
 
     [LibraryImport(Library)]
     public static partial nint rocksdb_open_column_families(
@@ -178,11 +201,4 @@ internal static unsafe partial class RocksNative
 
     [LibraryImport(Library)]
     public static partial void rocksdb_comparator_destroy(nint comparator);
-
-    private static void Throw(nint error)
-    {
-        string text = Marshal.PtrToStringUTF8(error)!; // the pointer is not null
-        rocksdb_free(error);
-        throw new RocksException(text);
-    }
 }

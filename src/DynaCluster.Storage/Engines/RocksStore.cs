@@ -24,7 +24,8 @@ internal sealed unsafe class RocksStore : IDisposable
     /// <param name="options">RocksDB copies these options and those of the families; this method destroys both.</param>
     /// <exception cref="RocksException">The store is damaged or in use, or cannot be opened for another
     /// reason.</exception>
-    public static RocksStore Open(string folder, nint options, IReadOnlyList<(string Name, nint Options)> families)
+    public static RocksStore Open(
+        string folder, nint options, IReadOnlyList<(string Name, nint Options)> families, bool isReadOnly = false)
     {
         (string Name, nint Options)[] all = [(DefaultFamily, RocksNative.rocksdb_options_create()), .. families];
         nint path = Marshal.StringToCoTaskMemUTF8(folder);
@@ -35,8 +36,11 @@ internal sealed unsafe class RocksStore : IDisposable
         nint store;
         fixed (nint* name = names, familyOption = familyOptions, handle = handles)
         {
-            store = RocksNative.rocksdb_open_column_families(
-                options, (byte*)path, all.Length, (byte**)name, familyOption, handle, &error);
+            store = isReadOnly
+                ? RocksNative.rocksdb_open_for_read_only_column_families(
+                    options, (byte*)path, all.Length, (byte**)name, familyOption, handle, failsWithLog: 0, &error)
+                : RocksNative.rocksdb_open_column_families(
+                    options, (byte*)path, all.Length, (byte**)name, familyOption, handle, &error);
         }
 
         Array.ForEach([path, .. names], Marshal.FreeCoTaskMem);

@@ -129,6 +129,23 @@ internal static class RocksTuning
         return options;
     }
 
+    /// <summary>The options of a family that is opened only to be verified: every read goes to the file.</summary>
+    /// <inheritdoc cref="Store" path="/returns"/>
+    public static nint UncachedFamily(StoreCipher? cipher)
+    {
+        (nint options, nint table) = (rocksdb_options_create(), rocksdb_block_based_options_create());
+        rocksdb_block_based_options_set_no_block_cache(table, 1);
+        rocksdb_block_based_options_set_filter_policy(table, rocksdb_filterpolicy_create_bloom_full(BloomBitsPerKey));
+        rocksdb_options_set_block_based_table_factory(options, table);
+        rocksdb_block_based_options_destroy(table);
+        if (cipher is not null)
+        {
+            rocksdb_options_set_comparator(options, cipher.Comparator);
+        }
+
+        return options;
+    }
+
     /// <inheritdoc cref="CompactionDebt.Pressure"/>
     public static double PressureOf(long level0Files, long unflushedBuffers, long debtBytes)
     {

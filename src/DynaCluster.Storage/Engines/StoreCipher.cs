@@ -40,6 +40,9 @@ internal sealed unsafe class StoreCipher : IDisposable
 
     public nint Comparator { get; }
 
+    /// <inheritdoc cref="IStorageEngine.Failing"/>
+    public Action<RocksException>? Failing { get; init; }
+
     /// <summary>Returns the key as RocksDB stores it.</summary>
     /// <param name="cipher">Null if the store is not encrypted.</param>
     public static ReadOnlySpan<byte> Stored(StoreCipher? cipher, ColumnFamily family, ReadOnlySpan<byte> key)
@@ -62,7 +65,9 @@ internal sealed unsafe class StoreCipher : IDisposable
     {
         if (!_values.TryDecrypt(stored, storedKey, value))
         {
-            throw new RocksException("Corruption: a stored value cannot be decrypted.");
+            RocksException failure = new("Corruption: a stored value cannot be decrypted.");
+            Failing?.Invoke(failure);
+            throw failure;
         }
     }
 

@@ -6,7 +6,7 @@ namespace DynaCluster.Storage.Entries;
 /// <summary>
 /// The encoding of an entry, with little-endian integers. A golden test pins it:
 /// <code>
-/// entry    := kind u8 | format u8 | minimum reader u8 | reads state u8 | length of mutations u32
+/// entry    := kind u8 | format u8 | minimum reader u8 | flags u8 | length of mutations u32
 ///           | epoch i64 | previous i64 | committedAt u64 | highest stamp u64 | mutation* | tail
 /// mutation := kind u8 | family u8 | length varint | key | (put, delete range: length varint | value or high key)
 ///             for a change record, the key is the table u32, big endian
@@ -21,7 +21,7 @@ internal static class EntryFormat
     public const byte Format = 1;
 
     /// <summary>This build's reader version. It can read every entry whose minimum reader is not higher.</summary>
-    public const byte Reader = 7;
+    public const byte Reader = 8;
 
     /// <summary>
     /// The minimum reader for the schema of a table with a bulk import in progress. An older version would treat the
@@ -29,10 +29,20 @@ internal static class EntryFormat
     /// </summary>
     public const byte LoadingReader = 3;
 
+    /// <summary>The minimum reader for an entry that sets the commit clock back. An older version would keep its clock.
+    /// </summary>
+    public const byte ResetReader = 8;
+
+    /// <summary>The flag of an entry that copies old images from the state.</summary>
+    public const byte ReadsState = 1;
+
+    /// <summary>The flag for <see cref="EntryHeader.ResetsClock"/>.</summary>
+    public const byte ResetsClock = 2;
+
     public const int KindAt = 0;
     public const int FormatAt = 1;
     public const int MinimumReaderAt = 2;
-    public const int ReadsStateAt = 3;
+    public const int FlagsAt = 3;
     public const int MutationsLengthAt = 4;
     public const int EpochAt = 8;
     public const int PreviousAt = 16;
@@ -90,8 +100,8 @@ internal static class EntryFormat
     {
         target[KindAt] = (byte)kind;
         target[FormatAt] = Format;
-        target[MinimumReaderAt] = ReaderNeeded(kind);
-        target[ReadsStateAt] = 0;
+        target[MinimumReaderAt] = header.ResetsClock ? ResetReader : ReaderNeeded(kind);
+        target[FlagsAt] = header.ResetsClock ? ResetsClock : (byte)0;
         BinaryPrimitives.WriteInt64LittleEndian(target[EpochAt..], header.Epoch);
         BinaryPrimitives.WriteInt64LittleEndian(target[PreviousAt..], header.Previous);
         BinaryPrimitives.WriteUInt64LittleEndian(target[CommittedAtAt..], header.CommittedAt);

@@ -41,8 +41,12 @@ public readonly record struct TableVersion(uint Table, uint Version);
 /// index.</param>
 /// <param name="Previous">Log index of the effects entry (or barrier) that this entry was evaluated against; 0 for
 /// entries outside that chain.</param>
-/// <param name="CommittedAt">The leader's hybrid logical clock time for the entry, strictly increasing along the log; 0
-/// if none.</param>
+/// <param name="CommittedAt">The leader's hybrid logical clock time for the entry, strictly increasing along the log
+/// except at a reset; 0 if none.</param>
 /// <param name="HighestStamp">The entry's highest version timestamp that may advance the group's clock; 0 if
 /// none.</param>
-public readonly record struct EntryHeader(long Epoch, long Previous, ulong CommittedAt, ulong HighestStamp);
+public readonly record struct EntryHeader(long Epoch, long Previous, ulong CommittedAt, ulong HighestStamp)
+{
+    /// <summary>The entry's time is below that of its predecessor, and replaces the group's highest.</summary>
+    public bool ResetsClock { get; init; }
+}

@@ -39,7 +39,10 @@ public ref struct EntryReader
             BinaryPrimitives.ReadInt64LittleEndian(payload[EntryFormat.EpochAt..]),
             BinaryPrimitives.ReadInt64LittleEndian(payload[EntryFormat.PreviousAt..]),
             BinaryPrimitives.ReadUInt64LittleEndian(payload[EntryFormat.CommittedAtAt..]),
-            BinaryPrimitives.ReadUInt64LittleEndian(payload[EntryFormat.HighestStampAt..]));
+            BinaryPrimitives.ReadUInt64LittleEndian(payload[EntryFormat.HighestStampAt..]))
+        {
+            ResetsClock = (payload[EntryFormat.FlagsAt] & EntryFormat.ResetsClock) != 0,
+        };
     }
 
     public EntryKind Kind { get; }

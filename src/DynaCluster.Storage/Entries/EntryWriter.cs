@@ -140,7 +140,7 @@ public sealed class EntryWriter : IDisposable
             _buffer.AsSpan(EntryFormat.MutationsLengthAt), (uint)(_length - EntryFormat.HeaderBytes));
         EntryFormat.WriteHeader(_buffer, _kind, header);
         _buffer[EntryFormat.MinimumReaderAt] = Math.Max(_buffer[EntryFormat.MinimumReaderAt], _readerNeeded);
-        _buffer[EntryFormat.ReadsStateAt] = _readsState ? (byte)1 : (byte)0;
+        _buffer[EntryFormat.FlagsAt] |= _readsState ? EntryFormat.ReadsState : (byte)0;
         int tail = TailBytes();
         byte[] entry = GC.AllocateUninitializedArray<byte>(_length + tail);
         _buffer.AsSpan(0, _length).CopyTo(entry);

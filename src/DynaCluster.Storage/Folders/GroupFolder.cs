@@ -43,9 +43,9 @@ internal static class GroupFolder
             if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder)
                 .Any(entry => Path.GetFileName(entry) != FileName + ".new"))
             {
-                throw new FolderRefusedException(
+                throw FolderRefusedException.Damaged(
                     $"The directory {folder} contains files but no {FileName}, so it is damaged or does not belong to "
-                    + "a partition group. " + FolderRefusedException.GroupRemedy);
+                    + "a partition group.");
             }
 
             Directory.CreateDirectory(folder);
@@ -63,9 +63,8 @@ internal static class GroupFolder
 
         if (!File.Exists(Path.Combine(StateFolder(folder), "CURRENT")))
         {
-            throw new FolderRefusedException(
-                $"The directory {folder} has lost its state: files are missing in {StateFolder(folder)}. "
-                + FolderRefusedException.GroupRemedy);
+            throw FolderRefusedException.Damaged(
+                $"The directory {folder} has lost its state: files are missing in {StateFolder(folder)}.");
         }
 
         return false;
@@ -159,6 +158,5 @@ internal static class GroupFolder
     }
 
     private static FolderRefusedException Damaged(string folder)
-        => new(
-            $"The directory {folder} is damaged: {FileName} cannot be read. " + FolderRefusedException.GroupRemedy);
+        => FolderRefusedException.Damaged($"The directory {folder} is damaged: {FileName} cannot be read.");
 }

@@ -23,8 +23,8 @@ public sealed class Flusher : IAsyncDisposable
 
     /// <param name="scheduler">Runs the flushes, which block. Production uses the default scheduler, and the simulator
     /// uses its own.</param>
-    /// <param name="failed">Called when a flush fails. The process must exit, because the disk may have lost
-    /// writes.</param>
+    /// <param name="failed">Called when a flush fails for another reason than damage or a full disk. The process must
+    /// exit, because the disk may have lost writes.</param>
     public Flusher(FlushLimits limits, TimeProvider time, TaskScheduler scheduler, Action<Exception> failed)
     {
         _limits = limits;
@@ -83,7 +83,7 @@ public sealed class Flusher : IAsyncDisposable
             long total = 0;
             PartitionState? largest = null;
             PartitionState? oldest = null;
-            foreach (PartitionState state in _states)
+            foreach (PartitionState state in _states.Where(static one => !one.HasStopped))
             {
                 if (state.FlushRequested)
                 {

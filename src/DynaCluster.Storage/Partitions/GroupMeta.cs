@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using DynaCluster.Model;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Topology;
+using DynaCluster.Storage.Entries;
 
 namespace DynaCluster.Storage.Partitions;
 
@@ -12,7 +13,7 @@ namespace DynaCluster.Storage.Partitions;
 public sealed record GroupMeta
 {
     private const byte Format = 1;
-    private const byte Reader = 7;
+    private const byte Reader = 8;
 
     /// <summary>
     /// The minimum reader of the state, unless an entry has required a newer one. It matters because older replicas
@@ -46,6 +47,9 @@ public sealed record GroupMeta
     /// The highest minimum reader of any applied entry. The state records it because the log is eventually trimmed.
     /// </summary>
     public byte NeededReader { get; init; } = ReaderNeeded;
+
+    /// <summary>False if no entry has set the commit clock back.</summary>
+    public bool MayHaveResetClock => NeededReader >= EntryFormat.ResetReader;
 
     /// <summary>The version of the hash range that the group owns. Only the group's own log changes it.</summary>
     public ulong RangeEpoch { get; init; } = PartitionMap.FoundingEpoch;

@@ -2,9 +2,10 @@ using System.Buffers;
 using System.Buffers.Binary;
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
-using DynaCluster.Model.Log;
 using DynaCluster.Model.Keys;
+using DynaCluster.Model.Log;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Records;
@@ -26,12 +27,20 @@ public sealed partial class PartitionState
     public void Apply(ReadOnlySpan<LogEntry> entries, Span<ApplyVerdict> verdicts)
     {
         Invariant.That(verdicts.Length >= entries.Length);
-        while (!entries.IsEmpty)
+        try
         {
-            int run = RunLength(entries[0].Index, CountUntilStateIsRead(entries));
-            ApplyRun(entries[..run], verdicts);
-            entries = entries[run..];
-            verdicts = verdicts[run..];
+            while (!entries.IsEmpty)
+            {
+                int run = RunLength(entries[0].Index, CountUntilStateIsRead(entries));
+                ApplyRun(entries[..run], verdicts);
+                entries = entries[run..];
+                verdicts = verdicts[run..];
+            }
+        }
+        catch (StoreException failure) when (failure.IsRecoverable)
+        {
+            Stop(failure);
+            throw;
         }
     }
 
@@ -50,8 +59,8 @@ public sealed partial class PartitionState
     {
         int count = 1;
         while (count < entries.Length && !(entries[count].Kind == LogEntryKind.Application
-            && entries[count].Payload.Length > EntryFormat.ReadsStateAt
-            && entries[count].Payload.Span[EntryFormat.ReadsStateAt] != 0))
+            && entries[count].Payload.Length > EntryFormat.FlagsAt
+            && (entries[count].Payload.Span[EntryFormat.FlagsAt] & EntryFormat.ReadsState) != 0))
         {
             count++;
         }
@@ -181,7 +190,8 @@ public sealed partial class PartitionState
         meta = meta with
         {
             HighestStamp = Math.Max(meta.HighestStamp, reader.Header.HighestStamp),
-            HighestCommittedAt = Math.Max(meta.HighestCommittedAt, reader.Header.CommittedAt),
+            HighestCommittedAt = Math.Max(
+                reader.Header.ResetsClock ? 0 : meta.HighestCommittedAt, reader.Header.CommittedAt),
             NeededReader = Math.Max(meta.NeededReader, reader.MinimumReader),
         };
         return ApplyVerdict.Accepted;

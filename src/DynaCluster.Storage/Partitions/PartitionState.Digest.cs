@@ -109,10 +109,11 @@ public sealed class StateSnapshot : IDisposable
     /// Hashes all records, which are equal on all replicas at this index. The digest does not depend on the engine's
     /// files or formats.
     /// </summary>
-    public StateDigest Digest(CancellationToken token)
+    /// <param name="pace">Called with each portion of bytes. It may wait.</param>
+    public StateDigest Digest(Action<int>? pace, CancellationToken token)
     {
         XxHash3 hash = new();
-        ulong entries = 0;
+        (ulong entries, int bytes) = (0, 0);
         Span<byte> head = stackalloc byte[1 + (2 * sizeof(int))];
         foreach ((ColumnFamily family, IStorageCursor cursor) in _cursors)
         {
@@ -124,9 +125,12 @@ public sealed class StateSnapshot : IDisposable
                 hash.Append(head);
                 hash.Append(cursor.Key);
                 hash.Append(cursor.Value);
-                if ((++entries & 0xFFF) == 0)
+                entries++;
+                if ((bytes += cursor.Key.Length + cursor.Value.Length) >= Limits.CheckPortionBytes)
                 {
                     token.ThrowIfCancellationRequested();
+                    pace?.Invoke(bytes);
+                    bytes = 0;
                 }
             }
         }
@@ -182,8 +186,4 @@ public readonly record struct StateRange(ColumnFamily Family, byte[] Low, byte[]
 }
 
 /// <summary>The digest of a group's state at an applied index, which is equal on all its replicas.</summary>
-public sealed record StateDigest(long AppliedIndex, ulong Digest, ulong Entries)
-{
-    /// <summary>How the replica's range or keys differ from the ring; empty if they do not.</summary>
-    public string RangeProblem { get; init; } = "";
-}
+public sealed record StateDigest(long AppliedIndex, ulong Digest, ulong Entries);

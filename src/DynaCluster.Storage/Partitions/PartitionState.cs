@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Collections.Concurrent;
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
+using DynaCluster.Model.Errors;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Records;
 
@@ -124,6 +125,16 @@ public sealed partial class PartitionState : IDisposable
 
     public bool IsDropped(uint table) => _tables.Dropped.Contains(table);
 
+    /// <summary>Called when applying or flushing has failed for damage or a full disk. The state then accepts no more
+    /// entries, and its owner must reopen or replace it.</summary>
+    public Action<StoreException>? Stopped { get; set; }
+
+    /// <summary>Whether applying or flushing has failed.</summary>
+    public bool HasStopped { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
+
+    /// <inheritdoc cref="IStorageEngine.Verify"/>
+    public void Verify(Action<int> pace) => _engine.Verify(pace);
+
     /// <summary>Called by the apply task for each table that has newly applied change records.</summary>
     public Action<uint>? Changed { get; set; }
 
@@ -153,12 +164,12 @@ public sealed partial class PartitionState : IDisposable
         OnFlushRequest?.Invoke();
     }
 
-    /// <summary>Blocks until all applied entries are durable in the state.</summary>
+    /// <summary>Blocks until all applied entries are durable in the state, or the state has stopped.</summary>
     public void Flush()
     {
         lock (_flushLock)
         {
-            if (_disposed)
+            if (_disposed || HasStopped)
             {
                 return;
             }
@@ -166,10 +177,17 @@ public sealed partial class PartitionState : IDisposable
             _flushRequested = false;
             Interlocked.Exchange(ref _unflushedSince, 0);
             long applied = AppliedIndex;
-            _engine.Flush();
-            long flushed = ReadFlushedIndex();
-            Invariant.That(flushed >= applied);
-            Interlocked.Exchange(ref _flushedIndex, flushed);
+            try
+            {
+                _engine.Flush();
+                long flushed = ReadFlushedIndex();
+                Invariant.That(flushed >= applied);
+                Interlocked.Exchange(ref _flushedIndex, flushed);
+            }
+            catch (StoreException failure) when (failure.IsRecoverable)
+            {
+                Stop(failure);
+            }
         }
     }
 
@@ -186,6 +204,12 @@ public sealed partial class PartitionState : IDisposable
             _batch.Dispose();
             _engine.Dispose();
         }
+    }
+
+    private void Stop(StoreException failure)
+    {
+        HasStopped = true;
+        Stopped?.Invoke(failure);
     }
 
     private static GroupTables LoadTables(IStorageEngine engine)

@@ -7,6 +7,7 @@ namespace DynaCluster.Telemetry.Alerts;
 public static class AlertList
 {
     private const string ArchivePage = "runbooks/archive.md";
+    private const string DamagePage = "runbooks/damaged-replica.md";
     private const string Up = "up{job=~\".*dynacluster.*\"}";
     private const string Writes = $"operation=~\"{RequestLabels.Writes}|{RequestLabels.Statements}\"";
     private const string Untaken = $"outcome=~\"{RequestLabels.Throttled}|{RequestLabels.Failed}\"";
@@ -35,6 +36,39 @@ public static class AlertList
             Condition = $"{ReplicaBehind} == 1 and on (job, group) {Leading} == 1",
             Minutes = 10,
             Summary = "The replica of group {{ $labels.group }} on {{ $labels.instance }} lags behind its leader.",
+        },
+        new("GroupsDegraded", "A partition group has too few healthy replicas.", "runbooks/replica-behind.md")
+        {
+            Condition = $"max by (job) ({GroupsDegraded}) > 0",
+            Minutes = 15,
+            Summary = "{{ $value }} groups have too few healthy replicas. Run dyna status.",
+        },
+        new("ReplicaDamaged", "A damaged replica has not been repaired.", DamagePage)
+        {
+            Condition = $"{ReplicaDamaged} == 1",
+            Minutes = 5,
+            Summary = "The replica of group {{ $labels.group }} on {{ $labels.instance }} is damaged.",
+            IsCritical = true,
+        },
+        new("ReplicaRepaired", "A replica was repaired in the last hour, or an outvoted store is kept.", DamagePage)
+        {
+            Condition = $"sum by (job, instance) (increase({ReplicaRepairs}[1h])) > 0 "
+                + $"or sum by (job, instance) ({StoresSetAside}) > 0",
+            Minutes = 1,
+            Summary = "{{ $labels.instance }} had a damaged replica. Check its disk.",
+        },
+        new("LinkFailed", "Two storage nodes cannot reach each other, but others reach both.",
+            "runbooks/node-not-ready.md")
+        {
+            Condition = $"{LinksFailed} > 0",
+            Minutes = 2,
+            Summary = "{{ $labels.instance }} reaches another node only through a third one.",
+        },
+        new("DiskSlow", "A node's disk is much slower than its peers' disks.", "runbooks/disk-hangs.md")
+        {
+            Condition = $"{DiskSlow} == 1",
+            Minutes = 5,
+            Summary = "{{ $labels.instance }} has given up its leaderships, because its disk is slow.",
         },
         new("DiskFull", "Free disk space is at most twice the reserve.", "runbooks/disk-full.md")
         {
@@ -94,6 +128,13 @@ public static class AlertList
             Condition = $"abs({ClockAhead}) > {ClockOffsetMax} / 2",
             Minutes = 5,
             Summary = "The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}.",
+        },
+        new("DeletionsPostponed", "A node deletes nothing by time, because it cannot trust its clock.",
+            "runbooks/clock-offset.md")
+        {
+            Condition = $"{DeletionsPostponed} == 1",
+            Minutes = 5,
+            Summary = "{{ $labels.instance }} postpones TTL, stream trimming and the expiry of backups.",
         },
         new("CertificateEnds", "A certificate expires within 14 days, or the node has rejected its new files.",
             "runbooks/certificate-expiry.md")

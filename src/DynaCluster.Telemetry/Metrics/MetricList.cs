@@ -158,6 +158,37 @@ public static class MetricList
         "1 while this node's replica is not yet a voter, has no contact with a leader, or is missing entries "
             + "that were committed a second ago.", "group"));
 
+    public static MetricDefinition GroupsDegraded { get; } = Add(new(
+        Gauge, "dynacluster.groups.degraded", "{group}",
+        "Groups with fewer healthy replicas than they should have, by the rule of `dyna status --check`. The catalog's "
+            + "leader reports it."));
+
+    public static MetricDefinition ReplicaDamaged { get; } = Add(new(
+        Gauge, "dynacluster.replica.damaged", "{replica}",
+        "1 while this node's replica is damaged, or differs from the others, otherwise 0.", "group"));
+
+    public static MetricDefinition ReplicaRepairs { get; } = AddObserved(new(
+        Counter, "dynacluster.replica.repairs", "{repair}",
+        "Damaged stores that this node has replaced with a copy of an intact replica."));
+
+    public static MetricDefinition StoresSetAside { get; } = Add(new(
+        Gauge, "dynacluster.replica.set_aside", "{store}", "Outvoted stores in this node's `set-aside` directory."));
+
+    public static MetricDefinition Checks { get; } = Add(new(
+        Counter, "dynacluster.checks", "{check}",
+        "Checks of this node's replicas: `checksums` or `comparison`, with the result `passed`, `damaged` or `failed`.",
+        "kind", "result"));
+
+    public static MetricDefinition ChecksRead { get; } = Add(new(
+        Counter, "dynacluster.checks.read", "By", "Bytes that background checks have read."));
+
+    public static MetricDefinition DiskSlow { get; } = Add(new(
+        Gauge, "dynacluster.disk.slow", "{disk}",
+        "1 while this node's disk hangs or is much slower than its peers' disks, otherwise 0."));
+
+    public static MetricDefinition LinksFailed { get; } = Add(new(
+        Gauge, "dynacluster.links.failed", "{link}", "Storage nodes that other nodes reach, but this one does not."));
+
     public static MetricDefinition Committed { get; } = Add(new(
         Gauge, "dynacluster.group.committed", "{entry}",
         "Raft commit index: the last log entry that a quorum has stored.", "group"));
@@ -364,6 +395,10 @@ public static class MetricList
         Gauge, "dynacluster.clock.ahead", "s",
         "Offset of this node's clock from the cluster's median clock. The true offset is at least this large. A "
             + "positive value means ahead, and a negative value means behind."));
+
+    public static MetricDefinition DeletionsPostponed { get; } = Add(new(
+        Gauge, "dynacluster.clock.deletions_postponed", "{node}",
+        "1 while this node postpones deletions by time, because its clock has jumped or no quorum agrees with it."));
 
     public static MetricDefinition ClockOffsetMax { get; } = Add(new(
         Gauge, "dynacluster.clock.offset_max", "s",

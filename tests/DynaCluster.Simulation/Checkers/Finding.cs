@@ -30,4 +30,5 @@ public enum Checker
     Cache,
     Kinesis,
     Regions,
+    Health,
 }

@@ -31,10 +31,12 @@ public sealed class WatchedState(LogWatch watch, ReplicaIdentity replica, Replic
 
     public override long FlushedIndex => KeepsLog ? 0 : state.FlushedIndex;
 
+    public override bool IsDamaged => state.IsDamaged;
+
     public override ValueTask<int> PrepareAsync(ReadOnlyMemory<LogEntry> entries)
     {
         LogEntry first = entries.Span[0];
-        if (Splitting is not null && EntryReader.IsSplit(first)
+        if (Splitting is not null && Compared?.DamagedFamily is null && EntryReader.IsSplit(first)
             && new EntryReader(first.Payload.Span).Split is var tail && tail.Index == first.Index)
         {
             _checkSplit = Splitting(GroupSplit.Parser.ParseFrom(tail.Description));
@@ -59,6 +61,8 @@ public sealed class WatchedState(LogWatch watch, ReplicaIdentity replica, Replic
             watch.Stands(replica, state.AppliedIndex, Compared.Digest);
         }
     }
+
+    public override void Suspect() => state.Suspect();
 
     public override void RequestFlush() => state.RequestFlush();
 }

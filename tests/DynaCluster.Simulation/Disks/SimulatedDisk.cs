@@ -1,3 +1,4 @@
+using DynaCluster.Protocol;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
 
@@ -22,6 +23,14 @@ public sealed class SimulatedDisk(SimulatedWorld world)
 
     /// <summary>Added to every sync, as on a disk that others keep busy.</summary>
     public TimeSpan SyncDelay { get; set; }
+
+    /// <summary>While it is set, no sync completes.</summary>
+    public bool Hangs { get; set; }
+
+    /// <summary>Replaces the files dynacluster.checks.</summary>
+    public Dictionary<(uint Group, string Folder), ReplicaChecks> Checks { get; } = [];
+
+    public bool HasDamagedState => _engines.Values.Any(static engine => engine.DamagedFamily is not null);
 
     /// <summary>A bit of it changed and no new disk is in its place yet.</summary>
     public bool IsDamaged { get; private set; }
@@ -55,6 +64,7 @@ public sealed class SimulatedDisk(SimulatedWorld world)
         foreach ((uint Group, string Folder) key in _engines.Keys.Where(key => key.Group == group).ToArray())
         {
             _engines.Remove(key);
+            Checks.Remove(key);
         }
     }
 
@@ -65,6 +75,7 @@ public sealed class SimulatedDisk(SimulatedWorld world)
     public void Empty()
     {
         _engines.Clear();
+        Checks.Clear();
         (_journalLength, _syncedLength) = (0, 0);
         IsDamaged = false;
     }
@@ -100,6 +111,33 @@ public sealed class SimulatedDisk(SimulatedWorld world)
         world.Trace.Add($"disk keeps {kept} of {unsynced} unsynced bytes");
     }
 
+    /// <summary>Returns an action that discards everything written from now on, as a volatile write cache does in a
+    /// power cut. Call that while the node is down.</summary>
+    public Action BeginForgetting()
+    {
+        int length = _syncedLength;
+        var flushed = _engines.ToDictionary(static one => one.Key, static one => one.Value.Crash());
+        return () =>
+        {
+            Shorten(length);
+            foreach (((uint, string) key, MemoryEngine engine) in flushed)
+            {
+                _engines[key] = engine;
+            }
+        };
+    }
+
+    /// <summary>Waits as long as a sync does, without making anything durable.</summary>
+    public async Task WaitForSyncAsync(TimeProvider time)
+    {
+        int microseconds = world.Random.Next(SyncMicrosecondsMin, SyncMicrosecondsMax);
+        await Task.Delay(TimeSpan.FromMicroseconds(microseconds) + SyncDelay, time);
+        while (Hangs)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(100), time);
+        }
+    }
+
     /// <summary>Changes one bit of the journal, as a failing disk does.</summary>
     public void CorruptJournal(int at) => _journal[at] ^= 1;
 
@@ -125,8 +163,7 @@ public sealed class SimulatedDisk(SimulatedWorld world)
     internal async Task SyncAsync(TimeProvider time)
     {
         int target = _journalLength;
-        int microseconds = world.Random.Next(SyncMicrosecondsMin, SyncMicrosecondsMax);
-        await Task.Delay(TimeSpan.FromMicroseconds(microseconds) + SyncDelay, time);
+        await WaitForSyncAsync(time);
         if (SyncFails)
         {
             throw new IOException("Input/output error");

@@ -19,9 +19,10 @@ public sealed record EntriesAnswered(EntriesAnswer Answer) : RaftMessage(Answer.
 
 /// <summary>Somebody leads, and has committed so far.</summary>
 /// <param name="Start">The position before the first entry of the leader's log.</param>
-public sealed record BeatAsked(long Term, LogPosition Committed, LogPosition Start) : RaftMessage(Term);
+/// <param name="Echo">The follower's last stamp.</param>
+public sealed record BeatAsked(long Term, LogPosition Committed, LogPosition Start, long Echo) : RaftMessage(Term);
 
-public sealed record BeatAnswered(long Term, long AppliedIndex) : RaftMessage(Term);
+public sealed record BeatAnswered(long Term, long AppliedIndex, long Stamp) : RaftMessage(Term);
 
 /// <summary>Is there nobody of a later term that you know?</summary>
 public sealed record ConfirmationAsked(long Term) : RaftMessage(Term);

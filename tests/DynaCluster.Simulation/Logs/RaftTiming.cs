@@ -9,6 +9,9 @@ internal static class RaftTiming
     /// it.</summary>
     public static readonly TimeSpan Election = TimeSpan.FromMilliseconds(150);
 
+    /// <summary>How long a replica that should not lead leaves the elections to the others.</summary>
+    public static readonly TimeSpan Deference = 8 * Election;
+
     /// <summary>A transfer that did not succeed by then failed.</summary>
     public static readonly TimeSpan Transfer = 4 * Election;
 

@@ -16,6 +16,8 @@ public sealed partial class SimulatedLog
 
     private long Now => Network.Process.Time.GetTimestamp();
 
+    private bool IsFit => MayLead() && !MustStepDown(Log.Members) && !_state.IsDamaged;
+
     private void BeginElections()
     {
         Network.Host(_identity, Receive);
@@ -64,6 +66,11 @@ public sealed partial class SimulatedLog
     private async Task CampaignAsync(bool isTrial, long? bidder = null)
     {
         if (_closed || _replicator is not null || !Log.Members.Voters.Contains(_identity.Replica))
+        {
+            return;
+        }
+
+        if (isTrial && (MustStepDown(Log.Members) || (!IsFit && Now - _heardAt < RaftTiming.Deference.Ticks)))
         {
             return;
         }

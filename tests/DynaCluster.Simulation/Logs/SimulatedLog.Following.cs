@@ -47,12 +47,11 @@ public sealed partial class SimulatedLog
                 GoOn(TakeAsync(from, sent.Request, answer));
                 break;
             case BeatAsked beat:
-                NeedsSnapshot = beat.Term == Log.Term ? !Log.Contains(beat.Start) : NeedsSnapshot;
-                NoteFresh(beat.Term, beat.Committed.Index);
-                answer(new BeatAnswered(Log.Term, Log.AppliedIndex));
+                Hear(beat);
+                answer(new BeatAnswered(Log.Term, Log.AppliedIndex, _freshness?.Stamp ?? 0));
                 GoOn(FollowerLog.LearnAsync(beat.Term, beat.Committed).AsTask());
                 break;
-            case ElectionBidden bidden when bidden.Term == Log.Term && bidden.Last == Log.Last:
+            case ElectionBidden bidden when bidden.Term == Log.Term && bidden.Last == Log.Last && IsFit:
                 Log.ReleasePromise(bidden.Term);
                 await CampaignAsync(isTrial: false, bidden.Term);
                 break;
@@ -64,14 +63,16 @@ public sealed partial class SimulatedLog
         _campaign = null;
         _heardAt = Now;
         _leader = leader;
+        _freshness?.NoteContact();
         PostponeElection();
     }
 
-    private void NoteFresh(long term, long committed)
+    private void Hear(BeatAsked beat)
     {
-        if (term == Log.Term)
+        if (beat.Term == Log.Term)
         {
-            _freshness?.Heard(committed, Log.AppliedIndex);
+            NeedsSnapshot = !Log.Contains(beat.Start);
+            _freshness?.Heard(beat.Committed.Index, Log.AppliedIndex, beat.Echo);
         }
     }
 
@@ -85,7 +86,6 @@ public sealed partial class SimulatedLog
         EntriesAnswer taken = await FollowerLog.TakeAsync(from, request);
         if (!_closed)
         {
-            NoteFresh(request.Term, request.CommitIndex);
             answer(new EntriesAnswered(taken));
         }
     }

@@ -71,7 +71,7 @@ public sealed partial class SimulatedLog
             heard.Note(voter, Now - heardAt < QuorumPatience.Ticks);
         }
 
-        if (!heard.IsWon)
+        if (!heard.IsWon || MustStepDown(Log.Members))
         {
             StepDown();
             return;
@@ -93,11 +93,12 @@ public sealed partial class SimulatedLog
 
     private async Task BeatAsync(ulong voter)
     {
-        BeatAsked beat = new(Log.Term, Log.Committed, Log.Start);
+        (LogPosition committed, long echo) = Log.CommittedFor(voter);
+        BeatAsked beat = new(Log.Term, committed, Log.Start, echo);
         if (await Network.CallAsync(_identity, voter, beat, CancellationToken.None) is BeatAnswered answer)
         {
             NoteAnswer(voter, answer.Term);
-            Log.Acknowledged(voter, answer.Term, durable: 0, answer.AppliedIndex);
+            Log.HeartbeatAnswered(voter, answer.Term, answer.AppliedIndex, answer.Stamp);
         }
     }
 

@@ -67,6 +67,14 @@ public sealed partial class SimulatedLog : IReplicatedLog
     /// <summary>Serves this log to learners; null if none fetches from it.</summary>
     public SnapshotStore? Snapshots { get; init; }
 
+    /// <inheritdoc cref="RaftNode.MayLead"/>
+    public Func<bool> MayLead { get; init; } = static () => true;
+
+    /// <inheritdoc cref="RaftNode.MustStepDown"/>
+    public Func<Membership, bool> MustStepDown { get; init; } = static _ => false;
+
+    public IReadOnlyList<ulong> ForgetfulVoters => _log?.ForgetfulVoters ?? [];
+
     public bool NeedsSnapshot { get; private set; }
 
     public uint Group => _identity.Group;
@@ -100,7 +108,7 @@ public sealed partial class SimulatedLog : IReplicatedLog
         _log = await GroupLog.OpenAsync(
             _node, _identity, Founding ?? new Membership(_identity.Replica), _state);
         _follower = new FollowerLog(_log, (_, term) => new ValueTask(NoteTermAsync(term)));
-        Snapshots?.Register(Group, new SnapshotOrigin(_log, _state.Checkpoint));
+        Snapshots?.Register(Group, SnapshotOrigin.Of(_log, _state));
         if (Links is not null)
         {
             _barrier = new ReadBarrier(_log, AskConfirmationAsync) { LeaseDuration = LeaseDuration };

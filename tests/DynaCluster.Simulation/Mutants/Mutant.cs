@@ -31,6 +31,7 @@ public sealed record Mutant(Checker Checker, Func<NodeForms, NodeForms> Apply)
             ["commits-at-entry-time"] = new(Checker.Restores, BackupMutants.CommitsAtEntryTime),
             ["commits-in-one-entry"] = new(Checker.RaftLog, CommitsInOneEntry),
             ["copies-from-lagging-follower"] = new(Checker.Restores, BackupMutants.CopiesFromLaggingFollower),
+            ["counts-faulty-replicas"] = new(Checker.Health, CountsFaultyReplicas),
             ["decides-too-late"] = new(Checker.Transfers, DecidesTooLate),
             ["evaluates-before-barrier"] = new(Checker.Counter, EvaluatesBeforeBarrier),
             ["evaluates-upon-holes"] = new(Checker.Counter, static forms => EvaluatesUponHoles(forms)),
@@ -78,6 +79,14 @@ public sealed record Mutant(Checker Checker, Func<NodeForms, NodeForms> Apply)
             : new HastyBarrierLog(opening.State, opening.Open),
         ComparesStates = false,
         Flushing = s_never,
+    };
+
+    /// <summary>The health rule counts every open voter on a reachable node, unless it needs a snapshot.</summary>
+    public static NodeForms CountsFaultyReplicas(NodeForms forms) => forms.WithFaultyNodes().WithController() with
+    {
+        ClaimsTolerance = static status => status.Groups.All(static group => group.LeaderNode != 0
+            && group.Replicas.Count(static replica
+                => replica is { Voter: true, State: { Role: not ReplicaRole.Closed, NeedsSnapshot: false } }) >= 3),
     };
 
     /// <summary>Strong reads without a barrier.</summary>

@@ -16,6 +16,9 @@ public sealed class SimulatedNetwork(SimulatedWorld world)
 
     public Random Random => world.Random;
 
+    /// <summary>Pairs of nodes that cannot reach each other, whatever <see cref="Heal"/> does.</summary>
+    public HashSet<(int One, int Other)> FailedLinks { get; } = [];
+
     public long SentCount { get; private set; }
 
     public long LostCount { get; private set; }
@@ -49,7 +52,7 @@ public sealed class SimulatedNetwork(SimulatedWorld world)
 
     /// <summary>Whether a connection between the two holds: it needs both directions.</summary>
     public bool Connects(int one, int other)
-        => one == other || (!_cut.Contains((one, other)) && !_cut.Contains((other, one)));
+        => one == other || (!IsCut(one, other) && !IsCut(other, one));
 
     /// <summary>How long the next message travels.</summary>
     internal TimeSpan NextDelay()
@@ -75,7 +78,7 @@ public sealed class SimulatedNetwork(SimulatedWorld world)
 
     private void Dispatch(NetworkPort from, int to, object message)
     {
-        if (Chance(Faults.LostOfThousand) || _cut.Contains((from.Node, to))
+        if (Chance(Faults.LostOfThousand) || IsCut(from.Node, to)
             || !_ports.TryGetValue(to, out NetworkPort? target))
         {
             LostCount++;
@@ -91,7 +94,7 @@ public sealed class SimulatedNetwork(SimulatedWorld world)
     private void Deliver(NetworkPort from, NetworkPort target, object message)
     {
         bool arrives = from.Process.IsAlive || Chance(500);
-        if (arrives && !_cut.Contains((from.Node, target.Node)) && ReferenceEquals(_ports[target.Node], target))
+        if (arrives && !IsCut(from.Node, target.Node) && ReferenceEquals(_ports[target.Node], target))
         {
             target.Receive(message);
         }
@@ -100,6 +103,9 @@ public sealed class SimulatedNetwork(SimulatedWorld world)
             LostCount++;
         }
     }
+
+    private bool IsCut(int from, int to)
+        => _cut.Contains((from, to)) || FailedLinks.Contains((from, to)) || FailedLinks.Contains((to, from));
 
     private bool Chance(int ofThousand) => ofThousand > 0 && world.Random.Next(1000) < ofThousand;
 }

@@ -2,13 +2,16 @@ using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Routing.Links;
 using DynaCluster.Simulation.Checkers;
+using DynaCluster.Storage.Disks;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Simulation.Nodes;
@@ -20,8 +23,11 @@ internal sealed class NodeControl : IAsyncDisposable
     /// <summary>Each group reports its share of this size, so that splits by size come to an end.</summary>
     public const long RingBytes = 1000;
 
-    /// <summary>Above the error of any simulated clock.</summary>
+    /// <summary>Above the error of any simulated clock, unless the run has faulty nodes.</summary>
     private static readonly TimeSpan s_clockOffsetMax = TimeSpan.FromHours(1);
+
+    /// <summary>So short that only the quorum of clocks prevents early deletions, and that late ones show.</summary>
+    private static readonly TimeSpan s_deletionDelayMax = TimeSpan.FromSeconds(2);
 
     private readonly SimulatedCluster _cluster;
     private readonly NodeLife _life;
@@ -31,7 +37,7 @@ internal sealed class NodeControl : IAsyncDisposable
     private readonly PeerDirectory _peers = new();
     private readonly NodeDirectory _directory;
     private readonly LastHeard _heard;
-    private readonly FitnessMonitor _fitness;
+    private readonly DiskProbe _probe;
     private readonly ReadinessMonitor _readiness;
     private readonly ComponentStack _tasks = new();
     private Dictionary<ulong, (string Address, SimulatedLink Link)> _links = [];
@@ -48,18 +54,32 @@ internal sealed class NodeControl : IAsyncDisposable
         // It creates its directory only for checkpoints, which the simulator does not request.
         Snapshots = new SnapshotStore(cluster.Id, folder: "", Time, new TransferThrottle(long.MaxValue, Time));
         Feed = new CatalogFeed(Catalog, () => Host.HasCatalog, () => Host.IsCatalogFresh, Time);
-        _fitness = new FitnessMonitor(
+        Clock = new NodeClock(
+            Time, cluster.Forms.HasFaultyNodes ? Limits.ClockOffsetMax : s_clockOffsetMax, s_deletionDelayMax)
+        {
+            IsCompared = true,
+        };
+        _probe = new DiskProbe(
+            () => cluster.Nodes[life.Node].Disk.WaitForSyncAsync(Time), () => life.Log?.CommitAge ?? default, Time,
+            failed)
+        {
+            IsNeeded = () => Catalog.Current.Nodes.Count > 1,
+        };
+        Fitness = new FitnessMonitor(
             new FitnessMonitorParts(
-                new NodeIdentity(cluster.Id, Id, default, cluster.Forms.DataGroups), Peer, s_clockOffsetMax,
+                new NodeIdentity(cluster.Id, Id, default, cluster.Forms.DataGroups), Peer, Clock,
                 token => Host.HandOverAsync(token), failed)
             {
                 IsDiskNearlyFull = static () => false,
+                Sync = () => _probe.Current,
+                PostponesDeletions = () => Host.Clock.PostponesDeletions,
+                HasFreshReplica = () => Host.HasFreshReplica,
                 Heard = _heard.Note,
             },
             Catalog, Time, _events);
         _readiness = new ReadinessMonitor(Id, Catalog, () => Host.Replicas, Time, failed)
         {
-            IsUnreached = () => _fitness.IsUnreached,
+            IsUnreached = () => Fitness.IsUnreached,
         };
     }
 
@@ -76,16 +96,22 @@ internal sealed class NodeControl : IAsyncDisposable
 
     public CatalogFeed Feed { get; }
 
+    public NodeClock Clock { get; }
+
+    public FitnessMonitor Fitness { get; }
+
     private NodeHost Host => _life.Host!; // it is composed before anything starts
 
     private TimeProvider Time => _life.Process.Time;
 
     public IPartitionChannel ReachCluster(IPartitionChannel own)
-        => _partitions = new ClusterPartitions(() => _directory.Table, node => _links.GetValueOrDefault(node).Link, own)
+        => _partitions = new ClusterPartitions(() => _directory.Table, LinkTo, own)
         {
             Learn = Catalog.Learn,
             Heard = group => _life.Host?.LeaderOf(group) ?? 0,
         };
+
+    public SimulatedLink? DirectLinkTo(ulong node) => _links.GetValueOrDefault(node).Link;
 
     public ulong LeaderOf(uint group) => Host.LeaderOf(group) is var own and not 0 ? own : _partitions!.LeaderOf(group);
 
@@ -113,7 +139,8 @@ internal sealed class NodeControl : IAsyncDisposable
         _life.IsListening = true;
         _tasks.Start(new PlacementFollower(
             Catalog, _directory, new ReplicaReconciler(ClusterId, Id, Host, _events), Time, _failed));
-        _tasks.Start(_fitness);
+        _tasks.Start(_probe);
+        _tasks.Start(Fitness);
         await Host.StartAsync(() => _tasks.Start(follower), CancellationToken.None);
         NodeAnnouncer announcer = new(
             _definition, _partitions!,
@@ -137,7 +164,7 @@ internal sealed class NodeControl : IAsyncDisposable
     /// <summary>The real report, with invented sizes in place of those of <see cref="NodeMeter"/>.</summary>
     public NodeStatus Status()
     {
-        NodeStatus status = NodeStatuses.Of(Id, Host, _fitness, _readiness, _heard);
+        NodeStatus status = NodeStatuses.Of(Id, Host, Fitness, _readiness, _heard);
         status.Load = new NodeLoad { CapacityBytes = 1L << 40, Processors = 1, GroupsMax = Limits.DataGroupsMax + 1 };
         foreach (ReplicaState replica in status.Replicas)
         {
@@ -154,12 +181,16 @@ internal sealed class NodeControl : IAsyncDisposable
     /// <summary>Hands over the node's leaderships, and stops the tasks in reverse order.</summary>
     public async ValueTask DisposeAsync()
     {
-        _fitness.NoteNodeStop();
+        Fitness.NoteNodeStop();
         Host.EndWaits();
         await Host.HandOverAsync(CancellationToken.None);
         await _tasks.DisposeAsync();
         _life.IsListening = false;
     }
+
+    private IPartitionChannel? LinkTo(ulong node) => DirectLinkTo(Fitness.Reach.RelayFor(node)) is { } relay
+        ? new RelayChannel((request, token) => relay.SendAsync(request, node, token))
+        : DirectLinkTo(node);
 
     private SimulatedPeer Peer(string address) => new(_cluster, Calls, address);
 

@@ -3,6 +3,8 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Model;
 using DynaCluster.Node.Regions;
 using DynaCluster.Node.Streams;
+using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Logs;
@@ -93,6 +95,14 @@ public sealed record NodeForms
     /// <summary>If set, groups split. In a cluster, a spare node lets replicas move and nodes drain.</summary>
     public ElasticForms? Elastic { get; init; }
 
+    /// <summary>Nodes keep running with wrong clocks, hung or full disks, damaged stores and failed links. It needs the
+    /// controller and several nodes.</summary>
+    public bool HasFaultyNodes { get => field && HasController && Nodes > 1; init; }
+
+    /// <summary>The rule by which a status claims that the cluster tolerates a node failure.</summary>
+    public Func<ClusterStatusResponse, bool> ClaimsTolerance { get; init; }
+        = static status => DataSafety.Of(status).ToleratesNodeFailure;
+
     /// <summary>Some reads miss the cache and wait for the disk.</summary>
     public bool HasSlowReads { get; init; }
 
@@ -144,6 +154,10 @@ public sealed record NodeForms
     /// <summary>Adds backups. Their nemesis sets the clocks, mostly within the offset that exact restores need.
     /// </summary>
     public NodeForms WithBackups() => this with { Backups = Backups ?? new BackupForms(), SkewMax = TimeSpan.Zero };
+
+    /// <summary>Adds faulty nodes. Their faults take seconds to show, so crashes become rarer.</summary>
+    public NodeForms WithFaultyNodes()
+        => this with { HasFaultyNodes = true, SkewMax = TimeSpan.Zero, Calmness = 3 * Calmness };
 
     /// <summary>Adds the production controller. Its steps take seconds, so clients and faults slow down to match.
     /// </summary>

@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Logs;
 using DynaCluster.Jobs.Services;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Hosting;
@@ -29,6 +30,9 @@ public sealed class NodeLife(SimulatedProcess process, int node)
     internal bool IsListening { get; set; }
 
     internal ByteString Incarnation { get; set; } = ByteString.Empty;
+
+    /// <summary>Null until it is open.</summary>
+    internal NodeLog? Log { get; set; }
 
     /// <summary>Null in a scripted cluster.</summary>
     internal NodeControl? Control { get; set; }
@@ -79,6 +83,7 @@ public sealed class NodeLife(SimulatedProcess process, int node)
         return new PartitionClient(channel, () => catalog.Current.Map, process.Time, new Random(random.Next()))
         {
             Follow = catalog.WaitForAsync,
+            IsIsolated = () => Control?.Fitness.Reach.IsIsolated == true,
             SchemaVersion = table => catalog.Current.Find(table)?.Schema.Version ?? 0,
         };
     }

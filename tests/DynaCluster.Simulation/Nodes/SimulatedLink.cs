@@ -9,7 +9,10 @@ internal sealed class SimulatedLink(SimulatedCluster cluster, NodeCalls calls, s
 {
     private bool _hasFailed;
 
-    public async ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
+    public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
+        => SendAsync(request, relayTo: 0, token);
+
+    public async ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, ulong relayTo, CancellationToken token)
     {
         if (calls.Find(address) is not { } target || (_hasFailed && !calls.Connects(target)))
         {
@@ -26,7 +29,12 @@ internal sealed class SimulatedLink(SimulatedCluster cluster, NodeCalls calls, s
                 async life =>
                 {
                     await Task.Delay(delay, life.Process.Time, CancellationToken.None);
-                    return await life.Host!.ForOtherNodes.SendAsync(sent, CancellationToken.None); // it listens
+                    IPartitionChannel? next = relayTo == 0
+                        ? life.Host!.ForOtherNodes // it listens
+                        : life.Control?.DirectLinkTo(relayTo);
+                    return next is null
+                        ? sent.Refused(new RequestError { Fate = RequestFate.NotApplied })
+                        : await next.SendAsync(sent, CancellationToken.None);
                 },
                 Timeout.InfiniteTimeSpan, token);
         }

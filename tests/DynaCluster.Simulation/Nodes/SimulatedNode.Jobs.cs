@@ -26,7 +26,18 @@ public sealed partial class SimulatedNode
         set
         {
             field = value;
-            _life?.Process.Time.Skew = Skew + value;
+            _life?.Process.Time.Skew = Skew + value + ClockFault;
+        }
+    }
+
+    /// <summary>Like <see cref="ClockError"/>, but far beyond the allowed offset.</summary>
+    public TimeSpan ClockFault
+    {
+        get;
+        set
+        {
+            field = value;
+            _life?.Process.Time.Skew = Skew + ClockError + value;
         }
     }
 
@@ -49,7 +60,8 @@ public sealed partial class SimulatedNode
             SortSpace = SortSpace,
             ToMessage = static _ => throw new SimulationException("The simulator reads encoded items only."),
             Settings = forms.Jobs,
-            Time = time,
+            Time = _cluster.Forms.HasFaultyNodes ? host.Clock : time,
+            Clock = host.Clock,
             Random = new Random(_world.Random.Next()),
             Log = new NodeEvents(_cluster, Number),
             Failed = fault => Stop(life, "the job driver failed", fault),

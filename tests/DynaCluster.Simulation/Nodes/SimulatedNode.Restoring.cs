@@ -14,6 +14,9 @@ public sealed partial class SimulatedNode
     /// <summary>Its disk is new and there are no replicas for it yet: it must not start.</summary>
     public bool IsGone { get; private set; }
 
+    /// <summary>While it is set, the node cannot fetch a snapshot, so damage is not repaired.</summary>
+    public bool RefusesSnapshots { get; set; }
+
     /// <summary>States of groups that began with another node's.</summary>
     public int SnapshotCount { get; private set; }
 

@@ -67,8 +67,12 @@ public sealed partial class SimulatedNode
         }
 
         SimulatedProcess process = _world.NewProcess($"node {Number} life {++LifeCount}");
-        process.Time.Skew = Skew + ClockError;
-        process.Time.Pace = _world.Random.Next(PaceMin, PaceMax + 1);
+        process.Time.Skew = Skew + ClockError + ClockFault;
+        if (!_cluster.Forms.HasFaultyNodes) // there, nodes compare their clocks, which drift far less than this
+        {
+            process.Time.Pace = _world.Random.Next(PaceMin, PaceMax + 1);
+        }
+
         NodeLife life = new(process, Number);
         _life = life;
         process.Post(_ => RunAsync(life), null);
@@ -172,6 +176,7 @@ public sealed partial class SimulatedNode
             };
             _ = new NodeLogFlow(log, life.Process);
             await RestoreAsync(log);
+            life.Log = log;
             life.Host = Compose(life, log);
             await (life.Control?.StartAsync(this) ?? life.Host.StartAsync(CancellationToken.None));
             life.IsReady = true;
@@ -230,6 +235,9 @@ public sealed partial class SimulatedNode
                 CreateChildAsync = child => CreateChildAsync(life, log, child),
                 Groups = GroupSettingsOf(process),
                 Time = process.Time,
+                Clock = forms.HasFaultyNodes && control is not null
+                    ? control.Clock
+                    : new(process.Time, Limits.ClockOffsetMax, deletionDelayMax: TimeSpan.Zero),
                 Random = new Random(_world.Random.Next()),
                 Logging = control is null ? NullLoggerFactory.Instance : new NodeEvents(_cluster, Number),
                 Failed = fault => Stop(life, "a part of the node failed", fault),
@@ -252,6 +260,7 @@ public sealed partial class SimulatedNode
                 ChangeInterval = TimeSpan.Zero,
             },
             Streams = forms.Streams,
+            CheckInterval = TimeSpan.FromSeconds(forms.HasFaultyNodes ? 4 : 0),
             Journal = forms.Backups?.Journal ?? new(),
             Regions = forms.Regions,
             Kinesis = new() { Endpoint = kinesis },
@@ -292,6 +301,8 @@ public sealed partial class SimulatedNode
             LeaseDuration = _cluster.Forms.LeaseDuration,
             Founding = founding ?? new Membership(),
             Snapshots = life.Control?.Snapshots,
+            MayLead = () => life.Control?.Fitness.MayLead != false,
+            MustStepDown = members => life.Control?.Fitness.MustStepDown(members) == true,
             Links = links,
             Watch = _cluster.Watch,
             Behind = (replica, start) => _cluster.ReportBehind(group, replica, start),

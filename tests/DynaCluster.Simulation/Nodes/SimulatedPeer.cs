@@ -12,12 +12,16 @@ internal sealed class SimulatedPeer(SimulatedCluster nodes, NodeCalls calls, str
 {
     public Task<HelloResponse> HelloAsync(CancellationToken token) => calls.CallAsync(
         nodes.Nodes[NodeCalls.NodeAt(address)].Greeting,
-        life => new ValueTask<HelloResponse>(new HelloResponse
+        life =>
         {
-            ClusterId = ClusterClient.NameOf(nodes.Id),
-            Node = life.Control?.Id ?? 0,
-            Incarnation = life.Incarnation,
-        }),
+            HelloResponse hello = new()
+            {
+                ClusterId = ClusterClient.NameOf(nodes.Id),
+                Node = life.Control?.Id ?? 0,
+                Incarnation = life.Incarnation,
+            };
+            return new ValueTask<HelloResponse>(life.Control?.Fitness.Describe(hello) ?? hello);
+        },
         Limits.ClusterAnswerDuration, token);
 
     public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token) => calls.CallAsync(

@@ -5,6 +5,7 @@ using DynaCluster.Model;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Logs;
+using DynaCluster.Simulation.Worlds;
 using Google.Protobuf;
 
 namespace DynaCluster.Simulation.Nodes;
@@ -12,11 +13,12 @@ namespace DynaCluster.Simulation.Nodes;
 /// <summary>Replaces <see cref="DiskReplicaSupply"/>. Log entries come from the source's real
 /// <see cref="SnapshotStore"/>, and a snapshot is a copy of its state in memory.</summary>
 internal sealed class SimulatedSupply(SimulatedNode node, NodeControl control, NodeLog log, Random random)
-    : ReplicaSupply(log.Store)
+    : ReplicaSupply(log)
 {
     private const int TransferMillisecondsMax = 400;
 
     private readonly Dictionary<string, GroupSnapshot> _fetched = [];
+    private readonly NodeLog _log = log;
 
     public override Task<(CatchUpOutcome Outcome, Membership? Founding)> FindFoundingAsync(
         ReplicaIdentity replica, ulong from, CancellationToken token)
@@ -54,19 +56,42 @@ internal sealed class SimulatedSupply(SimulatedNode node, NodeControl control, N
     public override Task InstallAsync(ReplicaIdentity replica, FetchedState state)
     {
         _fetched.Remove(state.Name, out GroupSnapshot? snapshot);
-        return node.InstallAsync(log, replica, snapshot!, state.Name); // it was fetched
+        return node.InstallAsync(_log, replica, snapshot!, state.Name); // it was fetched
     }
+
+    public override ReplicaChecks LoadChecks(uint group)
+        => node.Disk.Checks.GetValueOrDefault((group, GroupLog.StateFolder(_log.Store, group))) ?? new();
+
+    public override bool TrySaveChecks(uint group, ReplicaChecks checks)
+    {
+        node.Disk.Checks[(group, GroupLog.StateFolder(_log.Store, group))] = checks;
+        return true;
+    }
+
+    public override void SetAside(ReplicaIdentity replica)
+        => throw new SimulationException($"{replica} was outvoted, although no comparison has run.");
 
     public override void Discard(FetchedState state) => _fetched.Remove(state.Name);
 
-    public override Task RetireAsync(ReplicaIdentity replica) => node.RetireAsync(log, replica);
+    public override Task RetireAsync(ReplicaIdentity replica) => node.RetireAsync(_log, replica);
 
     /// <summary>As in production, the request for the members also keeps the source's log after the copy.</summary>
-    private static GroupSnapshot Copy(NodeLife source, ReplicaIdentity replica)
+    private GroupSnapshot Copy(NodeLife source, ReplicaIdentity replica)
     {
         (LogPosition position, Storage.Engines.MemoryEngine state) =
             source.CopyState(replica.Group) ?? throw new IOException("The node has no replica of the group");
         LogRequest request = RequestOf(replica, position, isMembersOnly: true);
+        if (state.DamagedFamily is not null)
+        {
+            source.Control!.Snapshots.Suspect(new() { Cluster = request.Cluster, Group = replica.Group }); // it listens
+            throw new IOException("The snapshot failed its verification");
+        }
+
+        if (node.RefusesSnapshots)
+        {
+            throw new IOException("The disk has no room for a snapshot");
+        }
+
         LogResponse response = source.Control!.Snapshots.FetchLog(request); // it listens
         return response.Answer == LogAnswer.Entries && Membership.Decode(response.Members.Span) is { } members
             ? new GroupSnapshot(new LogStart(position, members), state)

@@ -27,6 +27,8 @@ public sealed record Feature(string Option, string Description, Func<NodeForms, 
         new("--elastic", "Split groups, move replicas and drain nodes. A cluster gets one spare node.",
             static forms => forms with { Elastic = new() }) { WorksWithRegions = true },
         Scripted,
+        new("--faulty-nodes", "Add wrong clocks, hung disks, damaged stores and failed links.",
+            static forms => forms.WithFaultyNodes()),
     ];
 
     /// <summary>False if <see cref="RegionsRun"/> has no workload for the feature.</summary>

@@ -56,14 +56,16 @@ public static class SimulationRun
         Nemesis nemesis = new(cluster);
         NetworkNemesis networkNemesis = new(cluster);
         bool isAlone = cluster.Nodes.Count == 1;
-        Task nemeses = isAlone ? nemesis.RunAsync() : Task.WhenAll(nemesis.RunAsync(), networkNemesis.RunAsync());
+        bool isOver = false;
+        Task nemeses = Task.WhenAll(
+            nemesis.RunAsync(), isAlone ? Task.CompletedTask : networkNemesis.RunAsync(),
+            new NodeFaults(cluster).RunAsync(() => isOver));
         IClusterOperator keeper = IClusterOperator.Start(cluster, Connect());
         Restores? restores = cluster.Forms.Backups is null ? null : new(cluster, Connect(), report);
         table = restores is null ? table : await restores.ProtectAsync(table);
         RowClient[] clients = [.. Enumerable.Range(1, ClientCount).Select(id =>
             new RowClient(cluster, table.Schema.Name, Connect(), report, id))];
         SharedCounter counter = new(world, table, report);
-        bool isOver = false;
         int half = operations / 2;
         SharedRows shared = new(world, table, report);
         Task watching = WatchAsync(cluster, sites, counter, shared, () => isOver);
@@ -95,6 +97,7 @@ public static class SimulationRun
         networkNemesis.End();
         await keeper.SettleAsync(nemeses);
         await backingUp;
+        await new HealthClaim(cluster).CheckAsync(() => CreateTableAsync(Connect(), RowTable.Create("health")));
         await (restores?.CheckAllAsync(transfers, appends) ?? Task.CompletedTask);
         await Task.WhenAll(
             [.. clients.Select(client => client.CheckAllAsync()),

@@ -37,7 +37,7 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
         await UntilAsync(static catalog => RecoveryFacts.CheckArchive(catalog.Recovery, catalog.Nodes.Values) is null);
     }
 
-    public static CatalogRequest Registration(int node, uint level = NodeDefinition.ElasticityLevel) => new()
+    public static CatalogRequest Registration(int node, uint level = NodeDefinition.RepairLevel) => new()
     {
         RegisterNode = new RegisterNodeChange
         {

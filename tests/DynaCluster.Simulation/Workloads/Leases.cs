@@ -176,7 +176,7 @@ internal sealed class Leases(SimulatedCluster cluster, RunReport report)
         {
             foreach ((uint group, MemoryEngine? engine) in life.Engines)
             {
-                if (ExpiryCheck.Find(engine, _table) is { } wrong)
+                if (engine.DamagedFamily is null && ExpiryCheck.Find(engine, _table) is { } wrong)
                 {
                     report.Find(Checker.Expiry, $"node {life.Node}, group {group}: {wrong}");
                 }

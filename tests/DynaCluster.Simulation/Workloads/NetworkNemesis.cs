@@ -23,7 +23,7 @@ public sealed class NetworkNemesis(SimulatedCluster cluster)
     {
         while (!_ending)
         {
-            await PauseAsync(CalmMillisecondsMax);
+            await PauseAsync(CalmMillisecondsMax * (cluster.Forms.HasFaultyNodes ? 6 : 1));
             int node = _world.Random.Next(cluster.Nodes.Count);
             int other = (node + 1 + _world.Random.Next(cluster.Nodes.Count - 1)) % cluster.Nodes.Count;
             switch (_world.Random.Next(7))

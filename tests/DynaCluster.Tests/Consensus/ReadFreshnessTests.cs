@@ -40,6 +40,24 @@ public sealed class ReadFreshnessTests
     }
 
     [Fact]
+    public void A_heartbeat_that_was_delayed_counts_from_the_stamp_that_it_returns()
+    {
+        long stamp = _freshness.Stamp;
+        _time.Advance(Limits.FollowerLagMax);
+        _freshness.Heard(leaderCommit: 100, applied: 100, stamp);
+        Assert.False(_freshness.IsFresh(applied: 100));
+        _freshness.Heard(leaderCommit: 100, applied: 100, _freshness.Stamp);
+        Assert.True(_freshness.IsFresh(applied: 100));
+    }
+
+    [Fact]
+    public void A_heartbeat_of_a_leader_that_has_no_stamp_yet_proves_nothing()
+    {
+        _freshness.Heard(leaderCommit: 100, applied: 100, echo: 0);
+        Assert.False(_freshness.IsFresh(applied: 100));
+    }
+
+    [Fact]
     public void Freshness_counts_from_when_the_leader_spoke_not_from_when_it_was_applied()
     {
         _freshness.Heard(leaderCommit: 100, applied: 60);

@@ -4,7 +4,7 @@ import { nodeLink } from './status.js'
 
 /** @import { NodeSummary } from './status.js' */
 
-const ROLES = ['leader', 'follower', 'catching up', 'unreachable']
+const ROLES = ['leader', 'follower', 'catching up', 'faulty', 'unreachable']
 
 /** @param {NodeSummary} node */
 const nodeBox = (node) => html`<div class="box ${node.tone}">

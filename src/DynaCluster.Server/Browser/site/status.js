@@ -3,6 +3,7 @@ import { cluster } from './api.js'
 import { clock } from './text.js'
 
 const BEHIND_ENTRIES = 1000 // a healthy follower can have this many in flight
+const FAULTS = ['damaged', 'disputed', 'disk hangs'] // other problems end when the replica has caught up
 
 export const readStatus = () => cluster('ClusterStatus', { utcOffsetMinutes: -new Date().getTimezoneOffset() })
 
@@ -23,11 +24,23 @@ function evacuationOf(node, tasks) {
 }
 
 /** @type {(group: GroupReport, replica: ReplicaReport, isAlive: boolean) => string} */
-function roleOf(group, { node, voter, state }, isAlive) {
+function roleOf(group, { node, voter, state, problem }, isAlive) {
   if (!isAlive) return 'unreachable'
+  if (FAULTS.includes(problem)) return 'faulty'
   if (group.leaderNode === node) return 'leader'
-  const isBehind = !voter || !state || state.needsSnapshot || Number(state.lag) > BEHIND_ENTRIES
+  const isBehind = !voter || !state || problem || Number(state.lag) > BEHIND_ENTRIES
   return isBehind ? 'catching up' : 'follower'
+}
+
+/** @type {(report: Omit<NodeReport, 'definition'>, replicas: ReplicaReport[]) => string} */
+function troubleOf(report, replicas) {
+  const fault = replicas.find(({ problem }) => FAULTS.includes(problem))?.problem
+  if (fault) return fault === 'disk hangs' ? fault : `${fault} replica`
+  if (report.diskSlow) return 'slow disk'
+  if (report.diskNearlyFull) return 'disk nearly full'
+  if (report.clockOff) return 'clock offset too large'
+  if (report.failedLinks.length > 0) return `cannot reach node ${report.failedLinks.join(', ')}`
+  return report.deletionsPostponed ? 'deletions postponed' : ''
 }
 
 /** @typedef {ReturnType<typeof nodesOf>[number]} NodeSummary */
@@ -41,7 +54,7 @@ export function nodesOf(status) {
     const evacuation = !isRemoved && evacuationOf(definition, status.tasks)
     const since = !evacuation && Number(report.silentSinceMs) ? ` since ${clock(report.silentSinceMs)}` : ''
     const trouble = isRemoved ? 'removed' : !report.alive ? `unreachable${since}`
-      : report.diskNearlyFull ? 'disk nearly full' : report.clockOff ? 'clock offset too large' : ''
+      : troubleOf(report, replicas)
     const tone = !report.alive ? 'bad' : trouble || evacuation ? 'warn' : 'good'
     const state = [evacuation, trouble].filter(Boolean).join(', ') || 'reachable'
     return isRemoved && replicas.length === 0 ? [] : { ...definition, ...report, replicas, tone, state }

@@ -9,13 +9,13 @@ type NodeDefinition = {
 }
 type NodeReport = {
   definition: NodeDefinition, alive: boolean, silence: string, silentSinceMs: Int64, uptimeMs: Int64,
-  diskNearlyFull: boolean, clockOff: boolean,
+  diskNearlyFull: boolean, clockOff: boolean, diskSlow: boolean, deletionsPostponed: boolean, failedLinks: Int64[],
   load?: { bytes: Int64, capacityBytes: Int64, cpu: number, processors: number },
 }
 type ReplicaReport = {
-  node: Int64, voter: boolean,
+  node: Int64, voter: boolean, problem: string,
   state?: {
-    appliedIndex: Int64, lag: Int64, needsSnapshot: boolean,
+    appliedIndex: Int64, lag: Int64,
     load?: { bytes: Int64, requestsPerSecond: number, hotHash: Int64 },
   },
 }

@@ -33,7 +33,8 @@ public sealed class LinkPair : IAsyncDisposable
     {
         FakeTimeProvider time = new();
         LinkPair pair = new(
-            await LinkNode.OpenAsync(1, time), await LinkNode.OpenAsync(2, cluster: farCluster), time);
+            await LinkNode.OpenAsync(1, time, claims: farCluster),
+            await LinkNode.OpenAsync(2, cluster: farCluster), time);
         pair.NearNode.Links.Directory.Set(Far, pair.FarNode.Address);
         pair.FarNode.Links.Directory.Set(Near, pair.NearNode.Address);
         pair.FarNode.Links.Register(Group, Far, receiver ?? new ScriptedReceiver());

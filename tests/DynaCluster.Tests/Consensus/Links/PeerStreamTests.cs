@@ -38,10 +38,19 @@ public sealed class PeerStreamTests
         Assert.False(more);
     }
 
+    [Fact]
+    public async Task HazardX04_A_node_of_another_cluster_gets_no_stream()
+    {
+        await using LinkNode node = await LinkNode.OpenAsync(2);
+        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () =>
+            await (await new GrpcPeers(Guid.Empty, 1).ConnectAsync(node.Address, Token)).Reader.MoveNext(Token));
+        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
+    }
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     private static Task<PeerConnection> ConnectAsync(LinkNode node)
-        => Phase.InAsync("connect", new GrpcPeers(1).ConnectAsync(node.Address, Token));
+        => Phase.InAsync("connect", new GrpcPeers(LinkNode.Cluster, 1).ConnectAsync(node.Address, Token));
 
     private static async Task<RpcException> SendAsync(Action<byte[]> spoil)
     {

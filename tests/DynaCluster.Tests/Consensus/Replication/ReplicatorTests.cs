@@ -47,6 +47,20 @@ public sealed class ReplicatorTests
     }
 
     [Fact]
+    public async Task A_voter_that_has_lost_an_acknowledged_entry_gets_it_again_and_is_reported()
+    {
+        await using ReplicatorBed bed = await ReplicatorBed.LeadAsync(8, 9);
+        (await bed.SentToAsync(8)).Take();
+        await bed.Bed.AppliedAsync(1);
+        bed.Bed.Log.HeartbeatAnswered(8, bed.Term, applied: 0, stamp: 1);
+        ReplicatorBed.Sent probe = await bed.SentToAsync(8);
+        Assert.Equal(1, probe.Request.Previous.Index);
+        probe.Say(EntriesVerdict.Mismatch, 0);
+        Assert.Equal(1, Assert.Single((await bed.SentToAsync(8)).Request.Entries).Index);
+        Assert.Equal([8UL], bed.Bed.Log.ForgetfulVoters);
+    }
+
+    [Fact]
     public async Task Until_one_is_taken_a_voter_gets_one_request()
     {
         await using ReplicatorBed bed = await ReplicatorBed.LeadAsync(8, 9);

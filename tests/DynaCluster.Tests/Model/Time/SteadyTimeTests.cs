@@ -8,18 +8,18 @@ public sealed class SteadyTimeTests
 {
     private static readonly TimeSpan s_second = TimeSpan.FromSeconds(1);
 
-    private readonly Leaping _wall = new();
+    private readonly JumpingTime _wall = new();
     private readonly SteadyTime _time;
 
-    public SteadyTimeTests() => _time = new SteadyTime(_wall, Limits.ClockOffsetMax);
+    public SteadyTimeTests() => _time = new SteadyTime(_wall, Limits.ClockOffsetMax, Limits.ClockJumpDelay);
 
     [Fact]
     public void Follows_the_wall_clock_as_long_as_it_goes_about_right()
     {
         _wall.Pass(s_second);
-        _wall.Leap(Limits.ClockOffsetMax);
+        _wall.Jump(Limits.ClockOffsetMax);
         Assert.Equal(_wall.GetUtcNow(), _time.GetUtcNow());
-        _wall.Leap(-Limits.ClockOffsetMax);
+        _wall.Jump(-Limits.ClockOffsetMax);
         Assert.Equal(_wall.GetUtcNow(), _time.GetUtcNow());
     }
 
@@ -29,10 +29,10 @@ public sealed class SteadyTimeTests
     public void Hazard09_a_leap_does_not_count_at_once(int seconds)
     {
         DateTimeOffset before = _time.GetUtcNow();
-        _wall.Leap(TimeSpan.FromSeconds(seconds));
+        _wall.Jump(TimeSpan.FromSeconds(seconds));
         _wall.Pass(s_second);
         Assert.Equal(before + s_second, _time.GetUtcNow());
-        _wall.Leap(TimeSpan.FromSeconds(-seconds));
+        _wall.Jump(TimeSpan.FromSeconds(-seconds));
         _wall.Pass(s_second);
         Assert.Equal(_wall.GetUtcNow(), _time.GetUtcNow());
     }
@@ -40,25 +40,9 @@ public sealed class SteadyTimeTests
     [Fact]
     public void A_wall_clock_that_stands_by_it_was_set_right()
     {
-        _wall.Leap(TimeSpan.FromHours(1));
+        _wall.Jump(TimeSpan.FromHours(1));
         Assert.NotEqual(_wall.GetUtcNow(), _time.GetUtcNow());
-        _wall.Pass(Limits.ClockLeapPatience);
+        _wall.Pass(Limits.ClockJumpDelay);
         Assert.Equal(_wall.GetUtcNow(), _time.GetUtcNow());
-    }
-
-    private sealed class Leaping : TimeProvider
-    {
-        private TimeSpan _leapt;
-        private TimeSpan _passed;
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public void Pass(TimeSpan duration) => _passed += duration;
-
-        public void Leap(TimeSpan by) => _leapt += by;
-
-        public override long GetTimestamp() => _passed.Ticks;
-
-        public override DateTimeOffset GetUtcNow() => DateTimeOffset.UnixEpoch.AddYears(50) + _passed + _leapt;
     }
 }

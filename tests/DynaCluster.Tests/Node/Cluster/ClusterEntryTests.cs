@@ -86,11 +86,17 @@ public sealed class ClusterEntryTests : IAsyncLifetime
     [Fact]
     public async Task A_node_that_is_no_seed_leaves_the_creation_of_the_cluster_to_the_seeds()
     {
-        ClusterEntrySettings settings = new(["seed:8002"], Bootstraps: true, DataGroups: 4);
-        await BootstrapBesideAsync(settings.Rank(Guid.AllBitsSet, "seed:8002"));
-        using CancellationTokenSource late = new(s_aWhile, TimeProvider.System);
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => EntryOf([Other], bootstraps: true).FindAsync(settings.Rank(Guid.Empty, "fourth:8002"), late.Token));
+        await BootstrapBesideAsync(After(s_incarnation), hasSeenThisNode: false);
+        await AssertWaitsAsync(EntryOf([Other], bootstraps: true));
+    }
+
+    [Fact]
+    public async Task A_waiting_node_reports_the_seeds_that_it_has_reached()
+    {
+        await BootstrapBesideAsync(Guid.Empty);
+        ClusterEntry entry = EntryOf([Other], bootstraps: false);
+        await AssertWaitsAsync(entry);
+        Assert.Equal([ClusterClient.NameOf(Guid.Empty)], entry.Seen);
     }
 
     [Fact]
@@ -210,7 +216,7 @@ public sealed class ClusterEntryTests : IAsyncLifetime
         return member;
     }
 
-    private async Task BootstrapBesideAsync(Guid incarnation)
+    private async Task BootstrapBesideAsync(Guid incarnation, bool hasSeenThisNode = true)
     {
         await _other!.DisposeAsync(); // opened before each test
         _other = await NodePort.OpenAsync(
@@ -218,7 +224,10 @@ public sealed class ClusterEntryTests : IAsyncLifetime
             NullLoggerFactory.Instance,
             [
                 NodePortService.Of<EntryService>(
-                    new EntryServiceParts(incarnation, Bootstraps: true)),
+                    new EntryServiceParts(incarnation, Bootstraps: true)
+                    {
+                        Seen = () => hasSeenThisNode ? [ClusterClient.NameOf(s_incarnation)] : [],
+                    }),
             ]);
     }
 

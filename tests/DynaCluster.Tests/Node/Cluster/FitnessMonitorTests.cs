@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Protocol;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -104,7 +105,8 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
 
     private FitnessMonitor Watch() => new(
         new FitnessMonitorParts(
-            new NodeIdentity(ServedMember.Cluster, 3, Guid.Empty, 1), _clients.To, Limits.ClockOffsetMax,
+            new NodeIdentity(ServedMember.Cluster, 3, Guid.Empty, 1), _clients.To,
+            new NodeClock(_time, Limits.ClockOffsetMax, Limits.DeletionDelayMax),
             _ =>
             {
                 _handedOver.TrySetResult();

@@ -74,6 +74,49 @@ public sealed class GroupComparisonTests
     public void A_silent_replica_is_not_waited_for()
         => Assert.True(GroupComparison.IsSettled([At(7), At(7), Silent]));
 
+    [Theory]
+    [InlineData("a a a", "None None None")]
+    [InlineData("a b a", "None Outvoted None")]
+    [InlineData("a a -", "None None")]
+    [InlineData("a b -", "Disputed Disputed")]
+    [InlineData("a b c", "Disputed Disputed Disputed")]
+    [InlineData("a - -", "")]
+    public void Only_a_majority_of_all_replicas_outvotes_one(string digests, string verdicts)
+    {
+        VerifyGroupResponse response = new() { Index = 7 };
+        response.Replicas.Add(digests.Split(' ').Select(static (digest, at)
+            => new ReplicaDigest { Replica = (ulong)at, Digest = digest[0], Refusal = digest == "-" ? "down" : "" }));
+        Assert.Equal(
+            verdicts,
+            string.Join(' ', GroupComparison.Judge(response).OrderBy(one => one.Key).Select(one => one.Value)));
+    }
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(2, 1)]
+    public async Task A_replica_is_outvoted_only_if_it_differs_twice(int differences, int outvoted)
+    {
+        await using ServedMember first = await ServedMember.OpenAsync(1), second = await ServedMember.OpenAsync(2),
+            third = await ServedMember.OpenAsync(3);
+        using ClusterClients clients = ServedMember.PatientClients();
+        NodeDefinition[] nodes = [.. ((ServedMember[])[first, second, third]).Select((member, at) =>
+        {
+            ulong id = (ulong)at + 1;
+            member.Status = new() { Node = id, Replicas = { new ReplicaState { Group = 1, Replica = id } } };
+            member.OnDigest = _ => new() { AppliedIndex = 7, Digest = id == 3 && differences-- > 0 ? 1UL : 0 };
+            NodeDefinition node = Catalogs.Node(id);
+            (node.NodeAddress, node.Level) = (member.Address, FeatureLevels.Supported);
+            return node;
+        })];
+        GroupPlacement placement = Catalogs.Placement(1, (1, 1), (2, 2), (3, 3));
+        NodeQueries queries = new(
+            new NodeIdentity(ServedMember.Cluster, 1, Guid.Empty, 1), Catalogs.Of(1, nodes, placement), clients);
+        await new GroupComparison(queries, placement, TimeProvider.System)
+            .CompareAsync(TestContext.Current.CancellationToken);
+        Assert.Equal(outvoted, third.Verdicts.Count(static one => one.Damage == ReplicaDamage.Outvoted));
+        Assert.Equal(ReplicaDamage.None, Assert.Single(first.Verdicts).Damage);
+    }
+
     private static ReplicaDigest Silent => new() { Refusal = "silent" };
 
     private static ReplicaDigest At(long index) => new() { AppliedIndex = index };

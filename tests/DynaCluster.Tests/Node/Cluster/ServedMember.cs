@@ -40,6 +40,8 @@ internal sealed class ServedMember : IAsyncDisposable
     public Func<DigestRequest, DigestResponse> OnDigest { get; set; } = static _ => new();
 
     /// <summary>The replicas that it was asked to hand a leadership to.</summary>
+    public ConcurrentQueue<ComparisonVerdict> Verdicts { get; } = new();
+
     public ConcurrentQueue<ulong> Successors { get; } = new();
 
     private readonly ClusterClients _clients = new(TimeProvider.System);
@@ -89,5 +91,10 @@ internal sealed class ServedMember : IAsyncDisposable
             return Task.FromResult<TransferOutcome?>(TransferOutcome.Transferred);
         },
         DigestAsync = (request, _) => Task.FromResult(OnDigest(request)),
+        RecordVerdict = Verdicts.Enqueue,
+        Describe = static hello => new HelloResponse(hello)
+        {
+            ClockUs = (long)(TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch).TotalMicroseconds,
+        },
     };
 }

@@ -48,12 +48,14 @@ public sealed class ReplicaReconcilerTests
     });
 
     [Fact]
-    public void A_new_replica_takes_the_place_of_one_that_leaves_the_same_node() => Run(static async (host, follow) =>
+    public void A_renewed_replica_is_replaced_only_after_it_has_left_its_group() => Run(static async (host, follow) =>
     {
         await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(5, (3, 1))));
         GroupPlacement replaced = Catalogs.Placement(5, (3, 1), (4, 1));
         replaced.Replicas[0].Leaving = true;
         await follow(Catalogs.Of(2, s_nodes, replaced));
+        Assert.Equal([3UL], Held(host));
+        await follow(Catalogs.Of(3, s_nodes, Catalogs.Placement(5, (4, 1))));
         Assert.Equal([4UL], Held(host));
     });
 

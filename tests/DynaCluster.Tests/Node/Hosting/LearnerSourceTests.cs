@@ -3,7 +3,6 @@ using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
-using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Node.Cluster;
@@ -53,8 +52,7 @@ public sealed class LearnerSourceTests
         Assert.Equal([2UL, 6UL, 10UL], supply.Sources);
     }
 
-    private sealed class LeaderlessSupply(SimulatedWorld world)
-        : ReplicaSupply(new SimulatedLogStore(new SimulatedDisk(world), world.Time))
+    private sealed class LeaderlessSupply(SimulatedWorld world) : StubSupply(world)
     {
         public SortedSet<ulong> Sources { get; } = [];
 
@@ -64,20 +62,5 @@ public sealed class LearnerSourceTests
             Sources.Add(from);
             return Task.FromResult((CatchUpOutcome.TryAnother, 0L));
         }
-
-        public override Task<(CatchUpOutcome Outcome, Membership? Founding)> FindFoundingAsync(
-            ReplicaIdentity replica, ulong from, CancellationToken token)
-            => throw new NotSupportedException();
-
-        public override Task<FetchedState> FetchAsync(
-            ReplicaIdentity replica, ulong from, IProgress<SnapshotProgress> progress, CancellationToken token)
-            => throw new NotSupportedException();
-
-        public override Task InstallAsync(ReplicaIdentity replica, FetchedState state)
-            => throw new NotSupportedException();
-
-        public override void Discard(FetchedState state) => throw new NotSupportedException();
-
-        public override Task RetireAsync(ReplicaIdentity replica) => throw new NotSupportedException();
     }
 }

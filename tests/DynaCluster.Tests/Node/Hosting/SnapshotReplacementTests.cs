@@ -3,7 +3,7 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Simulation.Disks;
+using DynaCluster.Protocol;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Node.Cluster;
@@ -31,13 +31,32 @@ public sealed class SnapshotReplacementTests
     public void A_snapshot_that_the_log_has_reached_is_discarded(bool isVoter, long snapshotIndex)
         => Assert.Equal(("open, fetch while open, discard, open", 0), Run(isVoter, snapshotIndex));
 
-    private static (string Steps, int Replacements) Run(bool isVoter, long snapshotIndex)
+    [Fact]
+    public void HazardX09_A_damaged_replica_accepts_a_snapshot_that_its_log_has_reached()
+        => Assert.Equal(
+            ("open, fetch while open, install while closed, open", 1),
+            Run(isVoter: true, snapshotIndex: 2, ReplicaDamage.Unreadable));
+
+    [Fact]
+    public void HazardX10_An_outvoted_store_is_set_aside_before_it_is_replaced()
+        => Assert.Equal(
+            ("open, fetch while open, set aside, install while closed, open", 1),
+            Run(isVoter: true, snapshotIndex: 2, ReplicaDamage.Outvoted));
+
+    [Fact]
+    public void A_disputed_store_is_not_replaced()
+        => Assert.Equal(("open", 0), Run(isVoter: true, snapshotIndex: 2, ReplicaDamage.Disputed));
+
+    /// <param name="damage">If there is none, the first log needs a snapshot.</param>
+    private static (string Steps, int Replacements) Run(
+        bool isVoter, long snapshotIndex, ReplicaDamage damage = ReplicaDamage.None)
     {
         SimulatedWorld world = new(1);
         CatalogView catalog = new();
         catalog.Advance(Catalogs.Of(1, [Catalogs.Node(1), Catalogs.Node(2)], Catalogs.Placement(1, (9, 1), (2, 2))));
         Membership voters = isVoter ? new(2, Replica) : new(2);
         OneSnapshotSupply supply = new(world, new LogStart(new LogPosition(snapshotIndex, 2), voters));
+        supply.Checks = new ReplicaChecks { Damage = damage };
         int replacements = -1;
         world.Run(async () =>
         {
@@ -70,8 +89,7 @@ public sealed class SnapshotReplacementTests
     }
 
     /// <summary>Only the first log that is opened needs a snapshot.</summary>
-    private sealed class OneSnapshotSupply(SimulatedWorld world, LogStart start)
-        : ReplicaSupply(new SimulatedLogStore(new SimulatedDisk(world), world.Time))
+    private sealed class OneSnapshotSupply(SimulatedWorld world, LogStart start) : StubSupply(world)
     {
         private readonly List<ManualLog> _logs = [];
 
@@ -84,7 +102,7 @@ public sealed class SnapshotReplacementTests
         public ManualLog OpenLog(ReplicatedState state)
         {
             Steps.Add("open");
-            bool isFirst = _logs.Count == 0;
+            bool isFirst = _logs.Count == 0 && Checks.Damage == ReplicaDamage.None;
             _logs.Add(new() { State = state, Members = start.Members, IsFresh = true, NeedsSnapshot = isFirst });
             return _logs[^1];
         }
@@ -105,15 +123,12 @@ public sealed class SnapshotReplacementTests
         public override Task InstallAsync(ReplicaIdentity replica, FetchedState state)
         {
             Steps.Add($"install while {Condition}");
+            Checks = new();
             return Task.CompletedTask;
         }
 
         public override void Discard(FetchedState state) => Steps.Add("discard");
 
-        public override Task<(CatchUpOutcome Outcome, Membership? Founding)> FindFoundingAsync(
-            ReplicaIdentity replica, ulong from, CancellationToken token)
-            => throw new NotSupportedException();
-
-        public override Task RetireAsync(ReplicaIdentity replica) => throw new NotSupportedException();
+        public override void SetAside(ReplicaIdentity replica) => Steps.Add("set aside");
     }
 }

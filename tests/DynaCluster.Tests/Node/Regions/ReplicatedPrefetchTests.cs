@@ -56,6 +56,10 @@ public sealed class ReplicatedPrefetchTests : IDisposable
 
         public long UnflushedBytes => _inner.UnflushedBytes;
 
+        public Action<StoreException>? Failing { get; set; }
+
+        public void Verify(Action<int> pace) => _inner.Verify(pace);
+
         public PooledValue? Read(ColumnFamily family, ReadOnlySpan<byte> key)
         {
             if (family != ColumnFamily.Items)

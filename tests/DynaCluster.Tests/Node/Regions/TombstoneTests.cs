@@ -96,6 +96,14 @@ public sealed class TombstoneTests
     });
 
     [Fact]
+    public void A_horizon_from_a_clock_that_is_ahead_purges_nothing_early() => RegionsBed.Run(2, async bed =>
+    {
+        await DeleteAsync(bed, "a");
+        await PurgeAsync(bed, bed.Time.GetUtcNow() + TimeSpan.FromDays(2), waits: false);
+        Assert.StartsWith("a@", bed.Tombstones(1), StringComparison.Ordinal);
+    });
+
+    [Fact]
     public void Hazard10_Tombstones_stay_while_some_region_may_need_them() => RegionsBed.Run(2, async bed =>
     {
         DateTimeOffset before = bed.Time.GetUtcNow();
@@ -134,9 +142,10 @@ public sealed class TombstoneTests
     public void A_purge_of_many_takes_several_entries() => RegionsBed.Run(2, async bed =>
     {
         await bed.DeliverAsync(1, Enumerable.Range(0, 1200).Select(at => RegionsBed.Version($"k{at}", null, 5, 2)));
+        await bed[1].PassAsync(s_hold + TimeSpan.FromSeconds(1));
         await bed.ShipAsync(1, 2); // stores the place
         int before = bed[1].Log.Entries.Count;
-        await PurgeAsync(bed, bed.Time.GetUtcNow() + s_hold + TimeSpan.FromSeconds(1));
+        await PurgeAsync(bed, bed.Time.GetUtcNow());
         Assert.Equal((0, 3), (CountOf(bed, ColumnFamily.LocalIndex), bed[1].Log.Entries.Count - before));
     });
 
@@ -193,8 +202,14 @@ public sealed class TombstoneTests
     }
 
     /// <param name="horizon">No region misses a write up to this time.</param>
-    private static async Task PurgeAsync(RegionsBed bed, DateTimeOffset horizon)
+    /// <param name="waits">Whether the local clock first reaches the horizon.</param>
+    private static async Task PurgeAsync(RegionsBed bed, DateTimeOffset horizon, bool waits = true)
     {
+        if (waits && horizon > bed.Time.GetUtcNow())
+        {
+            await bed[1].PassAsync(horizon - bed.Time.GetUtcNow());
+        }
+
         ShipmentResponse last = await bed.ShipAsync(1, 2);
         await bed.ShipAsync(1, 2, last.Next, request => request.PurgeHorizon = HybridTime.Of(horizon));
         await bed[1].Regions.KeepAsync(CancellationToken.None);

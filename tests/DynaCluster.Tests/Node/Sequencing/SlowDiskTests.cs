@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Keys;
+using DynaCluster.Model.Time;
 using DynaCluster.Model.Topology;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Indexes;
@@ -72,7 +73,7 @@ public sealed class SlowDiskTests
             await bed.PutAsync(NodeItems.Item("a", 1));
             GroupReplica replica = new(new ReplicaIdentity(default, 1, 1), bed.Core)
             {
-                Retention = new ChangeRetention(bed.State, bed.Time) { Confirmed = static _ => null },
+                Retention = new ChangeRetention(bed.State, GroupClock.Of(bed.Time)) { Confirmed = static _ => null },
                 Regions = bed.Regions,
                 Splitter = new(bed.Core, static () => new Random(1), static () => false),
             };

@@ -25,7 +25,7 @@ internal sealed class ChangeLogBed : IDisposable
     public ChangeLogBed(IStorageEngine? engine = null)
     {
         State = new PartitionState(1, engine ?? new MemoryEngine(), Time);
-        Retention = new ChangeRetention(State, Time) { Confirmed = _ => ConfirmedByIndexes };
+        Retention = new ChangeRetention(State, GroupClock.Of(Time)) { Confirmed = _ => ConfirmedByIndexes };
         _writer.BeginBarrier();
         Append();
     }

@@ -1,4 +1,5 @@
 using DynaCluster.Model.Changes;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Streams;
 using DynaCluster.Protocol;
@@ -15,7 +16,7 @@ namespace DynaCluster.Tests.Node.Streams;
 public sealed class ChangeTrimTests
 {
     private static ChangeRetention RetentionOf(SequencerBed bed, ChangeOffset? confirmed = null)
-        => new(bed.State, TimeProvider.System) { Confirmed = _ => confirmed };
+        => new(bed.State, GroupClock.Of(TimeProvider.System)) { Confirmed = _ => confirmed };
 
     [Fact]
     public void Hazard20_A_trim_is_an_entry_with_the_mark_in_front_of_which_nothing_is_kept()

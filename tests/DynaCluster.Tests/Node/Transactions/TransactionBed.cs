@@ -5,6 +5,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
+using DynaCluster.Model.Time;
 using DynaCluster.Model.Topology;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Sequencing;
@@ -50,7 +51,7 @@ internal sealed class TransactionBed : IPartitionChannel
         _replicas = [.. beds.Select(static (bed, at) => new GroupReplica(
             new ReplicaIdentity(default, (uint)at + 1, 1), bed.Core)
         {
-            Retention = new ChangeRetention(bed.State, bed.Time) { Confirmed = static _ => null },
+            Retention = new ChangeRetention(bed.State, GroupClock.Of(bed.Time)) { Confirmed = static _ => null },
             Regions = bed.Regions,
             Splitter = new(bed.Core, static () => new Random(1), static () => false),
         })];

@@ -51,7 +51,7 @@ public sealed class DataSafetyTests
     }
 
     [Theory]
-    [InlineData(1, "tolerates a node failure", CliExitCodes.Done)]
+    [InlineData(1, "a disk is nearly full; a node failure would stop all groups", CliExitCodes.Done)]
     [InlineData(2, "disks are nearly full, so only deletes are accepted", CliExitCodes.Unwritable)]
     public void Most_disks_have_to_have_room(int full, string sentence, int exitCode)
     {
@@ -72,6 +72,32 @@ public sealed class DataSafetyTests
         ClusterStatusResponse status = StatusBed.Cluster();
         status.Groups[0].Replicas[1].State.NeedsSnapshot = true;
         Assert.Equal(2, GroupCopies.Of(status, status.Groups[0]).There);
+    }
+
+    [Theory]
+    [InlineData(ReplicaDamage.Unreadable, false, false)]
+    [InlineData(ReplicaDamage.Outvoted, false, false)]
+    [InlineData(ReplicaDamage.Disputed, false, false)]
+    [InlineData(ReplicaDamage.None, true, false)]
+    [InlineData(ReplicaDamage.None, false, true)]
+    public void A_replica_counts_only_if_it_is_intact_and_makes_progress(ReplicaDamage damage, bool stalls, bool hangs)
+    {
+        ClusterStatusResponse status = StatusBed.Cluster();
+        ReplicaState state = status.Groups[0].Replicas[1].State;
+        (state.Damage, state.Stalled, state.DiskHangs) = (damage, stalls, hangs);
+        DataSafety safety = DataSafety.Of(status);
+        Assert.Equal((false, CliExitCodes.Failed), (safety.ToleratesNodeFailure, StatusCommand.ExitCodeOf(safety)));
+        Assert.Contains("a node failure would stop", safety.Tell(TimeProvider.System), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_failed_link_fails_the_check()
+    {
+        ClusterStatusResponse status = StatusBed.Cluster();
+        status.Nodes[0].FailedLinks.Add(2);
+        DataSafety safety = DataSafety.Of(status);
+        Assert.Equal(CliExitCodes.Failed, StatusCommand.ExitCodeOf(safety));
+        Assert.Contains("node 1 cannot reach node 2", safety.Tell(TimeProvider.System), StringComparison.Ordinal);
     }
 
     [Fact]

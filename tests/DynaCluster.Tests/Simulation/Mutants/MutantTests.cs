@@ -23,6 +23,12 @@ public sealed class MutantTests
         => AssertFound(NodeForms.Three, "acknowledges-before-sync");
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "faults")]
+    public void Mutant_that_counts_faulty_replicas_is_found()
+        => AssertFound(
+            NodeForms.Three, "counts-faulty-replicas", static forms => forms.WithFaultyNodes().WithController());
+
+    [Fact(Explicit = true)]
     public void Mutant_that_reads_without_a_barrier_is_found()
         => AssertFound(NodeForms.ThreeWithSlowWriters, "reads-without-barrier");
 

@@ -114,6 +114,14 @@ public sealed class DiskReserveTests : IDisposable
     }
 
     [Fact]
+    public void A_write_that_finds_the_disk_full_releases_the_ballast_before_the_next_sample()
+    {
+        using DiskReserve reserve = Reserve(4_000_000, new Ballast(_folder["ballast"], 3_000_000));
+        reserve.NoteFull();
+        Assert.False(File.Exists(_folder["ballast"]));
+    }
+
+    [Fact]
     public void A_disk_that_cannot_be_asked_changes_nothing()
     {
         DiskReserve reserve = new(

@@ -1,4 +1,5 @@
 using System.Text;
+using DynaCluster.Model.Errors;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Folders;
 using Xunit;
@@ -38,6 +39,28 @@ public sealed class RocksEngineTests : StorageEngineContract
         }
 
         Assert.Equal(flushes, Directory.GetFiles(_folder["group"], "*.sst", SearchOption.AllDirectories).Length);
+    }
+
+    [Fact]
+    public void A_flipped_bit_is_found_by_both_verifications_although_its_block_was_cached()
+    {
+        using RocksEngine engine = RocksEngine.Open(_resources, _folder["group"], s_identity);
+        List<StoreFault> reported = [];
+        engine.Failing = failure => reported.Add(failure.Fault);
+        Write(engine, "a", "the first value");
+        engine.Flush();
+        engine.Verify(static _ => { });
+        Assert.Equal("the first value", Read(engine, "a"));
+        string file = Assert.Single(Directory.GetFiles(_folder["group"], "*.sst", SearchOption.AllDirectories));
+        using (FileStream stream = new(file, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite))
+        {
+            stream.Position = 20;
+            stream.WriteByte((byte)(File.ReadAllBytes(file)[20] ^ 1));
+        }
+
+        Assert.Equal(StoreFault.Damaged, Assert.ThrowsAny<StoreException>(() => engine.Verify(static _ => { })).Fault);
+        Assert.Equal([StoreFault.Damaged], reported);
+        Assert.Equal(StoreFault.Damaged, Assert.ThrowsAny<StoreException>(engine.VerifyAtOnce).Fault);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Log;
 using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
@@ -143,6 +144,10 @@ internal sealed class FailingEngine : IStorageEngine
     private readonly MemoryEngine _engine = new();
 
     public long UnflushedBytes => _engine.UnflushedBytes;
+
+    public Action<StoreException>? Failing { get; set; }
+
+    public void Verify(Action<int> pace) => _engine.Verify(pace);
 
     public byte[]? Get(ColumnFamily family, ReadOnlySpan<byte> key) => _engine.Get(family, key);
 

@@ -1,0 +1,141 @@
+using System.Net;
+using System.Net.Sockets;
+using DynaCluster.Consensus.Ports;
+using DynaCluster.Model;
+using DynaCluster.Node.Telemetry;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using DynaCluster.Storage.Folders;
+using Microsoft.Extensions.Logging;
+
+namespace DynaCluster.Node.Cluster;
+
+/// <summary>A starting node's identity in its cluster, and its address there.</summary>
+/// <param name="Port">The port advertised to other nodes; null if none has been advertised yet.</param>
+internal sealed record NodeMembership(
+    NodeIdentity Identity, NodeDefinition Definition, ClusterClients Clients, HeldPort? Port)
+{
+    /// <summary>Determines the node's cluster, which may require waiting for other nodes.</summary>
+    public static async Task<NodeMembership> JoinAsync(
+        DiskNodeSettings settings, ClusterClients clients, ILoggerFactory logging, CancellationToken token)
+    {
+        NodeDefinition definition = new()
+        {
+            Zone = settings.Zone,
+            // Joining and announcing replace a held level with that of the cluster, if there is one.
+            Level = settings.HoldsLevel ? FeatureLevels.Lowest : FeatureLevels.Supported,
+            Tls = settings.Certificates is not null,
+            MasterKeys = { settings.Keys.Master.Ids },
+            ThrowawayKey = settings.Keys.IsThrowaway,
+            Kinesis = settings.Groups.Kinesis.HasEndpoint,
+            GrpcAddress = settings.GrpcAddress,
+            HttpAddress = settings.HttpAddress,
+            Storage = settings.IsStorage,
+            Replicator = settings.IsReplicator,
+        };
+        (NodeIdentity identity, HeldPort? port) =
+            await FindIdentityAsync(settings, definition, clients, logging, token);
+        definition.Id = identity.Node;
+        definition.State = NodeState.Active;
+        definition.Incarnation = ClusterClient.NameOf(identity.Incarnation);
+        definition.JoinedAtMs = settings.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        return new NodeMembership(identity, definition, clients, port);
+    }
+
+    /// <returns>The identity, and the port if joining has already advertised one.</returns>
+    private static async Task<(NodeIdentity Identity, HeldPort? Port)> FindIdentityAsync(
+        DiskNodeSettings settings, NodeDefinition definition, ClusterClients clients, ILoggerFactory logging,
+        CancellationToken token)
+    {
+        Guid incarnation = RandomIds.Guid(settings.Random);
+        ILogger events = logging.CreateLogger("DynaCluster.Node");
+        ClusterEntry entry = new(
+            settings.Folder, definition, settings.Entry,
+            new ClusterEntryParts(
+                settings.Region, settings.Account, clients, settings.Random, settings.Time, events))
+        {
+            HoldsLevel = settings.HoldsLevel,
+        };
+        if (settings.Entry.Seeds.Count == 0 || NodeIdentity.Find(settings.Folder) is not null)
+        {
+            return (await entry.FindAsync(incarnation, token), null);
+        }
+
+        HeldPort port = TakePort(settings);
+        try
+        {
+            // The founder waits until every other node reports through this listener that it knows no cluster.
+            await using NodePort listener = await NodePort.OpenAsync(
+                port, logging,
+                [NodePortService.Of<EntryService>(
+                    new EntryServiceParts(incarnation, settings.Entry.Bootstraps) { Seen = () => entry.Seen })],
+                settings.Certificates);
+            definition.NodeAddress = AddressOf(settings, port);
+            NodeIdentity identity = await entry.FindAsync(incarnation, token);
+            events.NodeJoined(identity.Node, identity.Cluster);
+            return (identity, port);
+        }
+        catch
+        {
+            await port.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <exception cref="IOException">The port cannot be bound.</exception>
+    public static HeldPort TakePort(DiskNodeSettings settings)
+    {
+        (IPAddress address, int wanted) = (settings.NodePort.Address, settings.NodePort.Port);
+        int[] ports = settings.IsNodePortFixed && wanted != 0
+            ? [wanted]
+            : [LastPort.Find(settings.Folder) ?? wanted, wanted, 0];
+        SocketException? failure = null;
+        foreach (int choice in ports.Distinct())
+        {
+            try
+            {
+                return HeldPort.Take(new IPEndPoint(address, choice));
+            }
+            catch (SocketException e)
+            {
+                failure = e;
+            }
+        }
+
+        throw new IOException(
+            $"Cannot listen on port {wanted} of {address}: {failure!.Message}", failure); // ports is never empty
+    }
+
+    public static string AddressOf(DiskNodeSettings settings, IPEndPoint bound)
+        => NodeAddresses.Format(settings.AdvertisedHost ?? bound.Address.ToString(), bound.Port);
+
+    /// <summary>A node with a new address may be a copy of one that still runs. Call this before the node listens.
+    /// </summary>
+    /// <exception cref="FolderRefusedException">The original responds at the old address.</exception>
+    public async Task CheckNotCopyAsync(CatalogSnapshot catalog, CancellationToken token)
+    {
+        if (catalog.Nodes.Count < 2 || catalog.Nodes.GetValueOrDefault(Identity.Node) is not { } known
+            || known.NodeAddress == Definition.NodeAddress)
+        {
+            return;
+        }
+
+        HelloResponse hello;
+        try
+        {
+            hello = await Clients.To(known.NodeAddress).HelloAsync(token);
+        }
+        catch (IOException)
+        {
+            return; // the node has moved
+        }
+
+        if (hello.ClusterId == ClusterClient.NameOf(Identity.Cluster) && hello.Incarnation == Definition.Incarnation)
+        {
+            throw new FolderRefusedException(
+                $"This data directory is a copy of node {Identity.Node}, which still responds at {known.NodeAddress}. "
+                + "Two copies of a node must never run. To move the node, stop it and copy its directory again. To add "
+                + "a node, start it with an empty data directory and --join.");
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model;
+using DynaCluster.Model.Encryption;
+using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
+using DynaCluster.Node.Groups;
+using DynaCluster.Node.Telemetry;
+using DynaCluster.Protocol;
+using DynaCluster.Storage.Folders;
+
+namespace DynaCluster.Node.Hosting;
+
+/// <summary>Acts on a store that is damaged or has run out of space. The replica keeps its log and its vote, so one
+/// intact replica can repair two others without a quorum.</summary>
+internal sealed partial class HostedReplica
+{
+    private readonly Backoff _reopening = new(composer.NextRandom(), Limits.ReopenDelayFirst, Limits.ReopenDelayMax);
+    private (long At, TimeSpan Pause)? _reopened;
+    private ReplicaChecks _saved = new();
+    private ReplicaDamage _logged;
+
+    /// <summary>A store that fails again and again is reopened less and less often.</summary>
+    private bool IsReopeningDue
+        => Condition.MustReopen && (_reopened is not var (at, pause) || Parts.Time.GetElapsedTime(at) >= pause);
+
+    private bool IsRepairable => Condition.IsDamaged && Source() != 0;
+
+    private static StoreFault FaultOf(Exception failure) => failure switch
+    {
+        StoreException store => store.Fault,
+        FolderRefusedException folder => folder.Fault,
+        MasterKeyException { IsDamage: true } => StoreFault.Damaged,
+        _ => StoreFault.Other,
+    };
+
+    /// <summary>Makes the condition durable, so that a restart does not hide damage.</summary>
+    private void SaveCondition(ReplicaSupply supply)
+    {
+        ReplicaChecks checks = Condition.Checks;
+        if (checks.Damage != _logged && checks.Damage != ReplicaDamage.None)
+        {
+            composer.Events.ReplicaDamaged(Identity.Group, Identity.Replica, checks.DamageReason);
+        }
+
+        _logged = checks.Damage;
+        if (!ReferenceEquals(checks, _saved) && supply.TrySaveChecks(Identity.Group, checks))
+        {
+            _saved = checks;
+        }
+    }
+
+    /// <summary>Reopening clears the store's error, and applies the entries after its last flush again.</summary>
+    private async Task<TimeSpan> CloseAndReopenAsync(GroupReplica replica)
+    {
+        if (_reopened is var (at, _) && Parts.Time.GetElapsedTime(at) > 2 * Limits.ReopenDelayMax)
+        {
+            _reopening.Reset();
+        }
+
+        _open = null;
+        await composer.CloseAsync(replica);
+        _reopened = (Parts.Time.GetTimestamp(), _reopening.Next());
+        return await ReopenAsync(founding: null);
+    }
+
+    /// <exception cref="SnapshotException">The source has no intact state. Nothing was deleted.</exception>
+    private async Task<TimeSpan> RepairAsync(ReplicaSupply supply, GroupReplica replica)
+    {
+        if (replica.Log.LeaderReplica == Identity.Replica)
+        {
+            using CancellationTokenSource timeout = new(Limits.HandOverDuration, Parts.Time);
+            await replica.HandOverAsync(timeout.Token);
+        }
+
+        await ReplaceAsync(supply, replica);
+        return Limits.MaintenancePause;
+    }
+}
