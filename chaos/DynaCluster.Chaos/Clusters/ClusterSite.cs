@@ -85,6 +85,7 @@ internal sealed class ClusterSite
         for (int node = 0; node < nodes; node++)
         {
             site.SetClock(node, 0);
+            site.SetSyncsHanging(node, hang: false);
         }
 
         return site;
@@ -96,6 +97,13 @@ internal sealed class ClusterSite
         using FileStream file = new(ClockOf(node), FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
         long moved = (seconds * Nanoseconds) + (_clockErrors[node] * Nanoseconds / 1000);
         file.Write(BitConverter.GetBytes(moved)); // the nodes have mapped it: seen at once
+    }
+
+    public void SetSyncsHanging(int node, bool hang)
+    {
+        using FileStream file = new(ClockOf(node), FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+        file.Position = sizeof(long);
+        file.Write(BitConverter.GetBytes(hang ? 1L : 0L));
     }
 
     public NodeSetup[] Places() =>
@@ -137,6 +145,7 @@ internal sealed class ClusterSite
     }
 
     private IEnumerable<string> ServerOptions() => (Security?.Options ?? [])
+        .Concat(["--check-interval", "20s"])
         .Concat(_options.ClockOffsetMax == 0 ? [] : ["--clock-offset-max", $"{_options.ClockOffsetMax}ms"])
         .Concat(_options.HasPitr ? ["--archive", _folder.At($"archive{Region}"), "--journal-interval", "2s"] : []);
 

@@ -3,10 +3,11 @@ using DynaCluster.Processes;
 namespace DynaCluster.Chaos.Clusters;
 
 /// <summary>A library that the nodes are started with (LD_PRELOAD), compiled by each run: it moves their wall
-/// clock. The product knows nothing of it.</summary>
+/// clock, and makes their syncs hang. The product knows nothing of it.</summary>
 internal static class PreloadShim
 {
-    /// <summary>The file with the nanoseconds by which the wall clock is moved, 8 bytes.</summary>
+    /// <summary>The file with the nanoseconds by which the wall clock is moved, and whether syncs hang, in 8 bytes
+    /// each.</summary>
     public const string ClockVariable = "CHAOS_CLOCK";
 
     // Monotonic clocks are left alone: how long something took is not what a moved wall clock changes.
@@ -15,6 +16,7 @@ internal static class PreloadShim
         #include <dlfcn.h>
         #include <fcntl.h>
         #include <stdlib.h>
+        #include <string.h>
         #include <sys/mman.h>
         #include <sys/time.h>
         #include <time.h>
@@ -27,7 +29,7 @@ internal static class PreloadShim
         {
             const char *file = getenv("CHAOS_CLOCK");
             int handle = file ? open(file, O_RDONLY | O_CLOEXEC) : -1;
-            void *seen = handle < 0 ? MAP_FAILED : mmap(0, sizeof(long), PROT_READ, MAP_SHARED, handle, 0);
+            void *seen = handle < 0 ? MAP_FAILED : mmap(0, 2 * sizeof(long), PROT_READ, MAP_SHARED, handle, 0);
             moved = seen == MAP_FAILED ? 0 : (volatile long *)seen;
             if (handle >= 0) close(handle);
         }
@@ -60,6 +62,23 @@ internal static class PreloadShim
             clock_gettime(CLOCK_REALTIME, &precise);
             if (where) *where = precise.tv_sec;
             return precise.tv_sec;
+        }
+
+        static int sync_with(const char *name, int file)
+        {
+            while (moved && moved[1]) usleep(20000);
+            return ((int (*)(int))dlsym(RTLD_NEXT, name))(file);
+        }
+
+        int fsync(int file) { return sync_with("fsync", file); }
+
+        int fdatasync(int file) { return sync_with("fdatasync", file); }
+
+        /* .NET looks up its imports in libc itself, so it gets this library, which depends on libc. */
+        void *dlopen(const char *name, int flags)
+        {
+            void *(*real)(const char *, int) = (void *(*)(const char *, int))dlsym(RTLD_NEXT, "dlopen");
+            return real(name && !strcmp(name, "libc.so.6") ? getenv("LD_PRELOAD") : name, flags);
         }
         """;
 

@@ -1,7 +1,9 @@
 using DynaCluster.Chaos.Clusters;
 using DynaCluster.Chaos.Workloads;
+using DynaCluster.Client.Admin;
 using DynaCluster.Processes;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Chaos.Nemeses;
 
@@ -51,6 +53,26 @@ internal sealed class NemesisField(ClusterSite site, LocalCluster cluster, Clust
         if (groups.Count > 0)
         {
             _losses.Add(new LeaderLoss(tally.Now, groups, nemesis));
+        }
+    }
+
+    /// <summary>Whether a node's status claims that the cluster tolerates a node failure.</summary>
+    public async Task<bool> ClaimsToleranceAsync(int node, CancellationToken token)
+    {
+        using AdminClient admin = site.Operate(cluster.Places[node]);
+        return DataSafety.Of(await admin.StatusAsync(token)).ToleratesNodeFailure;
+    }
+
+    /// <summary>Polls until a condition holds, and notes a violation if it does not in time.</summary>
+    public async Task RequireAsync(string what, double seconds, Func<Task<bool>> holds, CancellationToken token)
+    {
+        for (double begun = tally.Now; !await holds(); await HoldAsync(0.2, token))
+        {
+            if (tally.Now - begun > seconds)
+            {
+                NoteWrong(FormattableString.Invariant($"expected within {seconds} s: {what}"));
+                return;
+            }
         }
     }
 

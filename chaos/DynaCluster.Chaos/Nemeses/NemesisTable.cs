@@ -13,7 +13,8 @@ internal static class NemesisTable
         new PartitionNemesis(PartitionKind.Mute), new PartitionNemesis(PartitionKind.Pair),
         new PartitionNemesis(PartitionKind.All), new LossNemesis(), new DelayNemesis(), new NarrowNemesis(),
         new PowerNemesis("power-1", 1), new PowerNemesis("power-2", 2), new PowerNemesis("power-all", int.MaxValue),
-        new FullDiskNemesis(), new ClockNemesis(),
+        new FullDiskNemesis(), new ClockNemesis(), new LoneClockNemesis(),
+        .. LastingFaultNemesis.All, new BitFlipNemesis(), new LostWritesNemesis(), new HealthClaimNemesis(),
         new SplitNemesis(), new DrainNemesis(),
     ];
 

@@ -77,9 +77,15 @@ internal sealed class ChaosRun(ChaosOptions options)
         };
     }
 
-    /// <summary>The bar is one of kills; what other faults do is told and not judged.</summary>
+    /// <summary>Kills and lasting faults have bars. The gaps of other faults are only reported.</summary>
     private static void AddGapBar(List<string> violations, IReadOnlyList<WriteGap> gaps)
     {
+        violations.AddRange(
+            from gap in gaps
+            where gap.Seconds > LastingFaultNemesis.ResumeSeconds && (gap.Loss.Nemesis == HealthClaimNemesis.Kind
+                || LastingFaultNemesis.All.Any(nemesis => nemesis.Name == gap.Loss.Nemesis))
+            select FormattableString.Invariant(
+                $"group {gap.Group} accepted no write for {gap.Seconds:0.0} s during {gap.Loss.Nemesis}"));
         double[] kills = [.. gaps.Where(static gap => gap.Loss.Nemesis.StartsWith("kill-", StringComparison.Ordinal))
             .Select(static gap => gap.Seconds)];
         double p95 = Quantiles.At(kills, 0.95);
