@@ -20,6 +20,7 @@ usage: ./dev bench NAME [options]
   disk      More data than memory: a slow disk, the p99 with 3 GB, and YCSB on 20 GB, which redraws its plot. Needs cc.
   split     How long 20 splits of 1 GiB pause the writes to the parent and to the child.
   growth    Throughput and p99 while three nodes with one group become six with seven. Redraws its plot.
+  checks    The p99 of puts and gets while a server verifies its checksums.
   catalog   The cost of creating a table with 10 and with 2,500 tables.
   metering  The cost of counting and admitting a GetItem. Needs wrk.
   overload  Five times the load that three nodes can serve, and its effect on a quiet table.

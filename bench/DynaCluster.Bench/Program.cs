@@ -241,6 +241,10 @@ Command catalog = new("catalog", "Compare the cost of a catalog change with few 
 };
 catalog.SetAction(async (parsed, _) => Exit(parsed,
     await CatalogCost.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds), parsed.GetValue(tables))));
+Option<int> checkedItems = new("--items") { Description = "Items of 1 KB.", DefaultValueFactory = _ => 500_000 };
+Command checks = new("checks", "Measure how background checks change the p99.") { pairs, seconds, checkedItems };
+checks.SetAction(async (parsed, _) => Exit(parsed,
+    await CheckLatency.RunAsync(parsed.GetValue(pairs), parsed.GetValue(seconds), parsed.GetValue(checkedItems))));
 Option<int> mebibytes = new("--mebibytes") { Description = "Size of the group.", DefaultValueFactory = _ => 1024 };
 Option<int> splits = new("--splits") { Description = "Number of splits.", DefaultValueFactory = _ => 20 };
 Command split = new("split", "Measure how long a split pauses writes to each half.") { mebibytes, splits };
@@ -260,7 +264,7 @@ RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared w
 {
     unjudged, authBench, traceBench, importBench, metering, overload, encryption, cache, split, growth,
     compare, idle, starts, amplify, soak, large, ladder, links, linkNode, logBench, logNode, clusterBench,
-    clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog, trigger,
+    clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog, trigger, checks,
     DiskCommand.Create(pairs, seconds, Exit, GraphFile),
 };
 return await root.Parse(args).InvokeAsync();
