@@ -48,7 +48,6 @@ internal static class CheckLatency
         double ratio = ratios.Order().ElementAt(pairs / 2);
         return Footprint.Judge(
             ratio <= RatioMax && megabytes > 0,
-            $"p99 while checks read {megabytes:F0} MB/s: {ratio:F2} x ({ratios.Min():F2} to {ratios.Max():F2}; "
-            + $"target {RatioMax})");
+            $"p99 while checks read {megabytes:F0} MB/s: {ratio:F2} x (target {RatioMax})");
     }
 }
