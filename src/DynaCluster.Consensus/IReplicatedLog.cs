@@ -15,6 +15,9 @@ public interface IReplicatedLog : IAsyncDisposable
     /// <summary>Highest index that is committed (durable on a majority). Never moves back.</summary>
     long CommitIndex { get; }
 
+    /// <summary>The index of the last entry in this replica's log, committed or not.</summary>
+    long LastIndex => CommitIndex;
+
     /// <summary>The voters according to the latest membership in this replica's log, committed or not.</summary>
     Membership Members { get; }
 

@@ -48,6 +48,8 @@ public sealed partial class RaftGroup : IReplicatedLog
 
     public long CommitIndex => _log?.CommitIndex ?? 0;
 
+    public long LastIndex => _log?.LastIndex ?? 0;
+
     public Membership Members => _log?.Members ?? _founding;
 
     public Membership? CommittedMembers => _log?.FindMembersAt(CommitIndex);

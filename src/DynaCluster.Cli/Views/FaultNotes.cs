@@ -28,8 +28,8 @@ internal static class FaultNotes
 
         if (node.StoresSetAside > 0)
         {
-            yield return $"Node {node.Id} keeps an outvoted store in the directory set-aside. Delete it when you have "
-                + "checked your data.";
+            yield return $"Node {node.Id} keeps an outvoted store in the directory set-aside. It may contain "
+                + "writes that the cluster has lost, so check your data before you delete it.";
         }
     }
 

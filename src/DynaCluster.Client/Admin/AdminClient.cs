@@ -184,7 +184,8 @@ public sealed partial class AdminClient : IDisposable
         {
             string reason = late.IsCancellationRequested ? $"no response within {patience.TotalSeconds} s"
                 : GrpcChannels.FindTlsFault(e.Status.DebugException) is { } fault ? fault
-                : e.StatusCode == StatusCode.Unavailable ? "no server is reachable at this address"
+                : e.Status is { StatusCode: StatusCode.Unavailable, DebugException: not null }
+                    ? "no server is reachable at this address"
                 : e.Status.Detail.Length == 0 ? $"the call ended with status {e.StatusCode}"
                 : e.StatusCode == StatusCode.Unimplemented
                     ? "this port has no admin API. Check that it is not the node port"

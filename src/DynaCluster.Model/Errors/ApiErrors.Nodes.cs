@@ -30,6 +30,11 @@ public static partial class ApiErrors
         $"No other node has an intact replica of group {group}. Start node {node} again, so that it can repair the "
             + $"others, or use --force to remove it anyway."));
 
+    public static ApiError NodeRepairsOthers(ulong node, uint group) => ResourceInUse(string.Create(
+        CultureInfo.InvariantCulture,
+        $"Node {node} has the last intact replica of group {group}. Wait until it has repaired the others, which "
+            + $"dyna status shows. To give up that replica, stop the node and remove it with --force."));
+
     /// <param name="group">One that cannot be given other replicas.</param>
     public static ApiError NodeNeeded(ulong node, uint group) => ResourceInUse(string.Create(
         CultureInfo.InvariantCulture,

@@ -297,6 +297,7 @@ public sealed class DiskNode : IAsyncDisposable
             return null;
         }
 
+        _ = folders.Current(group); // rejects the start if the group's log is missing
         ulong first = group + 1UL;
         return _identity.Node == FounderId && !GroupLog.IsRetired(_store, group)
             ? new ReplicaPlacement(new ReplicaIdentity(_identity.Cluster, group, first))

@@ -191,7 +191,16 @@ internal sealed partial class HostedReplica
         _fetching = progress;
         try
         {
+            long distrusted = LastDistrustedIndex(old);
             FetchedState fetched = await supply.FetchAsync(Identity, Source(), progress, Stopping);
+            if (fetched.Start.Position.Index < distrusted)
+            {
+                supply.Discard(fetched);
+                throw new SnapshotException(
+                    $"The snapshot ends at index {fetched.Start.Position.Index}, but the log of this outvoted replica "
+                    + $"may be wrong up to index {distrusted}. If this repeats, replace this node");
+            }
+
             if (old is not null)
             {
                 _open = null;
@@ -235,6 +244,7 @@ internal sealed partial class HostedReplica
     private void NoteReplaced()
     {
         Interlocked.Increment(ref _replacements);
+        _distrustedIndex = null;
         ReplicaChecks checks = Condition.Checks.Clone();
         if (Condition.IsDamaged)
         {

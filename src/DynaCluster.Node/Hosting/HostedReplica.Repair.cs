@@ -18,6 +18,7 @@ internal sealed partial class HostedReplica
     private (long At, TimeSpan Pause)? _reopened;
     private ReplicaChecks _saved = new();
     private ReplicaDamage _logged;
+    private long? _distrustedIndex;
 
     /// <summary>A store that fails again and again is reopened less and less often.</summary>
     private bool IsReopeningDue
@@ -32,6 +33,23 @@ internal sealed partial class HostedReplica
         MasterKeyException { IsDamage: true } => StoreFault.Damaged,
         _ => StoreFault.Other,
     };
+
+    /// <summary>Omits the advice to replace the data directory, because the node repairs the replica.</summary>
+    private static string ReasonOf(Exception failure)
+        => (failure.InnerException ?? failure).Message.Split(FolderRefusedException.Remedy)[0].TrimEnd();
+
+    /// <summary>The log of an outvoted replica may be the cause of the difference, so the snapshot must cover every
+    /// entry that the log had when the repair began (hazard X10).</summary>
+    /// <returns>0 if the log is trusted.</returns>
+    private long LastDistrustedIndex(GroupReplica? replica)
+    {
+        if (replica is not null && Condition.Checks.Damage == ReplicaDamage.Outvoted)
+        {
+            _distrustedIndex = Math.Min(_distrustedIndex ?? long.MaxValue, replica.Log.LastIndex);
+        }
+
+        return _distrustedIndex ?? 0;
+    }
 
     /// <summary>Makes the condition durable, so that a restart does not hide damage.</summary>
     private void SaveCondition(ReplicaSupply supply)

@@ -88,7 +88,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
         catch (Exception failure) when (
             FaultOf(failure) == StoreFault.Damaged && Parts.Supply?.HasOtherVoters(Identity) == true)
         {
-            Condition.NoteFailure(StoreFault.Damaged, failure.InnerException?.Message ?? failure.Message);
+            Condition.NoteFailure(StoreFault.Damaged, ReasonOf(failure));
         }
     }
 
@@ -155,7 +155,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
         }
         catch (Exception failure) when (FaultOf(failure) is var fault and not StoreFault.Other)
         {
-            Condition.NoteFailure(fault, failure.InnerException?.Message ?? failure.Message);
+            Condition.NoteFailure(fault, ReasonOf(failure));
             return _reopening.Next();
         }
 

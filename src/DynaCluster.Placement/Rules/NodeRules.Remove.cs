@@ -31,6 +31,11 @@ public static partial class NodeRules
             return ApiErrors.LastNode(node.Id);
         }
 
+        if (FindPendingRepair(node.Id, answers) is { } repairing)
+        {
+            return ApiErrors.NodeRepairsOthers(node.Id, repairing);
+        }
+
         if (!change.Force && FindNeed(edit, node, nodes, answers) is { } need)
         {
             return need;
@@ -40,6 +45,17 @@ public static partial class NodeRules
         edit.Store(nodes);
         EncryptionRules.FollowNodes(edit, nodes, 0, now);
         return node;
+    }
+
+    /// <returns>A group whose damaged replicas only this running node can repair, or null.</returns>
+    private static uint? FindPendingRepair(ulong node, IReadOnlyList<NodeStatus> answers)
+    {
+        ILookup<uint, ReplicaState> others = answers.Where(status => status.Node != node)
+            .SelectMany(static status => status.Replicas).ToLookup(static replica => replica.Group);
+        return answers.Where(status => status.Node == node).SelectMany(static status => status.Replicas)
+            .FirstOrDefault(own => ReplicaHealth.IsIntact(own)
+                && others[own.Group].Any(static other => other.Damage != ReplicaDamage.None)
+                && !others[own.Group].Any(ReplicaHealth.IsIntact))?.Group;
     }
 
     /// <returns>Why the node has to stay; null: it need not.</returns>

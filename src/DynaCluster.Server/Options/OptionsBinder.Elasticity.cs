@@ -7,11 +7,12 @@ public sealed partial class OptionsBinder
 {
     private const long SplitBytesMin = 1024 * 1024;
 
-    private TimeSpan CheckInterval(bool isEphemeral) => values.Find(OptionTable.CheckInterval) is "0" or "0s"
-        ? TimeSpan.Zero
-        : Time(
-            OptionTable.CheckInterval, isEphemeral ? TimeSpan.Zero : Limits.CheckInterval, TimeSpan.FromSeconds(1),
-            TimeSpan.FromDays(365));
+    private TimeSpan CheckInterval(bool isEphemeral) => TimeOrNever(
+        OptionTable.CheckInterval, isEphemeral ? TimeSpan.Zero : Limits.CheckInterval, TimeSpan.FromSeconds(1),
+        TimeSpan.FromDays(365));
+
+    private TimeSpan TimeOrNever(OptionDefinition option, TimeSpan byDefault, TimeSpan least, TimeSpan most)
+        => values.Find(option) is "0" or "0s" ? TimeSpan.Zero : Time(option, byDefault, least, most, "0 or ");
 
     private ElasticitySettings Elasticity()
     {
@@ -51,9 +52,8 @@ public sealed partial class OptionsBinder
             SplitBytes = size,
             SplitBusyPercent = (int?)Number(OptionTable.SplitBusy, 1, 99) ?? usual.SplitBusyPercent,
             SplitAfter = Time(OptionTable.SplitAfter, usual.SplitAfter, TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)),
-            ReplaceAfter = values.Find(OptionTable.ReplaceAfter) is "0" or "0s"
-                ? TimeSpan.Zero
-                : Time(OptionTable.ReplaceAfter, usual.ReplaceAfter, TimeSpan.FromSeconds(5), TimeSpan.FromDays(30)),
+            ReplaceAfter = TimeOrNever(
+                OptionTable.ReplaceAfter, usual.ReplaceAfter, TimeSpan.FromSeconds(5), TimeSpan.FromDays(30)),
         };
     }
 }

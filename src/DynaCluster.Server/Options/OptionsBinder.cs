@@ -372,7 +372,9 @@ public sealed partial class OptionsBinder(OptionValues values)
         };
     }
 
-    private TimeSpan Time(OptionDefinition option, TimeSpan byDefault, TimeSpan least, TimeSpan most)
+    /// <param name="alternative">Names another valid value in the error.</param>
+    private TimeSpan Time(
+        OptionDefinition option, TimeSpan byDefault, TimeSpan least, TimeSpan most, string alternative = "")
     {
         if (values.Find(option) is not { } text)
         {
@@ -386,7 +388,8 @@ public sealed partial class OptionsBinder(OptionValues values)
         else if (duration < least || duration > most)
         {
             Fault(option, string.Create(
-                CultureInfo.InvariantCulture, $"must be from {least.TotalSeconds}s to {most.TotalSeconds}s"));
+                CultureInfo.InvariantCulture,
+                $"must be {alternative}from {least.TotalSeconds}s to {most.TotalSeconds}s"));
         }
 
         return duration;

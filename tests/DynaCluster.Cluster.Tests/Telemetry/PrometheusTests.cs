@@ -43,7 +43,7 @@ public sealed class PrometheusTests : IAsyncLifetime
     {
         _folder = await RunFolder.CreateAsync();
         string[] options = ["--certs", _site.At("certs"), "--clear-node-port", "--archive", _folder.At("archive")];
-        options = [.. options, "--cache", "8MiB", "--dax-port", "0"];
+        options = [.. options, "--cache", "8MiB", "--dax-port", "0", "--check-interval", "10s"];
         _trio = await ServerTrio.StartAsync(Token, refine: place => place with { Options = options });
         _client = _trio.CreateClient();
         await _other.StartAsync();

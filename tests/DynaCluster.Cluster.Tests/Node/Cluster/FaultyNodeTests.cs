@@ -105,7 +105,9 @@ public sealed class FaultyNodeTests
         cluster.Nodes.Start(0);
         ClusterStatusResponse status = await cluster.Operator.UntilAsync("it reports", static _ => true);
         Assert.Equal((false, 1), (status.Writable, status.Nodes.Count(static node => node.Alive)));
-        await Assert.ThrowsAsync<AdminException>(() => cluster.Admin.VerifyAsync(1, Token));
+        Assert.Contains(
+            "quorum", (await Assert.ThrowsAsync<AdminException>(() => cluster.Admin.VerifyAsync(1, Token))).Message,
+            StringComparison.Ordinal);
         await Task.WhenAll(Enumerable.Range(0, 3).Select(node => cluster.StartNodeAsync(node)));
         await cluster.Operator.UntilAsync("the cluster has recovered", IsHealthy);
         await cluster.VerifyAsync();
@@ -125,6 +127,20 @@ public sealed class FaultyNodeTests
             $"which still responds at {original.NodeAddress}", await File.ReadAllTextAsync(copy.Log, Token),
             StringComparison.Ordinal);
         await cluster.Operator.UntilAsync("the cluster is unchanged", IsHealthy);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_joined_node_without_its_log_rejects_the_start_and_does_not_advise_a_restart()
+    {
+        await using ElasticCluster cluster = await ElasticCluster.StartAsync(3);
+        await cluster.UntilCaughtUpAsync();
+        await cluster.Nodes.TerminateAsync(2);
+        Directory.Delete(Path.Combine(cluster.Nodes.Places[2].Data, "raftlog"), recursive: true);
+        cluster.Nodes.Start(2);
+        await Eventually.IsSoAsync("the node has exited", () => Task.FromResult(!cluster.Nodes.IsRunning(2)));
+        Assert.Contains(
+            "dynacluster: The log is damaged", await File.ReadAllTextAsync(cluster.Nodes.Places[2].Log, Token),
+            StringComparison.Ordinal);
     }
 
     [Fact(Explicit = true)]

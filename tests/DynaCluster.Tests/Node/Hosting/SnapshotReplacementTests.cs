@@ -44,19 +44,33 @@ public sealed class SnapshotReplacementTests
             Run(isVoter: true, snapshotIndex: 2, ReplicaDamage.Outvoted));
 
     [Fact]
+    public void HazardX10_An_outvoted_replica_rejects_a_snapshot_that_does_not_cover_its_log()
+    {
+        (string steps, int replacements) = Run(isVoter: true, snapshotIndex: 2, ReplicaDamage.Outvoted, lastIndex: 3);
+        Assert.StartsWith("open, fetch while open, discard, fetch while open", steps, StringComparison.Ordinal);
+        Assert.Equal(0, replacements);
+    }
+
+    [Theory]
+    [InlineData(ReplicaDamage.Outvoted, 2)]
+    [InlineData(ReplicaDamage.Unreadable, 3)]
+    public void A_log_that_is_covered_or_trusted_does_not_delay_a_repair(ReplicaDamage damage, long lastIndex)
+        => Assert.Equal(1, Run(isVoter: true, snapshotIndex: 2, damage, lastIndex).Replacements);
+
+    [Fact]
     public void A_disputed_store_is_not_replaced()
         => Assert.Equal(("open", 0), Run(isVoter: true, snapshotIndex: 2, ReplicaDamage.Disputed));
 
     /// <param name="damage">If there is none, the first log needs a snapshot.</param>
     private static (string Steps, int Replacements) Run(
-        bool isVoter, long snapshotIndex, ReplicaDamage damage = ReplicaDamage.None)
+        bool isVoter, long snapshotIndex, ReplicaDamage damage = ReplicaDamage.None, long lastIndex = 0)
     {
         SimulatedWorld world = new(1);
         CatalogView catalog = new();
         catalog.Advance(Catalogs.Of(1, [Catalogs.Node(1), Catalogs.Node(2)], Catalogs.Placement(1, (9, 1), (2, 2))));
         Membership voters = isVoter ? new(2, Replica) : new(2);
         OneSnapshotSupply supply = new(world, new LogStart(new LogPosition(snapshotIndex, 2), voters));
-        supply.Checks = new ReplicaChecks { Damage = damage };
+        (supply.Checks, supply.LastIndex) = (new ReplicaChecks { Damage = damage }, lastIndex);
         int replacements = -1;
         world.Run(async () =>
         {
@@ -95,6 +109,8 @@ public sealed class SnapshotReplacementTests
 
         public List<string> Steps { get; } = [];
 
+        public long LastIndex { get; set; }
+
         public Func<ReplicaStatus>? Status { get; set; }
 
         private string Condition => Status?.Invoke().IsOpen == true ? "open" : "closed";
@@ -104,6 +120,7 @@ public sealed class SnapshotReplacementTests
             Steps.Add("open");
             bool isFirst = _logs.Count == 0 && Checks.Damage == ReplicaDamage.None;
             _logs.Add(new() { State = state, Members = start.Members, IsFresh = true, NeedsSnapshot = isFirst });
+            _logs[^1].LastIndex = LastIndex;
             return _logs[^1];
         }
 

@@ -21,6 +21,8 @@ internal sealed class ManualLog : IReplicatedLog
 
     public long CommitIndex { get; private set; }
 
+    public long LastIndex { get; set; }
+
     public Membership Members { get; set; } = new(1);
 
     /// <summary>To whom its leadership was to be handed.</summary>

@@ -67,6 +67,23 @@ public sealed class FaultyReplicaTests
         Assert.Contains("No other node has an intact replica", removal.Error?.Message, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Force_removes_the_node_of_the_last_intact_replica_only_if_it_is_stopped()
+    {
+        _bed.Adjust = static status => status.Replicas.Where(_ => status.Node != 1).ToList()
+            .ForEach(static replica => replica.Damage = ReplicaDamage.Unreadable);
+        Assert.Contains("has the last intact replica", RemoveByForce()?.Message, StringComparison.Ordinal);
+        _bed.Down.Add(1);
+        Assert.Null(RemoveByForce());
+
+        ApiError? RemoveByForce()
+        {
+            NodeStatus[] statuses = _bed.Statuses();
+            return _bed.Catalog
+                .Apply(edit => NodeRules.RemoveNode(edit, new() { Node = 1, Force = true }, statuses, default)).Error;
+        }
+    }
+
     private ulong ReportForgetful()
     {
         ulong forgetful = Group.Replicas.Single(static replica => replica.Node == 3).Replica;
