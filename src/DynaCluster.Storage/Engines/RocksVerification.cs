@@ -100,6 +100,10 @@ internal static unsafe class RocksVerification
 
             rocksdb_iter_get_error(iterator, &error);
             Check(error);
+            if (bytes > 0)
+            {
+                pace(bytes);
+            }
         }
         finally
         {

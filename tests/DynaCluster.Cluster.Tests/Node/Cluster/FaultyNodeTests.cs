@@ -171,7 +171,7 @@ public sealed class FaultyNodeTests
         using TemporaryFolder secrets = new();
         string key = Path.Combine(secrets.Path, "master.key");
         await Shell.MustAsync($"umask 077 && head -c 32 /dev/urandom | base64 > {key}");
-        await using ElasticCluster cluster = await ElasticCluster.StartAsync(3, "--master-key", key);
+        await using ElasticCluster cluster = await ElasticCluster.StartAsync(3, "--master-key", $"file:{key}");
         RoundTable table = await RoundTable.CreateAsync(cluster.Sdk);
         await table.WriteRoundAsync();
         await cluster.Nodes.TerminateAsync(2);
