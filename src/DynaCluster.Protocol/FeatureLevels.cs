@@ -24,6 +24,7 @@ public static class FeatureLevels
         (NodeDefinition.ElasticityLevel, "splits, drains and the automatic replacement of nodes"),
         (NodeDefinition.TolerantPoliciesLevel, "policies with unknown actions or the condition key of auto scaling"),
         (NodeDefinition.RepairLevel, "the renewal and comparison of replicas, and recovery from future timestamps"),
+        (NodeDefinition.ReplicasLevel, "five replicas"),
     ];
 
     /// <summary>The level that this version supports.</summary>

@@ -40,6 +40,9 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that renew replicas, act on comparisons and set a group's clock back.</summary>
     public const uint RepairLevel = 13;
 
+    /// <summary>The level of versions that place five replicas, and check a node's change of its zone.</summary>
+    public const uint ReplicasLevel = 14;
+
     public Evacuation Evacuation => Standing?.Evacuation ?? Evacuation.None;
 
     /// <summary>Whether replicas may be placed on the node.</summary>

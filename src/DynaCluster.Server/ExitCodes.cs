@@ -11,6 +11,8 @@ public static class ExitCodes
     /// <summary>The answer to --health: it does not serve requests, or does not run.</summary>
     public const int NotReady = 1;
 
+    public const int SalvageFailed = 1;
+
     public const int WrongOptions = 2;
 
     /// <summary>The server did not stop in time after a signal.</summary>
@@ -18,4 +20,7 @@ public static class ExitCodes
 
     /// <summary>A part could not go on rightly, e.g. a failed sync of the disk (ProcessEnd ends the process).</summary>
     public const int Fatal = 70;
+
+    /// <summary>A signal has ended a salvage.</summary>
+    public const int Interrupted = 130;
 }

@@ -1,3 +1,6 @@
 using DynaCluster.Server.Composition;
+using DynaCluster.Server.Salvage;
 
-return await ServerProgram.RunAsync(args);
+return args is [SalvageCommand.Name, .. var rest]
+    ? await new SalvageCommand(Console.Out, Console.Error).RunAsync(rest)
+    : await ServerProgram.RunAsync(args);

@@ -51,6 +51,10 @@ public sealed class ArchiveKeys(IObjectStore store, MasterKeys master)
             .Select(static name => name.Master).Except([master.Primary]),
     ];
 
+    /// <returns>The highest generation of a cluster's keys; 0 if it has none.</returns>
+    public async Task<uint> FindNewestAsync(string cluster, CancellationToken token)
+        => (await ListAsync(cluster, token)).Select(static name => name.Generation).DefaultIfEmpty().Max();
+
     /// <summary>The key for a new file. It is in the archive before any file that uses it.</summary>
     internal async Task<ArchiveKey> ForWritingAsync(string path, uint generation, CancellationToken token)
     {

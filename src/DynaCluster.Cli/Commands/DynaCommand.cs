@@ -41,6 +41,7 @@ internal sealed class DynaCommand
             new UsageCommand(context).Create(),
             CapacityCommands.CreateHotKeys(context),
             VerifyCommand.Create(context),
+            new TaskCommands(context).CreateCluster(),
             NodeCommands.CreateNode(context),
             new TaskCommands(context).CreateGroup(),
             new TaskCommands(context).CreateTask(),

@@ -53,11 +53,14 @@ internal static class NodeCommands
     /// <summary>Whether a removed node keeps replicas because the others are in too few zones.</summary>
     internal static bool StaysInGroups(ClusterStatusResponse status, ulong node)
     {
-        int zones = status.Nodes.Where(other => other is
-        { Alive: true, Definition.TakesReplicas: true } && other.Definition.Id != node)
-            .Select(static other => other.Definition.Zone).Distinct().Count();
-        return status.Groups.Any(group => group.Replicas.Any(replica => replica.Node == node && !replica.Leaving)
-            && group.Replicas.Count(static replica => !replica.Leaving) > zones);
+        Dictionary<ulong, NodeDefinition> nodes =
+            status.Nodes.Select(static one => one.Definition).ToDictionary(static one => one.Id);
+        NodeDefinition[] usable = [.. status.Nodes
+            .Where(other => other is { Alive: true, Definition.TakesReplicas: true } && other.Definition.Id != node)
+            .Select(static other => other.Definition)];
+        return status.Groups
+            .Select(group => group.Replicas.Where(static one => !one.Leaving).Select(one => nodes[one.Node]).ToArray())
+            .Any(members => members.Any(one => one.Id == node) && !ZoneRule.CanReplace(members, node, usable));
     }
 
     /// <summary>A node as whoever is to remove it should see it.</summary>
@@ -126,9 +129,11 @@ internal static class NodeCommands
                 return parsed.GetValue(waits) ? await WaitAsync(context, client, id, token) : CliExitCodes.Done;
             }
 
-            context.WriteLine(
-                "The other nodes are in too few zones, so the removed node's replicas stay in their groups until a "
-                + "node in another zone joins. Keep the removed node running until then.");
+            context.WriteLine(status.Replicas == ZoneRule.Five
+                ? "No other node can take the removed node's replicas, so they stay in their groups until a node "
+                    + "joins, or until you run `dyna cluster replicas 3`."
+                : "The other nodes are in too few zones, so the removed node's replicas stay in their groups until a "
+                    + "node in another zone joins. Keep the removed node running until then.");
             return parsed.GetValue(waits) ? CliExitCodes.Failed : CliExitCodes.Done;
         });
         return command;

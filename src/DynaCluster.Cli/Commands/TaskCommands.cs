@@ -5,13 +5,15 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Cli.Commands;
 
-/// <summary>dyna task, and the commands that start a task: node drain, node replace and group split.</summary>
+/// <summary>dyna task, and the commands that start a task: node drain, node replace, group split and cluster
+/// replicas.</summary>
 internal sealed class TaskCommands(CliContext context)
 {
     public Command CreateTask()
     {
         Option<bool> json = Arguments.Flag("--json", "Print the result as JSON. Later versions only add fields.");
-        Command command = new("task", "List the running and recent drains, replacements, repairs and splits.")
+        Command command = new(
+            "task", "List the running and recent drains, replacements, repairs, splits and changes of replicas.")
         {
             json, CreateWait(), CreateCancel(),
         };
@@ -98,6 +100,26 @@ internal sealed class TaskCommands(CliContext context)
         };
     }
 
+    public Command CreateCluster()
+    {
+        Argument<string> count = new("COUNT") { Description = "3 or 5. A new cluster has 3." };
+        count.AcceptOnlyFromAmong("3", "5");
+        Command replicas = new(
+            "replicas",
+            "Set the number of replicas of every partition group. Five replicas tolerate two node failures, and need "
+            + "five storage nodes with at most two in a zone.")
+        {
+            count,
+        };
+        return new Command("cluster", "Change settings of the whole cluster.")
+        {
+            Starting(replicas, (parsed, _) => new BeginTaskRequest
+            {
+                Task = new() { Kind = ClusterTaskKind.Replicas, Replicas = parsed.GetValue(count) == "5" ? 5u : 3u },
+            }),
+        };
+    }
+
     /// <summary>Prints a task's progress until it ends.</summary>
     /// <returns>The exit code.</returns>
     internal async Task<int> FollowAsync(ClusterWatch watch, uint id, CancellationToken token)
@@ -152,8 +174,10 @@ internal sealed class TaskCommands(CliContext context)
             (AdminClient client, ClusterStatusResponse status) = await connector.OpenAsync(parsed, token, waits);
             using AdminClient owned = client;
             uint id = (await client.BeginTaskAsync(request, token)).Id;
+            string cancel =
+                request.Task.Kind == ClusterTaskKind.Replicas ? "" : $"; `dyna task cancel {id}` cancels it";
             context.WriteLine(waits
-                ? $"Started task {id}. It continues after Ctrl+C; `dyna task cancel {id}` cancels it."
+                ? $"Started task {id}. It continues after Ctrl+C{cancel}."
                 : $"Started task {id}. Follow it with `dyna task wait {id}`.");
             return waits ? await FollowAsync(new(context, status, connector, parsed), id, token) : CliExitCodes.Done;
         });

@@ -1,5 +1,6 @@
 using DynaCluster.Cli.Views;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Cli.Moving;
 
@@ -38,6 +39,12 @@ internal sealed class OmittedSettings(ClusterStatusResponse own)
         {
             const string Reason = "The lost cluster required credentials, and this one does not.";
             yield return new(LeftOutKind.Setting, null, Reason, "dyna auth require");
+        }
+
+        if (settings.Replicas == ZoneRule.Five && own.Replicas != ZoneRule.Five)
+        {
+            const string Reason = "The lost cluster had five replicas, and this one does not.";
+            yield return new(LeftOutKind.Inactive, null, Reason, "dyna cluster replicas 5");
         }
 
         foreach (RegionDefinition region in settings.Regions.Where(one => one.Name != own.Region))

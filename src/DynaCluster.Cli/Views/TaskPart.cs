@@ -4,7 +4,7 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Cli.Views;
 
 /// <summary>A task in the JSON of `dyna task` and `dyna status`. Members that do not apply are null.</summary>
-/// <param name="Kind">drain, replace, repair or split.</param>
+/// <param name="Kind">drain, replace, repair, split or replicas.</param>
 /// <param name="State">running, done or cancelled.</param>
 /// <param name="StartedBy">An ARN, "operator" or "cluster".</param>
 internal sealed record TaskPart(uint Id, string Kind, string State, string StartedBy, DateTimeOffset StartedAt)
@@ -18,10 +18,13 @@ internal sealed record TaskPart(uint Id, string Kind, string State, string Start
 
     public ulong? Replacement { get; init; }
 
-    /// <summary>How many the node had at the start.</summary>
+    /// <summary>How many the node had at the start, or the new number for every group.</summary>
     public uint? Replicas { get; init; }
 
     public uint? ReplicasLeft { get; init; }
+
+    /// <summary>The groups that do not have the new number of replicas yet.</summary>
+    public uint? GroupsLeft { get; init; }
 
     public long? BytesLeft { get; init; }
 
@@ -40,6 +43,7 @@ internal sealed record TaskPart(uint Id, string Kind, string State, string Start
     {
         ClusterTask task = report.Task;
         bool isSplit = task.Kind == ClusterTaskKind.Split;
+        bool isResize = task.Kind == ClusterTaskKind.Replicas;
         bool isMoving = !isSplit && task.State == ClusterTaskState.Running;
         return new TaskPart(
             task.Id, Word(task.Kind), Word(task.State), task.StartedBy,
@@ -47,10 +51,11 @@ internal sealed record TaskPart(uint Id, string Kind, string State, string Start
         {
             EndedAt = task.EndedAtMs == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(task.EndedAtMs),
             Note = task.Note.Length == 0 ? null : task.Note,
-            Node = isSplit ? null : task.Node,
+            Node = isSplit || isResize ? null : task.Node,
             Replacement = task.Replacement == 0 ? null : task.Replacement,
             Replicas = isSplit ? null : task.Replicas,
-            ReplicasLeft = isMoving ? report.ReplicasLeft : null,
+            ReplicasLeft = isMoving && !isResize ? report.ReplicasLeft : null,
+            GroupsLeft = isMoving && isResize ? report.ReplicasLeft : null,
             BytesLeft = isMoving ? report.BytesLeft : null,
             Group = isSplit ? task.Group : null,
             Cause = isSplit ? Word(task.Cause) : null,

@@ -3,7 +3,7 @@ using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Cli.Views;
 
-/// <summary>Formats the tasks that drain and replace nodes and split groups.</summary>
+/// <summary>Formats the tasks that change nodes, groups and replicas.</summary>
 internal static class TaskView
 {
     public static string Json(IReadOnlyList<TaskPart> tasks)
@@ -32,6 +32,7 @@ internal static class TaskView
         { Kind: "split" } => $"split group {task.Group} by {task.Cause}",
         { Kind: "replace" } => $"replace node {task.Node} with node {task.Replacement}",
         { Kind: "repair" } => $"repair the groups of node {task.Node}",
+        { Kind: "replicas" } => $"change to {task.Replicas} replicas",
         _ => $"{task.Kind} node {task.Node}",
     };
 
@@ -41,6 +42,8 @@ internal static class TaskView
         {
             { ReplicasLeft: { } left } => // a split can add replicas during a drain
                 $"{left} of {Replicas(Math.Max(left, task.Replicas ?? 0))} left ({JobView.Size(task.BytesLeft ?? 0)})",
+            { GroupsLeft: { } left } =>
+                $"{left} {(left == 1 ? "group" : "groups")} left ({JobView.Size(task.BytesLeft ?? 0)})",
             { Child: { } child } => $"{task.State}, created group {child}",
             _ => task.State,
         };

@@ -1,4 +1,5 @@
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Cli.Views;
 
@@ -26,7 +27,8 @@ internal sealed record ZoneSize(string Name, int Nodes, long CapacityBytes)
     /// <summary>Each of exactly three zones stores all data, so the smallest one bounds the cluster.</summary>
     /// <returns>Null if no zone does, or a node's size is unknown.</returns>
     public static ZoneSize? FindLimiting(ClusterStatusResponse status)
-        => !status.Nodes.Any(static node => node is { Load: null, Definition.TakesReplicas: true })
+        => status.Replicas != ZoneRule.Five // a zone with one node and a zone with two then hold different amounts
+            && !status.Nodes.Any(static node => node is { Load: null, Definition.TakesReplicas: true })
             && Array.FindAll(Of(status), static zone => zone.Nodes > 0) is [var smallest, _, var largest]
             && smallest.CapacityBytes < EvenShare * largest.CapacityBytes
                 ? smallest

@@ -4,8 +4,8 @@ namespace DynaCluster.Client.Admin;
 
 public sealed partial class AdminClient
 {
-    /// <summary>Starts to drain or replace a node, or to split a group. The cluster's status shows the progress. If the
-    /// same task is running, it returns that one.</summary>
+    /// <summary>Starts to drain or replace a node, to split a group, or to change the number of replicas. The cluster's
+    /// status shows the progress. If the same task is running, it returns that one.</summary>
     /// <exception cref="AdminException">The node did not respond, or the cluster rejected the task.</exception>
     public async Task<ClusterTask> BeginTaskAsync(BeginTaskRequest request, CancellationToken token)
         => TaskOf(await AskAsync(_cluster.BeginTaskAsync, request, 2 * s_answerDuration, token));

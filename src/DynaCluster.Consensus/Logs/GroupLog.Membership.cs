@@ -9,6 +9,8 @@ namespace DynaCluster.Consensus.Logs;
 /// </summary>
 public sealed partial class GroupLog
 {
+    private const int LargeGroupVoters = 5;
+
     /// <summary>
     /// The configuration entries that are still in the log, in ascending order. Before the first of them, the
     /// membership of the log's start applies.
@@ -69,16 +71,15 @@ public sealed partial class GroupLog
             return MembershipRefusal.NotCommitted;
         }
 
-        foreach (ulong voter in next.Voters)
-        {
-            long applied = voter == Identity.Replica ? _applied : AcknowledgementOf(voter).Applied;
-            if (current.Voters.Contains(voter) && applied < newest)
-            {
-                return MembershipRefusal.NotAppliedByAll;
-            }
-        }
+        bool Lags(ulong voter) => (voter == Identity.Replica ? _applied : AcknowledgementOf(voter).Applied) < newest;
+        ulong[] staying = [.. current.Voters.Intersect(next.Voters)];
+        int lagging = staying.Count(Lags);
 
-        return MembershipRefusal.None;
+        // With five voters, two may be lost for good, and no single change could then leave both of them out.
+        bool passesLagging = Math.Max(current.Voters.Count, next.Voters.Count) >= LargeGroupVoters
+            && 2 * (staying.Length - lagging) > next.Voters.Count
+            && (current.Voters.Count > LargeGroupVoters || current.Voters.Except(staying).All(Lags));
+        return lagging == 0 || passesLagging ? MembershipRefusal.None : MembershipRefusal.NotAppliedByAll;
     }
 
     private void RecoverMembership(LogContents contents)

@@ -116,6 +116,7 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
         }
 
         (cluster.Region, cluster.WrittenAtMs) = (catalog.Cluster.Region, catalog.WrittenAtMs);
+        cluster.Problems.Add(catalog.SalvageWarnings);
         cluster.HasIdentities = catalog.Identities is { Records.Count: > 0 };
 
         // A table that was created after the last catalog file is known only from its backups.

@@ -76,6 +76,7 @@ internal sealed class LostSettings(ArchivedCatalog lost, CatalogSnapshot own)
         cluster.Settings = new LostClusterSettings
         {
             Throughput = lost.Cluster.Throughput,
+            Replicas = lost.Cluster.Replicas,
             Regions = { inventory.Regions },
             HasInventory = lost.Inventory is not null,
             LacksAuthentication = inventory.CredentialsRequired && !own.Identities.CredentialsRequired,

@@ -16,29 +16,37 @@ internal static class ArchivedCatalogs
         => !one.Tables.SequenceEqual(other.Tables) || one.Access != other.Access
             || one.Identities.Revision != other.Identities.Revision
             || one.Cluster.Encryption?.Generation != other.Cluster.Encryption?.Generation
-            || one.Cluster.Throughput != other.Cluster.Throughput
+            || one.Cluster.Throughput != other.Cluster.Throughput || one.Cluster.Replicas != other.Cluster.Replicas
             || !one.Regions.SequenceEqual(other.Regions) || !one.Streams.SequenceEqual(other.Streams);
 
     public static async Task<ArchivedCatalog> CreateAsync(
-        JobContext context, CatalogSnapshot catalog, CancellationToken token) => new()
+        JobContext context, CatalogSnapshot catalog, CancellationToken token)
+    {
+        long nowMs = context.NowMs;
+        IdentityExport? identities =
+            context.Store is EncryptedStore { Encrypts: true } ? context.ExportIdentities?.Invoke() : null;
+        ArchivedCatalog content = WithoutTables(catalog, nowMs, await context.ListJobsAsync(JobKind.Backup, token));
+        content.Identities = identities;
+        content.Tables.Add(
+            catalog.UserTables().Where(table => catalog.AwaitingSystemBackup().All(one => one.Id != table.Id)));
+        content.Tables.Add(catalog.AwaitingSystemBackup());
+        return content;
+    }
+
+    /// <summary>The caller adds the tables and, for an encrypted file, the identities.</summary>
+    public static ArchivedCatalog WithoutTables(CatalogSnapshot catalog, long nowMs, List<Job> backups) => new()
+    {
+        Format = ArchiveIdentity.Format,
+        MinimumReader = ArchiveIdentity.Format,
+        Cluster = catalog.Cluster,
+        WrittenAtMs = nowMs,
+        ResourcePolicies =
         {
-            Format = ArchiveIdentity.Format,
-            MinimumReader = ArchiveIdentity.Format,
-            Cluster = catalog.Cluster,
-            WrittenAtMs = context.NowMs,
-            Tables =
-            {
-                catalog.UserTables().Where(table => catalog.AwaitingSystemBackup().All(one => one.Id != table.Id)),
-                catalog.AwaitingSystemBackup(),
-            },
-            Identities = context.Store is EncryptedStore { Encrypts: true } ? context.ExportIdentities?.Invoke() : null,
-            ResourcePolicies =
-            {
-                catalog.Access.Of(AccessKind.TablePolicy), catalog.Access.Of(AccessKind.StreamPolicy),
-                catalog.Access.Of(AccessKind.DeletedTable),
-            },
-            Inventory = InventoryOf(catalog, await context.ListJobsAsync(JobKind.Backup, token)),
-        };
+            catalog.Access.Of(AccessKind.TablePolicy), catalog.Access.Of(AccessKind.StreamPolicy),
+            catalog.Access.Of(AccessKind.DeletedTable),
+        },
+        Inventory = InventoryOf(catalog, backups),
+    };
 
     /// <summary>The deleted tables that exist only as a base copy and a journal so far.</summary>
     public static IEnumerable<TableDefinition> AwaitingSystemBackup(this CatalogSnapshot catalog) => catalog.Jobs

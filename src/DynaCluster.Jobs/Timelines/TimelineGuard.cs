@@ -23,6 +23,8 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
 
     public static string DirectoryOf(string timeline) => $"{timeline}/catalog";
 
+    public static string NameOf(long sequence, ulong id) => $"{sequence:D12}-{id:x16}";
+
     /// <returns>Null if the name is not that of a catalog file.</returns>
     public static (long Sequence, ulong Id)? Parse(string name)
         => name.Split('-') is [var first, var second]
@@ -111,8 +113,7 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
         }
 
         ArchivedCatalog content = await ArchivedCatalogs.CreateAsync(context, catalog, token);
-        (string directory, string name) =
-            (DirectoryOf(state.Timeline), $"{state.Sequence:D12}-{state.RecentIds[^1]:x16}");
+        (string directory, string name) = (DirectoryOf(state.Timeline), NameOf(state.Sequence, state.RecentIds[^1]));
         await archive.PutAsync($"{directory}/{name}", Blocks.Encode(content.ToByteArray()), token);
         await DeleteOldFilesAsync(directory, [.. files, name], token);
         return true;

@@ -5,6 +5,14 @@ namespace DynaCluster.Model.Errors;
 /// <summary>Errors from changing nodes or replica placement.</summary>
 public static partial class ApiErrors
 {
+    public const string ZoneRejectedType = "ZoneRejected";
+
+    public static ApiError ZoneTaken(ulong node, string from, string to, uint group) => new(
+        ZoneRejectedType, 400, string.Create(
+            CultureInfo.InvariantCulture,
+            $"Node {node} cannot move from zone {from} to zone {to}, because that zone would then have too many "
+            + $"replicas of group {group}. Start the node with --zone {from}. To move it, drain it first."));
+
     /// <param name="part">What of it cannot be used.</param>
     public static ApiError NodeMalformed(string part)
         => Validation($"The node cannot be registered: {part} is malformed.");
@@ -48,6 +56,11 @@ public static partial class ApiErrors
         $"Without node {node}, groups would have fewer than {copies} replicas, because the other reachable nodes are "
         + $"in {zones} {(zones == 1 ? "zone" : "zones")}. Start a node in another zone first, or use --force to remove "
         + $"the node anyway."));
+
+    public static ApiError NoNodeForFifthReplica(ulong node, string zone) => ResourceInUse(string.Create(
+        CultureInfo.InvariantCulture,
+        $"Without node {node}, groups would have fewer than 5 replicas, because no other reachable node can take its "
+        + $"place. Start a node in {zone} first, or use --force to remove the node anyway."));
 
     public static ApiError TooManyNodes()
         => LimitExceeded($"A cluster can have at most {Limits.NodesMax} nodes. Remove one first.");

@@ -10,5 +10,9 @@ public static partial class ApiErrors
         "The cluster has split a group or is evacuating a node, but this node does not advertise support for that. Run "
         + "a newer version on the node, without --hold-level.");
 
+    public static ApiError NodeLacksFiveReplicas { get; } = Validation(
+        "The cluster has five replicas, but this node does not advertise support for that. Run a newer version on the "
+        + "node, without --hold-level.");
+
     public static ApiError TaskRejected(FormattableString reason) => Validation(FormattableString.Invariant(reason));
 }

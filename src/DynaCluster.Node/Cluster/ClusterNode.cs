@@ -204,6 +204,7 @@ public sealed class ClusterNode : IAsyncDisposable
     public async Task StartAsync(CancellationToken token, params NodePortService[] more)
     {
         _follower.LoadSaved();
+        _membership.CheckZone(_catalog.Current);
         await _directory.FollowAsync(_catalog.Current);
         _port ??= _components.Add(NodeMembership.TakePort(_settings));
         _definition.NodeAddress = NodeMembership.AddressOf(_settings, _port);

@@ -42,6 +42,7 @@ internal sealed class ClusterSurvey(
             Region = catalog.Cluster.Region,
             Account = catalog.Cluster.Account,
             CatalogRevision = catalog.Revision,
+            Replicas = catalog.Cluster.Replicas,
         };
         status.Nodes.Add(catalog.Nodes.Values.OrderBy(static node => node.Id)
             .Select(node => ReportOf(node, statuses.FirstOrDefault(reported => reported.Node == node.Id))));
@@ -50,7 +51,9 @@ internal sealed class ClusterSurvey(
         ClusterLoad load = new(catalog, statuses);
         status.Tasks.Add(
             from task in catalog.Cluster.Tasks
-            let left = task.State == ClusterTaskState.Running ? load.GroupsOn(task.Node).ToArray() : []
+            let left = task.State != ClusterTaskState.Running ? []
+                : task.Kind == ClusterTaskKind.Replicas ? [.. ResizePlan.Unfinished(load, load.Target)]
+                : load.GroupsOn(task.Node).ToArray()
             let bytes = left.Sum(one => load.BytesOf(one.Group))
             select new TaskReport { Task = task, ReplicasLeft = (uint)left.Length, BytesLeft = bytes });
         status.Indexes.Add(catalog.Tables.SelectMany(static table => table.Definition.GlobalIndexes

@@ -6,6 +6,7 @@ using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Storage.Folders;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Cluster;
@@ -27,7 +28,7 @@ internal sealed class NodeAnnouncer(
     /// <summary>
     /// Completes when the catalog has recorded the announcement, with a revision that includes every change
     /// acknowledged before. Fails with a <see cref="MasterKeyException"/> if the cluster rejects the node's master
-    /// keys.
+    /// keys, and with a <see cref="FolderRefusedException"/> if it rejects its zone.
     /// </summary>
     public Task<long> Heard => _heard.Task.OnContext();
 
@@ -67,6 +68,12 @@ internal sealed class NodeAnnouncer(
                 if (response.ErrorType == ApiErrors.MasterKeyRejectedType)
                 {
                     _heard.TrySetException(new MasterKeyException(response.ErrorMessage));
+                    return;
+                }
+
+                if (response.ErrorType == ApiErrors.ZoneRejectedType)
+                {
+                    _heard.TrySetException(new FolderRefusedException(response.ErrorMessage));
                     return;
                 }
 

@@ -4,6 +4,7 @@ using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Folders;
 using Microsoft.Extensions.Logging;
@@ -108,6 +109,18 @@ internal sealed record NodeMembership(
 
     public static string AddressOf(DiskNodeSettings settings, IPEndPoint bound)
         => NodeAddresses.Format(settings.AdvertisedHost ?? bound.Address.ToString(), bound.Port);
+
+    /// <summary>The catalog's leader checks a change of the zone, unless it runs an earlier version.</summary>
+    /// <exception cref="FolderRefusedException">A zone would have too many replicas of a group.</exception>
+    public void CheckZone(CatalogSnapshot saved)
+    {
+        if (!saved.Reaches(NodeDefinition.ReplicasLevel) && saved.Nodes.GetValueOrDefault(Identity.Node) is { } known
+            && NodeRules.CheckZone(known, Definition.Zone, saved.Placements.Values, [.. saved.Nodes.Values])
+                is { } error)
+        {
+            throw new FolderRefusedException(error.Message);
+        }
+    }
 
     /// <summary>A node with a new address may be a copy of one that still runs. Call this before the node listens.
     /// </summary>

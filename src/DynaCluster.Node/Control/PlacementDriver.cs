@@ -86,7 +86,8 @@ internal sealed class PlacementDriver(
 
         while (PlacementPlan.Next(view.Current, statuses, _balancedAt.Keys) is { } place)
         {
-            if (view.Current.Placements[place.Group].Replicas is { Count: PlacementPlan.Replicas } before
+            if (view.Current.Placements[place.Group].Replicas is { Count: > 1 } before
+                && before.Count == place.Nodes.Count
                 && before.All(replica => view.Current.Nodes[replica.Node].TakesReplicas))
             {
                 // Only balancing moves such a group.

@@ -35,9 +35,14 @@ internal sealed class TaskDriver(
         await BeginAsync(load, token);
         foreach (ClusterTask task in Running(load.Catalog))
         {
-            (ClusterTaskState state, string note) = task.Kind == ClusterTaskKind.Split
-                ? await AdvanceSplitAsync(load, task, token)
-                : ProgressOfEvacuation(load, task);
+            (ClusterTaskState state, string note) = task.Kind switch
+            {
+                ClusterTaskKind.Split => await AdvanceSplitAsync(load, task, token),
+                ClusterTaskKind.Replicas => ResizePlan.Unfinished(load, load.Target).Any()
+                    ? Waiting(ResizePlan.FindObstacle(load, load.Target))
+                    : (ClusterTaskState.Done, ""),
+                _ => ProgressOfEvacuation(load, task),
+            };
             if ((state, note) != (task.State, task.Note))
             {
                 await ChangeAsync(new() { Update = new() { Id = task.Id, State = state, Note = note } }, token);

@@ -33,7 +33,8 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
             && step.Action is not (MembershipAction.None or MembershipAction.Wait))
         {
             MembershipRefusal? refusal = await ExecuteStepAsync(replica, step);
-            if (refusal == MembershipRefusal.NotAppliedByAll && step.Action == MembershipAction.AddVoter)
+            if (refusal == MembershipRefusal.NotAppliedByAll
+                && (step.Action == MembershipAction.AddVoter || replica.Log.Members.Voters.Except(wanted).Count() > 1))
             {
                 refusal = await RemoveBlockingVoterAsync(replica, wanted);
             }
@@ -50,11 +51,11 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
     }
 
     /// <summary>
-    /// Removes an unwanted voter that stays unreachable. Such a voter blocks every addition, because an addition waits
-    /// until all remaining voters have applied the previous change (hazard 12). Removing it first costs nothing: the
-    /// others had to form a quorum without it anyway, and the addition follows immediately. The removal makes the next
-    /// addition wait for a moment too, so the wait starts again, or a healthy voter would be removed as well. Two
-    /// voters always stay.
+    /// Removes an unwanted voter that stays unreachable. Such a voter blocks other changes, because they wait until the
+    /// remaining voters have applied the previous one (hazard 12). Removing it first costs nothing: the others had to
+    /// form a quorum without it anyway, and the blocked change follows immediately. The removal makes the next change
+    /// wait for a moment too, so the wait starts again, or a healthy voter would be removed as well. Two voters always
+    /// stay.
     /// </summary>
     private async Task<MembershipRefusal?> RemoveBlockingVoterAsync(GroupReplica replica, IReadOnlySet<ulong> wanted)
     {
@@ -95,12 +96,19 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
 
         MembershipStep step = MembershipPlan.Next(members, wanted, ready, replica.Identity.Replica);
 
-        // A renewal leaves two voters for a while. If the other one is down, the removal would stop the group.
-        return step.Action == MembershipAction.RemoveVoter && wanted.Count == 2
-            && wanted.FirstOrDefault(one => one != replica.Identity.Replica) is var other
-            && !await replica.Log.ReachesAsync(other, Stopping)
-                ? new MembershipStep(MembershipAction.Wait)
-                : step;
+        if (step.Action != MembershipAction.RemoveVoter || wanted.Count % 2 == 1)
+        {
+            return step;
+        }
+
+        // A renewal leaves two or four voters for a while. If half of them are down, the removal would stop the group.
+        int reachable = 0;
+        foreach (ulong voter in wanted)
+        {
+            reachable += voter == replica.Identity.Replica || await replica.Log.ReachesAsync(voter, Stopping) ? 1 : 0;
+        }
+
+        return 2 * reachable > wanted.Count ? step : new MembershipStep(MembershipAction.Wait);
     }
 
     /// <returns><see cref="MembershipRefusal.None"/> if the step is done and the next may follow, otherwise the reason

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Identity;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
@@ -19,30 +20,27 @@ internal sealed class IdentityTransfer(KeyEditor editor)
     private static readonly AccessKind[] s_order =
         [AccessKind.Network, AccessKind.Policy, AccessKind.Group, AccessKind.User, AccessKind.Role];
 
-    public IdentityExport Export()
+    /// <param name="secretOf">Returns null if the secret is lost.</param>
+    public static IdentityExport Export(CatalogSnapshot catalog, Func<AccessKeyDefinition, string?> secretOf) => new()
     {
-        CatalogSnapshot catalog = editor.State.Catalog.Current;
-        return new IdentityExport
+        Format = Format,
+        Records =
         {
-            Format = Format,
-            Records =
+            s_order.SelectMany(kind
+                => kind == AccessKind.User ? new AccessDirectory(catalog).All(kind) : catalog.Access.Of(kind)),
+        },
+        Keys =
+        {
+            catalog.Identities.Users.SelectMany(static user => user.Keys, (user, key) => new ExportedKey
             {
-                s_order.SelectMany(kind
-                    => kind == AccessKind.User ? editor.State.DirectoryOf(catalog).All(kind) : catalog.Access.Of(kind)),
-            },
-            Keys =
-            {
-                catalog.Identities.Users.SelectMany(static user => user.Keys, (user, key) => new ExportedKey
-                {
-                    User = user.Name,
-                    KeyId = key.Id,
-                    Secret = editor.State.Keyring.Open(key) ?? "",
-                    Disabled = key.Disabled,
-                    CreatedAtMs = key.CreatedAtMs,
-                }),
-            },
-        };
-    }
+                User = user.Name,
+                KeyId = key.Id,
+                Secret = secretOf(key) ?? "",
+                Disabled = key.Disabled,
+                CreatedAtMs = key.CreatedAtMs,
+            }),
+        },
+    };
 
     public async Task<ApiError?> ImportAsync(IdentityExport export, RequestOrigin? origin, CancellationToken token)
     {

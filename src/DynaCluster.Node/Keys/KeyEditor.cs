@@ -45,7 +45,7 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
             && key.Secret.All(static c => c is > ' ' and <= '~');
 
     /// <summary>All identities with the secrets of their keys, as this node's copy of the catalog has them.</summary>
-    public IdentityExport Export() => new IdentityTransfer(this).Export();
+    public IdentityExport Export() => IdentityTransfer.Export(state.Catalog.Current, state.Keyring.Open);
 
     /// <returns>Null on success.</returns>
     public Task<ApiError?> ImportAsync(IdentityExport export, RequestOrigin? origin, CancellationToken token)

@@ -49,6 +49,13 @@ public sealed class ClusterLoad
     /// <summary>The storage nodes that are not removed, ascending.</summary>
     public IReadOnlyList<NodeDefinition> Nodes => field ??= [.. RecoveryFacts.StorageNodes(Catalog.Nodes.Values)];
 
+    /// <summary>How many replicas each group is to have, if there are nodes for them.</summary>
+    public int Target => ZoneRule.TargetOf(Catalog.Cluster.Replicas);
+
+    /// <summary>The nodes of a group's replicas that are not leaving.</summary>
+    public NodeDefinition[] MembersOf(GroupPlacement group)
+        => [.. group.Replicas.Where(static one => !one.Leaving).Select(one => Catalog.Nodes[one.Node])];
+
     public NodeStatus? StatusOf(ulong node) => _statuses?.GetValueOrDefault(node);
 
     public bool IsUp(ulong node) => _statuses?.ContainsKey(node) != false;

@@ -1,5 +1,6 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Placement.Plans;
 
@@ -18,7 +19,10 @@ public static class DrainChecks
             if (targets.Length == 0)
             {
                 return (replacement == 0 ? "no other node can" : $"node {replacement} cannot")
-                    + $" take the replica of group {group.Group}, because a group's replicas need different zones; "
+                    + $" take the replica of group {group.Group}, because a group's replicas need "
+                    + (load.MembersOf(group).Length == ZoneRule.Five
+                        ? "different nodes, with at most two in a zone; "
+                        : "different zones; ")
                     + $"add a storage node in {load.Catalog.Nodes[node].Zone}";
             }
 

@@ -1,4 +1,5 @@
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Placement.Plans;
 
@@ -22,10 +23,13 @@ internal sealed class MovePlan(ClusterLoad load, ICollection<(uint Group, ulong 
     /// <summary>The nodes that could have the group's replica instead of one node, as far as zones go.</summary>
     /// <param name="only">The only node to consider; 0 for all.</param>
     public static IEnumerable<ulong> TargetsOf(ClusterLoad load, GroupPlacement group, ulong from, ulong only = 0)
-        => load.Nodes.Where(node => node.TakesReplicas && node.Id != from && (only == 0 || node.Id == only)
-                && group.Replicas.All(other
-                    => other.Node == from || other.Leaving || load.Catalog.Nodes[other.Node].Zone != node.Zone))
+    {
+        NodeDefinition[] members = load.MembersOf(group);
+        NodeDefinition[] others = Array.FindAll(members, member => member.Id != from);
+        return load.Nodes.Where(node => node.TakesReplicas && node.Id != from && (only == 0 || node.Id == only)
+                && !others.Contains(node) && ZoneRule.Admits(others, node.Zone, members.Length))
             .Select(static node => node.Id);
+    }
 
     public PlaceGroupChange? Next()
     {
@@ -77,7 +81,7 @@ internal sealed class MovePlan(ClusterLoad load, ICollection<(uint Group, ulong 
                .OrderByDescending(one => load.FullnessOf(one))
            from move in
                from placement in MovableOn(node)
-               where placement.Replicas.Count == PlacementPlan.Replicas
+               where placement.Replicas.Count >= ZoneRule.Three
                let targets = TargetsOf(load, placement, node).Where(one => load.CanTake(one, placement.Group)).ToArray()
                let mean = targets.Append(node).Average(one => load.FullnessOf(one))
                where load.FullnessOf(node) > mean

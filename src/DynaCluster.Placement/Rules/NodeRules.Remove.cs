@@ -68,8 +68,8 @@ public static partial class NodeRules
             return ApiErrors.NodeAnswers(node.Id, node.NodeAddress);
         }
 
-        int zones = nodes.Where(other => other is { State: NodeState.Active, Storage: true }
-            && answers.Any(status => status.Node == other.Id)).Select(other => other.Zone).Distinct().Count();
+        List<NodeDefinition> usable = nodes.FindAll(other => other is { State: NodeState.Active, Storage: true }
+            && answers.Any(status => status.Node == other.Id));
         foreach (GroupPlacement placement in ReadPlacements(edit))
         {
             if (!placement.Replicas.Any(replica => replica.Node == node.Id && !replica.Leaving))
@@ -89,10 +89,12 @@ public static partial class NodeRules
                 return ApiErrors.NodeHasLastIntactReplica(node.Id, placement.Group);
             }
 
-            int copies = placement.Replicas.Count(static replica => !replica.Leaving);
-            if (zones < copies)
+            List<NodeDefinition> members = MembersOf(placement, nodes);
+            if (!ZoneRule.CanReplace(members, node.Id, usable))
             {
-                return ApiErrors.NoZoneForReplicas(node.Id, copies, zones);
+                return members.Count == ZoneRule.Five
+                    ? ApiErrors.NoNodeForFifthReplica(node.Id, node.Zone)
+                    : ApiErrors.NoZoneForReplicas(node.Id, members.Count, ZoneRule.Capacity(usable, members.Count));
             }
         }
 
@@ -107,6 +109,9 @@ public static partial class NodeRules
         return living.MaxBy(static replica => replica.CommitIndex) is { } newest
             && living.Count(replica => newest.Voters.Contains(replica.Replica)) > newest.Voters.Count / 2;
     }
+
+    private static List<NodeDefinition> MembersOf(GroupPlacement group, List<NodeDefinition> nodes)
+        => nodes.FindAll(node => group.Replicas.Any(replica => replica.Node == node.Id && !replica.Leaving));
 
     /// <summary>Of a cluster that is defined.</summary>
     private static IEnumerable<GroupPlacement> ReadPlacements(CatalogEdit edit)

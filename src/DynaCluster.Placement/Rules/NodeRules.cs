@@ -2,6 +2,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Placement.Rules;
 
@@ -58,37 +59,16 @@ public static partial class NodeRules
             return error;
         }
 
-        if (node.Level < NodeDefinition.CredentialsLevel && edit.ReadIdentities().CredentialsRequired)
-        {
-            return ApiErrors.NodeChecksNoCredentials;
-        }
-
-        if (node.Level < NodeDefinition.PoliciesLevel && edit.ReadIdentities().HasPolicies)
-        {
-            return ApiErrors.NodeEnforcesNoPolicies;
-        }
-
-        if (node.Level < NodeDefinition.RecoveryLevel && edit.ReadRecovery().ArchiveId != 0)
-        {
-            return ApiErrors.NodeRecordsNothing;
-        }
-
-        if (node.Level < NodeDefinition.KinesisLevel && edit.ReadCounters().HasUsedKinesis)
-        {
-            return ApiErrors.NodeLacksKinesis;
-        }
-
         List<NodeDefinition> nodes = edit.ReadNodes();
-        if (node.Level < NodeDefinition.ElasticityLevel && (edit.FindCluster()?.LastGroupId > 0
-            || nodes.Exists(static one => one is { State: NodeState.Active, Evacuation: not Evacuation.None })))
+        if (CheckLevel(edit, node.Level, nodes) is { } unsupported)
         {
-            return ApiErrors.NodeLacksElasticity;
+            return unsupported;
         }
 
         if (nodes.Find(known => known.Incarnation.Equals(node.Incarnation)) is { } same)
         {
-            return same.State == NodeState.Removed && CountReplicas(edit, same.Id) == 0
-                ? ApiErrors.NodeRemoved(same.Id)
+            return same.State == NodeState.Removed && CountReplicas(edit, same.Id) == 0 ? ApiErrors.NodeRemoved(same.Id)
+                : CheckZone(same, node.Zone, ReadPlacements(edit), nodes) is { } taken ? taken
                 : Renew(edit, nodes, node, now);
         }
 
@@ -207,6 +187,24 @@ public static partial class NodeRules
 
     internal static int CountReplicas(CatalogEdit edit, ulong node)
         => ReadPlacements(edit).Count(placement => placement.Replicas.Any(replica => replica.Node == node));
+
+    /// <returns>The error for the first feature in use that a node of this level would break.</returns>
+    private static ApiError? CheckLevel(CatalogEdit edit, uint level, List<NodeDefinition> nodes) => level switch
+    {
+        < NodeDefinition.CredentialsLevel when edit.ReadIdentities().CredentialsRequired
+            => ApiErrors.NodeChecksNoCredentials,
+        < NodeDefinition.PoliciesLevel when edit.ReadIdentities().HasPolicies => ApiErrors.NodeEnforcesNoPolicies,
+        < NodeDefinition.RecoveryLevel when edit.ReadRecovery().ArchiveId != 0 => ApiErrors.NodeRecordsNothing,
+        < NodeDefinition.KinesisLevel when edit.ReadCounters().HasUsedKinesis => ApiErrors.NodeLacksKinesis,
+        < NodeDefinition.ElasticityLevel when edit.FindCluster()?.LastGroupId > 0
+            || nodes.Exists(static one => one is { State: NodeState.Active, Evacuation: not Evacuation.None })
+            => ApiErrors.NodeLacksElasticity,
+        < NodeDefinition.ReplicasLevel when edit.FindCluster() is { } cluster && (cluster.Replicas == ZoneRule.Five
+            || cluster.Tasks.Any(static one => one
+                is { Kind: ClusterTaskKind.Replicas, State: ClusterTaskState.Running }))
+            => ApiErrors.NodeLacksFiveReplicas,
+        _ => null,
+    };
 
     private static NodeDefinition Renew(
         CatalogEdit edit, List<NodeDefinition> nodes, NodeDefinition said, DateTimeOffset now)

@@ -3,10 +3,11 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Placement.Rules;
 
-/// <summary>The catalog's rules for the tasks that drain and replace nodes and split groups.</summary>
+/// <summary>The catalog's rules for the tasks that change nodes, groups and replicas.</summary>
 public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
 {
     /// <summary>The <see cref="ClusterTask.StartedBy"/> of a task that no operator has requested.</summary>
@@ -16,8 +17,8 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
     private readonly ClusterDefinition _cluster = edit.FindCluster()!; // it is defined before any change
     private readonly List<NodeDefinition> _nodes = edit.ReadNodes();
 
-    public static ApiError? CheckLevel(IEnumerable<NodeDefinition> nodes)
-        => nodes.FirstOrDefault(static node => !node.Reaches(NodeDefinition.ElasticityLevel)) is { } old
+    public static ApiError? CheckLevel(IEnumerable<NodeDefinition> nodes, ClusterTaskKind kind = default)
+        => nodes.FirstOrDefault(node => !node.Reaches(LevelOf(kind))) is { } old
             ? ApiErrors.TaskRejected(
                 $"Node {old.Id} does not support this. Run the current version on all nodes, without --hold-level.")
             : null;
@@ -31,18 +32,22 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
         _ => NoteReturn(change.ReturnedNode),
     };
 
+    private static uint LevelOf(ClusterTaskKind kind)
+        => kind == ClusterTaskKind.Replicas ? NodeDefinition.ReplicasLevel : NodeDefinition.ElasticityLevel;
+
     private Outcome<CatalogResponse> Begin(ClusterTask task)
     {
         if (_cluster.Tasks.FirstOrDefault(one => IsInForce(one) && (one.Node, one.Group) == (task.Node, task.Group))
             is { } other)
         {
             if ((other.Kind, other.Replacement) == (task.Kind, task.Replacement)
-                && (task.Hash == 0 || task.Hash == other.Hash))
+                && (task.Hash == 0 || task.Hash == other.Hash)
+                && (task.Kind != ClusterTaskKind.Replicas || task.Replicas == other.Replicas))
             {
                 return new CatalogResponse { Task = other };
             }
 
-            if (other.Kind != ClusterTaskKind.Repair)
+            if (other.Kind is not (ClusterTaskKind.Repair or ClusterTaskKind.Replicas))
             {
                 return ApiErrors.TaskRejected(
                     $"This conflicts with task {other.Id}. Run `dyna task cancel {other.Id}` first.");
@@ -51,8 +56,13 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
             End(other, ClusterTaskState.Cancelled, "an operator took over");
         }
 
-        if ((CheckLevel(_nodes) ?? (task.Kind == ClusterTaskKind.Split ? BeginSplit(task) : Evacuate(task)))
-            is { } error)
+        ApiError? error = CheckLevel(_nodes, task.Kind) ?? task.Kind switch
+        {
+            ClusterTaskKind.Split => BeginSplit(task),
+            ClusterTaskKind.Replicas => SetReplicas(task.Replicas),
+            _ => Evacuate(task),
+        };
+        if (error is not null)
         {
             return error;
         }
@@ -78,6 +88,14 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
             : task.Hash != 0 && (task.Hash <= low || task.Hash > high)
                 ? ApiErrors.TaskRejected($"Group {task.Group} can split at a hash from {low + 1:x16} to {high:x16}.")
             : SplitRules.CheckCount(_cluster);
+    }
+
+    private ApiError? SetReplicas(uint replicas)
+    {
+        _cluster.Replicas = replicas;
+        return replicas is ZoneRule.Three or ZoneRule.Five
+            ? null
+            : ApiErrors.TaskRejected($"A group cannot have {replicas} replicas. Specify 3 or 5.");
     }
 
     private ApiError? Evacuate(ClusterTask task)
@@ -118,6 +136,11 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
         if (task.State == ClusterTaskState.Cancelled)
         {
             return new CatalogResponse { Task = task };
+        }
+
+        if (task.Kind == ClusterTaskKind.Replicas)
+        {
+            return ApiErrors.TaskRejected($"Task {id} cannot be cancelled. Run `dyna cluster replicas` with 3 or 5.");
         }
 
         if (!IsInForce(task) || task.Child != 0)

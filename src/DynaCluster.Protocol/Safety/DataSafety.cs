@@ -18,7 +18,8 @@ public sealed record DataSafety(
     public bool IsComplete => Groups.Count > 0 && FailedLink is null && Groups.All(static group => group.IsComplete);
 
     /// <summary>Whichever node fails next, every key stays readable and writable.</summary>
-    public bool ToleratesNodeFailure => IsComplete && IsWritable && Groups.All(static group => group.StandsLoss);
+    public bool ToleratesNodeFailure => FailedLink is null && IsWritable && Groups.All(static group
+        => group.StandsLoss && (group.IsComplete || (group.Wanted == ZoneRule.Five && group.There >= ZoneRule.Three)));
 
     /// <summary>Every group takes writes.</summary>
     public bool IsWritable => Groups.Count > 0 && Groups.All(static group => group.IsWritable);
@@ -77,11 +78,13 @@ public sealed record DataSafety(
         string cause = damaged > 0 ? FormattableString.Invariant($"{damaged} damaged replica{(damaged > 1 ? "s" : "")}")
             : Groups.Any(static group => !group.IsComplete) ? "replicas are missing"
             : "a disk is nearly full";
+        string failures = Groups.All(static one => one.ToleratesTwoFailures) ? "two node failures" : "a node failure";
         return stopped == Groups.Count ? "no group accepts writes"
             : stopped > 0 ? FormattableString.Invariant($"{stopped} of {Groups.Count} groups cannot accept writes")
             : !IsWritable ? "disks are nearly full, so only deletes are accepted"
-            : ToleratesNodeFailure ? FormattableString.Invariant(
-                $"each group has {Groups.Min(static group => group.There)} replicas and tolerates a node failure")
+            : ToleratesNodeFailure && IsComplete ? FormattableString.Invariant(
+                $"each group has {Groups.Min(static group => group.There)} replicas and tolerates {failures}")
+            : ToleratesNodeFailure ? $"{cause}, but each group tolerates a node failure"
             : Groups.All(static group => group is { Wanted: 1, There: 1 })
                 ? "each group runs on one replica" + (Silent > 0 ? "" : ", so a disk failure loses data")
             : damaged > 0 && Groups.All(static group => group.Wanted == 1) ? $"{cause}, and no other copy"

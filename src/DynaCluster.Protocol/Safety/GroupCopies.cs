@@ -1,8 +1,8 @@
 namespace DynaCluster.Protocol.Safety;
 
 /// <summary>A partition group's actual replica counts, compared with its target.</summary>
-/// <param name="Wanted">The target: one replica while the storage nodes span fewer than three zones, otherwise three.
-/// Never less than the number assigned to the group.</param>
+/// <param name="Wanted">The target: five if the operator has set that. Otherwise it is one replica while the storage
+/// nodes span fewer than three zones, and then three. Never less than the number assigned to the group.</param>
 /// <param name="There">Healthy voters on nodes that are not removed, and have space for writes.</param>
 /// <param name="Voters">All voters, including those on unreachable or removed nodes.</param>
 /// <param name="LivingVoters">Voters that are open on reachable nodes whose disks respond.</param>
@@ -10,9 +10,6 @@ namespace DynaCluster.Protocol.Safety;
 public sealed record GroupCopies(
     int Wanted, int There, int Voters, int LivingVoters, int RoomyVoters, bool HasLeader)
 {
-    /// <summary>As soon as the storage nodes are in as many zones.</summary>
-    public const int Most = 3;
-
     /// <summary>Healthy voters whose disks are not nearly full. Only they can stand in for a failed one.</summary>
     public required int ReliableVoters { get; init; }
 
@@ -29,6 +26,9 @@ public sealed record GroupCopies(
 
     /// <summary>Whichever node fails next, all of the group's keys stay readable and writable.</summary>
     public bool StandsLoss => IsServing && (ReliableVoters - 1) * 2 > Voters;
+
+    /// <summary>The same holds for any two nodes.</summary>
+    public bool ToleratesTwoFailures => IsServing && (ReliableVoters - 2) * 2 > Voters;
 
     public static GroupCopies Of(ClusterStatusResponse status, GroupReport group)
     {
@@ -55,7 +55,8 @@ public sealed record GroupCopies(
     }
 
     /// <summary>Copies that every group is to have.</summary>
-    public static int WantedIn(ClusterStatusResponse status)
-        => status.Nodes.Where(static node => node.Definition is { State: NodeState.Active, Storage: true })
-            .Select(static node => node.Definition.Zone).Distinct().Count() >= Most ? Most : 1;
+    public static int WantedIn(ClusterStatusResponse status) => status.Replicas == ZoneRule.Five ? ZoneRule.Five
+        : status.Nodes.Where(static node => node.Definition is { State: NodeState.Active, Storage: true })
+            .DistinctBy(static node => node.Definition.Zone).Count() >= ZoneRule.Three ? ZoneRule.Three
+        : 1;
 }

@@ -15,6 +15,7 @@ using DynaCluster.Node.Keys;
 using DynaCluster.Node.Kinesis;
 using DynaCluster.Node.Recovery;
 using DynaCluster.Node.Regions;
+using DynaCluster.Node.Salvage;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Protocol.Channels;
@@ -46,9 +47,9 @@ public static class Roles
     /// <summary>Finds out which cluster the node belongs to and opens its stores; nothing runs yet. Where it has to
     /// join others it waits until they answer.</summary>
     /// <exception cref="StartRefusedException">The folder's content or the node port cannot be used.</exception>
-    public static async Task<ClusterNode> OpenNodeAsync(
+    internal static async Task<ClusterNode> OpenNodeAsync(
         ServerOptions options, DataFolder folder, int grpcPort, ServerSecrets secrets, IKinesisEndpoint? kinesis,
-        ILoggerFactory logging, Random random, CancellationToken token)
+        SiteGuard site, ILoggerFactory logging, Random random, CancellationToken token)
     {
         DiskNodeSettings settings = new()
         {
@@ -73,6 +74,7 @@ public static class Roles
             Identified = identity =>
             {
                 folder.Complete(identity.DataGroups);
+                site.NoteIdentified(folder.IsNew);
                 StartupKeys.Attach(secrets.Keys, folder, options, identity.Node == DiskNode.FounderId);
             },
             GrpcAddress = NodeAddresses.Format(options.GrpcHost, grpcPort),
@@ -101,6 +103,7 @@ public static class Roles
         };
         try
         {
+            site.Check(secrets.Keys.Master, token);
             return await ClusterNode.OpenAsync(settings, logging, ProcessEnd.Now, token);
         }
         catch (Exception e) when (RefusalOf(e, folder) is { } refusal)
@@ -111,12 +114,13 @@ public static class Roles
 
     /// <summary>Recovers the groups, which reads their logs; completes when all of them serve.</summary>
     /// <inheritdoc cref="OpenNodeAsync" path="/exception"/>
-    public static async Task StartNodeAsync(
-        ClusterNode node, KeyEditor keys, DataFolder folder, CancellationToken token)
+    internal static async Task StartNodeAsync(
+        ClusterNode node, KeyEditor keys, DataFolder folder, SiteGuard site, CancellationToken token)
     {
         try
         {
             await node.StartAsync(token, keys.ForNodes);
+            site.NoteStarted(node.Host.Catalog.Current.Cluster);
         }
         catch (Exception e) when (RefusalOf(e, folder) is { } refusal)
         {
@@ -267,7 +271,7 @@ public static class Roles
     /// else.</summary>
     private static StartRefusedException? RefusalOf(Exception fault, DataFolder folder) => fault switch
     {
-        FolderRefusedException or LogStoreException or NewerStateException or MasterKeyException
+        FolderRefusedException or LogStoreException or NewerStateException or MasterKeyException or SalvageException
             => StartRefusedException.CannotStart(fault.Message),
         IOException { InnerException: SocketException } => StartRefusedException.CannotStart(
             $"{fault.Message}{Environment.NewLine}Stop the process that uses the port, or choose another port with "

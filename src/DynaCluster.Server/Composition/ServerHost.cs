@@ -136,12 +136,14 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         _grpcPort = _components.AddDisposable(ReservedPort.Take(
             options.GrpcBind, options.GrpcPort, ServerOptions.GrpcPortDefault, OptionTable.GrpcPort.Name));
         ComponentStack outlivesNode = _components.Reserve(); // the node writes to the audit log until it has stopped
+        SiteGuard site = new(options, _log);
         ClusterNode node = _node = _components.Add(await Roles.OpenNodeAsync(
-            options, folder, _grpcPort.EndPoint.Port, secrets, kinesis, logging, random, token));
+            options, folder, _grpcPort.EndPoint.Port, secrets, kinesis, site, logging, random, token));
         KeyEditor keys = Roles.CreateKeys(options, node, secrets, random);
         AuditLog audit = outlivesNode.AddDisposable(Roles.CreateAudit(options, node, keys.State, _meter, random));
         node.Host.Audit = audit;
-        await ReportWhileWaitingAsync(Roles.StartNodeAsync(node, keys, folder, token), keys, secrets, stores, audit);
+        Task starting = Roles.StartNodeAsync(node, keys, folder, site, token);
+        await ReportWhileWaitingAsync(starting, keys, secrets, stores, audit);
         ComponentStack keyTasks = _components.Reserve(); // they follow the catalog for as long as jobs can change it
         RouterContext router = Roles.CreateRouter(options, node, stores, StartCache(node, random), logging, random);
         CapacityTasks capacity = StartCapacity(node, random);
@@ -175,12 +177,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         _replicator?.Start();
         node.History.Start();
         _ready = true;
-        if (gate.Mode == AuthMode.On && !IPAddress.IsLoopback(options.GrpcBind)
-            && secrets.Node is not { AllowsClearText: false })
-        {
-            _log.NodePortOpen(node.Address);
-        }
-
+        WarnIfNodePortIsOpen(node, gate, secrets);
         if (endpoint is not null)
         {
             Announce(endpoint, grpc, admin, gate.Mode == AuthMode.On);
@@ -188,6 +185,15 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         else
         {
             _startupLog.ListeningToNodes(node.Address, admin, options.Data);
+        }
+    }
+
+    private void WarnIfNodePortIsOpen(ClusterNode node, Gatekeeper gate, ServerSecrets secrets)
+    {
+        if (gate.Mode == AuthMode.On && !IPAddress.IsLoopback(options.GrpcBind)
+            && secrets.Node is not { AllowsClearText: false })
+        {
+            _log.NodePortOpen(node.Address);
         }
     }
 

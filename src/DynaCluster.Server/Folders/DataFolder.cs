@@ -62,6 +62,28 @@ public sealed class DataFolder : IDisposable
         }
     }
 
+    /// <summary>Checks the format of a directory and keeps servers out of it, without writing to it.</summary>
+    /// <returns>Null if the directory has no lock file, so that no server is running there.</returns>
+    /// <exception cref="StartRefusedException">It is in use, or has a newer format.</exception>
+    public static IDisposable? LockForReading(string path)
+    {
+        if (FindGroups(path) is not null) // a damaged manifest must not prevent a salvage
+        {
+            Read(path);
+        }
+
+        string file = System.IO.Path.Combine(path, LockName);
+        try
+        {
+            return File.Exists(file) ? new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.None) : null;
+        }
+        catch (IOException e) when (IsSharingViolation(e))
+        {
+            throw StartRefusedException.CannotStart(
+                $"The data directory {path} is in use by another dynacluster process. Stop that process first.");
+        }
+    }
+
     /// <summary>Whether a process holds it.</summary>
     public static bool IsLocked(string path)
     {

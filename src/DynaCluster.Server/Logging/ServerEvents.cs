@@ -92,6 +92,19 @@ internal static partial class ServerEvents
         Message = "This node has a master key, but the cluster is not encrypted yet. {Obstacle}")]
     public static partial void EncryptionWaits(this ILogger log, string obstacle);
 
+    [LoggerMessage(EventName = "ArnsChanged", Level = LogLevel.Warning,
+        Message = "The region and account in ARNs change from {FormerRegion} and {FormerAccount} to {Region} and "
+            + "{Account}. Update the applications that have stored ARNs, or restart with the former values")]
+    public static partial void ArnsChanged(
+        this ILogger log, string formerRegion, string formerAccount, string region, string account);
+
+    [LoggerMessage(EventName = "ArnsDiffer", Level = LogLevel.Warning,
+        Message = "This node has region {Region} and account {Account}, but its cluster was created with "
+            + "{ClusterRegion} and {ClusterAccount}, which policies, new nodes and other regions use. Restart the node "
+            + "with those values as --region and --account before you use these features")]
+    public static partial void ArnsDiffer(
+        this ILogger log, string region, string account, string clusterRegion, string clusterAccount);
+
     [LoggerMessage(EventName = "SeedWarning", Level = LogLevel.Warning, Message = "In the seed, {Warning}")]
     public static partial void SeedWarning(this ILogger log, string warning);
 }

@@ -101,10 +101,11 @@ public static class OptionTable
         new("console", "MODE", "Whether the HTTP port serves the web console: on or off. Default: on.");
 
     public static readonly OptionDefinition Region =
-        new("region", "NAME", "The region name in ARNs and signatures. Default: us-east-1.");
+        new("region", "NAME", "The region name in ARNs and signatures. Default: that of the last start, or "
+            + "us-east-1.");
 
     public static readonly OptionDefinition Account =
-        new("account", "ID", "The 12-digit account ID in ARNs. Default: 000000000000.");
+        new("account", "ID", "The 12-digit account ID in ARNs. Default: that of the last start, or 000000000000.");
 
     public static readonly OptionDefinition RouteByRegion =
         new("route-by-region", "", "Forwards HTTP requests that are signed for another connected region to that "
@@ -167,7 +168,7 @@ public static class OptionTable
 
     public static readonly OptionDefinition Zone =
         new("zone", "NAME", "The node's availability zone. The replicas of a group are placed in different zones. "
-            + "Default: zone-1.");
+            + "Default: that of the last start, or zone-1.");
 
     public static readonly OptionDefinition Roles =
         new("roles", "ROLE,...", "The node's roles: storage holds replicas, router serves the DynamoDB API, and "

@@ -3,6 +3,8 @@ using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
 using System.Net;
+using DynaCluster.Node.Cluster;
+using DynaCluster.Storage.Folders;
 
 namespace DynaCluster.Server.Options;
 
@@ -65,11 +67,38 @@ public sealed class ServerCommand
     public bool AsksHealth(ParseResult parsed) => IsSet(parsed, _health);
 
     /// <summary>The effective settings of a command line in this process's environment and working folder.</summary>
-    public ServerOptions Bind(ParseResult parsed)
-        => new OptionsBinder(Values(parsed)).Bind(Directory.GetCurrentDirectory());
+    public ServerOptions Bind(ParseResult parsed) => Bind(Values(parsed), FindSite);
+
+    /// <summary>An omitted region, account or zone keeps the value that the data directory has stored.</summary>
+    internal static ServerOptions Bind(OptionValues values, Func<string, NodeSite?> findSite)
+    {
+        ServerOptions options = new OptionsBinder(values).Bind(Directory.GetCurrentDirectory());
+        if (options.IsEphemeral || findSite(options.Data) is not { } site)
+        {
+            return options;
+        }
+
+        OptionValues stored = new();
+        stored.Set(OptionTable.Region, site.Region, "the data directory");
+        stored.Set(OptionTable.Account, site.Account, "the data directory");
+        stored.Set(OptionTable.Zone, site.Zone, "the data directory");
+        return new OptionsBinder(stored.OverriddenBy(values)).Bind(Directory.GetCurrentDirectory());
+    }
 
     /// <summary>Of the settings, those that a question for the health needs; the others may be incomplete.</summary>
     public IPEndPoint BindAdminDoor(ParseResult parsed) => new OptionsBinder(Values(parsed)).BindAdminDoor();
+
+    private static NodeSite? FindSite(string folder)
+    {
+        try
+        {
+            return NodeSite.Find(folder);
+        }
+        catch (Exception e) when (e is FolderRefusedException or IOException or UnauthorizedAccessException)
+        {
+            throw StartRefusedException.CannotStart(e.Message);
+        }
+    }
 
     /// <summary>Of one with a wrong value the settings' faults tell.</summary>
     private static bool IsSet(ParseResult parsed, Option<bool> option)

@@ -27,7 +27,7 @@ public sealed class ServerHelp(RootCommand root) : SynchronousCommandLineAction
     {
         width = Math.Max(width, WidthMin);
         StringBuilder text = new();
-        text.AppendLine("Usage: dynacluster [options]").AppendLine();
+        text.AppendLine("Usage: dynacluster [options]").AppendLine("       dynacluster salvage --help").AppendLine();
         AppendWrapped(text, root.Description, 0, width);
         foreach (OptionSection section in OptionTable.Sections)
         {

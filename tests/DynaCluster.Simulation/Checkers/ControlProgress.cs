@@ -43,12 +43,12 @@ internal sealed class ControlProgress(SimulatedCluster cluster)
     }
 
     /// <summary>The administrator cancels only drains and replacements, which leaves no note. A repair ends when its
-    /// node returns, and any task when its node is removed.</summary>
+    /// node returns, a change of replicas with the next one, and any task when its node is removed.</summary>
     private static bool IsGivenUp(CatalogSnapshot catalog, ClusterTask task)
         => task.State == ClusterTaskState.Cancelled && task.Kind switch
         {
             ClusterTaskKind.Split => true,
-            ClusterTaskKind.Repair => false,
+            ClusterTaskKind.Repair or ClusterTaskKind.Replicas => false,
             _ => task.Note.Length > 0 && catalog.Nodes[task.Node].State != NodeState.Removed,
         };
 
@@ -73,8 +73,9 @@ internal sealed class ControlProgress(SimulatedCluster cluster)
         }
 
         ulong[] placed = [.. placement.Replicas.Select(static one => one.Replica).Order()];
-        int zones = placement.Replicas.DistinctBy(one => catalog.Nodes[one.Node].Zone).Count();
-        if (zones != Math.Min(Replicas, cluster.Nodes.Count) || placed.Length != zones)
+        (int wanted, int perZone) = catalog.Cluster.Replicas == 5 ? (5, 2) : (Replicas, 1);
+        if (placed.Length != Math.Min(wanted, cluster.Nodes.Count)
+            || placement.Replicas.CountBy(one => catalog.Nodes[one.Node].Zone).Any(zone => zone.Value > perZone))
         {
             return $"has the placement {placement}";
         }

@@ -5,6 +5,7 @@ using DynaCluster.Node.Kinesis;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 using DynaCluster.Replication;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Disks;
@@ -74,7 +75,7 @@ public sealed class SimulatedCluster
 
     /// <summary>Whether every group would keep a majority without any one disk.</summary>
     public bool MayLoseDisk => Forms.LosesDisks && Lost is null && !IsMoving
-        && (!Forms.HasController || Groups.All(group => Watch.Voters.FewestOf(group) >= PlacementPlan.Replicas));
+        && (!Forms.HasController || Groups.All(group => Watch.Voters.FewestOf(group) >= ZoneRule.Three));
 
     public SimulatedNetwork Network { get; }
 
@@ -171,7 +172,7 @@ public sealed class SimulatedCluster
     public async Task GrowAsync()
     {
         bool waits = Forms is { HasController: true, Nodes: > 1 } && World.Random.Next(Forms.GrowsOneOf) > 0;
-        while (waits && Groups.Any(group => Watch.Voters.FewestOf(group) < PlacementPlan.Replicas))
+        while (waits && Groups.Any(group => Watch.Voters.FewestOf(group) < ZoneRule.Three))
         {
             await Task.Delay(Limits.VoterPause, World.Time);
         }
@@ -240,7 +241,7 @@ public sealed class SimulatedCluster
     /// others.</summary>
     private void FoundWithController()
     {
-        ZoneCount = World.Random.Next(2) == 0 ? PlacementPlan.Replicas : Nodes.Count;
+        ZoneCount = World.Random.Next(2) == 0 ? ZoneRule.Three : Nodes.Count;
         HasLargeGroups = Forms.Elastic is not null && World.Random.Next(2) == 0;
         Elasticity = new ElasticitySettings
         {

@@ -1,8 +1,8 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Node.Hosting;
-using DynaCluster.Placement.Plans;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Storage.Engines;
 
@@ -34,7 +34,7 @@ public sealed partial class SimulatedNode
         foreach (uint group in _cluster.DataGroups)
         {
             int voters = _cluster.Forms.HasController
-                ? Math.Min(PlacementPlan.Replicas, _cluster.Watch.Voters.VotersOf(group).Count)
+                ? Math.Min(ZoneRule.Three, _cluster.Watch.Voters.VotersOf(group).Count)
                 : _cluster.Forms.Nodes;
             if (2 * _cluster.Nodes.Count(node => node == _cluster.Lost || node.HasItemsOf(group)) <= voters)
             {

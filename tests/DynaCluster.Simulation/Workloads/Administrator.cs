@@ -6,7 +6,8 @@ using DynaCluster.Simulation.Nodes;
 namespace DynaCluster.Simulation.Workloads;
 
 /// <summary>Does only what a person does to a cluster with a controller: gives a node a new disk, requests splits,
-/// drains and replacements, and cancels them. It starts when it is created.</summary>
+/// drains and replacements, and cancels them. With five nodes or more, it also changes the number of replicas. It
+/// starts when it is created.</summary>
 internal sealed class Administrator : IClusterOperator
 {
     private const int SplitsMax = 4;
@@ -38,6 +39,8 @@ internal sealed class Administrator : IClusterOperator
 
     private Random Random => _cluster.World.Random;
 
+    private bool Resizes => _cluster.Forms is { Nodes: >= 5, Elastic: not null };
+
     /// <summary>Every task that can finish must finish. When the others are cancelled, every group must have its
     /// replicas where the catalog places them.</summary>
     public async Task SettleAsync(Task faults)
@@ -45,7 +48,11 @@ internal sealed class Administrator : IClusterOperator
         (_isSettling, _cluster.HasLargeGroups) = (true, false);
         await Task.WhenAll(faults, _requesting);
         ControlProgress progress = new(_cluster);
-        await RequireAsync(catalog => Task.FromResult(progress.FindUnfinishedTask(catalog)));
+        if (!Resizes) // otherwise a drain and a change of replicas can wait for each other's nodes
+        {
+            await RequireAsync(catalog => Task.FromResult(progress.FindUnfinishedTask(catalog)));
+        }
+
         await RequireAsync(async catalog =>
         {
             foreach (ulong node in catalog.Nodes.Keys.Where(node => IsDraining(catalog, node)))
@@ -116,6 +123,11 @@ internal sealed class Administrator : IClusterOperator
         ulong[] nodes = [.. catalog.Nodes.Values.Where(static one => one.State == NodeState.Active)
             .Select(static one => one.Id).Order()];
         ClusterTask? evacuation = catalog.Cluster.Tasks.LastOrDefault(task => IsDraining(catalog, task.Node));
+        if (Resizes && Random.Next(3) == 0)
+        {
+            return new() { Begin = new() { Kind = ClusterTaskKind.Replicas, Replicas = Random.Next(3) > 0 ? 5u : 3u } };
+        }
+
         if (nodes.Length == 1 || Random.Next(3) == 0)
         {
             int splits = catalog.Cluster.Tasks.Count(static task => task.Kind == ClusterTaskKind.Split);

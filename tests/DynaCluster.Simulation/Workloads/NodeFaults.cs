@@ -1,5 +1,5 @@
 using DynaCluster.Model.Errors;
-using DynaCluster.Placement.Plans;
+using DynaCluster.Protocol.Safety;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Storage.Engines;
 
@@ -30,7 +30,7 @@ internal sealed class NodeFaults(SimulatedCluster cluster)
         while (cluster.Forms.HasFaultyNodes && !isOver())
         {
             await PauseAsync(PauseMillisecondsMax);
-            if (cluster.Groups.All(group => cluster.Watch.Voters.FewestOf(group) >= PlacementPlan.Replicas))
+            if (cluster.Groups.All(group => cluster.Watch.Voters.FewestOf(group) >= ZoneRule.Three))
             {
                 NodeFault fault = Random.GetItems(Enum.GetValues<NodeFault>(), 1)[0];
                 Action end = Begin(fault, cluster.Nodes[Random.Next(cluster.Nodes.Count)]);

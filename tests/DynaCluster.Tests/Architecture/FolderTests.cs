@@ -36,7 +36,7 @@ public sealed class FolderTests
         ["DynaCluster.Node"] =
         [
             "Telemetry", "Sequencing", "Items", "Recovery", "Transactions", "Streams", "Indexes", "Expiry", "Regions",
-            "Kinesis", "Splitting", "Groups", "Hosting", "Control", "Cluster", "Keys", Root,
+            "Kinesis", "Splitting", "Groups", "Hosting", "Control", "Cluster", "Keys", "Salvage", Root,
         ],
         ["DynaCluster.Router"] =
         [
@@ -50,10 +50,10 @@ public sealed class FolderTests
         ["DynaCluster.Jobs"] =
         [
             "Driving", "Timelines", "Journals", "Running", "Backups", "Exports", "Imports", "Maintenance", "Services",
-            Root,
+            "Salvage", Root,
         ],
         ["DynaCluster.Server"] =
-            ["Logging", "Options", "Folders", "Security", "Browser", "Listeners", "Composition", Root],
+            ["Logging", "Options", "Folders", "Security", "Browser", "Listeners", "Composition", "Salvage", Root],
         ["DynaCluster.Cli"] = ["Security", "Lab", "Views", "Moving", "Triggers", "Commands", Root],
     };
 

@@ -1,15 +1,16 @@
-// The cluster's drains, replacements, repairs and splits.
+// The cluster's drains, replacements, repairs, splits and changes of replicas.
 import { html } from './library.js'
 import { Folded, Grid } from './parts.js'
 import { isRunning, lastWord } from './status.js'
 import { countOf, dateTime, size } from './text.js'
 
 /** @param {ClusterTask} task */
-const subjectOf = ({ kind, node, replacement, group, cause }) => ({
+const subjectOf = ({ kind, node, replacement, group, cause, replicas }) => ({
   drain: `Drain node ${node}`,
   replace: `Replace node ${node} with node ${replacement}`,
   repair: `Repair the groups of node ${node}`,
   split: `Split group ${group}${lastWord(cause) === 'operator' ? '' : ` by ${lastWord(cause)}`}`,
+  replicas: `Change to ${replicas} replicas`,
 })[lastWord(kind)]
 
 /** @param {TaskReport} report */
@@ -17,6 +18,9 @@ function progressOf(report) {
   const { task, replicasLeft, bytesLeft } = report
   if (task.group || !isRunning(report)) {
     return lastWord(task.state) + (task.child ? `, created group ${task.child}` : '')
+  }
+  if (lastWord(task.kind) === 'replicas') {
+    return `${countOf(replicasLeft, 'group')} left (${size(Number(bytesLeft))})`
   }
   const all = Math.max(task.replicas, replicasLeft) // a split can add replicas during a drain
   return html`<progress aria-label="Task ${task.id}" max=${all || 1} value=${all - replicasLeft} />

@@ -131,6 +131,21 @@ public sealed class GroupLogQuorumTests
         Assert.Equal(MembershipRefusal.NotCommitted, leader.Change(new Membership(GroupLogBed.Replica, 8, 9, 10)));
     }
 
+    [Theory]
+    [InlineData(new ulong[] { 8, 9 }, new ulong[] { 8, 9, 10 }, MembershipRefusal.None)] // removes a lost voter
+    [InlineData(new ulong[] { 8, 9 }, new ulong[] { 8, 9, 10, 11, 12 }, MembershipRefusal.NotAppliedByAll)] // 3 of 6
+    [InlineData(new ulong[] { 8, 9, 10 }, new ulong[] { 8, 9, 10, 11, 12 }, MembershipRefusal.None)]
+    [InlineData(new ulong[] { 8, 9, 10 }, new ulong[] { 8, 9, 11 }, MembershipRefusal.NotAppliedByAll)] // a healthy one
+    public async Task Hazard12_Five_voters_change_without_the_lost_ones_if_a_majority_stays(
+        ulong[] responding, ulong[] next, MembershipRefusal expected)
+    {
+        await using Leader leader = await Leader.CommittedAsync(GroupLogBed.Replica, 8, 9, 10);
+        Assert.Equal(MembershipRefusal.None, leader.Change(new Membership(GroupLogBed.Replica, 8, 9, 10, 11)));
+        await leader.CommitAsync(6, responding);
+        Array.ForEach(responding, voter => leader.Bed.Log.Acknowledged(voter, leader.Term, durable: 6, applied: 6));
+        Assert.Equal(expected, leader.Change(new Membership([GroupLogBed.Replica, .. next])));
+    }
+
     [Fact]
     public async Task Hazard12_a_second_change_waits_until_every_voter_has_applied_the_first()
     {
