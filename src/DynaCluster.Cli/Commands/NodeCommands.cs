@@ -45,10 +45,12 @@ internal static class NodeCommands
         return command;
     }
 
-    /// <summary>Whether the node holds nothing any more, and every group has its replicas on living nodes.</summary>
+    /// <summary>Whether the node holds nothing any more, and every group has its replicas on living nodes. Of
+    /// five replicas, another one may still be lost.</summary>
     internal static bool HasMoved(ClusterStatusResponse status, ulong node)
         => status.Groups.All(group => group.Replicas.All(replica => replica.Node != node))
-            && LabSnapshot.IsHealthy(status, 0);
+            && (LabSnapshot.IsHealthy(status, 0) || (status.Replicas == ZoneRule.Five && status.Groups.All(
+                static group => group.LeaderNode != 0 && group.Replicas.All(static one => one.Voter))));
 
     /// <summary>Whether a removed node keeps replicas because the others are in too few zones.</summary>
     internal static bool StaysInGroups(ClusterStatusResponse status, ulong node)

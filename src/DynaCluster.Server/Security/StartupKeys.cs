@@ -27,7 +27,7 @@ internal static class StartupKeys
             NodeKeys keys = new(options.Data, master) { IsThrowaway = isThrowaway };
             foreach (string folder in ReplicaFolders.CompleteIn(Path.Combine(options.Data, "groups")))
             {
-                StoreKey.Find(folder, master);
+                CheckStoreKey(folder, master);
             }
 
             WarnOfExposedKeys(options, log);
@@ -52,6 +52,18 @@ internal static class StartupKeys
         if (folder.IsNew && isFounder && !options.HoldsLevel && !keys.IsThrowaway)
         {
             keys.AdvanceTo(1);
+        }
+    }
+
+    private static void CheckStoreKey(string folder, MasterKeys master)
+    {
+        try
+        {
+            StoreKey.Find(folder, master);
+        }
+        catch (MasterKeyException e) when (e.IsDamage)
+        {
+            // The node repairs the store from another replica, or rejects the start if there is none.
         }
     }
 
