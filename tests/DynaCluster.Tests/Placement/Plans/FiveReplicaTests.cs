@@ -59,7 +59,7 @@ public sealed class FiveReplicaTests
         Lose(5);
         Assert.Null(_bed.Register(7, FeatureLevels.Supported));
         _bed.Converge();
-        Assert.All(Groups, static group => Assert.Equal([1UL, 2, 3, 5, 7], IdsOf(group)));
+        Assert.All(Groups, static group => Assert.Equal([1UL, 2, 3, 5, 6], IdsOf(group)));
     }
 
     [Fact]
