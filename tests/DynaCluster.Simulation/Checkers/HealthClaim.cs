@@ -73,7 +73,7 @@ internal sealed class HealthClaim(SimulatedCluster cluster)
         (Action forget, int elections) = (node.Disk.BeginForgetting(), cluster.Watch.LeadershipCount);
         int changes = cluster.MoveCount + cluster.SnapshotCount + cluster.Groups.Count;
         await RequireKeysAsync(table, [node], "without a fault");
-        await Task.Delay(5 * s_pause, Time);
+        await Task.Delay(5 * s_pause, Time); // virtual: lets the other voters apply the entries that are to be lost
         node.Kill();
         if (elections == cluster.Watch.LeadershipCount
             && changes == cluster.MoveCount + cluster.SnapshotCount + cluster.Groups.Count)
