@@ -25,6 +25,7 @@ public static class FeatureLevels
         (NodeDefinition.TolerantPoliciesLevel, "policies with unknown actions or the condition key of auto scaling"),
         (NodeDefinition.RepairLevel, "the renewal and comparison of replicas, and recovery from future timestamps"),
         (NodeDefinition.ReplicasLevel, "five replicas"),
+        (NodeDefinition.HistoryLevel, "the detection of clones and rollbacks"),
     ];
 
     /// <summary>The level that this version supports.</summary>

@@ -43,6 +43,9 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that place five replicas, and check a node's change of its zone.</summary>
     public const uint ReplicasLevel = 14;
 
+    /// <summary>The level of versions that keep and compare the histories of data directories.</summary>
+    public const uint HistoryLevel = 15;
+
     public Evacuation Evacuation => Standing?.Evacuation ?? Evacuation.None;
 
     /// <summary>Whether replicas may be placed on the node.</summary>

@@ -1,5 +1,6 @@
 using DynaCluster.Capacity.Metering;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using Microsoft.Extensions.Logging;
@@ -28,6 +29,9 @@ public sealed record ReplicatorParts
     /// Opens a channel to another region. The replicator disposes of the channel if it is disposable.
     /// </summary>
     public required Func<RegionDefinition, IRegionChannel> Connect { get; init; }
+
+    /// <summary>The node's history, and what it has witnessed; null if it has no data directory.</summary>
+    public RunLedger? Runs { get; init; }
 
     /// <summary>Counts the units of the writes that arrive from other regions; null if nothing is counted.</summary>
     public TableMeters? Meters { get; init; }

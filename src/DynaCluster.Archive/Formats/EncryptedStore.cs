@@ -26,13 +26,13 @@ public sealed class EncryptedStore(IObjectStore inner, NodeKeys node) : IObjectS
 
     public async Task PutAsync(string key, ReadOnlyMemory<byte> content, CancellationToken token)
     {
-        if (key == ObjectStores.IdentityFile || !Encrypts)
+        if (ObjectStores.IsNeverEncrypted(key) || !Encrypts)
         {
             await inner.PutAsync(key, content, token);
         }
 
         // Encryption may have begun during that write, and the search for plain files may have passed already.
-        if (key != ObjectStores.IdentityFile && Encrypts)
+        if (!ObjectStores.IsNeverEncrypted(key) && Encrypts)
         {
             ArchiveKey dataKey = await Keys.ForWritingAsync(key, node.CurrentGeneration(), token);
             await inner.PutAsync(key, EncryptedFile.Encrypt(content.Span, key, dataKey), token);
@@ -41,7 +41,7 @@ public sealed class EncryptedStore(IObjectStore inner, NodeKeys node) : IObjectS
 
     public async Task<byte[]?> GetAsync(string key, long offset, int length, CancellationToken token)
     {
-        if (key == ObjectStores.IdentityFile || (offset > 0 && node.Master.Primary == 0))
+        if (ObjectStores.IsNeverEncrypted(key) || (offset > 0 && node.Master.Primary == 0))
         {
             return await inner.GetAsync(key, offset, length, token);
         }
@@ -77,7 +77,7 @@ public sealed class EncryptedStore(IObjectStore inner, NodeKeys node) : IObjectS
 
     /// <returns>False if the file is encrypted, a wrapped key, empty or missing.</returns>
     public async Task<bool> IsPlainAsync(string key, CancellationToken token)
-        => key != ObjectStores.IdentityFile && !ArchiveKeys.IsKeyFile(key)
+        => !ObjectStores.IsNeverEncrypted(key) && !ArchiveKeys.IsKeyFile(key)
             && await inner.GetAsync(key, 0, EncryptedFile.Magic.Length, token) is { Length: > 0 } start
             && !EncryptedFile.IsEncrypted(start);
 

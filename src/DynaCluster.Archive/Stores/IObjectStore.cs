@@ -39,6 +39,13 @@ public static class ObjectStores
     /// <summary>The file that marks a directory as the root of an archive.</summary>
     public const string IdentityFile = "dynacluster.archive";
 
+    /// <summary>With a cluster's id, the directory of the files that retire that cluster.</summary>
+    public const string RetirementsPrefix = "retired.";
+
+    /// <summary>Whether a file concerns several clusters, which need not share a master key.</summary>
+    public static bool IsNeverEncrypted(string key)
+        => key == IdentityFile || key.StartsWith(RetirementsPrefix, StringComparison.Ordinal);
+
     /// <returns>Null if the file does not exist.</returns>
     public static Task<byte[]?> GetAsync(this IObjectStore store, string key, CancellationToken token)
         => store.GetAsync(key, 0, FileBytesMax, token);

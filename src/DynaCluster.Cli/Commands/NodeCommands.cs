@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DynaCluster.Cli.Lab;
+using DynaCluster.Cli.Views;
 using DynaCluster.Client.Admin;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Safety;
@@ -16,6 +17,7 @@ internal static class NodeCommands
     public static Command CreateNode(CliContext context) => new("node", "Manage the nodes of a cluster.")
     {
         new AddNodeCommand(context).Create(),
+        Confirm(context),
         new TaskCommands(context).CreateDrain(),
         new TaskCommands(context).CreateReplace(),
         Remove(context),
@@ -80,6 +82,34 @@ internal static class NodeCommands
             : "unreachable since "
                 + DataSafety.Clock(DateTimeOffset.FromUnixTimeMilliseconds(node.SilentSinceMs), time);
         return $"{name} at {node.Definition.NodeAddress} in {node.Definition.Zone}, {state}";
+    }
+
+    private static Command Confirm(CliContext context)
+    {
+        Option<bool> acceptsLoss = Arguments.Flag(
+            "--accept-loss", "Confirm the node although that discards acknowledged writes, as after a rollback.");
+        ClusterConnector connector = new(context) { IsDestructive = true };
+        Command command = new(
+            "confirm",
+            "Let a held node run, such as one whose address has changed. You promise that no other copy of the node "
+            + "will run. The command acts on the node that it connects to, and needs no quorum. The exit code is 1 if "
+            + "the node is still held.")
+        {
+            acceptsLoss,
+        };
+        connector.AddTo(command);
+        command.SetAction(async (parsed, token) =>
+        {
+            using AdminClient client = (await connector.OpenAsync(parsed, token, needsStatus: false)).Client;
+            ConfirmNodeResponse response = await client.ConfirmNodeAsync(parsed.GetValue(acceptsLoss), token);
+            context.WriteLine(response.Outcome.Length == 0
+                ? $"Node {response.Node} is not held, so there is nothing to confirm."
+                : $"Confirmed node {response.Node}. {Terminal.Plain(response.Outcome)}");
+            return response.Remaining.Length == 0
+                ? CliExitCodes.Done
+                : throw new CliException($"The node is still held. {Terminal.Plain(response.Remaining)}");
+        });
+        return command;
     }
 
     private static Command Remove(CliContext context)

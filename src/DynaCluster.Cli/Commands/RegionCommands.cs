@@ -18,6 +18,7 @@ internal static class RegionCommands
     {
         Add(context),
         Invite(context),
+        new RejoinCommand(context).Create(),
         Remove(context),
         Status(context),
         Verify(context),

@@ -40,6 +40,11 @@ internal sealed class RestoreCommand(CliContext context)
     private readonly Option<bool> _allowMissing = Arguments.Flag(
         "--allow-missing", "With --all: exit with 0 although some tables have no backup, or only an older one.");
 
+    private readonly Option<bool> _retires = Arguments.Flag(
+        "--retire-source",
+        "With --all: first record that the lost cluster must not serve again, so that its nodes are held if they "
+        + "return. It asks for confirmation, and fails while that cluster responds or writes to the archive.");
+
     public Command Create()
     {
         Command command = new(
@@ -47,7 +52,8 @@ internal sealed class RestoreCommand(CliContext context)
             "Restore a backup, or a table as of a point in time, into a new table, and wait until that is ACTIVE. The "
             + "new table gets the items, indexes and capacity settings; only --all restores the other settings.")
         {
-            _source, _target, _at, _inexact, _cluster, _all, _allowMissing, _action.NoWait, _action.Json,
+            _source, _target, _at, _inexact, _cluster, _all, _allowMissing, _retires, _action.Yes, _action.NoWait,
+            _action.Json,
         };
         Arguments.Require(
             command, has => has(_source) != has(_all),
@@ -59,6 +65,8 @@ internal sealed class RestoreCommand(CliContext context)
             command, has => !has(_all) || !(has(_target) || has(_action.NoWait)),
             "--all cannot be combined with --to or --no-wait.");
         Arguments.Require(command, has => !has(_allowMissing) || has(_all), "--allow-missing requires --all.");
+        Arguments.Require(command, has => !has(_retires) || has(_all), "--retire-source requires --all.");
+        Arguments.Require(command, has => !has(_action.Yes) || has(_retires), "--yes requires --retire-source.");
         Arguments.Require(command, has => !has(_inexact) || has(_at) || has(_all), "--inexact requires --at or --all.");
         return _action.Bind(command, RunAsync);
     }
@@ -112,6 +120,18 @@ internal sealed class RestoreCommand(CliContext context)
     private async Task<int> RestoreAllAsync(
         ParseResult parsed, BackupSession session, LostCluster lost, CancellationToken token)
     {
+        if (parsed.GetValue(_retires))
+        {
+            string cluster = lost.Timeline.Split('/')[0];
+            if (await _action.ConfirmAsync(parsed, $"The nodes of {cluster} will refuse to serve.", token) is { } exit)
+            {
+                return exit;
+            }
+
+            await session.Admin.RetireClusterAsync(lost.Timeline, token);
+            session.Progress.Say($"Retired the cluster {cluster}. Also remove its nodes from your load balancers.");
+        }
+
         RestoreReport report = new(parsed.GetValue(_allowMissing), line =>
         {
             session.Progress.Dispose();

@@ -25,7 +25,8 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
         Option<bool> check = new("--check")
         {
             Description = $"Print only the summary and set the exit code: {CliExitCodes.Done} if every group has all "
-                + $"its replicas, {CliExitCodes.Failed} if one is missing, damaged or stalled or a link is down, and "
+                + $"its replicas, {CliExitCodes.Failed} if one is missing, damaged or stalled, a link is down, or a "
+                + "clone or rollback was detected, and "
                 + $"{CliExitCodes.Unwritable} if a group does not accept writes or no node responds.",
         };
         ClusterConnector connector = new(context);
@@ -82,6 +83,7 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
         else if (checks)
         {
             context.WriteLine(DataSafety.Of(status).Tell(context.Time));
+            status.Doubts.ToList().ForEach(doubt => context.WriteLine(Terminal.Plain(doubt)));
         }
         else
         {

@@ -26,7 +26,7 @@ internal static class ArchiveKeyCheck
 
         EncryptedStore store = new(new FolderStore(Path.GetFullPath(directory)), new NodeKeys("", master));
         string[] files = [.. (await store.ListAllAsync("", token)).Where(static path
-            => path != ObjectStores.IdentityFile && !ArchiveKeys.IsKeyFile(path)
+            => !ObjectStores.IsNeverEncrypted(path) && !ArchiveKeys.IsKeyFile(path)
                 && !path.EndsWith(".partial", StringComparison.Ordinal))];
         (int decrypted, int plain, long bytes) = (0, 0, 0);
         List<string> failures = [];

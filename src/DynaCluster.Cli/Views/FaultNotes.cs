@@ -4,7 +4,8 @@ namespace DynaCluster.Cli.Views;
 internal static class FaultNotes
 {
     public static IEnumerable<string> Of(StatusReport report)
-        => report.Nodes.SelectMany(Of).Concat(report.Groups.SelectMany(Of));
+        => report.Doubts.Select(Terminal.Plain).Concat(report.Nodes.SelectMany(Of))
+            .Concat(report.Groups.SelectMany(Of));
 
     private static IEnumerable<string> Of(NodePart node)
     {
@@ -28,8 +29,8 @@ internal static class FaultNotes
 
         if (node.StoresSetAside > 0)
         {
-            yield return $"Node {node.Id} keeps an outvoted store in the directory set-aside. It may contain "
-                + "writes that the cluster has lost, so check your data before you delete it.";
+            yield return $"Node {node.Id} keeps an outvoted store or its former data in the directory set-aside. It may "
+                + "contain writes that the cluster has lost, so check your data before you delete it.";
         }
     }
 

@@ -16,6 +16,12 @@ internal static class RegionView
     {
         List<IRenderable> rows =
             [new Markup($"Replication from [bold]{report.Region.EscapeMarkup()}[/] to other regions")];
+        if (report.RolledBackWitness is { } witness)
+        {
+            rows.Add(new Markup($"This region was [red]rolled back[/]: {witness.EscapeMarkup()} has seen a later state "
+                + "of it. Its global tables reject requests until you run `dyna region rejoin` here."));
+        }
+
         foreach (OtherRegionPart region in report.Regions)
         {
             rows.Add(new Markup(Head(region)));
@@ -67,7 +73,7 @@ internal static class RegionView
             ? name + string.Create(
                 CultureInfo.InvariantCulture,
                 $": [green]reachable[/], round trip {region.RoundTripMs:F0} ms, clock offset {region.ClockOffsetMs} ms")
-            : $"{name}: [red]unreachable[/]: {(region.Problem ?? "").EscapeMarkup()}";
+            : $"{name}: [red]{(region.RolledBack ? "rolled back" : "unreachable")}[/]: {region.Problem.EscapeMarkup()}";
     }
 
     private static Table Links(OtherRegionPart region, bool isDetailed)
@@ -98,6 +104,7 @@ internal static class RegionView
         LinkPart[] others = [.. links.Where(static link => link.State != "following")];
         return others.Length == 0
             ? "[green]following[/]"
+            : others[0].State == "stopped" ? "[red]stopped[/]"
             : string.Create(
                 CultureInfo.InvariantCulture,
                 $"[yellow]{others[0].State}[/], {others.Sum(static link => link.CopiedItems):N0} items so far");

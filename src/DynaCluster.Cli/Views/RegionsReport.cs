@@ -8,18 +8,28 @@ namespace DynaCluster.Cli.Views;
 /// <param name="Region">The region whose outgoing changes the report describes.</param>
 internal sealed record RegionsReport(string Region, IReadOnlyList<OtherRegionPart> Regions)
 {
+    /// <summary>The region that has seen a later state of this one; null if none has.</summary>
+    public string? RolledBackWitness { get; init; }
+
     public static RegionsReport Of(RegionStatusResponse status)
-        => new(status.Own.Name, [.. status.Regions.Select(OfRegion)]);
+        => new(status.Own.Name, [.. status.Regions.Select(region => OfRegion(region, status))])
+        {
+            RolledBackWitness = status.RolledBackWitness.Length > 0 ? status.RolledBackWitness : null,
+        };
 
     public string ToJson() => JsonSerializer.Serialize(this, RegionsJson.Default.RegionsReport);
 
-    private static OtherRegionPart OfRegion(RegionReport region) => new(region.Definition.Name, region.Reachable)
+    private static OtherRegionPart OfRegion(RegionReport region, RegionStatusResponse status) => new(
+        region.Definition.Name, region.Reachable)
     {
+        RolledBack = region.IsRolledBack,
         Problem = region.Reachable ? null : region.Problem,
         RoundTripMs = region.RoundTripUs / 1000.0,
         ClockOffsetMs = region.ClockOffsetMs,
         Endpoints = [.. region.Definition.Endpoints],
-        Links = [.. region.Links.Select(static link => new LinkPart(link.Table, link.Group, StateOf(link.State))
+        Links = [.. region.Links.Select(link => new LinkPart(
+            link.Table, link.Group,
+            region.IsRolledBack || status.RolledBackWitness.Length > 0 ? "stopped" : StateOf(link.State))
         {
             PendingRecords = link.State.PendingRecords,
             PendingBytes = link.State.PendingBytes,
@@ -42,6 +52,9 @@ internal sealed record OtherRegionPart(string Name, bool Reachable)
     /// <summary>Why it cannot be reached; null: it can.</summary>
     public string? Problem { get; init; }
 
+    /// <summary>It responds, but is an older copy.</summary>
+    public bool RolledBack { get; init; }
+
     public double RoundTripMs { get; init; }
 
     /// <summary>Of its clock to this region's.</summary>
@@ -53,8 +66,8 @@ internal sealed record OtherRegionPart(string Name, bool Reachable)
     public required IReadOnlyList<LinkPart> Links { get; init; }
 }
 
-/// <param name="State">following, copying (the region receives the existing items) or repairing (it was unavailable for
-/// too long).</param>
+/// <param name="State">following, copying (the region receives the existing items), repairing (it was unavailable for
+/// too long) or stopped (one of the regions was rolled back).</param>
 internal sealed record LinkPart(string Table, uint Group, string State)
 {
     /// <summary>Changes that the region has not got yet.</summary>

@@ -28,6 +28,9 @@ internal sealed record StatusReport(
     /// <summary>The running tasks and the latest others.</summary>
     public IReadOnlyList<TaskPart> Tasks { get; init; } = [];
 
+    /// <summary>The clones and rollbacks that the responding node knows to be waiting for an operator.</summary>
+    public IReadOnlyList<string> Doubts { get; init; } = [];
+
     /// <summary>The zone whose disks bound the amount of data; null if none is clearly the smallest.</summary>
     public ZoneSize? LimitingZone { get; init; }
 
@@ -44,6 +47,7 @@ internal sealed record StatusReport(
             Safety = SafetyPart.Of(DataSafety.Of(status), time),
             PoliciesUnenforced = status.PoliciesUnenforced,
             Tasks = [.. status.Tasks.Select(TaskPart.Of)],
+            Doubts = status.Doubts,
             LimitingZone = ZoneSize.FindLimiting(status),
             Indexes = [.. status.Indexes.Select(static index => new IndexPart(
             index.Table,

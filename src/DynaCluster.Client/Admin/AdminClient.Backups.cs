@@ -84,6 +84,10 @@ public sealed partial class AdminClient
     public Task TakeOverArchiveAsync(string cluster, CancellationToken token) => ChangeJobAsync(
         Archive.TakeOverArchiveAsync, new TakeOverArchiveRequest { Cluster = cluster }, s_archiveDuration, token);
 
+    /// <summary>Records that a lost cluster must not serve again, so that its nodes are held if they return.</summary>
+    public Task RetireClusterAsync(string timeline, CancellationToken token) => ChangeJobAsync(
+        Archive.RetireClusterAsync, new RetireClusterRequest { Timeline = timeline }, s_archiveDuration, token);
+
     /// <summary>Lists the other clusters and timelines in the archive, with their tables and backups.</summary>
     public async Task<IReadOnlyList<LostCluster>> ListLostClustersAsync(CancellationToken token)
     {

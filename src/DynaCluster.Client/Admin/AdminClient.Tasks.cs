@@ -16,6 +16,17 @@ public sealed partial class AdminClient
     public async Task<ClusterTask> CancelTaskAsync(uint id, CancellationToken token)
         => TaskOf(await AskAsync(_cluster.CancelTaskAsync, new CancelTaskRequest { Id = id }, s_answerDuration, token));
 
+    /// <summary>Accepts the reason for which the node is held, such as a changed address. It needs no quorum.</summary>
+    /// <param name="acceptsLoss">The confirmation may discard acknowledged writes.</param>
+    /// <exception cref="AdminException">The node did not respond, or it must stay held.</exception>
+    public async Task<ConfirmNodeResponse> ConfirmNodeAsync(bool acceptsLoss, CancellationToken token)
+    {
+        ConfirmNodeResponse response = await AskAsync(
+            _cluster.ConfirmNodeAsync, new ConfirmNodeRequest { AcceptsLoss = acceptsLoss }, 2 * s_answerDuration,
+            token);
+        return response.Refusal.Length == 0 ? response : throw new AdminException(response.Refusal);
+    }
+
     private static ClusterTask TaskOf(TaskResponse response)
         => response.Refusal.Length == 0 ? response.Task : throw new AdminException(response.Refusal);
 }

@@ -144,6 +144,14 @@ public sealed partial class AdminClient : IDisposable
         return response.Refusal.Length == 0 ? response : throw new AdminException(response.Refusal);
     }
 
+    /// <summary>Lets a region that was rolled back copy its global tables again.</summary>
+    /// <exception cref="AdminException">The node did not respond, or the region cannot rejoin.</exception>
+    public async Task<RejoinRegionResponse> RejoinRegionAsync(RejoinRegionRequest request, CancellationToken token)
+    {
+        RejoinRegionResponse response = await AskAsync(_regions.RejoinRegionAsync, request, s_regionsDuration, token);
+        return response.Refusal.Length == 0 ? response : throw new AdminException(response.Refusal);
+    }
+
     /// <summary>Returns the other regions and the progress of replication to them.</summary>
     /// <exception cref="AdminException">The node did not respond.</exception>
     public Task<RegionStatusResponse> RegionStatusAsync(CancellationToken token)

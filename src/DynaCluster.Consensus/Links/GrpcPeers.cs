@@ -10,7 +10,7 @@ namespace DynaCluster.Consensus.Links;
 /// Opens streams to other nodes. Each stream has its own channel and connection, so leftovers of a failed stream
 /// (gRPC's backoff or a half-open connection) cannot delay the next one.
 /// </summary>
-internal sealed class GrpcPeers(Guid cluster, ulong node, ChannelTls? tls = null)
+internal sealed class GrpcPeers(Guid cluster, ulong node, ChannelTls? tls, PeerRuns runs)
 {
     private static readonly ChannelSettings s_settings = new()
     {
@@ -27,7 +27,7 @@ internal sealed class GrpcPeers(Guid cluster, ulong node, ChannelTls? tls = null
     /// <inheritdoc cref="PeerConnect"/>
     public async Task<PeerConnection> ConnectAsync(NodeAddress address, CancellationToken token)
     {
-        GrpcChannel channel = GrpcChannels.Open(address.ToString(), s_settings with { Tls = tls });
+        GrpcChannel channel = GrpcChannels.Open(address.ToString(), s_settings with { Tls = tls, Run = runs.Own });
         AsyncDuplexStreamingCall<FrameBatch, FrameBatch>? call = null;
         try
         {
@@ -40,7 +40,14 @@ internal sealed class GrpcPeers(Guid cluster, ulong node, ChannelTls? tls = null
                 .AsyncDuplexStreamingCall(_exchange, null, new CallOptions(headers));
             Metadata response = await call.ResponseHeadersAsync.WaitAsync(token);
             ulong peer = ulong.Parse(response.GetValue(PeerMethods.NodeHeader) ?? "0", CultureInfo.InvariantCulture);
-            return new PeerConnection(peer, call.ResponseStream, call.RequestStream, () => Abort(call, channel));
+            if (peer == 0)
+            {
+                await call.ResponseStream.MoveNext(token); // throws the reason for which the call was rejected
+            }
+
+            return runs.IsRequired(peer) && response.GetValue(RunHeader.Name) is null
+                ? throw new IOException(PeerRuns.OutdatedNode)
+                : new PeerConnection(peer, call.ResponseStream, call.RequestStream, () => Abort(call, channel));
         }
         catch (Exception e)
         {

@@ -21,10 +21,13 @@ public sealed class PeerLinks : IAsyncDisposable
     private bool _stopped;
 
     /// <param name="node">This node's id, which is sent to the peers. It is unique in the cluster.</param>
-    public PeerLinks(Guid cluster, ulong node, TimeProvider time, ILogger log, NodeCertificates? certificates = null)
+    public PeerLinks(
+        Guid cluster, ulong node, TimeProvider time, ILogger log, NodeCertificates? certificates = null,
+        PeerRuns? runs = null)
         : this(
-            cluster, node, time, log, new GrpcPeers(cluster, node, ChannelTls.BetweenNodes(certificates)).ConnectAsync)
-        => Certificates = certificates;
+            cluster, node, time, log,
+            new GrpcPeers(cluster, node, ChannelTls.BetweenNodes(certificates), runs ?? PeerRuns.None).ConnectAsync)
+        => (Certificates, Runs) = (certificates, runs ?? PeerRuns.None);
 
     internal PeerLinks(Guid cluster, ulong node, TimeProvider time, ILogger log, PeerConnect connect)
     {
@@ -40,6 +43,8 @@ public sealed class PeerLinks : IAsyncDisposable
 
     /// <summary>The certificates for incoming and outgoing links, or null for plaintext.</summary>
     public NodeCertificates? Certificates { get; }
+
+    internal PeerRuns Runs { get; } = PeerRuns.None;
 
     public PeerDirectory Directory { get; } = new();
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using DynaCluster.Protocol.Channels;
 using Grpc.Core;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -25,6 +26,11 @@ internal sealed class PeerService(PeerLinks links, IHostApplicationLifetime life
             throw new RpcException(new Status(StatusCode.PermissionDenied, "this node belongs to another cluster"));
         }
 
+        if (links.Runs.IsRequired(node) && context.RequestHeaders.GetValue(RunHeader.Name) is null)
+        {
+            throw new RpcException(new Status(StatusCode.PermissionDenied, PeerRuns.OutdatedNode));
+        }
+
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(
             context.CancellationToken, lifetime.ApplicationStopping);
         try
@@ -32,6 +38,7 @@ internal sealed class PeerService(PeerLinks links, IHostApplicationLifetime life
             await context.WriteResponseHeadersAsync(new Metadata
             {
                 { PeerMethods.NodeHeader, links.Node.ToString(CultureInfo.InvariantCulture) },
+                { RunHeader.Name, links.Runs.Own.ToString(CultureInfo.InvariantCulture) },
             });
             await links.ServeAsync(new PeerConnection(node, requests, replies, static () => { }), ending.Token);
         }

@@ -11,6 +11,7 @@ using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
@@ -67,7 +68,8 @@ public sealed class NodePort : IAsyncDisposable
     /// IReadOnlyList{NodePortService})" path="/exception"/>
     public static async Task<NodePort> OpenAsync(
         IPEndPoint address, ILoggerFactory logging, IReadOnlyList<NodePortService> services,
-        NodeCertificates? certificates = null, bool mapsOnFirstCall = false)
+        NodeCertificates? certificates = null, bool mapsOnFirstCall = false,
+        Func<HttpContext, RequestDelegate, Task>? gate = null)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logging).AddLogging();
@@ -93,6 +95,11 @@ public sealed class NodePort : IAsyncDisposable
         }
 
         WebApplication application = builder.Build();
+        if (gate is not null)
+        {
+            application.Use(gate);
+        }
+
         ServiceRoutes.Map(application, mapsOnFirstCall, routes => services.ToList().ForEach(one => one.Map(routes)));
         await application.StartAsync();
         string url = application.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!

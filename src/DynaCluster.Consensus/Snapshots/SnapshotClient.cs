@@ -19,7 +19,7 @@ public sealed class SnapshotClient : ILogSource, IDisposable
     private readonly Protocol.Snapshots.SnapshotsClient _node;
     private readonly TimeProvider _time;
 
-    public SnapshotClient(Guid cluster, NodeAddress address, TimeProvider time, ChannelTls? tls = null)
+    public SnapshotClient(Guid cluster, NodeAddress address, TimeProvider time, ChannelTls? tls = null, ulong run = 0)
     {
         _time = time;
         _cluster = ByteString.CopyFrom(cluster.ToByteArray(bigEndian: true));
@@ -33,6 +33,7 @@ public sealed class SnapshotClient : ILogSource, IDisposable
                 PingsAtRest = true,
                 ReceiveBytesMax = 2 * Limits.FrameBytesMax,
                 Tls = tls,
+                Run = run,
             });
         _node = new Protocol.Snapshots.SnapshotsClient(_channel);
     }

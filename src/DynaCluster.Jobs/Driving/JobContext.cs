@@ -7,6 +7,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Routing;
@@ -44,6 +45,16 @@ public sealed record JobContext
     /// <summary>The operator named the archive, so other nodes may share it. Otherwise it is in the data directory.
     /// </summary>
     public required bool IsArchiveNamed { get; init; }
+
+    /// <summary>The node's history; null if it has no data directory.</summary>
+    public RunLedger? Runs { get; init; }
+
+    /// <summary>For how long some process of the cluster has always been running.</summary>
+    public Func<TimeSpan> ClusterUptime { get; init; } = static () => TimeSpan.MaxValue;
+
+    /// <summary>Returns the id of the cluster that responds at a node address, or null.</summary>
+    public Func<string, CancellationToken, Task<string?>> FindClusterAsync { get; init; }
+        = static (_, _) => Task.FromResult<string?>(null);
 
     /// <summary>Null unless the node uses S3.</summary>
     public S3Settings? S3 { get; init; }

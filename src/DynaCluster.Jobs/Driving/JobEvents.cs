@@ -27,6 +27,16 @@ internal static partial class JobEvents
             + "recovery restarts. `dyna backup list --lost` shows the old timeline")]
     public static partial void TimelineForked(this ILogger log, string timeline);
 
+    [LoggerMessage(EventName = "ArchiveWatched", Level = LogLevel.Information,
+        Message = "The cluster did not stop cleanly, so it may be a copy of a running one. It watches the archive for "
+            + "{Seconds:F0} s before it writes there")]
+    public static partial void ArchiveWatched(this ILogger log, double seconds);
+
+    [LoggerMessage(EventName = "TwinFound", Level = LogLevel.Error,
+        Message = "This cluster is a copy of one that still writes to {Timeline} in the archive, so it suspends its "
+            + "Kinesis deliveries. Stop it, or run dyna node confirm once the other one has stopped")]
+    public static partial void TwinFound(this ILogger log, string timeline);
+
     [LoggerMessage(EventName = "ArchiveKeepsFiles", Level = LogLevel.Warning,
         Message = "The archive's bucket rejects deletes, so expired files and deleted backups keep their space. If "
             + "that is not intended, allow s3:DeleteObject. {Reason}")]

@@ -10,6 +10,9 @@ public sealed record JobSettings
     /// </summary>
     public TimeSpan Period { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>A running cluster writes a catalog file within this time.</summary>
+    public TimeSpan SilenceOfStopped => (2 * Period) + (5 * Tick);
+
     /// <summary>The shortest time between two base copies of a table, and the time between sweeps of the archive.
     /// </summary>
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromHours(1);

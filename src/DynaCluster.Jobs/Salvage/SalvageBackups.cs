@@ -50,7 +50,7 @@ public sealed class SalvageBackups : SalvageOutput
             IsStaging ? Source.Catalog with { Regions = [] } : Source.Catalog,
             Time.GetUtcNow().ToUnixTimeMilliseconds(), [.. Jobs]);
         catalog.Tables.Add(Jobs.Select(static job => job.Table));
-        catalog.Identities = Identities;
+        (catalog.Identities, catalog.IsSalvage, catalog.IsStaging) = (Identities, true, IsStaging);
         catalog.SalvageWarnings.Add(warnings);
         string name = TimelineGuard.NameOf(1, (ulong)NewRandom().NextInt64());
         await Store.PutAsync(

@@ -55,7 +55,9 @@ public sealed class ArchiveKeyService
     internal async Task TakeOverAsync(string cluster, CancellationToken token)
     {
         ArchiveKeys keys = Keys;
-        string? refusal = _context.Catalog.Current.CommonMasterKey() == 0
+        string? refusal = _context.Catalog.Current.Recovery.TwinTimeline.Length > 0
+                ? "This cluster is a copy of a running one, which needs the archive's keys. See `dyna status`."
+            : _context.Catalog.Current.CommonMasterKey() == 0
                 ? "The nodes differ in their first --master-key. Finish the rotation first."
             : !(await ListClustersAsync(token)).Contains(cluster)
                 ? $"The archive has no cluster {cluster}. `dyna backup list --lost` shows the clusters."

@@ -39,6 +39,9 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
     public override Task<JobsResponse> TakeOverArchive(TakeOverArchiveRequest request, ServerCallContext context)
         => _service.TakeOverAsync(request.Cluster, context.CancellationToken);
 
+    public override Task<JobsResponse> RetireCluster(RetireClusterRequest request, ServerCallContext context)
+        => _service.RetireAsync(request.Timeline, context.CancellationToken);
+
     public override Task<ListLostClustersResponse> ListLostClusters(
         ListLostClustersRequest request, ServerCallContext context)
         => _service.ListLostAsync(context.CancellationToken);

@@ -155,6 +155,14 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         },
         static refusal => new JobsResponse { Refusal = refusal });
 
+    public Task<JobsResponse> RetireAsync(string timeline, CancellationToken token) => TryAsync(
+        async () =>
+        {
+            await new ClusterRetirement(context, archive).RunAsync(timeline, token);
+            return new JobsResponse();
+        },
+        static refusal => new JobsResponse { Refusal = refusal });
+
     public Task<ListLostClustersResponse> ListLostAsync(CancellationToken token) => TryAsync(
         async () => new ListLostClustersResponse
         {

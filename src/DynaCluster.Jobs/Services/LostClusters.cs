@@ -84,6 +84,22 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
                 "The archive has no identities of that cluster that this master key can decrypt. Use `dyna users "
                 + "import`, or create the users again.");
 
+    /// <summary>The last catalog file of each timeline of the cluster that a timeline belongs to.</summary>
+    public async Task<Dictionary<string, ArchivedCatalog>> ReadCatalogsAsync(string timeline, CancellationToken token)
+    {
+        Dictionary<string, ArchivedCatalog> catalogs = [];
+        string cluster = timeline.Split('/')[0];
+        foreach (string one in TimelineName.IsMatch(timeline) ? await ListTimelinesAsync(cluster, token) : [])
+        {
+            if (await ReadCatalogAsync(one, [], token) is { } catalog)
+            {
+                catalogs[one] = catalog;
+            }
+        }
+
+        return catalogs;
+    }
+
     /// <returns>Oldest first, without the one that this cluster writes to.</returns>
     private async Task<IEnumerable<string>> ListTimelinesAsync(string cluster, CancellationToken token)
         => (await archive.ListDirectoriesAsync(cluster, token)).Select(name => $"{cluster}/{name}")
@@ -210,11 +226,7 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
         {
             try
             {
-                byte[] content = await (source ?? archive).GetAsync(file, token)
-                    ?? throw ArchiveDamagedException.Missing(file);
-                ArchivedCatalog catalog = ArchivedCatalog.Parser.ParseFrom(Blocks.Decode(content, file));
-                ArchiveDamagedException.CheckReader(catalog.MinimumReader, file);
-                return catalog;
+                return await ArchivedCatalogs.ReadAsync(source ?? archive, file, token);
             }
             catch (ArchiveDamagedException damage)
             {

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using DynaCluster.Archive.Formats;
+using DynaCluster.Archive.Stores;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
@@ -31,6 +32,15 @@ internal static class ArchivedCatalogs
             catalog.UserTables().Where(table => catalog.AwaitingSystemBackup().All(one => one.Id != table.Id)));
         content.Tables.Add(catalog.AwaitingSystemBackup());
         return content;
+    }
+
+    /// <exception cref="ArchiveDamagedException">The file is missing, damaged or too new.</exception>
+    public static async Task<ArchivedCatalog> ReadAsync(IObjectStore store, string file, CancellationToken token)
+    {
+        byte[] content = await store.GetAsync(file, token) ?? throw ArchiveDamagedException.Missing(file);
+        ArchivedCatalog catalog = ArchivedCatalog.Parser.ParseFrom(Blocks.Decode(content, file));
+        ArchiveDamagedException.CheckReader(catalog.MinimumReader, file);
+        return catalog;
     }
 
     /// <summary>The caller adds the tables and, for an encrypted file, the identities.</summary>
@@ -73,6 +83,13 @@ internal static class ArchivedCatalogs
         {
             from region in catalog.Regions
             select new RegionDefinition { Name = region.Name, Endpoints = { region.Endpoints } },
+        },
+        NodeAddresses =
+        {
+            from node in catalog.Nodes.Values
+            where node.State == NodeState.Active
+            orderby node.Id
+            select node.NodeAddress,
         },
         Streams = { catalog.Streams.Where(static stream => stream.Tags.Count > 0) },
         CredentialsRequired = catalog.Identities.CredentialsRequired,

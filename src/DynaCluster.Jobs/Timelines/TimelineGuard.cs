@@ -21,6 +21,12 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
     /// <summary>Earlier files stay too, because listings may lag and a file may be damaged.</summary>
     private const int KeptFiles = 3;
 
+    private readonly Lock _gate = new();
+    private Task<TimeSpan>? _watchEnd;
+
+    /// <summary>Whether the whole cluster has just started, on an archive that a copy of it could share.</summary>
+    private bool IsColdStart => context.IsArchiveNamed && context.ClusterUptime() < context.Settings.SilenceOfStopped;
+
     public static string DirectoryOf(string timeline) => $"{timeline}/catalog";
 
     public static string NameOf(long sequence, ulong id) => $"{sequence:D12}-{id:x16}";
@@ -41,7 +47,7 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
     /// <exception cref="IOException">The cluster is about to move to a new timeline.</exception>
     public async Task<string> ConfirmAsync(CancellationToken token)
     {
-        (RecoveryState state, bool isOwned, _) = await InspectAsync(token);
+        (RecoveryState state, bool isOwned, _) = await WatchAsync(token);
         return isOwned
             ? state.Timeline
             : throw new IOException($"Another cluster with the same identity uses {state.Timeline} in the archive.");
@@ -80,12 +86,70 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
             : throw new ApiException(ApiErrors.NotApplied);
     }
 
+    /// <summary>A cluster that was not stopped cleanly may be a snapshot of a running one. It gives that one time to
+    /// write first, or the original would be the one to lose its timeline.</summary>
+    private async Task<(RecoveryState State, bool IsOwned, IReadOnlyList<string> Files)> WatchAsync(
+        CancellationToken token)
+    {
+        while (true)
+        {
+            (RecoveryState State, bool IsOwned, IReadOnlyList<string> Files) found = await InspectAsync(token);
+            if (!found.IsOwned || !IsColdStart || context.Runs is not { WasInterrupted: true }
+                || found.Files.LastOrDefault(static name => Parse(name) is not null) is not { } newest
+                || context.ClusterUptime() >= await FindWatchEndAsync($"{DirectoryOf(found.State.Timeline)}/{newest}"))
+            {
+                return found;
+            }
+
+            await context.DelayAsync(context.Settings.Tick, token);
+        }
+    }
+
+    /// <returns>The cluster's uptime at which the first file that this process has seen is old enough.</returns>
+    private Task<TimeSpan> FindWatchEndAsync(string file)
+    {
+        async Task<TimeSpan> ReadAsync()
+        {
+            TimeSpan left = context.Settings.SilenceOfStopped;
+            try
+            {
+                ArchivedCatalog newest = await ArchivedCatalogs.ReadAsync(archive, file, CancellationToken.None);
+                left -= TimeSpan.FromMilliseconds(Math.Max(0, context.NowMs - newest.WrittenAtMs));
+            }
+            catch (Exception unreadable) when (unreadable is IOException or ArchiveDamagedException)
+            {
+                // The file counts as new.
+            }
+
+            if (left > TimeSpan.Zero)
+            {
+                context.Log.ArchiveWatched(left.TotalSeconds);
+            }
+
+            return context.ClusterUptime() + left;
+        }
+
+        lock (_gate)
+        {
+            return _watchEnd ??= ReadAsync();
+        }
+    }
+
     private async Task RunAsync(CancellationToken token)
     {
         CatalogSnapshot? written = null;
+        TwinWatch? twin = null;
+
+        // A cluster that has written since its cold start is the original, and only forks (hazard X6).
+        if (IsColdStart && !await IsRetiredAsync(token) && await WatchAsync(token) is { IsOwned: false } left)
+        {
+            twin = new TwinWatch(context, archive, left.State.Timeline, left.Files);
+        }
+
         for (long writtenAt = 0; ; await context.DelayAsync(PollTicks * context.Settings.Tick, token))
         {
             CatalogSnapshot catalog = context.Catalog.Current;
+            await (twin?.LookAsync(token) ?? Task.CompletedTask);
             if (written is null || context.Time.GetElapsedTime(writtenAt) >= context.Settings.Period
                 || ArchivedCatalogs.Differ(catalog, written))
             {
@@ -94,9 +158,25 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
         }
     }
 
-    /// <returns>False if no file was written, because the timeline has changed.</returns>
+    private async Task<bool> IsRetiredAsync(CancellationToken token)
+    {
+        if (context.Runs is { } ledger
+            && await RetirementFiles.FindAsync(archive, context.Catalog.Current.Cluster.ClusterId, token) is { } found)
+        {
+            ledger.Retire(found);
+        }
+
+        return context.Runs?.Current.Retirement is not null;
+    }
+
+    /// <returns>False if no file was written, because the timeline has changed or the cluster is retired.</returns>
     private async Task<bool> WriteAsync(CancellationToken token)
     {
+        if (await IsRetiredAsync(token))
+        {
+            return false;
+        }
+
         (RecoveryState before, bool isOwned, IReadOnlyList<string> files) = await InspectAsync(token);
         TimelineChange change = new() { Timeline = before.Timeline, Sequence = before.Sequence, Forks = !isOwned };
         await context.AskCatalogAsync(new JobRequest { Timeline = change }, token);

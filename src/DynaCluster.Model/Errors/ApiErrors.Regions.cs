@@ -127,6 +127,13 @@ public static partial class ApiErrors
             $"Region {region} uses the account {account}, but this region uses {own}. Both regions must use the same "
             + "account.");
 
+    public static ApiError RegionRolledBack { get; } = Unavailable(
+        "This region was rolled back or cloned, so its global tables are stopped. Use another region. To copy the "
+        + "tables again, run `dyna region rejoin` in this one.");
+
+    public static ApiError RejoinLacksBackup(string table) => Validation(
+        $"Table {table} has no verified backup from after the rollback. Run `dyna region rejoin` again.");
+
     public static ApiError RegionInUse(string region, string table) => ResourceInUse(
         $"Table {table} has a replica in {region}. Delete the replica first, or add --lost if that region's data is "
         + "permanently lost.");

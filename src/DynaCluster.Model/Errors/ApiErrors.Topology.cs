@@ -14,5 +14,9 @@ public static partial class ApiErrors
         "The cluster has five replicas, but this node does not advertise support for that. Run a newer version on the "
         + "node, without --hold-level.");
 
+    public static ApiError NodeKeepsNoHistory { get; } = Validation(
+        "The cluster detects clones and rollbacks, but this node does not advertise support for that. Run a newer "
+        + "version on the node.");
+
     public static ApiError TaskRejected(FormattableString reason) => Validation(FormattableString.Invariant(reason));
 }

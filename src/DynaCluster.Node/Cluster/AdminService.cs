@@ -1,5 +1,6 @@
 using System.Globalization;
 using DynaCluster.Model;
+using DynaCluster.Node.Runs;
 using DynaCluster.Node.Transactions;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -25,6 +26,7 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
         ClusterStatusRequest request, ServerCallContext context)
     {
         ClusterStatusResponse status = await _survey.TakeAsync(context.CancellationToken);
+        status.Doubts.Add(ClusterDoubts.Of(parts.Guard.Doubt, parts.View.Current));
         DataSafety safety = DataSafety.Of(status);
         int offset = Math.Clamp(request.UtcOffsetMinutes, -UtcOffsetMinutesMax, UtcOffsetMinutesMax);
         status.Summary = safety.Tell(parts.Time, TimeSpan.FromMinutes(offset));
@@ -64,6 +66,22 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
         return response.ErrorType.Length > 0
             ? new RemoveNodeResponse { Refusal = response.ErrorMessage }
             : new RemoveNodeResponse { Node = response.Node };
+    }
+
+    public override async Task<ConfirmNodeResponse> ConfirmNode(ConfirmNodeRequest request, ServerCallContext context)
+    {
+        ConfirmNodeResponse response = await parts.Guard.ConfirmAsync(request.AcceptsLoss, context.CancellationToken);
+        if (response is { Refusal: "", Outcome: "" } && parts.View.Current.Recovery.TwinTimeline.Length > 0)
+        {
+            JobResponse changed =
+                await parts.Cluster.AskAsync(new JobRequest { TwinTimeline = "" }, context.CancellationToken);
+            await parts.View.WaitForAsync(changed.Revision, context.CancellationToken);
+            (response.Outcome, response.Refusal) = changed.Error is null
+                ? ("The cluster resumes its Kinesis deliveries, although it is a copy.", "")
+                : ("", "The catalog's leader did not respond. Check `dyna status`, and run the command again.");
+        }
+
+        return response;
     }
 
     public override async Task<TransferLeadershipResponse> TransferLeadership(
@@ -174,6 +192,8 @@ internal sealed record AdminServiceParts(
     public required Func<CancellationToken, Task<ArchiveKeyUse>> SurveyArchiveKeys { get; init; }
 
     public required LastHeard Heard { get; init; }
+
+    public required RunGuard Guard { get; init; }
 
     public required ILogger Events { get; init; }
 

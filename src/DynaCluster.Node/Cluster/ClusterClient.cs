@@ -16,7 +16,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     private readonly TimeProvider _time;
 
     /// <param name="address">The other node's node port, as host:port.</param>
-    public ClusterClient(string address, TimeProvider time, ChannelTls? tls = null)
+    public ClusterClient(string address, TimeProvider time, ChannelTls? tls = null, ulong run = 0)
     {
         Address = address;
         _time = time;
@@ -29,6 +29,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
                 PingDuration = Limits.LinkPingDuration,
                 ReceiveBytesMax = int.MaxValue, // a copy of the catalog is one message, on a stream of its own
                 Tls = tls,
+                Run = run,
             });
         _node = new Protocol.Cluster.ClusterClient(_channel);
     }
@@ -40,6 +41,13 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
 
     public Task<HelloResponse> HelloAsync(CancellationToken token)
         => CallAsync(_node.HelloAsync, new HelloRequest(), Limits.ClusterAnswerDuration, token);
+
+    public Task<HelloResponse> IdentifyAsync(CancellationToken token) => CallAsync(
+        (request, options) => _node.HelloAsync(request, options.WithHeaders([new(RunHeader.Name, "0")])),
+        new HelloRequest(), Limits.MeetingDuration, token);
+
+    public Task<Greeting> MeetAsync(Greeting own, CancellationToken token)
+        => CallAsync(_node.MeetAsync, own, Limits.MeetingDuration, token);
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<JoinResponse> JoinAsync(JoinRequest request, CancellationToken token)

@@ -4,12 +4,13 @@ using DynaCluster.Protocol.Channels;
 namespace DynaCluster.Node.Cluster;
 
 /// <summary>Caches one client for each address ever contacted. Thread-safe.</summary>
-public sealed class ClusterClients(TimeProvider time, ChannelTls? tls = null) : IDisposable
+/// <param name="run">Identifies this process to the other nodes; 0 before the node has joined.</param>
+public sealed class ClusterClients(TimeProvider time, ChannelTls? tls = null, ulong run = 0) : IDisposable
 {
     private readonly ConcurrentDictionary<string, ClusterClient> _clients = new(StringComparer.Ordinal);
 
     public ClusterClient To(string address)
-        => _clients.GetOrAdd(address, static (at, of) => new ClusterClient(at, of.time, of.tls), (time, tls));
+        => _clients.GetOrAdd(address, static (at, of) => new(at, of.time, of.tls, of.run), (time, tls, run));
 
     public void Dispose()
     {

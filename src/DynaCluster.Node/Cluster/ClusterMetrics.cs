@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Hosting;
+using DynaCluster.Node.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Safety;
 using DynaCluster.Telemetry.Metrics;
@@ -13,7 +14,8 @@ internal sealed class ClusterMetrics
     private readonly NodeHost _host;
     private volatile IReadOnlyList<NodeStatus> _surveyed = [];
 
-    public ClusterMetrics(NodeHost host, FitnessMonitor fitness, ReadinessMonitor readiness, Func<int> storesSetAside)
+    public ClusterMetrics(
+        NodeHost host, FitnessMonitor fitness, ReadinessMonitor readiness, Func<int> storesSetAside, RunGuard guard)
     {
         _host = host;
         Meter meter = host.Metrics.Meter;
@@ -23,6 +25,7 @@ internal sealed class ClusterMetrics
         meter.Observe(MetricList.DiskSlow, () => fitness.Speed.IsSlow ? 1 : 0);
         meter.Observe(MetricList.LinksFailed, () => fitness.Reach.FailedLinks.Count);
         meter.Observe(MetricList.StoresSetAside, () => storesSetAside());
+        meter.Observe(MetricList.Doubts, () => ClusterDoubts.Of(guard.Doubt, host.Catalog.Current).Count());
         meter.Observe(MetricList.GroupsDegraded, () => CountDegraded());
         meter.Observe(MetricList.PeerSilent, () => fitness.Peers
             .Select(static peer => Instruments.Of(peer.IsSilent, peer.Address)));

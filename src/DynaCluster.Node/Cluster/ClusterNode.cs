@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
@@ -21,7 +22,7 @@ namespace DynaCluster.Node.Cluster;
 /// the tasks that reconcile these with the catalog. Starts the listener, the replicas, the catalog copy, then the tasks
 /// that follow the copy; stops in reverse order.
 /// </summary>
-public sealed class ClusterNode : IAsyncDisposable
+public sealed partial class ClusterNode : IAsyncDisposable
 {
     private readonly ComponentStack _components;
     private readonly ClusterClients _clients;
@@ -50,16 +51,15 @@ public sealed class ClusterNode : IAsyncDisposable
     private ClusterPartitions? _cluster;
 
     private ClusterNode(
-        NodeMembership membership, ComponentStack components, DiskNodeSettings settings, ILoggerFactory logging,
-        FatalStop fatal)
+        NodeMembership membership, NodeRebuild? rebuild, ComponentStack components, DiskNodeSettings settings,
+        ILoggerFactory logging, FatalStop fatal)
     {
-        _membership = membership;
+        (_membership, _rebuild) = (membership, rebuild);
         _clock = new(settings.Time, settings.Groups.ClockOffsetMax, settings.Groups.DeletionDelayMax)
         {
             IsCompared = true,
         };
-        (Identity, _definition, _clients, _port) =
-            (membership.Identity, membership.Definition, membership.Clients, membership.Port);
+        (Identity, _definition, _port) = (membership.Identity, membership.Definition, membership.Port);
         (_components, _settings, _logging, _fatal) = (components, settings, logging, fatal);
         _startedAt = settings.Time.GetTimestamp();
         settings.Keys.Required = () => _catalog.Current.Cluster.Encryption?.Generation ?? 0;
@@ -69,26 +69,22 @@ public sealed class ClusterNode : IAsyncDisposable
         Dax = new DaxNodes(AskNodesAsync, settings.Time);
         Memory = MemoryBudget.OfProcess(settings.Memory.HeapBytes, settings.Time);
         _events = logging.CreateLogger("DynaCluster.Node");
+        Runs = OpenLedger(settings, _events);
+        _clients = components.AddDisposable(new ClusterClients(settings.Time, settings.Tls, Runs.Run));
+        _guard = CreateGuard();
         _links = components.Add(new NodeLinks(
-            Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls));
+            Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls,
+            Runs.Run));
         _disk = components.Add(DiskNode.Open(settings, DiskParts(), logging, fatal));
         _meter = new NodeMeter(_disk, settings);
-        _directory = new NodeDirectory(Identity.Node, _disk.Links.Directory, _links.SetAsync);
+        _directory = new NodeDirectory(Identity.Node, _disk.Links.Directory, _links.SetAsync)
+        {
+            Locate = _guard.Exchange.Met.Locate,
+        };
         _replicas = new PlacementFollower(
             _catalog, _directory, new ReplicaReconciler(Identity.Cluster, Identity.Node, Host, _events), settings.Time,
             Fail);
-        CatalogCopyFile copy = new(settings.Folder, settings.Keys);
-        _follower = new CatalogFollower(
-            _catalog,
-            new CatalogSource(
-                Identity.Cluster, Identity.Node, settings.Entry.Seeds, _clients.To, () => Host.IsCatalogFresh)
-            {
-                Load = copy.Load,
-                Save = copy.Save,
-            },
-            settings.Time,
-            _events,
-            Fail);
+        _follower = CreateFollower();
         _placement = new PlacementDriver(
             new PlacementParts(Identity.Cluster, Identity.Node, _clients.To, () => Host.LeadsCatalog, Fail)
             {
@@ -107,7 +103,7 @@ public sealed class ClusterNode : IAsyncDisposable
         {
             IsUnreached = () => _fitness.IsUnreached,
         };
-        _metrics = new ClusterMetrics(Host, _fitness, _readiness, () => _disk.StoresSetAside);
+        _metrics = new ClusterMetrics(Host, _fitness, _readiness, () => _disk.StoresSetAside, _guard);
         components.Add(_port); // after the disk, so that the port is released before the replicas flush
     }
 
@@ -168,6 +164,7 @@ public sealed class ClusterNode : IAsyncDisposable
     {
         SurveyArchiveKeys = token => SurveyArchiveKeys(token),
         Heard = _heard,
+        Guard = _guard,
         Events = _events,
         RequiresCredentials = _settings.RequiresCredentials,
     };
@@ -183,13 +180,19 @@ public sealed class ClusterNode : IAsyncDisposable
         DiskNodeSettings settings, ILoggerFactory logging, FatalStop fatal, CancellationToken token)
     {
         ComponentStack components = new();
-        ClusterClients clients = components.AddDisposable(new ClusterClients(settings.Time, settings.Tls));
         NodeMembership? membership = null;
         try
         {
-            membership = await NodeMembership.JoinAsync(settings, clients, logging, token);
+            NodeRebuild? rebuild = NodeRebuild.Begin(settings.Folder);
+            if (rebuild is not null)
+            {
+                string[] seeds = [.. rebuild.Seeds.Union(settings.Entry.Seeds)];
+                settings = settings with { Entry = settings.Entry with { Seeds = seeds, Bootstraps = false } };
+            }
+
+            membership = await NodeMembership.JoinAsync(settings, logging, token);
             settings.Identified(membership.Identity);
-            return new ClusterNode(membership, components, settings, logging, fatal);
+            return new ClusterNode(membership, rebuild, components, settings, logging, fatal);
         }
         catch
         {
@@ -205,11 +208,8 @@ public sealed class ClusterNode : IAsyncDisposable
     {
         _follower.LoadSaved();
         _membership.CheckZone(_catalog.Current);
-        await _directory.FollowAsync(_catalog.Current);
         _port ??= _components.Add(NodeMembership.TakePort(_settings));
         _definition.NodeAddress = NodeMembership.AddressOf(_settings, _port);
-        await _membership.CheckNotCopyAsync(_catalog.Current, token);
-        LastPort.Save(_settings.Folder, _port.Port);
         List<NodePortService> services = NodePort.ServicesOf(
             _disk.Links, _disk.Snapshots,
             [
@@ -219,8 +219,11 @@ public sealed class ClusterNode : IAsyncDisposable
                 .. more,
             ]);
         _components.Add(await NodePort.OpenAsync(
-            _port, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall));
+            _port, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall, new RunGate(_guard).ServeAsync));
         _components.OnStop(_port.CloseAsync); // rejects new connections while the listener finishes its calls
+        await _guard.AdmitAsync(_components, token);
+        LastPort.Save(_settings.Folder, _port.Port);
+        await _directory.FollowAsync(_catalog.Current);
         _components.Start(_replicas);
         _components.Start(_disk.Probe);
         _components.Start(_fitness); // before the first election
@@ -228,6 +231,7 @@ public sealed class ClusterNode : IAsyncDisposable
         _components.Add(_announcer).Start();
         _components.Start(_placement);
         await WaitForCatalogAsync(token);
+        await (_rebuild?.FinishAsync(_catalog.Current, Partitions, _settings.Time, token) ?? Task.CompletedTask);
         _components.Add(History); // the server starts it when all of its metrics exist
         _components.Start(_readiness);
         _components.Start(new ComparisonTask(Host, Queries, _settings.Groups.CheckInterval, _settings.Time, Fail));
@@ -237,6 +241,7 @@ public sealed class ClusterNode : IAsyncDisposable
     public string? WhyNotReady()
     {
         string? reason = _readiness.WhyNotReady() ?? _fitness.FindFault();
+        reason = reason is null ? null : Doubt?.Text ?? reason;
         return reason is not null && _disk.IsCritical
             ? $"{reason}; the disk is nearly full, so free some space or enlarge it"
             : reason;
@@ -261,6 +266,7 @@ public sealed class ClusterNode : IAsyncDisposable
     {
         Identity = Identity,
         Definition = _definition,
+        Runs = new PeerRuns(Runs.Run, node => Runs.Current.Others.Any(history => history.Node == node)),
         Catalog = _catalog,
         MayLead = () => _fitness is not { MayLead: false }, // null only while composing
         MustStepDown = members => _fitness?.MustStepDown(members) == true,
@@ -286,6 +292,18 @@ public sealed class ClusterNode : IAsyncDisposable
     private IPartitionChannel? LinkTo(ulong node)
         => _fitness?.Reach.RelayFor(node) is { } relay and not 0 ? _links.FindRelayed(node, relay) : _links.Find(node);
 
+    private CatalogFollower CreateFollower()
+    {
+        CatalogCopyFile copy = new(_settings.Folder, _settings.Keys);
+        CatalogSource source =
+            new(Identity.Cluster, Identity.Node, _settings.Entry.Seeds, _clients.To, () => Host.IsCatalogFresh)
+            {
+                Load = copy.Load,
+                Save = copy.Save,
+            };
+        return new CatalogFollower(_catalog, source, _settings.Time, _events, Fail);
+    }
+
     private FitnessMonitor CreateFitness() => new(
         new FitnessMonitorParts(Identity, _clients.To, _clock, Host.HandOverAsync, Fail)
         {
@@ -294,6 +312,7 @@ public sealed class ClusterNode : IAsyncDisposable
             PostponesDeletions = () => Host.Clock.PostponesDeletions,
             HasFreshReplica = () => Host.HasFreshReplica,
             Heard = _heard.Note,
+            Locate = _guard.Exchange.Met.Locate,
         },
         _catalog, _settings.Time, _events);
 
@@ -327,6 +346,8 @@ public sealed class ClusterNode : IAsyncDisposable
 
     private ClusterServiceParts ServiceParts() => new(Identity, _catalog, Partitions)
     {
+        Run = Runs.Run,
+        Meet = _guard.Exchange.Respond,
         HasCatalog = () => Host.HasCatalog,
         IsCatalogFresh = () => Host.IsCatalogFresh,
         IsDiskNearlyFull = () => _disk.IsNearlyFull,

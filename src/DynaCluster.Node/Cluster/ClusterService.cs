@@ -22,11 +22,15 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
             ClusterId = OwnCluster,
             Node = parts.Identity.Node,
             Incarnation = ClusterClient.NameOf(parts.Identity.Incarnation),
+            Run = parts.Run,
             DiskNearlyFull = parts.IsDiskNearlyFull(),
             DiskLow = parts.IsDiskLow(),
             DiskCritical = parts.IsDiskCritical(),
             Unreached = { parts.Unreached() },
         }));
+
+    public override Task<Greeting> Meet(Greeting request, ServerCallContext context)
+        => Task.FromResult(parts.Meet(request));
 
     public override async Task<JoinResponse> Join(JoinRequest request, ServerCallContext context)
     {
@@ -125,6 +129,10 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
 /// <param name="Cluster">Channel to the catalog's leader.</param>
 internal sealed record ClusterServiceParts(NodeIdentity Identity, CatalogView View, IPartitionChannel Cluster)
 {
+    public ulong Run { get; init; }
+
+    public required Func<Greeting, Greeting> Meet { get; init; }
+
     /// <summary>Whether the node has a replica of the catalog.</summary>
     public required Func<bool> HasCatalog { get; init; }
 

@@ -69,7 +69,8 @@ public sealed class DiskNode : IAsyncDisposable
         _checks = new TransferThrottle(Limits.CheckBytesPerSecond, settings.Time);
         Probe = CreateProbe(settings, parts, log, fatal);
         Links = new PeerLinks(
-            cluster, _identity.Node, settings.Time, logging.CreateLogger<PeerLinks>(), settings.Certificates);
+            cluster, _identity.Node, settings.Time, logging.CreateLogger<PeerLinks>(), settings.Certificates,
+            parts.Runs);
         Transfers = new TransferThrottle(Limits.SnapshotBytesPerSecond, settings.Time);
         Snapshots = new SnapshotStore(cluster, Path.Combine(folder, "shelf"), settings.Time, Transfers, _reads);
         var raft = new RaftNode(log, Links, settings.Time, Snapshots)
@@ -82,6 +83,7 @@ public sealed class DiskNode : IAsyncDisposable
         _supply = new DiskReplicaSupply(cluster, Links.Directory, log, replicas, settings.Time)
         {
             Tls = settings.Tls,
+            Run = parts.Runs.Own,
             AvailableBytes = () => IsNearlyFull ? _reserve.FreeBytes / 2 : RoomBytes + (_reserve.ReserveBytes / 2),
         };
         Encryption = new DiskEncryption(settings, log, _store, new StoreRebuilder(replicas, settings.Keys, Transfers)

@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Hosting;
@@ -17,6 +18,8 @@ public sealed record DiskNodeParts
     public required NodeDefinition Definition { get; init; }
 
     /// <summary>The node's copy of the catalog, which its own replica of group 0 updates.</summary>
+    public PeerRuns Runs { get; init; } = PeerRuns.None;
+
     public required CatalogView Catalog { get; init; }
 
     /// <summary>

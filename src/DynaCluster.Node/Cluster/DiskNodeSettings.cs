@@ -65,6 +65,15 @@ public sealed record DiskNodeSettings
     /// <summary>Called before the node takes a group that an earlier version would ignore (hazard E22).</summary>
     public Action? TakingSplitGroup { get; init; }
 
+    /// <summary>The value of --site; empty if it was omitted.</summary>
+    public string Site { get; init; } = "";
+
+    /// <summary>Called before the node saves a history, which an earlier version would not continue.</summary>
+    public Action? KeepingHistory { get; init; }
+
+    /// <summary>Must stop the node and open it again, without waiting for that.</summary>
+    public required Action Restart { get; init; }
+
     public ElasticitySettings Elasticity { get; init; } = new();
 
     /// <summary>The memory of the whole process, which bounds the number of its replicas.</summary>

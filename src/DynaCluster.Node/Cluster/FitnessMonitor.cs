@@ -220,7 +220,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         long begin = time.GetTimestamp();
         try
         {
-            HelloResponse hello = await parts.Peer(node.NodeAddress).HelloAsync(Stopping);
+            HelloResponse hello = await parts.Peer(parts.Locate(node)).HelloAsync(Stopping);
             if (hello.ClusterId != _cluster || hello.Node != node.Id)
             {
                 return new PeerPoll(node);
@@ -256,6 +256,9 @@ internal sealed record FitnessMonitorParts(
 
     /// <summary>Whether a replica of this node leads, or is up to date with its leader.</summary>
     public Func<bool> HasFreshReplica { get; init; } = static () => false;
+
+    /// <inheritdoc cref="NodeDirectory.Locate"/>
+    public Func<NodeDefinition, string> Locate { get; init; } = static node => node.NodeAddress;
 
     /// <summary>Called with the id of each node that responds.</summary>
     public Action<ulong> Heard { get; init; } = static _ => { };

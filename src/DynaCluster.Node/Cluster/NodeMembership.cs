@@ -13,13 +13,13 @@ namespace DynaCluster.Node.Cluster;
 
 /// <summary>A starting node's identity in its cluster, and its address there.</summary>
 /// <param name="Port">The port advertised to other nodes; null if none has been advertised yet.</param>
-internal sealed record NodeMembership(
-    NodeIdentity Identity, NodeDefinition Definition, ClusterClients Clients, HeldPort? Port)
+internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Definition, HeldPort? Port)
 {
     /// <summary>Determines the node's cluster, which may require waiting for other nodes.</summary>
     public static async Task<NodeMembership> JoinAsync(
-        DiskNodeSettings settings, ClusterClients clients, ILoggerFactory logging, CancellationToken token)
+        DiskNodeSettings settings, ILoggerFactory logging, CancellationToken token)
     {
+        using ClusterClients clients = new(settings.Time, settings.Tls);
         NodeDefinition definition = new()
         {
             Zone = settings.Zone,
@@ -40,7 +40,7 @@ internal sealed record NodeMembership(
         definition.State = NodeState.Active;
         definition.Incarnation = ClusterClient.NameOf(identity.Incarnation);
         definition.JoinedAtMs = settings.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        return new NodeMembership(identity, definition, clients, port);
+        return new NodeMembership(identity, definition, port);
     }
 
     /// <returns>The identity, and the port if joining has already advertised one.</returns>
@@ -119,36 +119,6 @@ internal sealed record NodeMembership(
                 is { } error)
         {
             throw new FolderRefusedException(error.Message);
-        }
-    }
-
-    /// <summary>A node with a new address may be a copy of one that still runs. Call this before the node listens.
-    /// </summary>
-    /// <exception cref="FolderRefusedException">The original responds at the old address.</exception>
-    public async Task CheckNotCopyAsync(CatalogSnapshot catalog, CancellationToken token)
-    {
-        if (catalog.Nodes.Count < 2 || catalog.Nodes.GetValueOrDefault(Identity.Node) is not { } known
-            || known.NodeAddress == Definition.NodeAddress)
-        {
-            return;
-        }
-
-        HelloResponse hello;
-        try
-        {
-            hello = await Clients.To(known.NodeAddress).HelloAsync(token);
-        }
-        catch (IOException)
-        {
-            return; // the node has moved
-        }
-
-        if (hello.ClusterId == ClusterClient.NameOf(Identity.Cluster) && hello.Incarnation == Definition.Incarnation)
-        {
-            throw new FolderRefusedException(
-                $"This data directory is a copy of node {Identity.Node}, which still responds at {known.NodeAddress}. "
-                + "Two copies of a node must never run. To move the node, stop it and copy its directory again. To add "
-                + "a node, start it with an empty data directory and --join.");
         }
     }
 }

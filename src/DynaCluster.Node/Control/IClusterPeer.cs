@@ -9,6 +9,13 @@ public interface IClusterPeer
     /// <exception cref="IOException">The node was unreachable, or did not respond in time.</exception>
     Task<HelloResponse> HelloAsync(CancellationToken token);
 
+    /// <summary>A Hello that names no caller, to which even a held node responds.</summary>
+    /// <inheritdoc cref="HelloAsync" path="/exception"/>
+    Task<HelloResponse> IdentifyAsync(CancellationToken token);
+
+    /// <inheritdoc cref="HelloAsync"/>
+    Task<Greeting> MeetAsync(Greeting own, CancellationToken token);
+
     /// <inheritdoc cref="HelloAsync"/>
     Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token);
 

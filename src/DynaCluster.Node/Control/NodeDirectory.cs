@@ -18,6 +18,9 @@ internal sealed class NodeDirectory(
     private readonly Dictionary<ulong, NodeAddress> _replicas = [];
     private volatile RoutingTable _table = RoutingTable.Empty;
 
+    /// <summary>Returns a node's address, which may be newer than the catalog's.</summary>
+    public Func<NodeDefinition, string> Locate { get; init; } = static node => node.NodeAddress;
+
     /// <summary>The nodes that host each group, nearest first.</summary>
     public RoutingTable Table => _table;
 
@@ -32,7 +35,7 @@ internal sealed class NodeDirectory(
         // A removed node may still lead until its replicas have moved to other nodes.
         await setLinks(catalog.Nodes.Values
             .Where(node => node.Id != self && (node.State == NodeState.Active || needed.Contains(node.Id)))
-            .ToDictionary(node => node.Id, node => node.NodeAddress));
+            .ToDictionary(node => node.Id, Locate));
     }
 
     private void SetPeers(CatalogSnapshot catalog)
@@ -41,7 +44,7 @@ internal sealed class NodeDirectory(
         foreach (PlacedReplica replica in catalog.Placements.Values.SelectMany(placement => placement.Replicas))
         {
             if (catalog.Nodes.TryGetValue(replica.Node, out NodeDefinition? node)
-                && NodeAddresses.TryParse(node.NodeAddress, out string host, out int port))
+                && NodeAddresses.TryParse(Locate(node), out string host, out int port))
             {
                 wanted[replica.Replica] = new NodeAddress(host, port);
             }

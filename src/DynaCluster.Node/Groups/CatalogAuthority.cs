@@ -206,6 +206,8 @@ internal sealed class CatalogAuthority(
         CatalogRequest.ChangeOneofCase.RemoveRegion => (edit, _, _)
             => OfRegion(RegionRules.RemoveRegion(
                 edit, request.RemoveRegion, view.Current.Tables.Select(table => table.Definition.Name))),
+        CatalogRequest.ChangeOneofCase.Rollback => (edit, now, _)
+            => RegionRules.ChangeStanding(edit, request.Rollback, now) is { } error ? error : new CatalogResponse(),
         CatalogRequest.ChangeOneofCase.RegisterNode => (edit, now, _)
             => OfNode(NodeRules.RegisterNode(edit, request.RegisterNode, now)),
         CatalogRequest.ChangeOneofCase.RemoveNode => (edit, now, _)

@@ -21,6 +21,9 @@ public sealed class DiskReplicaSupply(
     /// <summary>Null for plaintext.</summary>
     public ChannelTls? Tls { get; init; }
 
+    /// <inheritdoc cref="ChannelSettings.Run"/>
+    public ulong Run { get; init; }
+
     /// <inheritdoc cref="SnapshotClient.AvailableBytes"/>
     public Func<long> AvailableBytes { get; init; } = static () => long.MaxValue;
 
@@ -67,6 +70,6 @@ public sealed class DiskReplicaSupply(
 
     private SnapshotClient? FindClient(ulong replica)
         => directory.Find(replica) is { } address
-            ? _clients.GetOrAdd(address, at => new(cluster, at, time, Tls) { AvailableBytes = AvailableBytes })
+            ? _clients.GetOrAdd(address, at => new(cluster, at, time, Tls, Run) { AvailableBytes = AvailableBytes })
             : null;
 }

@@ -223,7 +223,10 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             new SplitCleaner(replica.Core, cluster),
             new SpaceReclaimer(replica.Core, parts.FlushScheduler, _reclaiming),
             new KinesisDelivery(replica.Core, new KinesisParts(
-                parts.Groups.Kinesis, settings.Region, () => parts.IsDiskLow(replica.Log.Members), NextRandom)),
+                parts.Groups.Kinesis, settings.Region, () => parts.IsDiskLow(replica.Log.Members), NextRandom)
+            {
+                IsSuspended = () => parts.Catalog.Current.Recovery.TwinTimeline.Length > 0,
+            }),
             replica.Consumers,
         ];
     }

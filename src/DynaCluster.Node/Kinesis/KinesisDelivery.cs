@@ -65,4 +65,8 @@ internal sealed class KinesisDelivery(GroupCore core, KinesisParts parts) : Back
 
 /// <summary>The node's settings and services that a group's senders use.</summary>
 internal sealed record KinesisParts(
-    KinesisSettings Settings, string Region, Func<bool> IsDiskLow, Func<Random> NewRandom);
+    KinesisSettings Settings, string Region, Func<bool> IsDiskLow, Func<Random> NewRandom)
+{
+    /// <summary>The cluster is a copy of a running one, whose streams it must not write to.</summary>
+    public Func<bool> IsSuspended { get; init; } = static () => false;
+}

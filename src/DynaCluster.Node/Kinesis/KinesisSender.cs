@@ -87,7 +87,9 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
                 continue;
             }
 
-            string? problem = await parts.Settings.Endpoint.PutAsync(_feed.StreamArn, batch.Records, token);
+            string? problem = parts.IsSuspended()
+                ? "This cluster is a copy of a running one. See `dyna status`."
+                : await parts.Settings.Endpoint.PutAsync(_feed.StreamArn, batch.Records, token);
             if (batch.Records.Count < count)
             {
                 core.Metrics.Kinesis.Count(Table, KinesisMetrics.Delivered, count - batch.Records.Count);

@@ -4,6 +4,7 @@ using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Keys;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
+using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
@@ -161,6 +162,17 @@ public sealed class StoppedCluster : IDisposable
         {
             throw new SalvageException($"{copy.Folder} and {node.Folder} are both node {node.Identity.Node}, and may "
                 + "have conflicting histories. Specify only the newer one.");
+        }
+
+        // Equal terms and indexes may name different entries in such logs.
+        foreach (StoppedNode other in _nodes.SkipLast(1))
+        {
+            if (RunHistories.Conflicts(other.Histories, node.Histories).Select(static one => one.Mine).FirstOrDefault()
+                is { } disputed)
+            {
+                throw new SalvageException($"{other.Folder} and {node.Folder} know different histories of node "
+                    + $"{disputed.Node}, which has run again after a rollback or as a copy. Salvage them separately.");
+            }
         }
     }
 }

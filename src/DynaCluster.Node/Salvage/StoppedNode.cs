@@ -4,6 +4,7 @@ using DynaCluster.Model.Encryption;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Salvage;
 
@@ -44,6 +45,10 @@ internal sealed class StoppedNode : IDisposable
     public string Folder { get; }
 
     public NodeIdentity Identity { get; }
+
+    /// <summary>The node's own history, and those that it has witnessed.</summary>
+    public IEnumerable<RunHistory> Histories
+        => RunsFile.Load(Folder) is { } runs ? runs.Others.Append(runs.Own).OfType<RunHistory>() : [];
 
     public bool IsEncrypted => _keys.NewestLogKey is not null;
 

@@ -150,6 +150,9 @@ public sealed record CatalogSnapshot
     /// <summary>False while an older node makes enforcement, scaling and usage records pause.</summary>
     public bool SupportsCapacity { get; init; }
 
+    /// <summary>Another region has seen a later state of this one, so global tables are stopped.</summary>
+    public bool IsRolledBack => Cluster.RegionStanding is { Witness.Length: > 0 };
+
     /// <summary>Whether every node has reached a feature level.</summary>
     public bool Reaches(uint level) => Nodes.Count > 0 && Nodes.Values.All(node => node.Reaches(level));
 

@@ -32,6 +32,8 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
             JobRequest.ActionOneofCase.Window => ChangeWindow(request.Window),
             JobRequest.ActionOneofCase.Schedule => ChangeSchedule(request.Schedule),
             JobRequest.ActionOneofCase.RetentionTimeMs => SetRetentionTime(request.RetentionTimeMs),
+            JobRequest.ActionOneofCase.TwinTimeline => SetTwin(request.TwinTimeline),
+            JobRequest.ActionOneofCase.Retirement => AddRetirement(request.Retirement),
             _ => ApiErrors.NodesKnowNoBackups, // an action of a newer version
         };
         Save();
@@ -139,6 +141,19 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
     private JobResponse SetRetentionTime(long timeMs)
     {
         _state.RetentionTimeMs = timeMs;
+        return new JobResponse();
+    }
+
+    private JobResponse SetTwin(string timeline)
+    {
+        _state.TwinTimeline = timeline;
+        return new JobResponse();
+    }
+
+    private JobResponse AddRetirement(Retirement retirement)
+    {
+        _state.Retirements.Remove(_state.Retirements.FirstOrDefault(one => one.ClusterId == retirement.ClusterId));
+        _state.Retirements.Add(retirement);
         return new JobResponse();
     }
 

@@ -203,6 +203,9 @@ public static partial class NodeRules
             || cluster.Tasks.Any(static one => one
                 is { Kind: ClusterTaskKind.Replicas, State: ClusterTaskState.Running }))
             => ApiErrors.NodeLacksFiveReplicas,
+        < NodeDefinition.HistoryLevel when nodes.TrueForAll(static one => one.Reaches(NodeDefinition.HistoryLevel))
+            && (nodes.Count(static one => one.State == NodeState.Active) > 1 || edit.ReadRegions().Count > 0)
+            => ApiErrors.NodeKeepsNoHistory,
         _ => null,
     };
 

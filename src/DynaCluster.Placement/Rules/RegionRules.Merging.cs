@@ -285,6 +285,7 @@ public static partial class RegionRules
         }
 
         edit.StoreAbsent(edit.ReadAbsentTables().Where(absent => !absent.Global.Id.Equals(global.Id)));
+        RestoreOwnSettings(edit, made.Value, now, random);
         return made;
     }
 

@@ -38,6 +38,9 @@ public sealed record ChannelSettings
     /// goes on writing to the old one: the stream looks sound until its first message is lost.</summary>
     public bool ConnectsOnce { get; init; }
 
+    /// <summary>The run of the calling node, which every call names in a header; 0 for other callers.</summary>
+    public ulong Run { get; init; }
+
     /// <summary>Null: clear text.</summary>
     public ChannelTls? Tls { get; init; }
 

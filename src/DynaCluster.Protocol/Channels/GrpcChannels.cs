@@ -21,6 +21,7 @@ public static class GrpcChannels
         {
             HttpHandler = settings.Signing is { } signing && IsConfidential(address, settings)
                 ? new CallSigner(signing, address, CreateTransport(settings))
+                : settings.Run != 0 ? new RunHeader(settings.Run, CreateTransport(settings))
                 : CreateTransport(settings),
             DisposeHttpClient = true,
             MaxReceiveMessageSize = settings.ReceiveBytesMax,

@@ -14,8 +14,12 @@ public sealed record DataSafety(
     /// then depend on a third one.</summary>
     public (ulong From, ulong To)? FailedLink { get; init; }
 
+    /// <summary>The responding node knows of a clone or a rollback that waits for an operator.</summary>
+    public bool HasDoubts { get; init; }
+
     /// <summary>Every group has all the healthy replicas that it should have, and they reach each other.</summary>
-    public bool IsComplete => Groups.Count > 0 && FailedLink is null && Groups.All(static group => group.IsComplete);
+    public bool IsComplete
+        => Groups.Count > 0 && FailedLink is null && !HasDoubts && Groups.All(static group => group.IsComplete);
 
     /// <summary>Whichever node fails next, every key stays readable and writable.</summary>
     public bool ToleratesNodeFailure => FailedLink is null && IsWritable && Groups.All(static group
@@ -35,6 +39,7 @@ public sealed record DataSafety(
             since > 0 ? DateTimeOffset.FromUnixTimeMilliseconds(since) : null,
             [.. status.Groups.Select(group => GroupCopies.Of(status, group))])
         {
+            HasDoubts = status.Doubts.Count > 0,
             FailedLink = nodes.SelectMany(
                 static node => node.FailedLinks,
                 static (node, other) => ((ulong, ulong)?)(node.Definition.Id, other)).FirstOrDefault(),
@@ -45,7 +50,8 @@ public sealed record DataSafety(
     /// <param name="time">Says how late it is here.</param>
     /// <param name="offset">Of the reader's clock from UTC; null: as here.</param>
     public string Tell(TimeProvider time, TimeSpan? offset = null)
-        => Groups.Count == 0
+        => HasDoubts ? "A clone or a rollback was detected, and may need an operator."
+            : Groups.Count == 0
             ? "The responding node has no information about its cluster yet."
             : string.Create(CultureInfo.InvariantCulture, $"{WhoAnswers(time, offset)}: {WhatStands()}.");
 

@@ -50,9 +50,10 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
         return !wasReachable;
     }
 
-    public void Lose(string problem)
+    /// <param name="isRolledBack">The region responds, but is an older copy.</param>
+    public void Lose(string problem, bool isRolledBack = false)
     {
-        _health = _health with { Problem = problem };
+        _health = _health with { Problem = problem, IsRolledBack = isRolledBack };
         if (Volatile.Read(ref _reached) is { Task.IsCompleted: true } completed)
         {
             // If another caller has replaced the signal meanwhile, its signal may already have waiters and must stay.
@@ -93,5 +94,11 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
 /// <param name="ClockOffset">The offset of the region's clock from the local clock, in milliseconds.</param>
 internal sealed record LinkHealth(string Problem, TimeSpan RoundTrip, long ClockOffset)
 {
+    /// <summary>The problem of a region that responds and is intact, while this one must rejoin.</summary>
+    public const string OwnRollback = "nothing is exchanged, because this region was rolled back";
+
     public bool IsReachable => Problem.Length == 0;
+
+    /// <summary>The region responds, but must rejoin before anything is exchanged with it.</summary>
+    public bool IsRolledBack { get; init; }
 }

@@ -27,13 +27,21 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
     public override Task<RemoveRegionResponse> RemoveRegion(RemoveRegionRequest request, ServerCallContext context)
         => new RegionRemoval(parts.Role, parts.Trust).RemoveAsync(request, context.CancellationToken);
 
+    public override Task<RejoinRegionResponse> RejoinRegion(RejoinRegionRequest request, ServerCallContext context)
+        => new RegionRejoin(parts.Role, parts.Links).RunAsync(request, context.CancellationToken);
+
     public override Task<RegionStatusResponse> RegionStatus(RegionStatusRequest request, ServerCallContext context)
         => Task.FromResult(Status());
 
     public RegionStatusResponse Status()
     {
         CatalogSnapshot catalog = parts.Role.Catalog.Current;
-        RegionStatusResponse response = new() { Own = OwnRegion.Of(catalog) };
+        RegionStatusResponse response = new()
+        {
+            Own = OwnRegion.Of(catalog),
+            RolledBackWitness = catalog.Cluster.RegionStanding?.Witness ?? "",
+            StoppedTables = { RegionRejoin.StoppedTables(catalog).Select(static table => table.Name) },
+        };
         response.Regions.Add(parts.Links.All.Select(link => ReportOf(catalog, link))
             .Concat(UnregisteredRegions(catalog))
             .OrderBy(static region => region.Definition.Name, StringComparer.Ordinal));
@@ -95,6 +103,7 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
             Definition = link.Definition,
             Reachable = health.IsReachable,
             Problem = health.Problem,
+            IsRolledBack = health.IsRolledBack,
             RoundTripUs = (long)health.RoundTrip.TotalMicroseconds,
             ClockOffsetMs = health.ClockOffset,
         };

@@ -93,7 +93,8 @@ internal sealed class RegionRemoval(ReplicatorParts parts, RegionTrust trust)
         using RegionClient client = new(region.Endpoints, parts.Time, trust.TlsTo(region));
         try
         {
-            RegionHelloResponse left = await client.HelloAsync(new RegionHello { Region = own, Leaves = true }, token);
+            RegionHello hello = new() { Region = own, Leaves = true, Runs = new RegionWitness(parts).Present() };
+            RegionHelloResponse left = await client.HelloAsync(hello, token);
             if (left.Refusal.Length > 0 && ErrorCodes.Of(left.RefusalCode, left.Refusal) != ErrorCode.RegionNotFound)
             {
                 response.Notes.Add(Advice(left.Refusal));

@@ -16,6 +16,8 @@ namespace DynaCluster.Replication.Services;
 /// </summary>
 internal sealed class RegionsService(RegionsServiceParts parts)
 {
+    private RegionWitness Witness => parts.Gossip.Witness;
+
     /// <summary>Registers or removes the calling region, or only returns this region's definition.</summary>
     public async Task<RegionHelloResponse> HelloAsync(RegionHello hello, CancellationToken token)
     {
@@ -28,6 +30,13 @@ internal sealed class RegionsService(RegionsServiceParts parts)
 
         if (hello.Region is { } region)
         {
+            // Without histories, a hello may also introduce a third region.
+            if ((hello.Leaves || hello.Runs is not null) && parts.Links.Find(region.Id) is { Definition: var known }
+                && known.ClusterId == region.ClusterId && !Witness.Accepts(known, hello.Runs))
+            {
+                return new RegionHelloResponse { Refusal = RegionWitness.Rejection };
+            }
+
             CatalogRequest change = hello.Leaves
                 ? new CatalogRequest { RemoveRegion = new RemoveRegionChange { Name = region.Name } }
                 : new CatalogRequest
@@ -51,10 +60,16 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         return response;
     }
 
-    public Task<DeliveryResponse> DeliverAsync(DeliveryRequest delivery, CancellationToken token)
+    public async Task<DeliveryResponse> DeliverAsync(DeliveryRequest delivery, CancellationToken token)
     {
-        Find(delivery.Region, cluster: null);
-        return parts.Receiver.TakeAsync(delivery, token);
+        if (!MayExchange(Find(delivery.Region, cluster: null), delivery.Runs))
+        {
+            return new DeliveryResponse { Verdict = DeliveryVerdict.Later, Reason = "a region was rolled back" };
+        }
+
+        DeliveryResponse response = await parts.Receiver.TakeAsync(delivery, token);
+        response.Runs = response.Verdict == DeliveryVerdict.Taken ? await Witness.PresentAfterSaveAsync(token) : null;
+        return response;
     }
 
     /// <summary>
@@ -63,10 +78,19 @@ internal sealed class RegionsService(RegionsServiceParts parts)
     public async Task<SyncResponse> SyncAsync(SyncRequest request, CancellationToken token)
     {
         RegionLink link = Find(request.Region.Id, request.Region.ClusterId);
-        parts.Gossip.Hear(link, request.Tables);
-        await parts.Gossip.LearnAsync(link, request.Region, token); // its endpoints may have changed
-        await parts.Gossip.MergeAsync(link.News.Values, token);
-        SyncResponse response = new() { Region = OwnRegion.Of(parts.Role.Catalog.Current) };
+        if (MayExchange(link, request.Runs))
+        {
+            parts.Gossip.Hear(link, request.Tables);
+            await parts.Gossip.LearnAsync(link, request.Region, token); // its endpoints may have changed
+            await parts.Gossip.MergeAsync(link.News.Values, token);
+        }
+
+        SyncResponse response = new()
+        {
+            Region = OwnRegion.Of(parts.Role.Catalog.Current),
+            Runs = Witness.Present(),
+            Witnessed = Witness.WitnessedOf(link.Definition),
+        };
         response.Tables.Add(parts.Gossip.ComposeFor(link));
         response.ClockMs = parts.Role.Time.GetUtcNow().ToUnixTimeMilliseconds();
         return response;
@@ -104,6 +128,10 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         AccessRecord? policy = catalog.Access.Find(AccessKind.TablePolicy, AccessRecords.NameOf(table.Id));
         return new() { Replica = AccessRules.RulesOf(table, parts.Gossip.Trust.AsksForCredentials() ? policy : null) };
     }
+
+    /// <summary>A clone must neither deliver writes nor attract shipments to its endpoints (hazard X5).</summary>
+    private bool MayExchange(RegionLink caller, RegionRuns? runs)
+        => Witness.Accepts(caller.Definition, runs) && !parts.Role.Catalog.Current.IsRolledBack;
 
     /// <param name="region">The id of the calling region.</param>
     /// <param name="id">The table's global id.</param>

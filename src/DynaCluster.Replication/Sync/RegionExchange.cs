@@ -25,6 +25,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
             SyncRequest request = new()
             {
                 Region = gossip.Present(),
+                Runs = gossip.Witness.Present(),
                 ClockMs = parts.Time.GetUtcNow().ToUnixTimeMilliseconds(),
             };
             request.Tables.Add(gossip.ComposeFor(link));
@@ -65,6 +66,11 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         }
 
         _outage.End();
+        if (!await CompareHistoriesAsync(request.Runs, response, token))
+        {
+            return;
+        }
+
         TimeSpan roundTrip = parts.Time.GetElapsedTime(startedAt);
         long respondedAt = (parts.Time.GetUtcNow() - (roundTrip / 2)).ToUnixTimeMilliseconds();
         gossip.Hear(link, response.Tables);
@@ -78,6 +84,46 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         // CAs are trusted only in a request, where the sender's certificate has been checked.
         response.Region?.Authorities.Clear();
         await gossip.LearnAsync(link, response.Region, token);
+    }
+
+    /// <summary>Only a response is evidence, because a clone can call too.</summary>
+    /// <returns>Whether the regions may exchange data.</returns>
+    private async Task<bool> CompareHistoriesAsync(RegionRuns? presented, SyncResponse response, CancellationToken token)
+    {
+        string name = link.Definition.Name;
+        bool isAccused = gossip.Witness.IsAccused(presented, response.Witnessed);
+        if (isAccused && !parts.Catalog.Current.IsRolledBack)
+        {
+            parts.Log.RegionRolledBack(parts.Catalog.Current.Cluster.Region, name);
+            RollbackChange change = new() { Era = presented!.Era, Witness = name, WitnessedEra = response.Witnessed.Era };
+            await parts.Client.ChangeCatalogAsync(new CatalogRequest { Rollback = change }, token); // or the next time
+        }
+
+        if (!gossip.Witness.Accepts(link.Definition, response.Runs))
+        {
+            if (response.Runs is null)
+            {
+                link.Lose("its node has no history: it has just joined, or is an older copy with an earlier version");
+                return false;
+            }
+
+            if (!link.Health.IsRolledBack)
+            {
+                parts.Log.RegionRolledBack(name, parts.Catalog.Current.Cluster.Region);
+            }
+
+            link.Lose("its global tables are stopped until you run `dyna region rejoin` there", isRolledBack: true);
+            return false;
+        }
+
+        if (isAccused || parts.Catalog.Current.IsRolledBack)
+        {
+            gossip.Hear(link, response.Tables); // a rejoin copies from these definitions
+            link.Lose(LinkHealth.OwnRollback);
+            return false;
+        }
+
+        return true;
     }
 
     private double Jitter() => 0.9 + (_random.NextDouble() / 5);

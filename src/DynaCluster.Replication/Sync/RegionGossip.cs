@@ -14,6 +14,8 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
 {
     public RegionTrust Trust { get; init; } = RegionTrust.None;
 
+    public RegionWitness Witness { get; } = new(parts);
+
     /// <summary>
     /// Returns this region's definition. Only one node includes the CA certificates, because the nodes' files differ
     /// during a rotation: the catalog's leader if it is a replicator, otherwise the replicator with the lowest id.

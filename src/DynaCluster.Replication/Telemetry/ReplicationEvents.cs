@@ -5,6 +5,11 @@ namespace DynaCluster.Replication.Telemetry;
 /// <summary>The replicator's log events. They are logged once per cause, never once per shipment.</summary>
 internal static partial class ReplicationEvents
 {
+    [LoggerMessage(EventName = "RegionRolledBack", Level = LogLevel.Error,
+        Message = "The region {Region} was rolled back or cloned, so {Witness} exchanges nothing with it. If no other "
+            + "copy of it runs, run dyna region rejoin there")]
+    public static partial void RegionRolledBack(this ILogger log, string region, string witness);
+
     [LoggerMessage(EventName = "RegionReached", Level = LogLevel.Information,
         Message = "Region {Region} is reachable, with a round-trip time of {RoundTrip:F0} ms")]
     public static partial void RegionReached(this ILogger log, string region, double roundTrip);

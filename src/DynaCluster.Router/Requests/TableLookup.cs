@@ -64,11 +64,13 @@ internal readonly struct TableLookup
             Span<char> text = stackalloc char[TableNames.LengthMax];
             if (Encoding.ASCII.TryGetChars(given.Span, text, out int length) && TableNames.IsName(text[..length]))
             {
-                return Of(catalog.Find(text[..length]));
+                return Of(catalog, catalog.Find(text[..length]));
             }
         }
 
-        return name is { } other ? FindSlowly(catalog, options, Encoding.UTF8.GetString(other.Span), all) : Of(null);
+        return name is { } other
+            ? FindSlowly(catalog, options, Encoding.UTF8.GetString(other.Span), all)
+            : Of(catalog, null);
     }
 
     /// <summary>Adds what is wrong with the name that a request gives.</summary>
@@ -100,14 +102,15 @@ internal readonly struct TableLookup
         Outcome<string> resolved = TableNames.Resolve(name, options);
         return resolved.Error switch
         {
-            null => Of(catalog.Find(resolved.Value)),
+            null => Of(catalog, catalog.Find(resolved.Value)),
             { Type: "ResourceNotFoundException" } => new TableLookup(null, null, ApiErrors.ResourceMissing()),
             { } wrong => new TableLookup(null, wrong, null),
         };
     }
 
-    private static TableLookup Of(TableEntry? entry)
-        => entry is { Definition.Status: TableStatus.Active or TableStatus.Updating }
-            ? new TableLookup(entry, null, null)
-            : new TableLookup(null, null, ApiErrors.ResourceMissing());
+    private static TableLookup Of(CatalogSnapshot catalog, TableEntry? entry)
+        => entry is not { Definition.Status: TableStatus.Active or TableStatus.Updating }
+                ? new TableLookup(null, null, ApiErrors.ResourceMissing())
+            : catalog.IsRolledBack && entry.Definition.IsGlobal() ? Denied(ApiErrors.RegionRolledBack)
+            : new TableLookup(entry, null, null);
 }

@@ -10,7 +10,7 @@ namespace DynaCluster.Routing.Links;
 /// Opens the gRPC streams of <see cref="PartitionLink"/>. Each has its own connection, so that a failed stream cannot
 /// block the next one.
 /// </summary>
-internal sealed class GrpcNodes(Guid cluster, ChannelTls? tls = null)
+internal sealed class GrpcNodes(Guid cluster, ChannelTls? tls = null, ulong run = 0)
 {
     private static readonly ChannelSettings s_settings = new()
     {
@@ -25,7 +25,7 @@ internal sealed class GrpcNodes(Guid cluster, ChannelTls? tls = null)
     /// <inheritdoc cref="PartitionConnect"/>
     public async Task<PartitionConnection> ConnectAsync(string address, CancellationToken token)
     {
-        GrpcChannel channel = GrpcChannels.Open(address, s_settings with { Tls = tls });
+        GrpcChannel channel = GrpcChannels.Open(address, s_settings with { Tls = tls, Run = run });
         AsyncDuplexStreamingCall<PartitionCalls, PartitionAnswers>? call = null;
         try
         {
@@ -34,6 +34,11 @@ internal sealed class GrpcNodes(Guid cluster, ChannelTls? tls = null)
             Metadata answered = await call.ResponseHeadersAsync.WaitAsync(token);
             if (answered.GetValue(Partitions.ClusterHeader) != cluster.ToString("D"))
             {
+                if (answered.Count == 0 || answered.GetValue("grpc-status") is not null)
+                {
+                    await call.ResponseStream.MoveNext(token); // throws the reason for which the call was rejected
+                }
+
                 throw new IOException("the server is not a node of this cluster");
             }
 

@@ -8,10 +8,12 @@ namespace DynaCluster.Routing.Links;
 /// The links to all other nodes' groups, by node id, updated as the nodes' addresses change. Thread-safe.
 /// </summary>
 /// <param name="own">This node's id, used so that nodes that lose the same peer retry at different times.</param>
-public sealed class NodeLinks(Guid cluster, ulong own, TimeProvider time, ILogger log, ChannelTls? tls = null)
+/// <param name="run">Identifies this process to the other nodes.</param>
+public sealed class NodeLinks(
+    Guid cluster, ulong own, TimeProvider time, ILogger log, ChannelTls? tls = null, ulong run = 0)
     : IAsyncDisposable
 {
-    private readonly GrpcNodes _nodes = new(cluster, tls);
+    private readonly GrpcNodes _nodes = new(cluster, tls, run);
     private readonly SemaphoreSlim _changing = new(1);
     private volatile FrozenDictionary<ulong, (string Address, PartitionLink Link)> _links
         = FrozenDictionary<ulong, (string, PartitionLink)>.Empty;

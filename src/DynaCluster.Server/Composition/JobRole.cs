@@ -57,6 +57,9 @@ internal sealed class JobRole : IAsyncDisposable
             ImportIdentities = setup.Identities.ImportAsync,
             S3 = options.Backups.S3,
             IsArchiveNamed = options.Backups.Archive is not null,
+            Runs = node.Runs,
+            ClusterUptime = () => node.ClusterUptime,
+            FindClusterAsync = node.FindClusterAsync,
             SortSpace = new SortSpace(setup.Folder.OpenScratch)
             {
                 IsDiskLow = () => node.IsDiskLow,

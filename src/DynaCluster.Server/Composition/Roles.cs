@@ -49,7 +49,7 @@ public static class Roles
     /// <exception cref="StartRefusedException">The folder's content or the node port cannot be used.</exception>
     internal static async Task<ClusterNode> OpenNodeAsync(
         ServerOptions options, DataFolder folder, int grpcPort, ServerSecrets secrets, IKinesisEndpoint? kinesis,
-        SiteGuard site, ILoggerFactory logging, Random random, CancellationToken token)
+        SiteGuard site, Action restart, ILoggerFactory logging, Random random, CancellationToken token)
     {
         DiskNodeSettings settings = new()
         {
@@ -61,6 +61,9 @@ public static class Roles
             Entry = new ClusterEntrySettings(
                 options.Join, options.Bootstrap, options.Groups ?? ServerOptions.GroupsDefault),
             Zone = options.Zone,
+            Site = options.Site,
+            Restart = restart,
+            KeepingHistory = () => folder.RequireReader(FolderManifest.HistoryReader),
             IsStorage = options.IsStorage,
             IsReplicator = options.IsReplicator,
             AdvertisedHost = options.GrpcHost,
@@ -82,18 +85,7 @@ public static class Roles
                 ? ""
                 : NodeAddresses.Format(options.Host, options.Port),
             Memory = ProcessMemory.Divide(options.MemoryBytes, options.CacheBytes ?? 0),
-            Groups = new GroupSettings
-            {
-                Ttl = options.Ttl,
-                ClockOffsetMax = options.ClockOffsetMax,
-                DeletionDelayMax = options.IsEphemeral ? TimeSpan.Zero : Limits.DeletionDelayMax,
-                CheckInterval = options.CheckInterval,
-                Regions = new RegionBounds { BacklogBytesMax = options.RegionBacklogBytes },
-                Journal = new JournalTimes { MarkerInterval = options.Backups.JournalInterval },
-                Kinesis = kinesis is null || options.Kinesis is null
-                    ? new KinesisSettings()
-                    : new KinesisSettings { Endpoint = kinesis, BacklogBytesMax = options.Kinesis.BacklogBytes },
-            },
+            Groups = GroupSettingsOf(options, kinesis),
             Elasticity = options.Elasticity,
             MemoryBytes = options.MemoryBytes ?? GC.GetGCMemoryInfo().TotalAvailableMemoryBytes,
             TakingSplitGroup = () => folder.RequireReader(FolderManifest.SplitReader),
@@ -238,6 +230,7 @@ public static class Roles
             Partitions = node.Partitions,
             Client = CreateClient(node, random),
             Meters = node.Host.Capacity.Meters,
+            Runs = node.Runs,
             LeaderOf = node.LeaderOf,
             Connect = region => new RegionClient(
                 EndpointOrder.Of(region, node.Identity.Node), TimeProvider.System, trust.TlsTo(region)),
@@ -266,6 +259,19 @@ public static class Roles
             IsIsolated = () => node.IsIsolated,
             FindTable = name => node.Host.Catalog.Current.Find(name)?.Definition,
         };
+
+    private static GroupSettings GroupSettingsOf(ServerOptions options, IKinesisEndpoint? kinesis) => new()
+    {
+        Ttl = options.Ttl,
+        ClockOffsetMax = options.ClockOffsetMax,
+        DeletionDelayMax = options.IsEphemeral ? TimeSpan.Zero : Limits.DeletionDelayMax,
+        CheckInterval = options.CheckInterval,
+        Regions = new RegionBounds { BacklogBytesMax = options.RegionBacklogBytes },
+        Journal = new JournalTimes { MarkerInterval = options.Backups.JournalInterval },
+        Kinesis = kinesis is null || options.Kinesis is null
+            ? new KinesisSettings()
+            : new KinesisSettings { Endpoint = kinesis, BacklogBytesMax = options.Kinesis.BacklogBytes },
+    };
 
     /// <summary>What of the folder's content prevents a start, in words for the operator; null: something
     /// else.</summary>

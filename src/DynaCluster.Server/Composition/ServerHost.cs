@@ -56,11 +56,12 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     private DaxListener? _dax;
     private string? _daxUrl;
     private volatile bool _ready;
+    private volatile bool _restarts;
 
     /// <summary>Runs until a signal or a fault of the node.</summary>
-    /// <returns>The exit code.</returns>
+    /// <returns>The exit code; null if the node has asked to be started again.</returns>
     /// <exception cref="StartRefusedException">It did not start.</exception>
-    public async Task<int> RunAsync()
+    public async Task<int?> RunAsync()
     {
         using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
@@ -100,7 +101,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
         await stopping;
         _log.Stopped();
-        return ExitCodes.Clean;
+        return _restarts ? null : ExitCodes.Clean;
     }
 
     /// <summary>After a stop that timed out, a second call stops the components behind the one that hangs.</summary>
@@ -138,12 +139,12 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         ComponentStack outlivesNode = _components.Reserve(); // the node writes to the audit log until it has stopped
         SiteGuard site = new(options, _log);
         ClusterNode node = _node = _components.Add(await Roles.OpenNodeAsync(
-            options, folder, _grpcPort.EndPoint.Port, secrets, kinesis, site, logging, random, token));
+            options, folder, _grpcPort.EndPoint.Port, secrets, kinesis, site, Restart, logging, random, token));
         KeyEditor keys = Roles.CreateKeys(options, node, secrets, random);
         AuditLog audit = outlivesNode.AddDisposable(Roles.CreateAudit(options, node, keys.State, _meter, random));
         node.Host.Audit = audit;
         Task starting = Roles.StartNodeAsync(node, keys, folder, site, token);
-        await ReportWhileWaitingAsync(starting, keys, secrets, stores, audit);
+        await ReportWhileWaitingAsync(node, starting, keys, secrets, stores, audit);
         ComponentStack keyTasks = _components.Reserve(); // they follow the catalog for as long as jobs can change it
         RouterContext router = Roles.CreateRouter(options, node, stores, StartCache(node, random), logging, random);
         CapacityTasks capacity = StartCapacity(node, random);
@@ -197,14 +198,14 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
     }
 
-    /// <summary>A node cannot finish its start without the catalog's quorum. If that takes long, it serves the
-    /// cluster's status meanwhile, and authorizes it by its last copy of the catalog.</summary>
+    /// <summary>A node cannot finish its start while it is held, or without the catalog's quorum. It serves the
+    /// cluster's status and confirmations meanwhile, and authorizes them by its last copy of the catalog.</summary>
     private async Task ReportWhileWaitingAsync(
-        Task start, KeyEditor keys, ServerSecrets secrets, ArchiveStores stores, AuditLog audit)
+        ClusterNode node, Task start, KeyEditor keys, ServerSecrets secrets, ArchiveStores stores, AuditLog audit)
     {
-        await start.WaitAsync(s_statusDelay, TimeProvider.System)
+        await ((Task)Task.WhenAny(start, node.Held)).WaitAsync(s_statusDelay, TimeProvider.System)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (start.IsCompleted || _node is not { Host.Catalog.Current.Nodes.Count: > 1 } node
+        if (start.IsCompleted || (node.Host.Catalog.Current.Nodes.Count < 2 && !node.Held.IsCompleted)
             || _grpcPort is not { } port)
         {
             await start;
@@ -367,7 +368,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
     }
 
-    private string? WhyNotReady() => _ready && _node is { } node ? node.WhyNotReady() : "starting or stopping";
+    private string? WhyNotReady()
+        => _ready && _node is { } node ? node.WhyNotReady() : _node?.Doubt?.Text ?? "starting or stopping";
 
     private void Announce(string endpoint, string grpc, string admin, bool asksForCredentials)
     {
@@ -402,9 +404,16 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
     }
 
-    /// <summary>A second signal finds that it has begun and takes its default course: the process ends at once.
-    /// </summary>
-    private void OnSignal(PosixSignalContext context) => context.Cancel = BeginStop(context.Signal.ToString());
+    /// <summary>A second signal finds that it has begun and takes its default course: the process ends at once. A
+    /// signal during a restart makes that a stop.</summary>
+    private void OnSignal(PosixSignalContext context)
+        => context.Cancel = Interlocked.Exchange(ref _restarts, false) | BeginStop(context.Signal.ToString());
+
+    private void Restart()
+    {
+        _restarts = !_stop.Task.IsCompleted;
+        BeginStop("the node restarts, because it is held or rebuilt");
+    }
 
     /// <returns>Whether it had not begun yet.</returns>
     private bool BeginStop(string reason)

@@ -48,8 +48,14 @@ public static class ServerProgram
                 isTerminal: !Console.IsOutputRedirected, toStandardError: options.IsEphemeral, level: options.LogLevel);
             using OtlpExport? export = OtlpExport.Start(
                 options, ConsoleLogging.CreateServerLogger(logging, options.LogLevel));
-            await using ServerHost host = new(options, logging);
-            return await host.RunAsync();
+            while (true)
+            {
+                await using ServerHost host = new(options, logging);
+                if (await host.RunAsync() is { } exitCode)
+                {
+                    return exitCode;
+                }
+            }
         }
         catch (StartRefusedException e)
         {

@@ -14,7 +14,7 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
     public const string FileName = "dynacluster.folder";
 
     /// <summary>What this program writes and the newest that it reads.</summary>
-    public const int FormatNow = 5;
+    public const int FormatNow = 6;
 
     /// <summary>The oldest format whose programs understand what this one writes: the way back to an older build stays
     /// open.</summary>
@@ -31,6 +31,9 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
 
     /// <summary>Of a node that has taken a group that a split created.</summary>
     public const int SplitReader = 5;
+
+    /// <summary>Of a node that keeps a history. Other nodes would take an earlier version for an older copy.</summary>
+    public const int HistoryReader = 6;
 
     public byte[] ToJson()
     {

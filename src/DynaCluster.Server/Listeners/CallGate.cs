@@ -12,8 +12,10 @@ namespace DynaCluster.Server.Listeners;
 public sealed class CallGate(Gatekeeper gate, bool takesClearText)
 {
     private const string StatusPath = "/dynacluster.v1.Admin/ClusterStatus";
+    private const string ConfirmPath = "/dynacluster.v1.Admin/ConfirmNode";
 
-    /// <summary>The node is still waiting for the catalog's quorum, and reports nothing but the status.</summary>
+    /// <summary>The node is held or waits for the catalog's quorum, and serves only its status and confirmations.
+    /// </summary>
     public bool IsStarting { get; init; }
 
     public Task ServeAsync(HttpContext context, RequestDelegate next)
@@ -29,10 +31,10 @@ public sealed class CallGate(Gatekeeper gate, bool takesClearText)
 
     private RpcException? FindRefusal(HttpContext context)
         => !takesClearText && !TlsListener.IsEncrypted(context) ? ErrorStatus.Of(ApiErrors.TlsRequired)
-            : IsStarting && context.Request.Path.Value != StatusPath
+            : IsStarting && context.Request.Path.Value is not (StatusPath or ConfirmPath)
             ? new RpcException(new Status(
                 StatusCode.Unavailable,
-                "This node is starting, and waits for a quorum. Run `dyna status`, and start the nodes that are down."))
+                "This node is held or waits for a quorum. Run `dyna status`, and start the nodes that are down."))
         : Rights.Find(context.Request.Path.Value ?? "") is not { } permit
                 ? new RpcException(new Status(StatusCode.Unimplemented, "Method is unimplemented."))
             : gate.AdmitCall(context, permit, TlsListener.IsConfidential(context)) is { } error ? ErrorStatus.Of(error)

@@ -45,6 +45,11 @@ public static class ConfigPrinter
         WriteForBrowsers(writer, options);
         WriteCacheAndDax(writer, options);
         writer.WriteString(OptionTable.Zone.Name, options.Zone);
+        if (options.Site.Length > 0)
+        {
+            writer.WriteString(OptionTable.Site.Name, options.Site);
+        }
+
         writer.WriteString(
             OptionTable.Roles.Name,
             string.Join(',', new[]

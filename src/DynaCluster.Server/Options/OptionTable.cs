@@ -265,6 +265,10 @@ public static class OptionTable
             + "environment, a web identity, an AWS profile or the container's role, and instance uses the EC2 instance "
             + "metadata service. Default: standard.");
 
+    public static readonly OptionDefinition Site =
+        new("site", "NAME", "A name for the place where the node runs, such as its Kubernetes namespace. After it "
+            + "changes, the node may be a clone and waits for `dyna node confirm`. Default: that of the last start.");
+
     public static readonly OptionDefinition HoldLevel =
         new("hold-level", "", "Keeps the cluster at its current feature level, so that an upgrade can be rolled back. "
             + "Features of higher levels are rejected until no node has this option.");
@@ -290,7 +294,7 @@ public static class OptionTable
             ]),
         new("Cache and DAX", [Cache, DaxPort, DaxAdvertise]),
         new("Encryption at rest", [MasterKey, KmsKeys, AllowPlainArchive]),
-        new("Cluster", [Zone, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, HoldLevel]),
+        new("Cluster", [Zone, Site, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, HoldLevel]),
         new("Splits and repairs", [Split, SplitSize, SplitBusy, SplitAfter, ReplaceAfter, CheckInterval]),
         new("Region and account", [Region, Account, RegionBacklog, RouteByRegion]),
         new("Time to live (TTL)", [TtlSweepInterval, TtlChangeInterval]),

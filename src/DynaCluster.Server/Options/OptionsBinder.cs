@@ -54,7 +54,8 @@ public sealed partial class OptionsBinder(OptionValues values)
             NodePort = (int?)Number(OptionTable.NodePort, 0, ushort.MaxValue) ?? (ephemeral ? 0 : null),
             GrpcPort = (int?)Number(OptionTable.GrpcPort, 0, ushort.MaxValue) ?? (ephemeral ? 0 : null),
             Advertise = values.Find(OptionTable.Advertise),
-            Zone = Zone(),
+            Zone = Place(OptionTable.Zone) ?? "zone-1",
+            Site = Place(OptionTable.Site) ?? "",
             Join = Join(),
             Bootstrap = Flag(OptionTable.Bootstrap),
             Region = Name(OptionTable.Region, "us-east-1"),
@@ -192,13 +193,13 @@ public sealed partial class OptionsBinder(OptionValues values)
         }
     }
 
-    private string Zone()
+    private string? Place(OptionDefinition option)
     {
-        string text = values.Find(OptionTable.Zone) ?? "zone-1";
-        if (text.Length is 0 or > Limits.ZoneNameLengthMax
-            || !text.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
+        string? text = values.Find(option);
+        if (text is { Length: 0 or > Limits.ZoneNameLengthMax }
+            || text?.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.') == false)
         {
-            Fault(OptionTable.Zone, $"must be 1 to {Limits.ZoneNameLengthMax} letters, digits, dots and hyphens");
+            Fault(option, $"must be 1 to {Limits.ZoneNameLengthMax} letters, digits, dots and hyphens");
         }
 
         return text;

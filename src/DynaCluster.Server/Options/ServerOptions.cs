@@ -85,6 +85,9 @@ public sealed record ServerOptions
 
     public required string Zone { get; init; }
 
+    /// <summary>Empty if it was omitted.</summary>
+    public string Site { get; init; } = "";
+
     /// <summary>It may hold replicas.</summary>
     public required bool IsStorage { get; init; }
 

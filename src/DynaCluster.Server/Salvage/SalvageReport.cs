@@ -169,7 +169,8 @@ internal sealed class SalvageReport(SalvageOptions options, StoppedCluster stopp
         yield return $"Run: dyna backup restore --cluster {timeline} --all";
         if (!options.IsStaging)
         {
-            yield return "Keep the old nodes stopped. Restored streams have new ARNs and no unread records.";
+            yield return "Keep the old nodes stopped. If some may return, add --retire-source to that command.";
+            yield return "Restored streams have new ARNs and no unread records.";
         }
     }
 }

@@ -57,6 +57,13 @@ public static class AlertList
             Minutes = 1,
             Summary = "{{ $labels.instance }} had a damaged replica. Check its disk.",
         },
+        new("CloneOrRollback", "A node, cluster or region is a clone or was rolled back.", "runbooks/held-node.md")
+        {
+            Condition = $"{Doubts} > 0",
+            Minutes = 2,
+            Summary = "{{ $labels.instance }} has found a clone or a rollback. Run dyna status there.",
+            IsCritical = true,
+        },
         new("LinkFailed", "Two storage nodes cannot reach each other, but others reach both.",
             "runbooks/node-not-ready.md")
         {

@@ -172,7 +172,12 @@ public static class MetricList
         "Damaged stores that this node has replaced with a copy of an intact replica."));
 
     public static MetricDefinition StoresSetAside { get; } = Add(new(
-        Gauge, "dynacluster.replica.set_aside", "{store}", "Outvoted stores in this node's `set-aside` directory."));
+        Gauge, "dynacluster.replica.set_aside", "{store}",
+        "Outvoted stores and replaced data directories in this node's `set-aside` directory."));
+
+    public static MetricDefinition Doubts { get; } = Add(new(
+        Gauge, "dynacluster.doubts", "{doubt}",
+        "Clones and rollbacks of this node, its cluster or its region that may need an operator."));
 
     public static MetricDefinition Checks { get; } = Add(new(
         Counter, "dynacluster.checks", "{check}",

@@ -31,4 +31,5 @@ public enum Checker
     Kinesis,
     Regions,
     Health,
+    Clones,
 }

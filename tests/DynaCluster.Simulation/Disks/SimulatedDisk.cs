@@ -30,6 +30,15 @@ public sealed class SimulatedDisk(SimulatedWorld world)
     /// <summary>Replaces the files dynacluster.checks.</summary>
     public Dictionary<(uint Group, string Folder), ReplicaChecks> Checks { get; } = [];
 
+    /// <summary>Replaces the file node.runs.</summary>
+    public StoredRuns Runs { get; private set; } = new();
+
+    /// <summary>The last save of that file, for the checker of clones.</summary>
+    public DiskMoment Moment { get; private set; } = new(null, []);
+
+    /// <summary>Replaces the file node.rebuild.</summary>
+    public RebuildPlan? Rebuild { get; set; }
+
     public bool HasDamagedState => _engines.Values.Any(static engine => engine.DamagedFamily is not null);
 
     /// <summary>A bit of it changed and no new disk is in its place yet.</summary>
@@ -77,7 +86,34 @@ public sealed class SimulatedDisk(SimulatedWorld world)
         _engines.Clear();
         Checks.Clear();
         (_journalLength, _syncedLength) = (0, 0);
-        IsDamaged = false;
+        (IsDamaged, Runs, Moment) = (false, new(), new(null, []));
+    }
+
+    /// <summary>Makes this disk an atomic snapshot of another one, with what a power cut would leave of that.</summary>
+    public void CopyFrom(SimulatedDisk other)
+    {
+        Empty();
+        Append(other._journal.AsSpan(0, other._syncedLength));
+        (_syncedLength, Runs, Moment, Rebuild) = (_journalLength, other.Runs, other.Moment, other.Rebuild);
+        foreach (((uint, string) key, MemoryEngine engine) in other._engines)
+        {
+            _engines[key] = engine.Crash();
+        }
+    }
+
+    /// <summary>A crash during the save leaves either the old or the new file.</summary>
+    /// <param name="seen">The moments of other disks that the process has heard of.</param>
+    public async Task SaveRunsAsync(StoredRuns runs, IReadOnlyList<DiskMoment> seen, TimeProvider time)
+    {
+        bool isEarly = world.Random.Next(2) == 0;
+        await (isEarly ? Task.CompletedTask : WaitForSyncAsync(time));
+        if (SyncFails)
+        {
+            throw new IOException("Input/output error");
+        }
+
+        (Runs, Moment) = (runs, new DiskMoment(Moment, seen));
+        await (isEarly ? WaitForSyncAsync(time) : Task.CompletedTask);
     }
 
     /// <summary>Changes a bit of something that is synced, where whoever opens the log has to notice.</summary>

@@ -38,4 +38,7 @@ public sealed record RaftFrame(Guid Cluster, uint Group, ulong From, ulong To, l
 {
     /// <summary>The sender's node. A response returns on its request's connection, without a lookup.</summary>
     public int FromNode { get; init; }
+
+    /// <summary>The run of the sender's process; 0 in a scripted cluster.</summary>
+    public ulong FromRun { get; init; }
 }

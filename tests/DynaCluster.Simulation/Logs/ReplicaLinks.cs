@@ -33,6 +33,11 @@ public sealed class ReplicaLinks
 
     public SimulatedProcess Process { get; }
 
+    public ulong Run { get; init; }
+
+    /// <summary>Whether the process accepts requests from another one's run.</summary>
+    public Func<ulong, bool> Accepts { get; init; } = static _ => true;
+
     /// <summary>Frames that were for somebody else.</summary>
     public long RefusedCount { get; private set; }
 
@@ -76,12 +81,18 @@ public sealed class ReplicaLinks
 
     private void SendTo(int node, ReplicaIdentity from, ulong to, long call, RaftMessage message)
         => _port.Send(
-            node, new RaftFrame(from.Cluster, from.Group, from.Replica, to, call, message) { FromNode = _port.Node });
+            node,
+            new RaftFrame(from.Cluster, from.Group, from.Replica, to, call, message)
+            {
+                FromNode = _port.Node,
+                FromRun = Run,
+            });
 
     private void Receive(RaftFrame frame)
     {
         if (!_hosted.TryGetValue(frame.Group, out (ReplicaIdentity Replica, ReceiveMessage Receive) hosted)
-            || hosted.Replica.Cluster != frame.Cluster || hosted.Replica.Replica != frame.To)
+            || hosted.Replica.Cluster != frame.Cluster || hosted.Replica.Replica != frame.To
+            || (frame.Call >= 0 && !Accepts(frame.FromRun)))
         {
             RefusedCount++;
         }

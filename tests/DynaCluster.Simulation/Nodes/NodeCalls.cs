@@ -17,16 +17,23 @@ internal sealed class NodeCalls(SimulatedCluster cluster, NodeLife own)
     public static int NodeAt(string address)
         => int.Parse(address.Split(':')[0].AsSpan(HostPrefix.Length), CultureInfo.InvariantCulture);
 
-    /// <returns>Null if no process has the node's port open.</returns>
-    public NodeLife? Find(string address) => cluster.Nodes[NodeAt(address)].Listening;
+    public NodeRuns? Runs => own.Control?.Runs;
+
+    /// <returns>Null if no process has the node's port open, or that one rejects this one.</returns>
+    public NodeLife? Find(string address) => cluster.Nodes[NodeAt(address)].Listening is { Control.Runs: { } runs } life
+        && (!Connects(life) || runs.Accepts(Runs?.Ledger.Run ?? 0))
+        ? life
+        : null;
 
     public bool Connects(NodeLife other) => cluster.Network.Connects(own.Node, other.Node);
 
     /// <param name="target">Null to fail like a refused connection.</param>
     /// <param name="call">Runs in the target's process.</param>
+    /// <param name="isGated">False for the calls that every process may make.</param>
     /// <exception cref="IOException">There was no response. The call may have run, or may still run.</exception>
     public async Task<T> CallAsync<T>(
-        NodeLife? target, Func<NodeLife, ValueTask<T>> call, TimeSpan timeout, CancellationToken token)
+        NodeLife? target, Func<NodeLife, ValueTask<T>> call, TimeSpan timeout, CancellationToken token,
+        bool isGated = true)
     {
         if (target is null)
         {
@@ -36,7 +43,7 @@ internal sealed class NodeCalls(SimulatedCluster cluster, NodeLife own)
 
         try
         {
-            return await ExchangeAsync(target, call).WaitAsync(timeout, own.Process.Time, token);
+            return await ExchangeAsync(target, call, isGated).WaitAsync(timeout, own.Process.Time, token);
         }
         catch (Exception lost) when (lost is ProcessLostException or TimeoutException)
         {
@@ -44,13 +51,15 @@ internal sealed class NodeCalls(SimulatedCluster cluster, NodeLife own)
         }
     }
 
-    private async Task<T> ExchangeAsync<T>(NodeLife target, Func<NodeLife, ValueTask<T>> call)
+    private async Task<T> ExchangeAsync<T>(NodeLife target, Func<NodeLife, ValueTask<T>> call, bool isGated)
     {
         // The request travels on the target's timers, so that it can arrive after its sender has died.
         T response = await target.Process.CallAsync(async () =>
         {
             await TravelAsync(target, target.Process.Time);
-            return await call(target);
+            return !isGated || target.Control?.Runs.Accepts(Runs?.Ledger.Run ?? 0) != false
+                ? await call(target)
+                : throw new IOException("The nodes have not met");
         }).OnContext();
         await TravelAsync(target, own.Process.Time);
         return response;

@@ -6,6 +6,7 @@ using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Hosting;
+using DynaCluster.Node.Runs;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -48,7 +49,8 @@ internal sealed class NodeControl : IAsyncDisposable
         (_cluster, _life, _definition, _failed) = (cluster, life, definition, failed);
         _events = new NodeEvents(cluster, life.Node);
         Calls = new NodeCalls(cluster, life);
-        _directory = new NodeDirectory(Id, _peers, SetLinks);
+        Runs = CreateRuns(cluster.Nodes[life.Node]);
+        _directory = new NodeDirectory(Id, _peers, SetLinks) { Locate = Runs.Guard.Exchange.Met.Locate };
         _heard = new LastHeard(Time);
 
         // It creates its directory only for checkpoints, which the simulator does not request.
@@ -75,6 +77,7 @@ internal sealed class NodeControl : IAsyncDisposable
                 PostponesDeletions = () => Host.Clock.PostponesDeletions,
                 HasFreshReplica = () => Host.HasFreshReplica,
                 Heard = _heard.Note,
+                Locate = Runs.Guard.Exchange.Met.Locate,
             },
             Catalog, Time, _events);
         _readiness = new ReadinessMonitor(Id, Catalog, () => Host.Replicas, Time, failed)
@@ -91,6 +94,8 @@ internal sealed class NodeControl : IAsyncDisposable
     public CatalogView Catalog { get; } = new();
 
     public NodeCalls Calls { get; }
+
+    public NodeRuns Runs { get; }
 
     public SnapshotStore Snapshots { get; }
 
@@ -135,8 +140,9 @@ internal sealed class NodeControl : IAsyncDisposable
             },
             Time, _events, _failed);
         follower.LoadSaved();
-        await _directory.FollowAsync(Catalog.Current);
         _life.IsListening = true;
+        await Runs.Guard.AdmitAsync(_tasks, CancellationToken.None);
+        await _directory.FollowAsync(Catalog.Current);
         _tasks.Start(new PlacementFollower(
             Catalog, _directory, new ReplicaReconciler(ClusterId, Id, Host, _events), Time, _failed));
         _tasks.Start(_probe);
@@ -155,6 +161,12 @@ internal sealed class NodeControl : IAsyncDisposable
             },
             Catalog, _partitions, Time, _events));
         await Catalog.WaitForAsync(await announcer.Heard, CancellationToken.None);
+        if (node.Disk.Rebuild is { } plan)
+        {
+            await NodeRebuild.RemoveOldNodeAsync(plan, Catalog.Current, _partitions, Time, CancellationToken.None);
+            node.Disk.Rebuild = null;
+        }
+
         _tasks.Start(_readiness);
     }
 
@@ -187,6 +199,18 @@ internal sealed class NodeControl : IAsyncDisposable
         await _tasks.DisposeAsync();
         _life.IsListening = false;
     }
+
+    private NodeRuns CreateRuns(SimulatedNode node) => new(
+        node.Disk, (ulong)_cluster.World.Random.NextInt64(1, long.MaxValue), Time,
+        ledger => new RunParts(ClusterId, _definition, ledger, Catalog, Time, _events)
+        {
+            Peer = Peer,
+            Seeds = node.Seeds,
+            Replicas = () => Host.Replicas,
+            Restart = () => node.Restart(_life),
+            PlanRebuild = plan => node.Disk.Rebuild = plan,
+            Failed = _failed,
+        });
 
     private IPartitionChannel? LinkTo(ulong node) => DirectLinkTo(Fitness.Reach.RelayFor(node)) is { } relay
         ? new RelayChannel((request, token) => relay.SendAsync(request, node, token))

@@ -21,6 +21,11 @@ internal sealed class NodeEvents(SimulatedCluster cluster, int node) : ILogger, 
         Func<TState, Exception?, string> formatter)
     {
         cluster.World.Trace.Add($"node {node}: {formatter(state, exception)}");
+        if (eventId.Name == "NodeDoubted")
+        {
+            cluster.Doubted(cluster.Nodes[node], formatter(state, exception));
+        }
+
         if (exception is not null)
         {
             cluster.Found(Checker.None, $"node {node} logged {exception}");

@@ -99,6 +99,9 @@ public sealed record NodeForms
     /// controller and several nodes.</summary>
     public bool HasFaultyNodes { get => field && HasController && Nodes > 1; init; }
 
+    /// <summary>Each node has a second machine, which runs only copies of its disk.</summary>
+    public bool HasCopies { get; init; }
+
     /// <summary>The rule by which a status claims that the cluster tolerates a node failure.</summary>
     public Func<ClusterStatusResponse, bool> ClaimsTolerance { get; init; }
         = static status => DataSafety.Of(status).ToleratesNodeFailure;

@@ -30,6 +30,7 @@ public sealed class SimulatedCluster
         Forms = forms;
         Id = new Guid((int)(RegionId.Of(forms.Region) & int.MaxValue), 2, 3, [4, 5, 6, 7, 8, 9, 10, 11]);
         Found = found;
+        Doubted = (node, text) => found(Checker.Clones, $"node {node.Number} raises a false alarm: {text}");
         Network = new SimulatedNetwork(world);
         Archive = new SimulatedArchive(world);
         Watch = new LogWatch(text => found(Checker.RaftLog, text))
@@ -40,7 +41,7 @@ public sealed class SimulatedCluster
         };
         QuorumPatience = TimeSpan.FromMilliseconds(world.Random.Next(200, 3000));
         Pace = forms.Paces[world.Random.Next(forms.Paces.Count)];
-        int spares = forms is { Elastic: not null, Nodes: > 1 } ? 1 : 0;
+        int spares = forms.HasCopies ? forms.Nodes : forms is { Elastic: not null, Nodes: > 1 } ? 1 : 0;
         Nodes = [.. Enumerable.Range(0, forms.Nodes + spares).Select(number => new SimulatedNode(this, number))];
         Ring = new RingHistory(forms.DataGroups, text => found(Checker.Splits, text));
         if (forms.HasController)
@@ -63,6 +64,9 @@ public sealed class SimulatedCluster
     public NodeForms Forms { get; }
 
     public Action<Checker, string> Found { get; }
+
+    /// <summary>Hears when a node reports a clone or a rollback. By default that is a finding.</summary>
+    public Action<SimulatedNode, string> Doubted { get; set; }
 
     /// <summary>Node N is in zone N modulo this.</summary>
     public int ZoneCount { get; private set; } = 1;
@@ -249,6 +253,11 @@ public sealed class SimulatedCluster
             ReplaceAfter = TimeSpan.FromSeconds(World.Random.Next(3) == 0 ? 0 : 2.5),
         };
         Nodes[0].Found();
+        foreach (SimulatedNode node in Nodes.Where(static node => node.IsCopy))
+        {
+            node.StayAway();
+        }
+
         for (uint group = 0; group <= Forms.DataGroups; group++)
         {
             NoteFounders(group, new Membership(group + 1UL));

@@ -30,8 +30,11 @@ public sealed partial class SimulatedNode
     internal CatalogCopy? SavedCatalog { get; set; }
 
     /// <summary>The node that created the cluster has none, as when it was started alone.</summary>
-    internal IReadOnlyList<string> Seeds => Id == DiskNode.FounderId ? []
-        : [.. _cluster.Nodes.Except([this]).Select(static node => NodeCalls.AddressOf(node.Number))];
+    internal IReadOnlyList<string> Seeds => Disk.Rebuild is { } plan ? plan.Seeds
+        : Id == DiskNode.FounderId && !IsCopy && !KnowsCopies ? []
+        : [.. from node in _cluster.Nodes
+              where node != this && (node.IsCopy == IsCopy || KnowsCopies)
+              select NodeCalls.AddressOf(node.Number)];
 
     /// <summary>Makes this the node that creates the cluster.</summary>
     internal void Found()
@@ -70,7 +73,7 @@ public sealed partial class SimulatedNode
         _world.Random.NextBytes(incarnation);
         return new NodeDefinition
         {
-            Zone = $"zone-{Number % _cluster.ZoneCount}",
+            Zone = $"zone-{(IsCopy ? Number - _cluster.Forms.Nodes : Number) % _cluster.ZoneCount}",
             NodeAddress = NodeCalls.AddressOf(Number),
             Incarnation = ByteString.CopyFrom(incarnation),
             State = NodeState.Active,

@@ -163,6 +163,7 @@ public sealed partial class SimulatedNode
     {
         try
         {
+            BeginRebuild();
             life.Control = _cluster.Forms.HasController
                 ? new NodeControl(_cluster, life, await JoinAsync(life), fault => Stop(life, "a task failed", fault))
                 : null;
@@ -203,7 +204,11 @@ public sealed partial class SimulatedNode
         NodeForms forms = _cluster.Forms;
         ReplicaLinks? links = forms.Nodes == 1 ? null : new ReplicaLinks(
             _cluster.Network, Number, process,
-            control is null ? _cluster.Directory.Find : (_, replica) => control.FindNodeOf(replica));
+            control is null ? _cluster.Directory.Find : (_, replica) => control.FindNodeOf(replica))
+        {
+            Run = control?.Runs.Ledger.Run ?? 0,
+            Accepts = run => control?.Runs.Accepts(run) != false,
+        };
         SlowReads? slow = log.DiskReads as SlowReads;
         return new NodeHost(
             new NodeSettings

@@ -4,25 +4,29 @@ using DynaCluster.Model;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Control;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 
 namespace DynaCluster.Simulation.Nodes;
 
 /// <summary>Replaces <c>ClusterClient</c> and the gRPC service that it calls.</summary>
 internal sealed class SimulatedPeer(SimulatedCluster nodes, NodeCalls calls, string address) : IClusterPeer
 {
-    public Task<HelloResponse> HelloAsync(CancellationToken token) => calls.CallAsync(
-        nodes.Nodes[NodeCalls.NodeAt(address)].Greeting,
-        life =>
-        {
-            HelloResponse hello = new()
-            {
-                ClusterId = ClusterClient.NameOf(nodes.Id),
-                Node = life.Control?.Id ?? 0,
-                Incarnation = life.Incarnation,
-            };
-            return new ValueTask<HelloResponse>(life.Control?.Fitness.Describe(hello) ?? hello);
-        },
-        Limits.ClusterAnswerDuration, token);
+    private SimulatedNode Node => nodes.Nodes[NodeCalls.NodeAt(address)];
+
+    public Task<HelloResponse> HelloAsync(CancellationToken token)
+        => calls.CallAsync(Node.Greeting, Describe, Limits.ClusterAnswerDuration, token);
+
+    public Task<HelloResponse> IdentifyAsync(CancellationToken token)
+        => calls.CallAsync(Node.Greeting, Describe, Limits.MeetingDuration, token, isGated: false);
+
+    public async Task<Greeting> MeetAsync(Greeting own, CancellationToken token)
+    {
+        (Greeting response, DiskMoment? moment) = await calls.CallAsync(
+            Node.Listening, life => ValueTask.FromResult(life.Control!.Runs.Respond(own)), Limits.MeetingDuration,
+            token, isGated: false);
+        calls.Runs?.NoteSeen(moment);
+        return response;
+    }
 
     public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token) => calls.CallAsync(
         calls.Find(address), static life => new ValueTask<NodeStatus>(life.Control!.Status()),
@@ -56,5 +60,17 @@ internal sealed class SimulatedPeer(SimulatedCluster nodes, NodeCalls calls, str
         {
             yield return copies!.Current; // the call has set it
         }
+    }
+
+    private ValueTask<HelloResponse> Describe(NodeLife life)
+    {
+        HelloResponse hello = new()
+        {
+            ClusterId = ClusterClient.NameOf(nodes.Id),
+            Node = life.Control?.Id ?? 0,
+            Incarnation = life.Incarnation,
+            Run = life.Control?.Runs.Ledger.Run ?? 0,
+        };
+        return new ValueTask<HelloResponse>(life.Control?.Fitness.Describe(hello) ?? hello);
     }
 }

@@ -58,6 +58,7 @@ public sealed class SimulatedRegions
         {
             Node = life.Id,
             Catalog = host.Catalog,
+            Runs = life.Control?.Runs.Ledger,
             Partitions = Mutant.Groups(life.Partitions, cluster),
             Client = life.CreateClient(life.Partitions, World.Random),
             LeaderOf = group => cluster.LeaderFor(life, group),

@@ -31,6 +31,9 @@ public sealed class RunReport
     /// <summary>Reads that a cache has served.</summary>
     public long HitCount { get; set; }
 
+    /// <summary>A disk was rolled back, and a running node had seen its later state.</summary>
+    public bool HasWitnessedLoss { get; set; }
+
     public int LifeCount { get; private set; }
 
     public int CrashCount { get; private set; }

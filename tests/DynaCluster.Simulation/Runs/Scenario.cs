@@ -18,6 +18,9 @@ public sealed record Scenario(int Seed)
 
     public IReadOnlyList<Feature> Features { get; init; } = [];
 
+    /// <summary>It is a <see cref="CloneRun"/>, which has no features.</summary>
+    public bool HasClones { get; init; }
+
     /// <summary>A key of <see cref="Mutant.All"/> or <see cref="RegionMutant.All"/>, or empty.</summary>
     public string MutantName { get; init; } = "";
 
@@ -63,11 +66,13 @@ public sealed record Scenario(int Seed)
     /// <param name="trace">Receives every event of the run.</param>
     public RunReport Run(Action<string>? trace = null) => Regions > 1
         ? RegionsRun.Run(Seed, new RegionForms(Regions, Forms) { Mutant = RegionMutant }, Operations, trace)
+        : HasClones ? CloneRun.Run(Seed, Forms, trace)
         : SimulationRun.Run(Seed, Forms, Operations, trace);
 
     public override string ToString()
         => $"--seed {Seed} --nodes {Nodes} --operations {Operations}"
             + (Regions > 1 ? $" --regions {Regions}" : "")
+            + (HasClones ? " --clones" : "")
             + string.Concat(Features.Select(static feature => $" {feature.Option}"))
             + (MutantName.Length > 0 ? $" --mutant {MutantName}" : "");
 }

@@ -27,6 +27,10 @@ public sealed class SimulationCommand
         new("--jobs") { Description = "Number of seeds that run at the same time. Default: one per core." };
     private readonly Option<int> _nodes = new("--nodes") { Description = "Number of nodes in a cluster. Default: 3." };
     private readonly Option<int> _regions = new("--regions") { Description = "Number of regions. Default: 1." };
+    private readonly Option<bool> _clones = new("--clones")
+    {
+        Description = "Instead of the usual workloads and faults, clone, move and revert the disks of 3 or 5 nodes.",
+    };
     private readonly Option<int> _operations = new("--operations")
     {
         Description = $"Number of operations per client. Default: {SimulationRun.OperationsDefault}.",
@@ -58,7 +62,7 @@ public sealed class SimulationCommand
     private static string[] MutantNames => [.. Mutant.All.Keys, .. RegionMutant.All.Keys];
 
     /// <summary>The options that --explore and --failed set for each seed.</summary>
-    private Option[] Shape => [_nodes, _regions, .. _features.Values];
+    private Option[] Shape => [_nodes, _regions, _clones, .. _features.Values];
 
     /// <returns>The exit code: 1 if a run had a finding, and 2 if the arguments are invalid.</returns>
     public int Run(string[] arguments, TextWriter output, TextWriter errors)
@@ -98,6 +102,7 @@ public sealed class SimulationCommand
         Exclude(parsed, _failed, [_seed, _seeds, _from, _explore, .. Shape]);
         Exclude(parsed, _explore, [_mutant, .. Shape]);
         Exclude(parsed, _seed, [_from]);
+        Exclude(parsed, _clones, [_regions, _mutant, .. _features.Values]);
         bool explores = parsed.GetValue(_explore);
         int count = Number(parsed, _seeds, 1, SeedsMax) ?? (IsGiven(parsed, _seed) ? 1 : SeedsDefault);
         int first = Number(parsed, IsGiven(parsed, _seed) ? _seed : _from, int.MinValue, int.MaxValue - count + 1)
@@ -108,6 +113,7 @@ public sealed class SimulationCommand
         {
             Nodes = Find(parsed, _nodes) ?? 3,
             Regions = Find(parsed, _regions) ?? 1,
+            HasClones = parsed.GetValue(_clones),
             Features = [.. Feature.All.Where(feature => parsed.GetValue(_features[feature]))],
         };
         IEnumerable<Scenario> scenarios = parsed.GetValue(_failed)
@@ -132,6 +138,7 @@ public sealed class SimulationCommand
             : scenario.Features.FirstOrDefault(static feature => !feature.WorksWithRegions)?.Option;
         return scenario.Regions > 1 && option is not null
             ? throw new FormatException($"{option} works only with one region.")
+            : scenario is { HasClones: true, Nodes: 1 } ? throw new FormatException("--clones needs several nodes.")
             : scenario;
     }
 

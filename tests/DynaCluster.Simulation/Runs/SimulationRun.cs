@@ -126,7 +126,7 @@ public static class SimulationRun
                     sites.ConnectAt(id / 2), SharingClientCount + 1 + id, id % 2 == 0, isOver))]);
     }
 
-    private static async Task<RowTable> CreateTableAsync(Connection connection, Protocol.CatalogRequest request)
+    internal static async Task<RowTable> CreateTableAsync(Connection connection, Protocol.CatalogRequest request)
     {
         string name = request.CreateTable.Draft.Name;
         while (true)

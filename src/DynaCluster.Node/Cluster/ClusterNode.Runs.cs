@@ -1,0 +1,78 @@
+using DynaCluster.Node.Runs;
+using DynaCluster.Node.Telemetry;
+using DynaCluster.Placement.Runs;
+using DynaCluster.Protocol;
+using Microsoft.Extensions.Logging;
+
+namespace DynaCluster.Node.Cluster;
+
+/// <summary>Composes the detection of clones and rollbacks.</summary>
+public sealed partial class ClusterNode
+{
+    private readonly RunGuard _guard;
+    private readonly NodeRebuild? _rebuild;
+
+    /// <summary>This node's history, and those that it has witnessed.</summary>
+    public RunLedger Runs { get; }
+
+    /// <summary>Null unless the node is held, or disagrees with other nodes about a history.</summary>
+    public Doubt? Doubt => _guard.Doubt;
+
+    /// <inheritdoc cref="RunGuard.Held"/>
+    public Task Held => _guard.Held;
+
+    /// <inheritdoc cref="RunExchange.ClusterUptime"/>
+    public TimeSpan ClusterUptime => _guard.Exchange.ClusterUptime;
+
+    /// <returns>The id of the cluster that responds at a node address; null if none does.</returns>
+    public async Task<string?> FindClusterAsync(string address, CancellationToken token)
+    {
+        try
+        {
+            HelloResponse hello = await _clients.To(address).IdentifyAsync(token);
+            return hello.ClusterId.IsEmpty ? null : new Guid(hello.ClusterId.Span, bigEndian: true).ToString("D");
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
+    private static RunLedger OpenLedger(DiskNodeSettings settings, ILogger events)
+    {
+        StoredRuns? stored = RunsFile.Load(settings.Folder);
+        if (stored is null)
+        {
+            events.HistoryDamaged(Path.Combine(settings.Folder, RunsFile.FileName));
+        }
+
+        Action? keepingHistory = settings.KeepingHistory;
+        void Save(StoredRuns runs)
+        {
+            if (runs.Own is not null)
+            {
+                keepingHistory?.Invoke();
+                keepingHistory = null;
+            }
+
+            RunsFile.Save(settings.Folder, runs);
+        }
+
+        return new RunLedger(
+            stored ?? new(), (ulong)settings.Random.NextInt64(1, long.MaxValue),
+            runs => Task.Factory.StartNew(
+                () => Save(runs), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+    }
+
+    private RunGuard CreateGuard()
+        => new(new RunParts(Identity.Cluster, _definition, Runs, _catalog, _settings.Time, _events)
+        {
+            Peer = _clients.To,
+            Seeds = _settings.Entry.Seeds,
+            Site = _settings.Site,
+            Replicas = () => Host.Replicas,
+            Restart = _settings.Restart,
+            PlanRebuild = plan => NodeRebuild.Plan(_settings.Folder, plan),
+            Failed = Fail,
+        });
+}

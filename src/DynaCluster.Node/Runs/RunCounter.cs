@@ -1,0 +1,40 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Flows;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Node.Runs;
+
+/// <summary>Raises the count of an admitted node's run while anyone can witness it, and saves what the node has
+/// witnessed. It is separate from the meetings, so that neither a hung disk nor a silent node stops the other.
+/// </summary>
+internal sealed class RunCounter(RunParts parts) : BackgroundTask(parts.Failed)
+{
+    private bool HasWitnesses => parts.Members.Any() || parts.Catalog.Current.Regions.Count > 0;
+
+    /// <summary>A history begins only when every node understands it. A router's directory needs none, because an
+    /// older copy of it lacks nothing that matters.</summary>
+    private bool KeepsHistory => parts.Ledger.Current.Own is not null
+        || ((parts.Self.Storage || parts.Self.Replicator) && HasWitnesses
+            && parts.Catalog.Current.Reaches(NodeDefinition.HistoryLevel));
+
+    public Task CountAsync()
+    {
+        if (KeepsHistory)
+        {
+            NodeDefinition self = parts.Self;
+            parts.Ledger.BeginCounting(
+                new RunHistory { Incarnation = self.Incarnation, Node = self.Id, Address = self.NodeAddress });
+        }
+
+        return parts.Ledger.SaveAsync();
+    }
+
+    protected override async Task ActAsync()
+    {
+        await Task.Delay(Limits.RunCountPause, parts.Time, Stopping);
+        if ((KeepsHistory && HasWitnesses) || parts.Ledger.HasUnsavedChanges)
+        {
+            await CountAsync();
+        }
+    }
+}

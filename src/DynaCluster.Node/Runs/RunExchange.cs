@@ -1,0 +1,205 @@
+using DynaCluster.Model;
+using DynaCluster.Placement.Runs;
+using DynaCluster.Protocol;
+using Google.Protobuf;
+
+namespace DynaCluster.Node.Runs;
+
+/// <summary>
+/// Compares histories with other processes, in both directions. Two processes exchange data only after a recent meeting
+/// in which all their histories agreed, including those of third nodes (hazard X3). Thread-safe.
+/// </summary>
+internal sealed class RunExchange(RunParts parts)
+{
+    /// <summary>A larger cluster meets less often, so a node's work does not grow with the square of its size.
+    /// </summary>
+    private const int NodesPerPause = 10;
+
+    private readonly Lock _merging = new();
+    private readonly string _cluster = parts.Cluster.ToString("D");
+    private readonly long _startedAt = parts.Time.GetTimestamp();
+    private volatile IReadOnlyList<Meeting> _meetings = [];
+    private volatile string? _stranger;
+    private volatile bool _isAdmitted;
+    private long _earlierUptimeMs;
+
+    public MetPeers Met { get; } = new(parts.Time);
+
+    /// <summary>False while the node is starting or held. It then compares histories, but accepts none.</summary>
+    public bool IsAdmitted { get => _isAdmitted; set => _isAdmitted = value; }
+
+    /// <summary>The responses of the last round. Only these count as evidence, because anyone can call, but a clone
+    /// does not respond at the original's address (hazard X2).</summary>
+    public IReadOnlyList<Meeting> Meetings => _meetings;
+
+    /// <summary>The address of a caller that the catalog lacks, but that has seen a later state of this node here.
+    /// </summary>
+    public string? Stranger => _stranger;
+
+    public TimeSpan Pause => Math.Max(1, parts.Members.Count() / NodesPerPause) * Limits.RunCountPause;
+
+    /// <summary>For how long some admitted process of the cluster has always been running.</summary>
+    public TimeSpan ClusterUptime
+        => parts.Time.GetElapsedTime(_startedAt) + TimeSpan.FromMilliseconds(Volatile.Read(ref _earlierUptimeMs));
+
+    private RunLedger Ledger => parts.Ledger;
+
+    /// <summary>Calls the addresses, and replaces <see cref="Meetings"/>.</summary>
+    public async Task MeetAsync(IEnumerable<string> addresses, CancellationToken token)
+    {
+        Meeting?[] meetings = await Task.WhenAll(addresses.Select(address => MeetAsync(address, token)));
+        _meetings = [.. meetings.OfType<Meeting>()];
+    }
+
+    public Greeting Respond(Greeting caller)
+    {
+        if (caller.ClusterId != _cluster)
+        {
+            return new Greeting
+            {
+                ClusterId = _cluster,
+                Retirement = parts.Catalog.Current.Recovery.Retirements
+                    .LastOrDefault(retirement => retirement.ClusterId == caller.ClusterId),
+            };
+        }
+
+        bool isAccepted = Hear(caller);
+        Greeting response = Greet();
+        response.Retirement = Ledger.Current.Retirement;
+        response.Coverage = isAccepted ? null : CoverageFor(caller.Node);
+        response.Disputed.Add(
+            from meeting in _meetings
+            let history = meeting.Peer.Histories.Find(caller.Incarnation)
+            where history is not null && response.Histories.Find(caller.Incarnation)?.ConflictsWith(history) == true
+            select history);
+        if (caller.Histories.Find(parts.Self.Incarnation) is { } seen && seen.Address == parts.Self.NodeAddress
+            && !Ledger.Current.Own.Reaches(seen) && parts.Members.All(node => node.Incarnation != caller.Incarnation))
+        {
+            _stranger = caller.Address;
+        }
+
+        return response;
+    }
+
+    /// <summary>A meeting expires, because either side may have followed another history since.</summary>
+    /// <returns>A token that ends the call; null if the process may not call.</returns>
+    public CancellationToken? Accept(ulong run)
+        => !IsAdmitted ? null
+            : run == Ledger.Run ? CancellationToken.None
+            : Met.Find(run, (2 * Pause) + Limits.MeetingDuration);
+
+    private Greeting Greet() => new()
+    {
+        ClusterId = _cluster,
+        Node = parts.Self.Id,
+        Incarnation = parts.Self.Incarnation,
+        Run = Ledger.Run,
+        Address = parts.Self.NodeAddress,
+        IsAdmitted = IsAdmitted,
+        Histories = { Ledger.Histories },
+        ClusterUptimeMs = (long)ClusterUptime.TotalMilliseconds,
+    };
+
+    private async Task<Meeting?> MeetAsync(string address, CancellationToken token)
+    {
+        Greeting peer;
+        try
+        {
+            peer = await parts.Peer(address).MeetAsync(Greet(), token);
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+
+        if (peer.Retirement is { } retirement && retirement.ClusterId == _cluster)
+        {
+            Ledger.Retire(retirement);
+        }
+
+        if (peer.ClusterId != _cluster || parts.FormerMembers.Any(node => node.Incarnation == peer.Incarnation))
+        {
+            return null;
+        }
+
+        Hear(peer);
+        return new Meeting(address, peer);
+    }
+
+    /// <returns>Whether the two processes may exchange data.</returns>
+    private bool Hear(Greeting peer)
+    {
+        if (!IsAdmitted || !peer.IsAdmitted || peer.Incarnation == parts.Self.Incarnation)
+        {
+            return false;
+        }
+
+        lock (_merging)
+        {
+            StoredRuns known = Ledger.Current;
+            if (RunHistories.Conflicts(known.Others, peer.Histories).Any()
+                || (peer.Histories.Find(parts.Self.Incarnation) is { } seen && !known.Own.Reaches(seen)))
+            {
+                Met.Revoke(peer);
+                return false;
+            }
+
+            // A greeting of the node's previous process may arrive late.
+            if (known.Others.Find(peer.Incarnation) is { Runs: [.., var last] } witnessed && last.Id != peer.Run
+                && !peer.Histories.Find(peer.Incarnation).Reaches(witnessed))
+            {
+                return false;
+            }
+
+            Merge(peer.Histories);
+            if (Met.Note(peer))
+            {
+                _earlierUptimeMs += Math.Max(0, peer.ClusterUptimeMs - (long)ClusterUptime.TotalMilliseconds);
+                _ = Ledger.SaveAsync(); // a new run should be on disk before this node has followed it for long
+            }
+
+            return true;
+        }
+    }
+
+    private void Merge(IEnumerable<RunHistory> histories)
+    {
+        HashSet<ByteString> unwanted =
+        [
+            parts.Self.Incarnation,
+            .. parts.FormerMembers.Where(static node => node.Storage || node.Replicator)
+                .OrderByDescending(static node => node.Id).Skip(Limits.RemovedHistoriesMax)
+                .Select(static node => node.Incarnation),
+        ];
+        Ledger.Change(all =>
+        {
+            RunHistory[] merged = RunHistories.Merge(all.Others, histories);
+            all.Others.Clear();
+            all.Others.Add(merged.Where(history => !unwanted.Contains(history.Incarnation)));
+        });
+    }
+
+    private GroupCoverage CoverageFor(ulong caller) => new()
+    {
+        CatalogRevision = parts.Catalog.Current.Revision,
+        NeededGroups =
+        {
+            parts.Catalog.Current.Placements.Values.Where(placement => placement.Replicas.Any(one => one.Node == caller))
+                .Select(static placement => placement.Group).Union([0u]),
+        },
+        FreshVoters =
+        {
+            from replica in parts.Replicas()
+            where IsAdmitted && replica is { IsVoter: true, IsFresh: true, Checks.Damage: ReplicaDamage.None }
+            select new ReplicaState
+            {
+                Group = replica.Identity.Group,
+                Replica = replica.Identity.Replica,
+                Voters = { replica.Voters },
+            },
+        },
+    };
+}
+
+/// <summary>The response of a process at an address.</summary>
+internal sealed record Meeting(string Address, Greeting Peer);

@@ -1,0 +1,303 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Flows;
+using DynaCluster.Node.Telemetry;
+using DynaCluster.Placement.Runs;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Node.Runs;
+
+/// <summary>
+/// Admits a starting node, and keeps checking it against its witnesses. A node is held only before it opens its
+/// replicas, so one that is found out later restarts. Thread-safe.
+/// </summary>
+internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
+{
+    private readonly SemaphoreSlim _turn = new(1);
+    private readonly TaskCompletionSource _held = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly RunCounter _counter = new(parts);
+    private HashSet<string> _called = [];
+    private long _calledAt;
+    private volatile Doubt? _doubt;
+    private volatile bool _isEnding;
+    private string? _original;
+    private bool _wasClone;
+    private bool _isMoveConfirmed;
+
+    public RunExchange Exchange { get; } = new(parts);
+
+    public Doubt? Doubt => _doubt;
+
+    /// <summary>Completes when the node is first held.</summary>
+    public Task Held => _held.Task;
+
+    private RunLedger Ledger => parts.Ledger;
+
+    private AdmissionRules Rules => new(parts, Exchange.Meetings);
+
+    /// <summary>Completes when the node may open its replicas. Its node port must be listening.</summary>
+    /// <param name="tasks">Receives the background tasks, and the last save.</param>
+    public async Task AdmitAsync(ComponentStack tasks, CancellationToken token)
+    {
+        while (!await InTurnAsync(() => TryAdmitAsync(token)))
+        {
+            await Task.Delay(Limits.RunCountPause, parts.Time, token);
+        }
+
+        tasks.OnStop(async () => await Ledger.CloseAsync());
+        tasks.Start(_counter);
+
+        // The witnesses learn of this run now, so that they accept its first connections.
+        await Exchange.MeetAsync([.. Exchange.Meetings.Select(static meeting => meeting.Address)], token);
+        tasks.Start(this);
+    }
+
+    /// <summary>Accepts the present doubt, and only that one.</summary>
+    public Task<ConfirmNodeResponse> ConfirmAsync(bool acceptsLoss, CancellationToken token) => InTurnAsync(async () =>
+    {
+        await CheckAsync(token);
+        ConfirmNodeResponse response = new() { Node = parts.Self.Id };
+        if (_isEnding)
+        {
+            response.Refusal = $"Node {parts.Self.Id} is restarting. Check it with `dyna status` in a moment.";
+        }
+        else if (_doubt is { } doubt && (response.Refusal = FindObjection(doubt, acceptsLoss)).Length == 0)
+        {
+            response.Outcome = Accept(doubt.Kind);
+            parts.Events.NodeConfirmed(response.Outcome);
+            await Ledger.SaveAsync();
+            await JudgeAsync();
+            response.Remaining = _isEnding ? "" : _doubt is { Holds: true } next ? next.Text : "";
+        }
+
+        return response;
+    });
+
+    protected override async Task ActAsync()
+    {
+        await Task.Delay(parts.Members.Any() ? Limits.MaintenancePause : Limits.RunCountPause, parts.Time, Stopping);
+        if (parts.Time.GetElapsedTime(_calledAt) >= Exchange.Pause || !_called.IsSupersetOf(FindAddresses()))
+        {
+            await InTurnAsync(() => CheckAsync(Stopping));
+        }
+    }
+
+    private async Task<T> InTurnAsync<T>(Func<Task<T>> act)
+    {
+        await _turn.WaitAsync();
+        try
+        {
+            return await act();
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+
+    private async Task<bool> TryAdmitAsync(CancellationToken token)
+    {
+        if (!await CheckAsync(token))
+        {
+            return false;
+        }
+
+        Ledger.Change(all => (all.IsRunning, all.Site) = (true, parts.Site.Length > 0 ? parts.Site : all.Site));
+        await _counter.CountAsync();
+        return Exchange.IsAdmitted = true;
+    }
+
+    /// <returns>Whether the node may run.</returns>
+    private async Task<bool> CheckAsync(CancellationToken token)
+    {
+        if (!_isEnding)
+        {
+            (_called, _calledAt) = ([.. FindAddresses()], parts.Time.GetTimestamp());
+            Task<string?> probe = ProbeAsync(token);
+            await Task.WhenAll(Exchange.MeetAsync(_called, token), probe);
+            _original = await probe;
+            _wasClone |= _original is not null;
+            await JudgeAsync();
+        }
+
+        return !_isEnding && _doubt is not { Holds: true };
+    }
+
+    private async Task JudgeAsync()
+    {
+        if (Rules.Accusation is { } accusation && !accusation.Equals(Ledger.Current.Accusation))
+        {
+            Ledger.Change(all => all.Accusation = accusation);
+        }
+
+        AdmissionRules rules = Rules;
+        Doubt? doubt = Exchange.IsAdmitted ? rules.JudgeRun() : rules.JudgeStart(_original, _wasClone, _isMoveConfirmed);
+        Report(doubt);
+        if (doubt is { Holds: true } && Ledger.HasUnsavedChanges)
+        {
+            await Ledger.SaveAsync(); // the node stays held even if its witness goes away
+        }
+
+        if (doubt is { Holds: true } && Exchange.IsAdmitted)
+        {
+            End();
+        }
+        else if (doubt is { Kind: DoubtKind.RolledBack or DoubtKind.Conflict }
+            && Array.Find([rules.Accusers, rules.Overrulers], AdmissionRules.CanDoWithoutThisNode) is { } others)
+        {
+            TryRebuild(others, rules.IsMerelyOld);
+        }
+        else if (parts.Members.All(node => Exchange.Meetings.Any(meeting => meeting.Peer.Incarnation == node.Incarnation
+            && meeting.Peer.Histories.Find(parts.Self.Incarnation)?.Runs is [.., var last] && last.Id == Ledger.Run)))
+        {
+            Ledger.NoteWitnessed();
+        }
+    }
+
+    private void Report(Doubt? doubt)
+    {
+        if (doubt is { Holds: true })
+        {
+            _held.TrySetResult();
+        }
+
+        if (doubt is not null && doubt != _doubt)
+        {
+            parts.Events.NodeDoubted(doubt.Kind.ToString(), doubt.Text);
+        }
+
+        _doubt = doubt;
+    }
+
+    private void TryRebuild(Meeting[] others, bool deletes)
+    {
+        RebuildPlan plan = new()
+        {
+            Incarnation = parts.Self.Incarnation,
+            Seeds = { others.Select(static meeting => meeting.Address) },
+            KeptAs = FormattableString.Invariant($"node-{parts.Self.Id}-{Ledger.Run:x16}"),
+            Deletes = deletes,
+        };
+        try
+        {
+            parts.PlanRebuild(plan);
+        }
+        catch (IOException e)
+        {
+            parts.Events.RebuildWaits(e.Message);
+            return;
+        }
+
+        parts.Events.NodeRebuilds(parts.Self.Id, deletes ? "deleted" : $"kept in set-aside/{plan.KeptAs}");
+        End();
+    }
+
+    private void End()
+    {
+        (_isEnding, Exchange.IsAdmitted) = (true, false);
+        parts.Restart();
+    }
+
+    /// <returns>Empty if the doubt may be accepted.</returns>
+    private string FindObjection(Doubt doubt, bool acceptsLoss) => doubt.Kind switch
+    {
+        DoubtKind.Clone => doubt.Text,
+        DoubtKind.RolledBack when Rules.FindGroupOfAccusers() is { } group
+            => $"Node {parts.Self.Id} was rolled back, and group {group} has no majority without the nodes that have "
+                + "seen its later state. Start all nodes. If this one is then not rebuilt, salvage the cluster: see "
+                + "docs/runbooks/lost-quorum.md.",
+        DoubtKind.Conflict when !AdmissionRules.CanDoWithoutThisNode(Rules.Opponents)
+            => $"{doubt.Text} This node cannot give way, because the other side has no quorum without it.",
+        DoubtKind.RolledBack when !acceptsLoss
+            => $"Node {parts.Self.Id} was rolled back. Confirming it discards the writes that were acknowledged after "
+                + "its copy was made. Add --accept-loss to do so, or keep them with a salvage: see "
+                + "docs/runbooks/held-node.md.",
+        DoubtKind.Conflict when !acceptsLoss
+            => $"{doubt.Text} To discard this node's data and rebuild it from the other side, add --accept-loss.",
+        _ => "",
+    };
+
+    /// <returns>What happens now.</returns>
+    private string Accept(DoubtKind kind)
+    {
+        const string Warning = "Transactions may be incomplete, and global secondary indexes must be recreated.";
+        switch (kind)
+        {
+            case DoubtKind.Retired:
+                Ledger.Change(static all => (all.LiftedAtMs, all.Retirement) = (all.Retirement.AtMs, null));
+                return "It may run although its cluster was retired.";
+            case DoubtKind.Site or DoubtKind.Moved:
+                Ledger.Change(all => all.Site = parts.Site.Length > 0 ? parts.Site : all.Site);
+                _isMoveConfirmed = true;
+                return $"It runs at {parts.Self.NodeAddress}. Never start the original again.";
+            case DoubtKind.RolledBack:
+                Ledger.Change(BeginEra);
+                _isMoveConfirmed = true;
+                return "It continues from its older state. When the confirmed nodes have a quorum, the others set "
+                    + $"their data aside and are rebuilt. {Warning}";
+            default:
+                TryRebuild(Rules.Opponents, deletes: false);
+                return $"It sets its data aside and is rebuilt. {Warning}";
+        }
+    }
+
+    /// <summary>The node also forgets what it has witnessed, or it would dispute others that were rolled back further.
+    /// </summary>
+    private void BeginEra(StoredRuns all)
+    {
+        all.Own ??= new RunHistory
+        {
+            Incarnation = parts.Self.Incarnation,
+            Node = parts.Self.Id,
+            Address = parts.Self.NodeAddress,
+        };
+        (all.Own.Era, all.Accusation) = (all.Accusation.Era + 1, null);
+        all.Others.Clear();
+    }
+
+    /// <summary>The members' addresses by every source. The seeds help while a member may have moved.</summary>
+    private IEnumerable<string> FindAddresses()
+    {
+        NodeDefinition[] members = [.. parts.Members];
+        bool knowsAll = members.Length > 0 && Array.TrueForAll(
+            members, node => Exchange.Meetings.Any(meeting => meeting.Peer.Incarnation == node.Incarnation));
+        IEnumerable<string> others = members.SelectMany(node => (string[])[node.NodeAddress, Exchange.Met.Locate(node)])
+            .Concat(Ledger.Current.Others.ExceptBy(
+                    parts.FormerMembers.Select(static node => node.Incarnation), static history => history.Incarnation)
+                .Select(static history => history.Address))
+            .Concat(knowsAll && Exchange.IsAdmitted ? [] : parts.Seeds)
+            .Append(Exchange.Stranger).OfType<string>().Except([parts.Self.NodeAddress]);
+        return Exchange.IsAdmitted ? others : others.Union(FindOwnAddresses());
+    }
+
+    /// <summary>Where the original of a starting node would respond. A cluster's only node has none to disturb.
+    /// </summary>
+    private IEnumerable<string> FindOwnAddresses()
+    {
+        StoredRuns stored = Ledger.Current;
+        string?[] addresses =
+        [
+            parts.Catalog.Current.Nodes.GetValueOrDefault(parts.Self.Id)?.NodeAddress, stored.Own?.Address,
+            stored.Accusation?.Address, parts.Self.NodeAddress,
+        ];
+        return parts.Members.Any() || Exchange.Stranger is not null ? addresses.OfType<string>().Distinct() : [];
+    }
+
+    /// <summary>It uses Hello, to which an earlier version responds too.</summary>
+    /// <returns>The address at which another process of this node responds; null if there is none.</returns>
+    private async Task<string?> ProbeAsync(CancellationToken token)
+    {
+        string?[] found = await Task.WhenAll((Exchange.IsAdmitted ? [] : FindOwnAddresses()).Select(async address =>
+        {
+            try
+            {
+                HelloResponse hello = await parts.Peer(address).IdentifyAsync(token);
+                return hello.Incarnation == parts.Self.Incarnation && hello.Run != Ledger.Run ? address : null;
+            }
+            catch (IOException)
+            {
+                return null;
+            }
+        }));
+        return found.OfType<string>().FirstOrDefault();
+    }
+}

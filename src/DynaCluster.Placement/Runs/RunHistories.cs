@@ -1,0 +1,49 @@
+using DynaCluster.Protocol;
+using Google.Protobuf;
+
+namespace DynaCluster.Placement.Runs;
+
+/// <summary>Compares and merges the histories of data directories. It never modifies them.</summary>
+public static class RunHistories
+{
+    /// <summary>Whether a history contains everything that a witness has seen. Counts are compared only within one run,
+    /// so a copy cannot catch up by running longer (hazard X1).</summary>
+    /// <param name="history">Null if the directory has none.</param>
+    public static bool Reaches(this RunHistory? history, RunHistory witnessed)
+    {
+        if (witnessed.Runs is not [.., var seen])
+        {
+            return true;
+        }
+
+        return history?.Runs is [var first, ..] runs && (seen.Number < first.Number
+            || runs.Any(run => run.Number == seen.Number && run.Id == seen.Id && run.Count >= seen.Count));
+    }
+
+    /// <summary>Whether two histories of one directory cannot both be true. A delayed or relayed history is only a
+    /// prefix of the current one, which is no conflict (hazard X13).</summary>
+    public static bool ConflictsWith(this RunHistory one, RunHistory other)
+        => !Continues(one, other) && !Continues(other, one);
+
+    public static RunHistory? Find(this IEnumerable<RunHistory> histories, ByteString incarnation)
+        => histories.FirstOrDefault(history => history.Incarnation == incarnation);
+
+    /// <summary>The directories on which two sets of histories disagree.</summary>
+    public static IEnumerable<(RunHistory Mine, RunHistory Theirs)> Conflicts(
+        IEnumerable<RunHistory> mine, IEnumerable<RunHistory> theirs)
+        => from own in mine
+           join other in theirs on own.Incarnation equals other.Incarnation
+           where own.ConflictsWith(other)
+           select (own, other);
+
+    /// <summary>The later history of each directory, ascending by node. The sets must have no conflict.</summary>
+    public static RunHistory[] Merge(IEnumerable<RunHistory> mine, IEnumerable<RunHistory> theirs) =>
+    [
+        .. mine.Concat(theirs).GroupBy(static history => history.Incarnation)
+            .Select(static same => same.Aggregate(static (known, next) => Continues(known, next) ? known : next))
+            .OrderBy(static history => history.Node),
+    ];
+
+    private static bool Continues(RunHistory later, RunHistory earlier)
+        => later.Era >= earlier.Era && later.Reaches(earlier);
+}

@@ -1,0 +1,24 @@
+using System.Globalization;
+using System.Net.Http;
+
+namespace DynaCluster.Protocol.Channels;
+
+/// <summary>Names the calling process in each call between nodes, unless the call has the header already.</summary>
+public sealed class RunHeader(ulong run, HttpMessageHandler transport) : DelegatingHandler(transport)
+{
+    /// <summary>Its value is a decimal number. Earlier versions send none, which is the same as 0.</summary>
+    public const string Name = "dyna-run";
+
+    private readonly string _value = run.ToString(CultureInfo.InvariantCulture);
+
+    protected override Task<HttpResponseMessage> SendAsync(
+        HttpRequestMessage request, CancellationToken cancellationToken)
+    {
+        if (!request.Headers.Contains(Name))
+        {
+            request.Headers.TryAddWithoutValidation(Name, _value);
+        }
+
+        return base.SendAsync(request, cancellationToken);
+    }
+}

@@ -1,0 +1,239 @@
+using DynaCluster.Node.Runs;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using DynaCluster.Simulation.Checkers;
+using DynaCluster.Simulation.Nodes;
+using DynaCluster.Simulation.Workloads;
+using DynaCluster.Simulation.Worlds;
+
+namespace DynaCluster.Simulation.Runs;
+
+/// <summary>One run in which copies of disks are started while clients write. It checks what the nodes report, and then
+/// acts as an operator who follows the runbook.</summary>
+public sealed class CloneRun
+{
+    private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan s_reporting = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan s_healing = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan s_settling = TimeSpan.FromSeconds(90);
+
+    private readonly SimulatedWorld _world;
+    private readonly SimulatedCluster _cluster;
+    private readonly CopyNemesis _nemesis;
+    private readonly RunReport _report;
+    private readonly HashSet<SimulatedNode> _reported = [];
+    private readonly List<RowKey> _acknowledged = [];
+    private StartedCopy[] _witnessed = [];
+    private bool _hasUnwitnessedLoss;
+    private bool _mayDiverge;
+    private bool _isOver;
+
+    private CloneRun(int seed, NodeForms forms)
+    {
+        _world = new SimulatedWorld(seed);
+        _report = new RunReport { Seed = seed };
+        _cluster = new SimulatedCluster(_world, forms with { HasCopies = true }, Find) { Doubted = NoteDoubt };
+        _nemesis = new CopyNemesis(_cluster);
+    }
+
+    private IEnumerable<SimulatedNode> Running => _cluster.Nodes.Where(static node => node.IsAlive);
+
+    public static RunReport Run(int seed, NodeForms forms, Action<string>? listener = null)
+    {
+        CloneRun run = new(seed, forms);
+        run._world.Trace.Listener = listener is null ? null : word => listener($"{run._world.Now / 10,10} µs {word}");
+        try
+        {
+            run._world.Run(() => Task.WhenAny(run.RunAsync(), run._report.FirstFinding.Task).Unwrap());
+        }
+        catch (Exception fault)
+        {
+            run.Find(Checker.None, string.Join(Environment.NewLine, fault, run._cluster));
+        }
+
+        run._report.Conclude(run._world, [run._cluster]);
+        return run._report;
+    }
+
+    /// <summary>The other checkers assume one history. After a loss that nobody has witnessed, a node may even fail.
+    /// </summary>
+    private void Find(Checker checker, string text)
+    {
+        if (checker == Checker.Clones || !(checker == Checker.None ? _hasUnwitnessedLoss : _mayDiverge))
+        {
+            _report.Find(checker, text);
+        }
+    }
+
+    private void NoteDoubt(SimulatedNode node, string text)
+    {
+        _reported.Add(node);
+        if (!_nemesis.Copies.Exists(copy => copy.Machine == node)
+            && !(_mayDiverge && text.StartsWith(nameof(DoubtKind.Conflict), StringComparison.Ordinal)))
+        {
+            Find(Checker.Clones, $"node {node.Number} raises a false alarm: {text}");
+        }
+    }
+
+    private async Task RunAsync()
+    {
+        _cluster.Start();
+        RowTable table = await SimulationRun.CreateTableAsync(new(_world, _cluster, 0), RowTable.Create("rows"));
+        while (!IsHealthy())
+        {
+            await Task.Delay(s_pause, _world.Time);
+        }
+
+        foreach (int site in Enumerable.Range(0, _cluster.Forms.Nodes))
+        {
+            _ = WriteAsync(table, site); // it may wait for a quorum for good
+        }
+
+        await _nemesis.RunAsync(FindWitnesses);
+        await Task.Delay(s_reporting, _world.Time);
+        _isOver = true;
+        foreach (StartedCopy copy in _witnessed.Where(copy => !_reported.Contains(copy.Machine)))
+        {
+            Find(Checker.Clones, $"machine {copy.Machine.Number} has not reported a loss that a node had witnessed");
+        }
+
+        await StopClonesAsync();
+        if (!_hasUnwitnessedLoss && await OperateAsync() is { } hasAcceptedLoss)
+        {
+            await CheckWritesAsync(table, hasAcceptedLoss);
+        }
+    }
+
+    private async Task WriteAsync(RowTable table, int site)
+    {
+        Connection connection = new(_world, _cluster, site);
+        for (long number = 0; !_isOver; number++)
+        {
+            RowKey key = new($"{site}-{number}", 0);
+            _report.OperationCount++;
+            if (await connection.WriteAsync(table.Put(key, number)) is { Error: null })
+            {
+                _acknowledged.Add(key);
+                _report.AcknowledgedCount++;
+            }
+
+            await Task.Delay(2 * s_pause, _world.Time);
+        }
+    }
+
+    /// <summary>A loss is witnessed if the disk of another machine that will run was saved after its process had heard
+    /// of something that the copy lacks.</summary>
+    private void FindWitnesses()
+    {
+        _witnessed = [.. _nemesis.Copies.Where(copy => _cluster.Nodes.Where(node => node != copy.Machine && !node.IsGone)
+            .SelectMany(static node => node.Disk.Moment.Past()).Any(moment => moment.Seen.Any(copy.Lost.Contains)))];
+        _report.HasWitnessedLoss = Array.Exists(_witnessed, static copy => !copy.IsClone);
+        _hasUnwitnessedLoss = _nemesis.Copies.Except(_witnessed).Any(static copy => !copy.IsClone && !copy.IsCurrent);
+        _mayDiverge = _hasUnwitnessedLoss
+            || (_report.HasWitnessedLoss && (_nemesis.Copies.Count > 1 || !_nemesis.IsUndisturbed));
+    }
+
+    private async Task StopClonesAsync()
+    {
+        foreach (SimulatedNode clone in _nemesis.Copies.Where(static copy => copy.IsClone).Select(copy => copy.Machine))
+        {
+            if (clone.Runs?.Guard.Exchange.IsAdmitted != false || await ConfirmAsync(clone, acceptsLoss: true))
+            {
+                Find(Checker.Clones, $"machine {clone.Number} may run, although its original does");
+            }
+
+            clone.LoseDisk();
+        }
+    }
+
+    /// <summary>Confirms moves at once, and accepts a loss only when the cluster does not heal by itself.</summary>
+    /// <returns>Whether a loss was accepted; null if only a salvage remains.</returns>
+    private async Task<bool?> OperateAsync()
+    {
+        bool hasAcceptedLoss = false;
+        for (long begun = _world.Now; !IsHealthy(); await Task.Delay(4 * s_pause, _world.Time))
+        {
+            var waited = TimeSpan.FromTicks(_world.Now - begun);
+            foreach (SimulatedNode node in Running)
+            {
+                DoubtKind? kind = node.Runs?.Guard.Doubt?.Kind;
+                if (kind is DoubtKind.Moved)
+                {
+                    await ConfirmAsync(node, acceptsLoss: false);
+                }
+                else if (_mayDiverge && kind is not null && waited > (kind is DoubtKind.Conflict ? 2 : 1) * s_healing)
+                {
+                    hasAcceptedLoss |= await ConfirmAsync(node, acceptsLoss: true);
+                }
+                else if (hasAcceptedLoss && !node.KnowsCopies && waited > 1.5 * s_healing)
+                {
+                    node.KnowsCopies = true; // a witness calls only the addresses that it knows
+                    node.Kill();
+                    node.Start();
+                }
+            }
+
+            // Of five nodes with three replicas, each side can have the majority of some groups.
+            if (waited > s_settling)
+            {
+                if (!(_mayDiverge && _cluster.Forms.Nodes > 3 && Running.Any(node => node.Runs?.Guard.Doubt is not null)))
+                {
+                    Find(Checker.Clones, $"the cluster has not recovered{Environment.NewLine}{_cluster}");
+                }
+
+                return null;
+            }
+        }
+
+        return hasAcceptedLoss;
+    }
+
+    private async Task<bool> ConfirmAsync(SimulatedNode node, bool acceptsLoss)
+    {
+        try
+        {
+            NodeLife life = node.Listening!; // it has a doubt
+            ConfirmNodeResponse response = await life.Process.CallAsync(
+                async () => await life.Control!.Runs.Guard.ConfirmAsync(acceptsLoss, CancellationToken.None));
+            _world.Trace.Add($"the operator confirms machine {node.Number}: {response}");
+            return response.Outcome.Length > 0;
+        }
+        catch (ProcessLostException)
+        {
+            return acceptsLoss; // the node has restarted, perhaps because of the confirmation
+        }
+    }
+
+    private async Task CheckWritesAsync(RowTable table, bool hasAcceptedLoss)
+    {
+        foreach (SimulatedNode node in _cluster.Nodes.Where(node => node.HasDeletedDisk
+            && !Array.Exists(_witnessed, copy => copy.Machine == node)))
+        {
+            Find(Checker.Clones, $"machine {node.Number} has deleted a disk that was not rolled back");
+        }
+
+        Connection connection = new(_world, _cluster, Running.First().Number);
+        foreach (RowKey key in hasAcceptedLoss ? [] : _acknowledged.ToArray())
+        {
+            _report.JudgedCount++;
+            if ((await connection.GetAsync(table.Get(key))).Item.IsEmpty)
+            {
+                Find(Checker.Clones, $"the acknowledged write {key} is lost, and no operator has accepted that");
+            }
+        }
+
+        while (await connection.WriteAsync(table.Put(new RowKey("last", 0), 0)) is null)
+        {
+            await Task.Delay(s_pause, _world.Time);
+        }
+    }
+
+    private bool IsHealthy()
+    {
+        CatalogSnapshot catalog = _cluster.NewestCatalog;
+        return Running.Count(static node => node.Serving is not null && node.Runs?.Guard.Doubt is null)
+            == _cluster.Forms.Nodes && catalog.Placements.Values.All(placement => placement.Replicas.Count >= 3
+                && placement.Replicas.All(replica => !replica.Leaving && Running.Any(node => node.Id == replica.Node
+                    && node.LogOf(placement.Group)?.Members.Voters.Contains(replica.Replica) == true)));
+    }
+}
