@@ -34,7 +34,7 @@ Use from outside
   cache               The simulator's mutants of the cache, and conformance and chaos through servers with --cache.
   elasticity          Splits, drains and repairs, and 3 to 6 to 3 nodes under load. Splits by heat need an idle machine.
   faults              Damaged stores, lost log writes, full disks and lost quorums, and the mutant of the health rule.
-  disasters           Salvage, five replicas, and restarts with another region, account or zone.
+  disasters           Salvage, clones, snapshots, new addresses, five replicas, and restarts with another region or zone.
   samples             The sample applications against a new server.
   clients             The AWS CLI, SDKs and object mappers of other languages. Needs node, boto3, the AWS CLI
                       and Chromium.

@@ -190,7 +190,7 @@ Option<double> restoredSize = new("--gigabytes")
 Option<string[]> backupParts = Several(
     "--parts",
     "Parts to run: latency (writes during a backup), recording (the cost of PITR), restore, journal (a restore from a "
-    + "slow S3 store, with 1,000 journal files for each of --gigabytes).",
+    + "slow S3 store, with 1,000 journal files for each of --gigabytes), salvage (of half of --gigabytes).",
     BackupComparison.Parts);
 Command backups = new("backups", "Measure the cost of backups and point-in-time recovery, and the speed of a restore.")
 {

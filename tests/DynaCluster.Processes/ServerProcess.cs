@@ -71,6 +71,10 @@ public sealed class ServerProcess : IAsyncDisposable
 
     public void Terminate() => _process.Send(Signals.Terminate);
 
+    public void Pause() => _process.Send(Signals.Stop);
+
+    public void Continue() => _process.Send(Signals.Continue);
+
     /// <summary>kill -9: the process gets no chance to do anything.</summary>
     public void Kill() => _process.Send(Signals.Kill);
 

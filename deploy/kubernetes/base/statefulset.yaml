@@ -55,6 +55,8 @@ spec:
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
             - name: ZONE # each pod is its own zone, so there are three replicas even if the machines have no zones
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: DYNA_SITE # volumes that are cloned into another namespace wait for a confirmation
+              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
             - { name: DYNA_GROUPS, value: "4" } # the initial number; do not change it when groups split
             - { name: DYNA_INSECURE, value: "true" }
           ports:

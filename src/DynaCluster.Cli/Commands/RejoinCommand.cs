@@ -60,10 +60,12 @@ internal sealed class RejoinCommand(CliContext context)
         RejoinRegionResponse response = await replicator.RejoinRegionAsync(request, token);
         foreach ((string table, string source) in response.Sources.OrderBy(one => one.Key, StringComparer.Ordinal))
         {
-            context.WriteLine(Terminal.Plain($"{table} is being copied from {source}, and is usable when it is ACTIVE."));
+            context.WriteLine(
+                Terminal.Plain($"{table} is being copied from {source}, and is usable when it is ACTIVE."));
         }
 
-        context.WriteLine($"{status.Own.Name} has rejoined. `dyna region status` in the other regions shows the progress.");
+        context.WriteLine(
+            $"{status.Own.Name} has rejoined. `dyna region status` in the other regions shows the progress.");
         response.Notes.Select(Terminal.Plain).ToList().ForEach(context.WriteLine);
         return CliExitCodes.Done;
     }

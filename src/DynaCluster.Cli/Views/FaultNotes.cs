@@ -29,8 +29,8 @@ internal static class FaultNotes
 
         if (node.StoresSetAside > 0)
         {
-            yield return $"Node {node.Id} keeps an outvoted store or its former data in the directory set-aside. It may "
-                + "contain writes that the cluster has lost, so check your data before you delete it.";
+            yield return $"Node {node.Id} keeps an outvoted store or its former data in the directory set-aside. It "
+                + "may contain writes that the cluster has lost, so check your data before you delete it.";
         }
     }
 

@@ -7,7 +7,7 @@ namespace DynaCluster.Cli.Views;
 internal sealed record ZoneSize(string Name, int Nodes, long CapacityBytes)
 {
     /// <summary>Groups are replicated in so many zones.</summary>
-    public const int Needed = 3;
+    public const int Needed = ZoneRule.Three;
 
     /// <summary>A zone above this part of the largest zone's space is not worth a note.</summary>
     private const double EvenShare = 0.8;

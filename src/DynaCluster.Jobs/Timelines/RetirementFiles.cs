@@ -11,8 +11,10 @@ internal static class RetirementFiles
 {
     public static Task WriteAsync(IObjectStore archive, Retirement retirement, CancellationToken token)
         => archive.PutAsync(
-            FormattableString.Invariant($"{DirectoryOf(retirement.ClusterId)}/{retirement.AtMs}_{retirement.Successor}"),
-            Encoding.UTF8.GetBytes($"The cluster {retirement.Successor} has replaced {retirement.ClusterId}.\n"), token);
+            FormattableString.Invariant(
+                $"{DirectoryOf(retirement.ClusterId)}/{retirement.AtMs}_{retirement.Successor}"),
+            Encoding.UTF8.GetBytes($"The cluster {retirement.Successor} has replaced {retirement.ClusterId}.\n"),
+            token);
 
     /// <returns>The latest retirement of a cluster; null if it has none.</returns>
     public static async Task<Retirement?> FindAsync(IObjectStore archive, string cluster, CancellationToken token)

@@ -6,7 +6,8 @@ namespace DynaCluster.Jobs.Timelines;
 /// <summary>Watches the timeline that a starting cluster has had to leave. Its files may be those of a cluster that has
 /// stopped since, but a further one shows that the original still runs.</summary>
 /// <param name="files">The timeline's catalog files when the cluster left it.</param>
-internal sealed class TwinWatch(JobContext context, ClusterArchive archive, string timeline, IReadOnlyList<string> files)
+internal sealed class TwinWatch(
+    JobContext context, ClusterArchive archive, string timeline, IReadOnlyList<string> files)
 {
     private readonly long _begunAt = context.Time.GetTimestamp();
     private bool _isOver = !context.Catalog.Current.Reaches(NodeDefinition.HistoryLevel);

@@ -219,7 +219,8 @@ public sealed partial class ClusterNode : IAsyncDisposable
                 .. more,
             ]);
         _components.Add(await NodePort.OpenAsync(
-            _port, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall, new RunGate(_guard).ServeAsync));
+            _port, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall,
+            new RunGate(_guard).ServeAsync));
         _components.OnStop(_port.CloseAsync); // rejects new connections while the listener finishes its calls
         await _guard.AdmitAsync(_components, token);
         LastPort.Save(_settings.Folder, _port.Port);
@@ -300,6 +301,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
             {
                 Load = copy.Load,
                 Save = copy.Save,
+                Locate = _guard.Exchange.Met.Locate,
             };
         return new CatalogFollower(_catalog, source, _settings.Time, _events, Fail);
     }

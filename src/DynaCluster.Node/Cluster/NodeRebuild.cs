@@ -54,7 +54,8 @@ internal sealed class NodeRebuild(string folder, RebuildPlan plan)
     /// <summary>Removes the old node from the cluster. Joining has done that already, unless the address has changed.
     /// </summary>
     public static async Task RemoveOldNodeAsync(
-        RebuildPlan plan, CatalogSnapshot catalog, IPartitionChannel cluster, TimeProvider time, CancellationToken token)
+        RebuildPlan plan, CatalogSnapshot catalog, IPartitionChannel cluster, TimeProvider time,
+        CancellationToken token)
     {
         if (catalog.Nodes.Values.FirstOrDefault(node => node.Incarnation == plan.Incarnation) is
             { State: NodeState.Active } old)

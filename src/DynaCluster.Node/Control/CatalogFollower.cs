@@ -20,6 +20,9 @@ internal sealed record CatalogSource(
     public required Func<CatalogCopy?> Load { get; init; }
 
     public required Action<CatalogCopy> Save { get; init; }
+
+    /// <inheritdoc cref="NodeDirectory.Locate"/>
+    public Func<NodeDefinition, string> Locate { get; init; } = static node => node.NodeAddress;
 }
 
 /// <summary>
@@ -133,7 +136,7 @@ internal sealed class CatalogFollower(
             known.Placements.GetValueOrDefault(0U)?.Replicas.Select(replica => known.Nodes[replica.Node]) ?? [];
         IEnumerable<NodeDefinition> others = _outage.IsPersistent ? RecoveryFacts.StorageNodes(known.Nodes.Values) : [];
         string[] addresses = [.. holders.Concat(others).Where(node => node.Id != source.Node)
-            .Select(static node => node.NodeAddress).Union(source.Seeds)];
+            .Select(source.Locate).Union(source.Seeds)];
         return addresses.Length == 0 ? null : addresses[_next++ % addresses.Length];
     }
 }

@@ -43,7 +43,8 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
     public static bool CanDoWithoutThisNode(IEnumerable<Meeting> nodes)
     {
         GroupCoverage[] reports = [.. nodes.Select(static meeting => meeting.Peer.Coverage).OfType<GroupCoverage>()];
-        ILookup<uint, ReplicaState> fresh = reports.SelectMany(static one => one.FreshVoters).ToLookup(one => one.Group);
+        ILookup<uint, ReplicaState> fresh =
+            reports.SelectMany(static one => one.FreshVoters).ToLookup(one => one.Group);
         return reports.MaxBy(static report => report.CatalogRevision) is { } newest && newest.NeededGroups.All(
             group => fresh[group].Any() && fresh[group].All(
                 one => 2 * fresh[group].Count(other => one.Voters.Contains(other.Replica)) > one.Voters.Count));

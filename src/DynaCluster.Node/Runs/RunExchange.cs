@@ -184,7 +184,8 @@ internal sealed class RunExchange(RunParts parts)
         CatalogRevision = parts.Catalog.Current.Revision,
         NeededGroups =
         {
-            parts.Catalog.Current.Placements.Values.Where(placement => placement.Replicas.Any(one => one.Node == caller))
+            parts.Catalog.Current.Placements.Values
+                .Where(placement => placement.Replicas.Any(one => one.Node == caller))
                 .Select(static placement => placement.Group).Union([0u]),
         },
         FreshVoters =

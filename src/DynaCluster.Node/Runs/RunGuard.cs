@@ -130,7 +130,9 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         }
 
         AdmissionRules rules = Rules;
-        Doubt? doubt = Exchange.IsAdmitted ? rules.JudgeRun() : rules.JudgeStart(_original, _wasClone, _isMoveConfirmed);
+        Doubt? doubt = Exchange.IsAdmitted
+            ? rules.JudgeRun()
+            : rules.JudgeStart(_original, _wasClone, _isMoveConfirmed);
         Report(doubt);
         if (doubt is { Holds: true } && Ledger.HasUnsavedChanges)
         {

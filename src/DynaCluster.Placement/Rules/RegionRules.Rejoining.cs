@@ -91,7 +91,8 @@ public static partial class RegionRules
         (table.RecoveryPeriodDays, table.BackupSchedule) = (kept.RecoveryPeriodDays, kept.BackupSchedule);
         table.DeletionProtection = kept.DeletionProtection;
         edit.Store(table);
-        if (kept.Policy is { } policy && new AccessRules(edit, now, random).RestoreResourcePolicy(table, policy) is { } e)
+        if (kept.Policy is { } policy
+            && new AccessRules(edit, now, random).RestoreResourcePolicy(table, policy) is { } e)
         {
             edit.Notices.Add(new CatalogNotice.SettingDiscarded(table.Name, "resource policy", e.Message));
         }

@@ -8,7 +8,9 @@ namespace DynaCluster.Placement.Runs;
 /// <param name="stored">The file's content at the start.</param>
 /// <param name="run">A random id of this process; not 0.</param>
 /// <param name="save">Replaces the file durably, or throws an <see cref="IOException"/>.</param>
+#pragma warning disable CA1001 // a semaphore whose wait handle is never requested holds nothing to release
 public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Task> save)
+#pragma warning restore CA1001
 {
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _saving = new(1);

@@ -49,7 +49,8 @@ internal sealed class RegionWitness(ReplicatorParts parts)
             isAccepted = presented.ClusterId == cluster && !presented.IsRolledBack && !IsBehind(presented, known);
             if (isAccepted)
             {
-                RunHistory[] nodes = RunHistories.Merge(known?.Era == presented.Era ? known.Nodes : [], presented.Nodes);
+                RunHistory[] nodes = RunHistories.Merge(
+                    known?.Era == presented.Era ? known.Nodes : [], presented.Nodes);
                 RegionRuns[] others = [.. all.Regions.Where(one => one.ClusterId != cluster && IsConnected(one))];
                 all.Regions.Clear();
                 all.Regions.Add(others.Append(new RegionRuns
@@ -72,7 +73,8 @@ internal sealed class RegionWitness(ReplicatorParts parts)
                 && !parts.Runs!.Current.Own.Reaches(own))); // it has presented a history
 
     private static RegionRuns? Find(StoredRuns? stored, RegionDefinition region)
-        => stored?.Regions.FirstOrDefault(one => (one.ClusterId, one.AddedAtMs) == (region.ClusterId, region.AddedAtMs));
+        => stored?.Regions.FirstOrDefault(
+            one => (one.ClusterId, one.AddedAtMs) == (region.ClusterId, region.AddedAtMs));
 
     /// <summary>A delayed message may lack the latest counts, but not all the runs that the witness has kept.</summary>
     private static bool IsBehind(RegionRuns presented, RegionRuns? known)

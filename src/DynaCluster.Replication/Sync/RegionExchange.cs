@@ -88,14 +88,20 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
 
     /// <summary>Only a response is evidence, because a clone can call too.</summary>
     /// <returns>Whether the regions may exchange data.</returns>
-    private async Task<bool> CompareHistoriesAsync(RegionRuns? presented, SyncResponse response, CancellationToken token)
+    private async Task<bool> CompareHistoriesAsync(
+        RegionRuns? presented, SyncResponse response, CancellationToken token)
     {
         string name = link.Definition.Name;
         bool isAccused = gossip.Witness.IsAccused(presented, response.Witnessed);
         if (isAccused && !parts.Catalog.Current.IsRolledBack)
         {
             parts.Log.RegionRolledBack(parts.Catalog.Current.Cluster.Region, name);
-            RollbackChange change = new() { Era = presented!.Era, Witness = name, WitnessedEra = response.Witnessed.Era };
+            RollbackChange change = new()
+            {
+                Era = presented!.Era,
+                Witness = name,
+                WitnessedEra = response.Witnessed.Era,
+            };
             await parts.Client.ChangeCatalogAsync(new CatalogRequest { Rollback = change }, token); // or the next time
         }
 

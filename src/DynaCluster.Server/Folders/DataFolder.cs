@@ -38,11 +38,7 @@ public sealed class DataFolder : IDisposable
         FileStream? folderLock = null;
         try
         {
-            // Read access to the directory gives administrator access. An existing one keeps its mode.
-            _ = OperatingSystem.IsWindows()
-                ? Directory.CreateDirectory(path)
-                : Directory.CreateDirectory(
-                    path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            CreatePrivate(path); // read access to the directory gives administrator access
             bool empty = IsEmpty(path);
             folderLock = Lock(path);
             if (!empty)
@@ -61,6 +57,11 @@ public sealed class DataFolder : IDisposable
                 : e;
         }
     }
+
+    /// <summary>Creates a directory that only its owner can read. An existing one keeps its mode.</summary>
+    public static void CreatePrivate(string path) => _ = OperatingSystem.IsWindows()
+        ? Directory.CreateDirectory(path)
+        : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
 
     /// <summary>Checks the format of a directory and keeps servers out of it, without writing to it.</summary>
     /// <returns>Null if the directory has no lock file, so that no server is running there.</returns>

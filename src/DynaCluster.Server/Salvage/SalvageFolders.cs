@@ -31,10 +31,7 @@ internal sealed class SalvageFolders : IDisposable
         try
         {
             _locks.AddRange(options.Folders.DistinctBy(Resolve).Select(DataFolder.LockForReading));
-            _ = OperatingSystem.IsWindows()
-                ? Directory.CreateDirectory(Scratch)
-                : Directory.CreateDirectory(
-                    Scratch, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+            DataFolder.CreatePrivate(Scratch);
         }
         catch
         {

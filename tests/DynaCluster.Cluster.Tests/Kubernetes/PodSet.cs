@@ -47,6 +47,7 @@ internal sealed class PodSet(Manifests manifests) : IAsyncDisposable
             static one => one.Name, one => one.Value ?? one.ValueFrom.FieldRef.FieldPath switch
             {
                 "metadata.name" => host,
+                "metadata.namespace" => "default",
                 "metadata.labels['topology.kubernetes.io/zone']" => $"zone-{pod % 3}",
                 var other => throw new NotSupportedException(other),
             });

@@ -137,6 +137,7 @@ internal sealed class NodeControl : IAsyncDisposable
             {
                 Load = () => node.SavedCatalog,
                 Save = copy => node.SavedCatalog = copy,
+                Locate = Runs.Guard.Exchange.Met.Locate,
             },
             Time, _events, _failed);
         follower.LoadSaved();

@@ -125,7 +125,8 @@ public sealed class CloneRun
     /// of something that the copy lacks.</summary>
     private void FindWitnesses()
     {
-        _witnessed = [.. _nemesis.Copies.Where(copy => _cluster.Nodes.Where(node => node != copy.Machine && !node.IsGone)
+        _witnessed = [.. _nemesis.Copies.Where(copy => _cluster.Nodes
+            .Where(node => node != copy.Machine && !node.IsGone)
             .SelectMany(static node => node.Disk.Moment.Past()).Any(moment => moment.Seen.Any(copy.Lost.Contains)))];
         _report.HasWitnessedLoss = Array.Exists(_witnessed, static copy => !copy.IsClone);
         _hasUnwitnessedLoss = _nemesis.Copies.Except(_witnessed).Any(static copy => !copy.IsClone && !copy.IsCurrent);
@@ -176,7 +177,8 @@ public sealed class CloneRun
             // Of five nodes with three replicas, each side can have the majority of some groups.
             if (waited > s_settling)
             {
-                if (!(_mayDiverge && _cluster.Forms.Nodes > 3 && Running.Any(node => node.Runs?.Guard.Doubt is not null)))
+                if (!(_mayDiverge && _cluster.Forms.Nodes > 3
+                    && Running.Any(node => node.Runs?.Guard.Doubt is not null)))
                 {
                     Find(Checker.Clones, $"the cluster has not recovered{Environment.NewLine}{_cluster}");
                 }

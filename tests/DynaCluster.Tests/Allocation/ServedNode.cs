@@ -39,6 +39,7 @@ internal sealed class ServedNode : IAsyncDisposable
             new DiskNodeSettings
             {
                 Folder = folder,
+                Restart = static () => throw new NotSupportedException(),
                 Region = "us-east-1",
                 Account = "000000000000",
                 NodePort = new IPEndPoint(IPAddress.Loopback, 0),

@@ -30,13 +30,13 @@ public sealed class FolderTests
         ["DynaCluster.Client"] = ["Errors", "Admin", "Routing", "Objects", "Telemetry", Root, "Streams"],
         ["DynaCluster.Files"] = ["Text", "Json", "Csv", "Ion", "Sources", Root],
         ["DynaCluster.Testing"] = [Root],
-        ["DynaCluster.Placement"] = ["Catalog", "Rules", "Identity", "Plans", Root],
+        ["DynaCluster.Placement"] = ["Catalog", "Rules", "Identity", "Plans", "Runs", Root],
         ["DynaCluster.Archive"] = ["Stores", "Formats", "Journals", "Reading", "Buckets", "Aws", "S3", Root],
         ["DynaCluster.Capacity"] = ["Metering", "Coordinating", "Scaling", "Usage", "HotKeys", "Overload", "Services"],
         ["DynaCluster.Node"] =
         [
             "Telemetry", "Sequencing", "Items", "Recovery", "Transactions", "Streams", "Indexes", "Expiry", "Regions",
-            "Kinesis", "Splitting", "Groups", "Hosting", "Control", "Cluster", "Keys", "Salvage", Root,
+            "Kinesis", "Splitting", "Groups", "Hosting", "Control", "Runs", "Cluster", "Keys", "Salvage", Root,
         ],
         ["DynaCluster.Router"] =
         [

@@ -10,7 +10,7 @@ using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Cluster.Tests.Node.Cluster;
 
-/// <summary>Real processes with damaged stores, lost log writes, copied directories and no quorum.</summary>
+/// <summary>Real processes with damaged stores, lost log writes, full disks and no quorum.</summary>
 [Trait("Suite", "faults")]
 public sealed class FaultyNodeTests
 {
@@ -111,22 +111,6 @@ public sealed class FaultyNodeTests
         await Task.WhenAll(Enumerable.Range(0, 3).Select(node => cluster.StartNodeAsync(node)));
         await cluster.Operator.UntilAsync("the cluster has recovered", IsHealthy);
         await cluster.VerifyAsync();
-    }
-
-    [Fact(Explicit = true)]
-    public async Task A_copy_of_a_running_node_does_not_start()
-    {
-        await using ElasticCluster cluster = await ElasticCluster.StartAsync(3);
-        (NodeSetup original, NodeSetup copy) = (cluster.Nodes.Places[1], cluster.Nodes.Places[4]);
-        await cluster.Nodes.TerminateAsync(1);
-        await Shell.MustAsync($"cp -a {original.Data} {copy.Data}");
-        await cluster.StartNodeAsync(1);
-        cluster.Nodes.Start(4);
-        await Eventually.IsSoAsync("the copy has exited", () => Task.FromResult(!cluster.Nodes.IsRunning(4)));
-        Assert.Contains(
-            $"which still responds at {original.NodeAddress}", await File.ReadAllTextAsync(copy.Log, Token),
-            StringComparison.Ordinal);
-        await cluster.Operator.UntilAsync("the cluster is unchanged", IsHealthy);
     }
 
     [Fact(Explicit = true)]

@@ -43,14 +43,16 @@ public sealed class PeerStreamTests
     {
         await using LinkNode node = await LinkNode.OpenAsync(2);
         RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () =>
-            await (await new GrpcPeers(Guid.Empty, 1).ConnectAsync(node.Address, Token)).Reader.MoveNext(Token));
+            await (await PeersOf(Guid.Empty).ConnectAsync(node.Address, Token)).Reader.MoveNext(Token));
         Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     private static Task<PeerConnection> ConnectAsync(LinkNode node)
-        => Phase.InAsync("connect", new GrpcPeers(LinkNode.Cluster, 1).ConnectAsync(node.Address, Token));
+        => Phase.InAsync("connect", PeersOf(LinkNode.Cluster).ConnectAsync(node.Address, Token));
+
+    private static GrpcPeers PeersOf(Guid cluster) => new(cluster, 1, tls: null, PeerRuns.None);
 
     private static async Task<RpcException> SendAsync(Action<byte[]> spoil)
     {

@@ -72,6 +72,7 @@ internal sealed class ServedMember : IAsyncDisposable
 
     private ClusterServiceParts Parts(ulong node) => new(new NodeIdentity(Cluster, node, Guid.Empty, 1), View, Groups)
     {
+        Meet = static _ => throw new NotSupportedException(),
         HasCatalog = static () => true,
         IsCatalogFresh = () => IsFresh,
         IsDiskNearlyFull = () => IsDiskNearlyFull,

@@ -101,6 +101,10 @@ public sealed class NodeAdmissionTests
         public Task<HelloResponse> HelloAsync(CancellationToken token)
             => Task.FromResult(new HelloResponse { Incarnation = Incarnation ?? throw new IOException("refused") });
 
+        public Task<HelloResponse> IdentifyAsync(CancellationToken token) => throw new NotSupportedException();
+
+        public Task<Greeting> MeetAsync(Greeting own, CancellationToken token) => throw new NotSupportedException();
+
         public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token) => throw new NotSupportedException();
 
         public Task<TransferResponse> TransferLeadershipAsync(

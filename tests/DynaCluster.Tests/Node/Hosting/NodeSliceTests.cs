@@ -128,6 +128,7 @@ public sealed class NodeSliceTests : IDisposable
             new DiskNodeSettings
             {
                 Folder = _folder,
+                Restart = static () => throw new NotSupportedException(),
                 Region = "us-east-1",
                 Account = "000000000000",
                 NodePort = new IPEndPoint(IPAddress.Loopback, 0),

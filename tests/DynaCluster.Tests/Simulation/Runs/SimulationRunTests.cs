@@ -65,6 +65,16 @@ public sealed class SimulationRunTests
     }
 
     [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
+    public void A_witnessed_rollback_is_reported_and_its_run_replays_to_the_byte()
+    {
+        RunReport report = Enumerable.Range(1, 20).Select(static seed => CloneRun.Run(seed, NodeForms.Three))
+            .First(static run => run.Findings.Count > 0 || run.HasWitnessedLoss);
+        Assert.Empty(report.Findings);
+        Assert.Equal(report.Hash, CloneRun.Run(report.Seed, NodeForms.Three).Hash);
+    }
+
+    [Fact(Explicit = true)]
     [Trait("Suite", "backups")]
     public void A_run_with_backups_checks_restores_and_replays_to_the_byte()
     {

@@ -1,0 +1,191 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Flows;
+using DynaCluster.Node.Control;
+using DynaCluster.Node.Runs;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Runs;
+using DynaCluster.Protocol;
+using DynaCluster.Tests.Placement.Runs;
+using Google.Protobuf;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+
+namespace DynaCluster.Tests.Node.Runs;
+
+/// <summary>Node 1 of three, whose first run has reached the count 10. The test scripts the other nodes' greetings.
+/// </summary>
+public sealed class RunGuardTests : IAsyncDisposable
+{
+    private readonly FakeTimeProvider _time = new();
+    private readonly ComponentStack _tasks = new();
+    private readonly CancellationTokenSource _ending = new();
+    private readonly Dictionary<string, Greeting> _responses = [];
+    private readonly StoredRuns _disk = new() { Own = History(1, (1, 10)), Others = { History(2, (2, 10)) } };
+    private readonly NodeDefinition _self = Node(1);
+    private NodeState _stateOfThird = NodeState.Active;
+    private int _restarts;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public async ValueTask DisposeAsync()
+    {
+        await _ending.CancelAsync();
+        await _tasks.DisposeAsync();
+        _ending.Dispose();
+    }
+
+    [Fact]
+    public async Task HazardX2_Neither_a_caller_nor_a_removed_node_can_accuse_this_one()
+    {
+        _stateOfThird = NodeState.Removed;
+        _responses["node3:1"] = From(3, History(1, (1, 99)));
+        RunGuard guard = Start();
+        guard.Exchange.Respond(From(2, History(1, (1, 99))));
+        await guard.ConfirmAsync(acceptsLoss: false, Token); // holds another round
+        Assert.Equal((null, 0), (guard.Doubt, _restarts));
+        Assert.Null(guard.Exchange.Accept(From(2).Run));
+
+        _responses["node2:1"] = From(2, History(1, (1, 99)));
+        await guard.ConfirmAsync(acceptsLoss: false, Token);
+        Assert.Equal((DoubtKind.RolledBack, 1), (guard.Doubt?.Kind, _restarts));
+    }
+
+    [Fact]
+    public async Task HazardX3_A_node_that_follows_another_history_of_a_third_loses_its_calls()
+    {
+        Greeting follower = _responses["node3:1"] = From(3);
+        RunGuard guard = Start();
+        CancellationToken call = guard.Exchange.Accept(follower.Run)!.Value;
+
+        follower.Histories.Add(History(2, (2, 5), (9, 1)));
+        await guard.ConfirmAsync(acceptsLoss: false, Token);
+        Assert.True(call.IsCancellationRequested);
+        Assert.Null(guard.Exchange.Accept(follower.Run));
+        Assert.Equal((DoubtKind.Conflict, 0), (guard.Doubt?.Kind, _restarts));
+        Assert.Equal(follower.Histories[^1], Assert.Single(guard.Exchange.Respond(From(2)).Disputed));
+    }
+
+    [Fact]
+    public void HazardX3_A_meeting_expires()
+    {
+        RunGuard guard = Start();
+        guard.Exchange.Respond(From(3));
+        Assert.NotNull(guard.Exchange.Accept(From(3).Run));
+        _time.Advance(3 * Limits.MeetingDuration);
+        Assert.Null(guard.Exchange.Accept(From(3).Run));
+    }
+
+    [Fact]
+    public async Task HazardX14_A_witness_that_was_absent_does_not_hold_a_confirmed_node_again()
+    {
+        _responses["node2:1"] = From(2, History(1, (1, 20)));
+        RunGuard guard = Start();
+        Assert.Contains("--accept-loss", (await guard.ConfirmAsync(acceptsLoss: false, Token)).Refusal);
+        Assert.Equal("", (await guard.ConfirmAsync(acceptsLoss: true, Token)).Remaining);
+
+        _responses["node3:1"] = From(3, History(1, (1, 30), (5, 1)));
+        await guard.ConfirmAsync(acceptsLoss: false, Token);
+        Assert.NotEqual(true, guard.Doubt?.Holds);
+    }
+
+    [Fact]
+    public async Task A_loss_is_not_accepted_if_the_witnesses_are_the_majority()
+    {
+        (_responses["node2:1"], _responses["node3:1"]) = (From(2, History(1, (1, 20))), From(3, History(1, (1, 20))));
+        Assert.Contains("no majority", (await Start().ConfirmAsync(acceptsLoss: true, Token)).Refusal);
+    }
+
+    [Theory]
+    [InlineData(8, true, false, false)]
+    [InlineData(7, true, false, true)]
+    [InlineData(7, false, false, false)]
+    [InlineData(7, true, true, false)]
+    public void A_witness_that_knows_an_early_count_vouches_for_a_move_only_with_a_quorum_or_after_a_clean_stop(
+        ulong witnessed, bool wasInterrupted, bool hasQuorum, bool isHeld)
+    {
+        (_self.NodeAddress, _disk.IsRunning) = ("elsewhere:1", wasInterrupted);
+        _responses["node2:1"] = From(2, History(1, (1, witnessed)));
+        _responses["node2:1"].Coverage = hasQuorum ? new() { FreshVoters = { new ReplicaState() } } : null;
+        Assert.Equal(isHeld ? DoubtKind.Moved : null, Start().Doubt?.Kind);
+    }
+
+    private static NodeDefinition Node(ulong id) => new()
+    {
+        Id = id,
+        Incarnation = ByteString.CopyFrom((byte)id),
+        NodeAddress = $"node{id}:1",
+        Storage = true,
+        State = NodeState.Active,
+    };
+
+    private static RunHistory History(ulong node, params (ulong Id, ulong Count)[] runs)
+        => new(RunHistoriesTests.Of(runs))
+        {
+            Node = node,
+            Incarnation = Node(node).Incarnation,
+            Address = $"node{node}:1",
+        };
+
+    private static Greeting From(ulong node, params RunHistory[] witnessed) => new()
+    {
+        ClusterId = Guid.Empty.ToString(),
+        Node = node,
+        Incarnation = Node(node).Incarnation,
+        Address = Node(node).NodeAddress,
+        Run = node,
+        IsAdmitted = true,
+        Histories = { History(node, (node, 10)), witnessed },
+    };
+
+    /// <summary>Every call completes at once, so the first round is over when this returns.</summary>
+    private RunGuard Start()
+    {
+        CatalogView catalog = new();
+        NodeDefinition[] nodes = [Node(1), Node(2), new(Node(3)) { State = _stateOfThird }];
+        GroupPlacement group = new()
+        {
+            Replicas =
+            {
+                from node in nodes
+                where node.State == NodeState.Active
+                select new PlacedReplica { Node = node.Id, Replica = node.Id },
+            },
+        };
+        catalog.Advance(CatalogCopies.Apply(
+            new() { Whole = true, Revision = 1, Cluster = new(), Nodes = { nodes }, Placements = { group } },
+            CatalogSnapshot.Empty));
+        RunGuard? guard = null;
+        RunLedger ledger = new(_disk, 100, static _ => Task.CompletedTask);
+        guard = new RunGuard(new RunParts(Guid.Empty, _self, ledger, catalog, _time, NullLogger.Instance)
+        {
+            Peer = address => new ScriptedPeer(own => address == _self.NodeAddress
+                ? guard!.Exchange.Respond(own)
+                : _responses.GetValueOrDefault(address)?.Clone() ?? throw new IOException("refused")),
+            Seeds = [],
+            Replicas = static () => [],
+            Restart = () => _restarts++,
+            PlanRebuild = static _ => throw new NotSupportedException(),
+            Failed = static fault => throw fault,
+        });
+        _ = guard.AdmitAsync(_tasks, _ending.Token);
+        return guard;
+    }
+
+    private sealed class ScriptedPeer(Func<Greeting, Greeting> respond) : IClusterPeer
+    {
+        public Task<Greeting> MeetAsync(Greeting own, CancellationToken token) => Task.FromResult(respond(own));
+
+        public Task<HelloResponse> IdentifyAsync(CancellationToken token) => throw new IOException("refused");
+
+        public Task<HelloResponse> HelloAsync(CancellationToken token) => throw new NotSupportedException();
+
+        public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token) => throw new NotSupportedException();
+
+        public Task<TransferResponse> TransferLeadershipAsync(
+            Guid cluster, uint group, ulong replica, CancellationToken token)
+            => throw new NotSupportedException();
+
+        public IAsyncEnumerable<CatalogCopy> WatchCatalogAsync(Guid cluster, CancellationToken token)
+            => throw new NotSupportedException();
+    }
+}
