@@ -51,6 +51,14 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} had a damaged replica. Check its disk.'
           runbook: docs/runbooks/damaged-replica.md
+      - alert: DynaClusterCloneOrRollback
+        expr: 'dynacluster_doubts > 0'
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} has found a clone or a rollback. Run dyna status there.'
+          runbook: docs/runbooks/held-node.md
       - alert: DynaClusterLinkFailed
         expr: 'dynacluster_links_failed > 0'
         for: 2m

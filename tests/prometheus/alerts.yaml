@@ -552,3 +552,19 @@ tests:
             exp_annotations:
               summary: a postpones TTL, stream trimming and the expiry of backups.
               runbook: docs/runbooks/clock-offset.md
+
+  - name: a lasting doubt fires the alert
+    interval: 1m
+    input_series:
+      - series: dynacluster_doubts{job="dynacluster", instance="a"}
+        values: 1x20
+      - series: dynacluster_doubts{job="dynacluster", instance="b"}
+        values: 0x18 1 1
+    alert_rule_test:
+      - alertname: DynaClusterCloneOrRollback
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical, instance: a }
+            exp_annotations:
+              summary: a has found a clone or a rollback. Run dyna status there.
+              runbook: docs/runbooks/held-node.md

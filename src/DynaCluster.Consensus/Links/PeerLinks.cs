@@ -21,17 +21,16 @@ public sealed class PeerLinks : IAsyncDisposable
     private bool _stopped;
 
     /// <param name="node">This node's id, which is sent to the peers. It is unique in the cluster.</param>
-    public PeerLinks(
-        Guid cluster, ulong node, TimeProvider time, ILogger log, NodeCertificates? certificates = null,
-        PeerRuns? runs = null)
-        : this(
-            cluster, node, time, log,
-            new GrpcPeers(cluster, node, ChannelTls.BetweenNodes(certificates), runs ?? PeerRuns.None).ConnectAsync)
-        => (Certificates, Runs) = (certificates, runs ?? PeerRuns.None);
+    public PeerLinks(Guid cluster, ulong node, TimeProvider time, ILogger log, NodeCertificates? certificates = null)
+        : this(cluster, node, time, log, connect: null)
+        => Certificates = certificates;
 
-    internal PeerLinks(Guid cluster, ulong node, TimeProvider time, ILogger log, PeerConnect connect)
+    /// <param name="connect">Replaces gRPC, unless it is null.</param>
+    internal PeerLinks(Guid cluster, ulong node, TimeProvider time, ILogger log, PeerConnect? connect)
     {
         Node = node;
+        connect ??= (address, token)
+            => new GrpcPeers(cluster, node, ChannelTls.BetweenNodes(Certificates), Runs).ConnectAsync(address, token);
         _scope = new LinkScope { Cluster = cluster, Connect = connect, Time = time, Log = log };
         _groups = new GroupInboxes(log);
         Directory.Changed += CloseUnlistedLinks;
@@ -44,7 +43,7 @@ public sealed class PeerLinks : IAsyncDisposable
     /// <summary>The certificates for incoming and outgoing links, or null for plaintext.</summary>
     public NodeCertificates? Certificates { get; }
 
-    internal PeerRuns Runs { get; } = PeerRuns.None;
+    public PeerRuns Runs { get; init; } = PeerRuns.None;
 
     public PeerDirectory Directory { get; } = new();
 

@@ -68,8 +68,7 @@ public sealed class NodePort : IAsyncDisposable
     /// IReadOnlyList{NodePortService})" path="/exception"/>
     public static async Task<NodePort> OpenAsync(
         IPEndPoint address, ILoggerFactory logging, IReadOnlyList<NodePortService> services,
-        NodeCertificates? certificates = null, bool mapsOnFirstCall = false,
-        Func<HttpContext, RequestDelegate, Task>? gate = null)
+        NodeCertificates? certificates = null, bool mapsOnFirstCall = false)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logging).AddLogging();
@@ -95,7 +94,7 @@ public sealed class NodePort : IAsyncDisposable
         }
 
         WebApplication application = builder.Build();
-        if (gate is not null)
+        foreach (Func<HttpContext, RequestDelegate, Task> gate in services.SelectMany(static one => one.Gates))
         {
             application.Use(gate);
         }

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -13,6 +14,9 @@ public sealed record NodePortService(Action<IServiceCollection> Add, Action<IEnd
     /// <summary>The members that gRPC finds by reflection, which a native build must not trim.</summary>
     private const DynamicallyAccessedMemberTypes ReflectedMembers = DynamicallyAccessedMemberTypes.PublicConstructors
         | DynamicallyAccessedMemberTypes.PublicMethods | DynamicallyAccessedMemberTypes.NonPublicMethods;
+
+    /// <summary>Each may reject any call to the port, also one to another service.</summary>
+    public IReadOnlyList<Func<HttpContext, RequestDelegate, Task>> Gates { get; init; } = [];
 
     /// <typeparam name="TService">A class derived from the generated base. It is instantiated per call.</typeparam>
     /// <param name="part">The dependency that is injected into the service.</param>

@@ -10,7 +10,6 @@ namespace DynaCluster.Node.Cluster;
 public sealed partial class ClusterNode
 {
     private readonly RunGuard _guard;
-    private readonly NodeRebuild? _rebuild;
 
     /// <summary>This node's history, and those that it has witnessed.</summary>
     public RunLedger Runs { get; }

@@ -51,10 +51,10 @@ public sealed partial class ClusterNode : IAsyncDisposable
     private ClusterPartitions? _cluster;
 
     private ClusterNode(
-        NodeMembership membership, NodeRebuild? rebuild, ComponentStack components, DiskNodeSettings settings,
-        ILoggerFactory logging, FatalStop fatal)
+        NodeMembership membership, ComponentStack components, DiskNodeSettings settings, ILoggerFactory logging,
+        FatalStop fatal)
     {
-        (_membership, _rebuild) = (membership, rebuild);
+        _membership = membership;
         _clock = new(settings.Time, settings.Groups.ClockOffsetMax, settings.Groups.DeletionDelayMax)
         {
             IsCompared = true,
@@ -73,8 +73,10 @@ public sealed partial class ClusterNode : IAsyncDisposable
         _clients = components.AddDisposable(new ClusterClients(settings.Time, settings.Tls, Runs.Run));
         _guard = CreateGuard();
         _links = components.Add(new NodeLinks(
-            Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls,
-            Runs.Run));
+            Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls)
+        {
+            Run = Runs.Run,
+        });
         _disk = components.Add(DiskNode.Open(settings, DiskParts(), logging, fatal));
         _meter = new NodeMeter(_disk, settings);
         _directory = new NodeDirectory(Identity.Node, _disk.Links.Directory, _links.SetAsync)
@@ -190,9 +192,9 @@ public sealed partial class ClusterNode : IAsyncDisposable
                 settings = settings with { Entry = settings.Entry with { Seeds = seeds, Bootstraps = false } };
             }
 
-            membership = await NodeMembership.JoinAsync(settings, logging, token);
+            membership = await NodeMembership.JoinAsync(settings, logging, token) with { Rebuild = rebuild };
             settings.Identified(membership.Identity);
-            return new ClusterNode(membership, rebuild, components, settings, logging, fatal);
+            return new ClusterNode(membership, components, settings, logging, fatal);
         }
         catch
         {
@@ -215,12 +217,11 @@ public sealed partial class ClusterNode : IAsyncDisposable
             [
                 NodePortService.Of<PartitionsService>(
                     new PartitionsServiceParts(Identity.Cluster, Host.ForOtherNodes, Memory) { Link = _links.Find }),
-                NodePortService.Of<ClusterService>(ServiceParts()),
+                NodePortService.Of<ClusterService>(ServiceParts()) with { Gates = [new RunGate(_guard).ServeAsync] },
                 .. more,
             ]);
         _components.Add(await NodePort.OpenAsync(
-            _port, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall,
-            new RunGate(_guard).ServeAsync));
+            _port, _logging, services, _disk.Links.Certificates, _settings.MapsOnFirstCall));
         _components.OnStop(_port.CloseAsync); // rejects new connections while the listener finishes its calls
         await _guard.AdmitAsync(_components, token);
         LastPort.Save(_settings.Folder, _port.Port);
@@ -232,7 +233,8 @@ public sealed partial class ClusterNode : IAsyncDisposable
         _components.Add(_announcer).Start();
         _components.Start(_placement);
         await WaitForCatalogAsync(token);
-        await (_rebuild?.FinishAsync(_catalog.Current, Partitions, _settings.Time, token) ?? Task.CompletedTask);
+        await (_membership.Rebuild?.FinishAsync(_catalog.Current, Partitions, _settings.Time, token)
+            ?? Task.CompletedTask);
         _components.Add(History); // the server starts it when all of its metrics exist
         _components.Start(_readiness);
         _components.Start(new ComparisonTask(Host, Queries, _settings.Groups.CheckInterval, _settings.Time, Fail));

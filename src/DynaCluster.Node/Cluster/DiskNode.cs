@@ -69,8 +69,10 @@ public sealed class DiskNode : IAsyncDisposable
         _checks = new TransferThrottle(Limits.CheckBytesPerSecond, settings.Time);
         Probe = CreateProbe(settings, parts, log, fatal);
         Links = new PeerLinks(
-            cluster, _identity.Node, settings.Time, logging.CreateLogger<PeerLinks>(), settings.Certificates,
-            parts.Runs);
+            cluster, _identity.Node, settings.Time, logging.CreateLogger<PeerLinks>(), settings.Certificates)
+        {
+            Runs = parts.Runs,
+        };
         Transfers = new TransferThrottle(Limits.SnapshotBytesPerSecond, settings.Time);
         Snapshots = new SnapshotStore(cluster, Path.Combine(folder, "shelf"), settings.Time, Transfers, _reads);
         var raft = new RaftNode(log, Links, settings.Time, Snapshots)

@@ -15,6 +15,9 @@ namespace DynaCluster.Node.Cluster;
 /// <param name="Port">The port advertised to other nodes; null if none has been advertised yet.</param>
 internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Definition, HeldPort? Port)
 {
+    /// <summary>Null unless the node replaces the one whose data directory it has.</summary>
+    public NodeRebuild? Rebuild { get; init; }
+
     /// <summary>Determines the node's cluster, which may require waiting for other nodes.</summary>
     public static async Task<NodeMembership> JoinAsync(
         DiskNodeSettings settings, ILoggerFactory logging, CancellationToken token)

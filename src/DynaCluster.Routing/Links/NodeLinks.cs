@@ -8,16 +8,16 @@ namespace DynaCluster.Routing.Links;
 /// The links to all other nodes' groups, by node id, updated as the nodes' addresses change. Thread-safe.
 /// </summary>
 /// <param name="own">This node's id, used so that nodes that lose the same peer retry at different times.</param>
-/// <param name="run">Identifies this process to the other nodes.</param>
-public sealed class NodeLinks(
-    Guid cluster, ulong own, TimeProvider time, ILogger log, ChannelTls? tls = null, ulong run = 0)
+public sealed class NodeLinks(Guid cluster, ulong own, TimeProvider time, ILogger log, ChannelTls? tls = null)
     : IAsyncDisposable
 {
-    private readonly GrpcNodes _nodes = new(cluster, tls, run);
     private readonly SemaphoreSlim _changing = new(1);
     private volatile FrozenDictionary<ulong, (string Address, PartitionLink Link)> _links
         = FrozenDictionary<ulong, (string, PartitionLink)>.Empty;
     private bool _disposed;
+
+    /// <summary>Identifies this process to the other nodes.</summary>
+    public ulong Run { get; init; }
 
     /// <inheritdoc cref="PartitionLink.IsLost"/>
     public IEnumerable<ulong> Lost => _links.Where(static one => one.Value.Link.IsLost).Select(static one => one.Key);
@@ -72,7 +72,8 @@ public sealed class NodeLinks(
 
     private PartitionLink Open(string address)
     {
-        PartitionLink link = new(address, _nodes.ConnectAsync, new Random(unchecked((int)own)), time, log);
+        GrpcNodes nodes = new(cluster, tls, Run);
+        PartitionLink link = new(address, nodes.ConnectAsync, new Random(unchecked((int)own)), time, log);
         link.Start();
         return link;
     }

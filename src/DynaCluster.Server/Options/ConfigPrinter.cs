@@ -44,26 +44,7 @@ public static class ConfigPrinter
 
         WriteForBrowsers(writer, options);
         WriteCacheAndDax(writer, options);
-        writer.WriteString(OptionTable.Zone.Name, options.Zone);
-        if (options.Site.Length > 0)
-        {
-            writer.WriteString(OptionTable.Site.Name, options.Site);
-        }
-
-        writer.WriteString(
-            OptionTable.Roles.Name,
-            string.Join(',', new[]
-            {
-                options.IsStorage ? "storage" : "",
-                options.IsRouter ? "router" : "",
-                options.IsReplicator ? "replicator" : "",
-            }.Where(role => role.Length > 0)));
-        if (options.Join.Count > 0)
-        {
-            writer.WriteString(OptionTable.Join.Name, string.Join(',', options.Join));
-        }
-
-        writer.WriteBoolean(OptionTable.Bootstrap.Name, options.Bootstrap);
+        WriteMembership(writer, options);
         writer.WriteString(OptionTable.Region.Name, options.Region);
         writer.WriteString(OptionTable.Account.Name, options.Account);
         writer.WriteString(OptionTable.ErrorStyle.Name, options.ErrorStyle.ToString().ToLowerInvariant());
@@ -84,6 +65,30 @@ public static class ConfigPrinter
         writer.WriteEndObject();
         writer.Flush();
         return Encoding.UTF8.GetString(buffer.WrittenSpan);
+    }
+
+    private static void WriteMembership(Utf8JsonWriter writer, ServerOptions options)
+    {
+        writer.WriteString(OptionTable.Zone.Name, options.Zone);
+        if (options.Site.Length > 0)
+        {
+            writer.WriteString(OptionTable.Site.Name, options.Site);
+        }
+
+        writer.WriteString(
+            OptionTable.Roles.Name,
+            string.Join(',', new[]
+            {
+                options.IsStorage ? "storage" : "",
+                options.IsRouter ? "router" : "",
+                options.IsReplicator ? "replicator" : "",
+            }.Where(role => role.Length > 0)));
+        if (options.Join.Count > 0)
+        {
+            writer.WriteString(OptionTable.Join.Name, string.Join(',', options.Join));
+        }
+
+        writer.WriteBoolean(OptionTable.Bootstrap.Name, options.Bootstrap);
     }
 
     private static void WriteResources(Utf8JsonWriter writer, ServerOptions options)

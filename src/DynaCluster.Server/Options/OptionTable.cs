@@ -294,7 +294,7 @@ public static class OptionTable
             ]),
         new("Cache and DAX", [Cache, DaxPort, DaxAdvertise]),
         new("Encryption at rest", [MasterKey, KmsKeys, AllowPlainArchive]),
-        new("Cluster", [Zone, Site, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, HoldLevel]),
+        new("Cluster", [Zone, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, Site, HoldLevel]),
         new("Splits and repairs", [Split, SplitSize, SplitBusy, SplitAfter, ReplaceAfter, CheckInterval]),
         new("Region and account", [Region, Account, RegionBacklog, RouteByRegion]),
         new("Time to live (TTL)", [TtlSweepInterval, TtlChangeInterval]),

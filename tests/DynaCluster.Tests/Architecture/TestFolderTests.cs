@@ -10,7 +10,8 @@ public sealed class TestFolderTests
     private static readonly Dictionary<string, string[]> s_otherFolders = new()
     {
         ["DynaCluster.Tests"] = ["Allocation", "Architecture", "Tooling"],
-        ["DynaCluster.Cluster.Tests"] = ["Elasticity", "Encryption", "Fixtures", "Hosts", "Kubernetes", "Upgrades"],
+        ["DynaCluster.Cluster.Tests"] =
+            ["Disasters", "Elasticity", "Encryption", "Fixtures", "Hosts", "Kubernetes", "Upgrades"],
         ["DynaCluster.Conformance.Tests"] = ["Differential"],
     };
 

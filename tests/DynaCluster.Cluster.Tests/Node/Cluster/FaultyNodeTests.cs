@@ -135,12 +135,12 @@ public sealed class FaultyNodeTests
         await using ElasticCluster cluster = await ElasticCluster.StartAsync(
             1, place => place with { Data = Path.Combine(disk.Path, "data"), Options = ["--disk-reserve", "1MiB"] });
         RoundTable table = await RoundTable.CreateAsync(cluster.Sdk);
-        await RoundTable.CreateBulkAsync(cluster.Sdk, "bulk", mebibytes: 8);
         await table.WriteRoundAsync();
         cluster.Nodes.Pause(0);
+        File.Delete(Path.Combine(disk.Path, "data", "ballast")); // so that the smallest flush fails too
         await disk.FillAsync();
         await Shell.RunAsync($"cat /dev/zero > {disk.Path}/rest"); // also the blocks that are reserved for root
-        cluster.Nodes.Continue(0); // the next flush needs more than the ballast
+        cluster.Nodes.Continue(0);
         await cluster.Operator.UntilAsync("a flush fails", _ => cluster.HasLogged(0, "StoreOutOfSpace"));
         disk.Empty();
         await cluster.UntilSteadyAsync();

@@ -47,7 +47,7 @@ public sealed class DynaCommandTests
     [InlineData("--endpoint= is empty", "status", "--endpoint=")]
     [InlineData("`dyna no-such-command` is not a command. Use one of: table, query", "no-such-command")]
     [InlineData("`dyna lab help` is not a command. Use one of: up, down", "lab", "help")]
-    [InlineData("`dyna node` requires a command. Use one of: add, drain, replace, remove", "node")]
+    [InlineData("`dyna node` requires a command. Use one of: add, confirm, drain, replace, remove", "node")]
     [InlineData("has no time zone", "backup", "restore", "t", "--at", "2030-01-02T12:00:00")]
     [InlineData("--at 600 is not a valid time", "export", "t", "--at", "600")]
     [InlineData("Specify either a backup, or a table with --at", "backup", "restore")]

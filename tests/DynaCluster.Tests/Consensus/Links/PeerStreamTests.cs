@@ -42,9 +42,9 @@ public sealed class PeerStreamTests
     public async Task HazardX04_A_node_of_another_cluster_gets_no_stream()
     {
         await using LinkNode node = await LinkNode.OpenAsync(2);
-        RpcException refusal = await Assert.ThrowsAsync<RpcException>(async () =>
-            await (await PeersOf(Guid.Empty).ConnectAsync(node.Address, Token)).Reader.MoveNext(Token));
-        Assert.Equal(StatusCode.PermissionDenied, refusal.StatusCode);
+        IOException refusal =
+            await Assert.ThrowsAsync<IOException>(() => PeersOf(Guid.Empty).ConnectAsync(node.Address, Token));
+        Assert.Equal(StatusCode.PermissionDenied, Assert.IsType<RpcException>(refusal.InnerException).StatusCode);
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

@@ -151,8 +151,9 @@ public sealed class RunGuardTests : IAsyncDisposable
                 select new PlacedReplica { Node = node.Id, Replica = node.Id },
             },
         };
+        ClusterDefinition cluster = new() { Groups = { new GroupRange { Group = 1 } } };
         catalog.Advance(CatalogCopies.Apply(
-            new() { Whole = true, Revision = 1, Cluster = new(), Nodes = { nodes }, Placements = { group } },
+            new() { Whole = true, Revision = 1, Cluster = cluster, Nodes = { nodes }, Placements = { group } },
             CatalogSnapshot.Empty));
         RunGuard? guard = null;
         RunLedger ledger = new(_disk, 100, static _ => Task.CompletedTask);

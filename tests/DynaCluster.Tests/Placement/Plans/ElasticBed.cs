@@ -32,11 +32,12 @@ internal sealed class ElasticBed
 
     public ClusterLoad Load => new(Catalog.Snapshot, Statuses());
 
+    /// <summary>The nodes stay below the level that excludes all older ones.</summary>
     public void Grow(int nodes)
     {
         for (int number = 1; number <= nodes; number++)
         {
-            Assert.Null(Register((byte)number, FeatureLevels.Supported));
+            Assert.Null(Register((byte)number, NodeDefinition.HistoryLevel - 1));
         }
     }
 

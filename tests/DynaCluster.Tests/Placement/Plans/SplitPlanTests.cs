@@ -72,6 +72,13 @@ public sealed class SplitPlanTests
     }
 
     [Fact]
+    public void An_older_node_is_rejected_once_every_node_keeps_a_history()
+    {
+        Assert.All<byte>([1, 2, 3], node => Assert.Null(_bed.Register(node, NodeDefinition.HistoryLevel)));
+        Assert.Contains("detects clones", _bed.Register(4, NodeDefinition.ReplicasLevel)?.Message);
+    }
+
+    [Fact]
     public void An_older_node_prevents_splits()
     {
         Assert.Null(_bed.Register(4, NodeDefinition.KinesisLevel));
