@@ -152,7 +152,11 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
 
     private JobResponse AddRetirement(Retirement retirement)
     {
-        _state.Retirements.Remove(_state.Retirements.FirstOrDefault(one => one.ClusterId == retirement.ClusterId));
+        if (_state.Retirements.FirstOrDefault(one => one.ClusterId == retirement.ClusterId) is { } earlier)
+        {
+            _state.Retirements.Remove(earlier);
+        }
+
         _state.Retirements.Add(retirement);
         return new JobResponse();
     }

@@ -56,8 +56,9 @@ public sealed class ArchiveWitnessTests : IDisposable
         await UntilReadinessAsync(old.AdminPort, "ok");
         Assert.Contains("still responds", (await runbook.TryAsync("dyna backup restore", values)).Output);
         await returned.TerminateAsync(0);
-        await Eventually.IsSoAsync(
-            "it is retired", async () => (await runbook.TryAsync("dyna backup restore", values)).ExitCode == 0);
+        await Eventually.IsSoAsync("it has been silent for long enough", async ()
+            => !(await runbook.TryAsync("dyna backup restore", values)).Output.Contains("a moment ago"));
+        await runbook.RunAsync("dyna backup restore", values);
         runbook.AssertAllRan();
 
         returned.Start(0);

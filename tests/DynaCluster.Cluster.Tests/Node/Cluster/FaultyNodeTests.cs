@@ -136,8 +136,9 @@ public sealed class FaultyNodeTests
             1, place => place with { Data = Path.Combine(disk.Path, "data"), Options = ["--disk-reserve", "1MiB"] });
         RoundTable table = await RoundTable.CreateAsync(cluster.Sdk);
         await table.WriteRoundAsync();
+        await RoundTable.CreateBulkAsync(cluster.Sdk, "bulk", mebibytes: 8);
         cluster.Nodes.Pause(0);
-        File.Delete(Path.Combine(disk.Path, "data", "ballast")); // so that the smallest flush fails too
+        File.Delete(Path.Combine(disk.Path, "data", "ballast")); // so that a flush of only the last writes fails too
         await disk.FillAsync();
         await Shell.RunAsync($"cat /dev/zero > {disk.Path}/rest"); // also the blocks that are reserved for root
         cluster.Nodes.Continue(0);
