@@ -8,14 +8,14 @@ internal static class DenyRoutes
     public const string Privileged = """
         AssumeRole CreateKey DisableKey EnableKey DeleteKey ChangeAccess RequireCredentials RotateKeyring
         ExportIdentities ImportIdentities RestoreIdentities RotateDataKeys TakeOverArchive AddRegion RemoveRegion
-        InviteRegion AcceptInvitation Hello Deliver Sync Digest Versions ReplicaPolicy Forward
+        RejoinRegion InviteRegion AcceptInvitation Hello Deliver Sync Digest Versions ReplicaPolicy Forward
         """;
 
     /// <summary>They concern the cluster or the caller, and name no resource. DaxDenyTests covers the last four.
     /// </summary>
     public const string Unrelated = """
         RemoveNode TransferLeadership ReleaseTransaction BeginTask CancelTask ReplaceArchive SetThroughputMode
-        GetCallerIdentity GetSessionToken DescribeKey ServerReflectionInfo
+        ConfirmNode RetireCluster GetCallerIdentity GetSessionToken DescribeKey ServerReflectionInfo
         Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
         """;
 

@@ -54,7 +54,7 @@ public sealed class TenantTests(PolicyServer server)
         UpdateTableReplicaAutoScaling CapacityStatus SetThroughputMode Usage HotKeys HeatMap RegisterScalableTarget
         DeregisterScalableTarget DescribeScalableTargets PutScalingPolicy DeleteScalingPolicy DescribeScalingPolicies
         PutScheduledAction DeleteScheduledAction DescribeScheduledActions DescribeScalingActivities ListTagsForResource
-        AssumeRole ServerReflectionInfo
+        AssumeRole ServerReflectionInfo ConfirmNode RejoinRegion RetireCluster
         DescribeKinesisStreamingDestination DisableKinesisStreamingDestination EnableKinesisStreamingDestination
         UpdateKinesisStreamingDestination
         """;

@@ -1,11 +1,14 @@
 using System.IO.Compression;
 using Amazon.DynamoDBv2;
 using DynaCluster.Client;
+using DynaCluster.Cluster.Tests.Cli.Lab;
+using DynaCluster.Cluster.Tests.Disasters;
 using DynaCluster.Cluster.Tests.Elasticity;
 using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Cluster.Tests.Jobs;
 using DynaCluster.Cluster.Tests.Policies;
 using DynaCluster.Cluster.Tests.Replication;
+using DynaCluster.Node.Cluster;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
@@ -93,6 +96,29 @@ public sealed class FolderTests
         await client.WaitUntilArchivedAsync(RoundTable.Name);
         await client.BeginRestoreAsync(RoundTable.Name, time: null, "restored");
         Assert.Equal(table.Expected, await client.ReadRestoredAsync());
+        await table.WriteRoundAsync();
+        await table.CheckAsync();
+    }
+
+    [Fact]
+    public async Task A_folder_of_format_6_has_its_items_and_remembers_where_it_ran()
+    {
+        string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-6.zip");
+        await using RunFolder folder = await RunFolder.CreateAsync();
+        NodeSetup place = NodeSetup.In(folder, 0) with { Options = ["--site", "staging"] };
+        await ZipFile.ExtractToDirectoryAsync(archive, place.Data, Token);
+        Protocol.StoredRuns runs = RunsFile.Load(place.Data)!;
+        Assert.Equal((2, 2), (runs.Own.Runs.Count, Assert.Single(runs.Others).Runs.Count));
+
+        await using LocalCluster server = new([place], folder) { Groups = null };
+        server.Start(0);
+        await DiskCopies.UntilReadinessAsync(place.AdminPort, "last ran with --site production");
+        await Eventually.IsSoAsync("it is confirmed", async ()
+            => (await LabCli.RunInAsync(place.Data, "node", "confirm", "--data", place.Data)).ExitCode == 0);
+        await DiskCopies.UntilReadinessAsync(place.AdminPort, "ok");
+        using AmazonDynamoDBClient client = Clients.Create(place.Door.ToString());
+        RoundTable table = new(client) { Round = 1 };
+        await table.CheckAsync();
         await table.WriteRoundAsync();
         await table.CheckAsync();
     }

@@ -33,4 +33,24 @@ public sealed class KinesisOutageTests
         await PassAsync(30);
         Assert.Equal(isDelivered, bed.Cluster.KinesisStream.Count > 0);
     });
+
+    [Fact]
+    public void A_copy_of_a_running_cluster_sends_nothing_until_it_is_confirmed() => SplitBed.Run(async bed =>
+    {
+        Task PassAsync(int seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), bed.Cluster.World.Time); // virtual
+        await bed.AskAsync(new CatalogRequest
+        {
+            Kinesis = new() { Table = "rows", StreamArn = "stream", Status = KinesisStatus.Enabling },
+        });
+        await PassAsync(5);
+        await bed.AskAsync(new JobRequest { TwinTimeline = "original" });
+        RowTable table = new(bed.Life.Host!.Catalog.Current.Find("rows")!.Definition, bed.Table.Map);
+        Assert.Null((await bed.Client.WriteAsync(table.Put(SplitBed.Kept, 1)))!.Error);
+        await PassAsync(30);
+        Assert.Empty(bed.Cluster.KinesisStream);
+
+        await bed.AskAsync(new JobRequest { TwinTimeline = "" });
+        await PassAsync(30);
+        Assert.NotEmpty(bed.Cluster.KinesisStream);
+    });
 }
