@@ -114,7 +114,8 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
             try
             {
                 ArchivedCatalog newest = await ArchivedCatalogs.ReadAsync(archive, file, CancellationToken.None);
-                left -= TimeSpan.FromMilliseconds(Math.Max(0, context.NowMs - newest.WrittenAtMs));
+                var age = TimeSpan.FromMilliseconds(Math.Max(0, context.NowMs - newest.WrittenAtMs));
+                left = age < context.ClusterUptime() ? TimeSpan.Zero : left - age; // the watch preceded a newer file
             }
             catch (Exception unreadable) when (unreadable is IOException or ArchiveDamagedException)
             {

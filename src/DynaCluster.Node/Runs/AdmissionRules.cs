@@ -30,8 +30,10 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
     public Meeting[] Overrulers
         => [.. Running.Where(meeting => ConflictsWith(meeting).Any(static one => one.Theirs.Era > one.Mine.Era))];
 
-    /// <summary>Whether this node has not run since its rollback, so that its data is only an older copy.</summary>
-    public bool IsMerelyOld => Accusation is { } seen && (_stored.Own is not { } own || seen.Reaches(own));
+    /// <summary>Whether this node has not run since its rollback, so that its data is only an older copy. Once a
+    /// loss has been accepted, the other nodes may be older still.</summary>
+    public bool IsMerelyOld => Accusation is { } seen && (_stored.Own is not { } own || seen.Reaches(own))
+        && Others.SelectMany(static meeting => meeting.Peer.Histories).All(static history => history.Era == 0);
 
     private IEnumerable<Meeting> Others => meetings.Where(meeting => meeting.Peer.Incarnation != _self.Incarnation)
         .DistinctBy(static meeting => meeting.Peer.Incarnation);

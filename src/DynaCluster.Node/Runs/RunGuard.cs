@@ -62,9 +62,16 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         }
         else if (_doubt is { } doubt && (response.Refusal = FindObjection(doubt, acceptsLoss)).Length == 0)
         {
-            response.Outcome = Accept(doubt.Kind);
+            if (Accept(doubt.Kind) is not { } outcome)
+            {
+                response.Refusal = $"Node {parts.Self.Id} cannot write to its data directory. Check the disk.";
+                return response;
+            }
+
+            response.Outcome = await Ledger.SaveAsync() || _isEnding
+                ? outcome
+                : $"{outcome} That could not be saved, so the next start may need it again. Check the disk.";
             parts.Events.NodeConfirmed(response.Outcome);
-            await Ledger.SaveAsync();
             await JudgeAsync();
             response.Remaining = _isEnding ? "" : _doubt is { Holds: true } next ? next.Text : "";
         }
@@ -170,7 +177,7 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         _doubt = doubt;
     }
 
-    private void TryRebuild(Meeting[] others, bool deletes)
+    private bool TryRebuild(Meeting[] others, bool deletes)
     {
         RebuildPlan plan = new()
         {
@@ -186,11 +193,12 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         catch (IOException e)
         {
             parts.Events.RebuildWaits(e.Message);
-            return;
+            return false;
         }
 
         parts.Events.NodeRebuilds(parts.Self.Id, deletes ? "deleted" : $"kept in set-aside/{plan.KeptAs}");
         End();
+        return true;
     }
 
     private void End()
@@ -218,8 +226,8 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         _ => "",
     };
 
-    /// <returns>What happens now.</returns>
-    private string Accept(DoubtKind kind)
+    /// <returns>What happens now; null if the disk prevents it.</returns>
+    private string? Accept(DoubtKind kind)
     {
         const string Warning = "Transactions may be incomplete, and global secondary indexes must be recreated.";
         switch (kind)
@@ -237,8 +245,9 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
                 return "It continues from its older state. When the confirmed nodes have a quorum, the others set "
                     + $"their data aside and are rebuilt. {Warning}";
             default:
-                TryRebuild(Rules.Opponents, deletes: false);
-                return $"It sets its data aside and is rebuilt. {Warning}";
+                return TryRebuild(Rules.Opponents, deletes: false)
+                    ? $"It sets its data aside and is rebuilt. {Warning}"
+                    : null;
         }
     }
 

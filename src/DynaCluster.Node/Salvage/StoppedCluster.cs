@@ -45,6 +45,7 @@ public sealed class StoppedCluster : IDisposable
             (CatalogSnapshot? replicated, _lastTableId) = ReadCatalogReplica();
             Catalog = _nodes.Select(static node => node.FindCatalogCopy()).Prepend(replicated)
                 .OfType<CatalogSnapshot>().Where(static one => one.Map is not null).MaxBy(static one => one.Revision);
+            NoteRollbacks();
         }
         catch
         {
@@ -146,6 +147,20 @@ public sealed class StoppedCluster : IDisposable
             replica.IsComplete = false;
             _notes.Add($"The catalog in {replica.Origin.StateFolder} is damaged, and is not used.");
             return default;
+        }
+    }
+
+    private void NoteRollbacks()
+    {
+        RunHistory[] witnessed = [.. _nodes.SelectMany(static node => node.Histories)];
+        _notes.AddRange(
+            from node in _nodes
+            where node.IsRolledBack(witnessed)
+            select $"{node.Folder} is an older copy of node {node.Identity.Node}. The writes that the node "
+                + "acknowledged later are missing, unless another of these directories has them.");
+        if (Catalog is { IsRolledBack: true })
+        {
+            _notes.Add("This region is an older copy or a clone, so the later writes of its original are missing.");
         }
     }
 

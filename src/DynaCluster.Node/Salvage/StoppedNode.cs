@@ -4,6 +4,7 @@ using DynaCluster.Model.Encryption;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Salvage;
@@ -49,6 +50,10 @@ internal sealed class StoppedNode : IDisposable
     /// <summary>The node's own history, and those that it has witnessed.</summary>
     public IEnumerable<RunHistory> Histories
         => RunsFile.Load(Folder) is { } runs ? runs.Others.Append(runs.Own).OfType<RunHistory>() : [];
+
+    /// <summary>Whether the node, or one of these histories, knows of a later state of this directory.</summary>
+    public bool IsRolledBack(IEnumerable<RunHistory> witnessed) => RunsFile.Load(Folder) is { Own: { } own } runs
+        && witnessed.Append(runs.Accusation).Any(seen => seen?.Incarnation == own.Incarnation && !own.Reaches(seen));
 
     public bool IsEncrypted => _keys.NewestLogKey is not null;
 

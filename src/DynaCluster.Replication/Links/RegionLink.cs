@@ -12,10 +12,7 @@ namespace DynaCluster.Replication.Links;
 /// <param name="definition">The region's catalog definition. It is shared and must not be modified.</param>
 internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionChannel channel)
 {
-    /// <summary>The problem that is reported until the first call to the region has ended.</summary>
-    private const string NotContactedYet = "the region has not been contacted yet";
-
-    private volatile LinkHealth _health = new(NotContactedYet, TimeSpan.Zero, 0);
+    private volatile LinkHealth _health = new(LinkHealth.NotContactedYet, TimeSpan.Zero, 0);
     private volatile ImmutableDictionary<ByteString, GlobalTableNews> _news =
         ImmutableDictionary<ByteString, GlobalTableNews>.Empty;
 
@@ -94,10 +91,19 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
 /// <param name="ClockOffset">The offset of the region's clock from the local clock, in milliseconds.</param>
 internal sealed record LinkHealth(string Problem, TimeSpan RoundTrip, long ClockOffset)
 {
+    /// <summary>The problem that is reported until the first call to the region has ended.</summary>
+    public const string NotContactedYet = "the region has not been contacted yet";
+
+    /// <summary>The problem of a region that responds, and exchanges data with another copy of this one.</summary>
+    public const string OwnClone = "nothing is exchanged, because another copy of this region is running";
+
     /// <summary>The problem of a region that responds and is intact, while this one must rejoin.</summary>
     public const string OwnRollback = "nothing is exchanged, because this region was rolled back";
 
     public bool IsReachable => Problem.Length == 0;
+
+    /// <summary>The last call found no intact region at the recorded endpoints.</summary>
+    public bool IsVacant => Problem is not ("" or NotContactedYet or OwnRollback or OwnClone);
 
     /// <summary>The region responds, but must rejoin before anything is exchanged with it.</summary>
     public bool IsRolledBack { get; init; }

@@ -65,6 +65,17 @@ internal sealed class RegionWitness(ReplicatorParts parts)
         return isAccepted;
     }
 
+    /// <summary>Like <see cref="Accepts"/>, but a caller may be a clone that has come first. While the recorded
+    /// endpoints may respond, only their responses introduce a new run of a node, or a new era (hazard X5).</summary>
+    public bool AcceptsCaller(RegionLink link, RegionRuns? presented)
+    {
+        bool isNew = presented is { Nodes: [{ Runs: [.., var run] } sender, ..] }
+            && WitnessedOf(link.Definition) is { } known
+            && (presented.Era > known.Era
+                || (known.Nodes.Find(sender.Incarnation) is { } seen && seen.Runs.All(one => one.Id != run.Id)));
+        return (!isNew || link.Health.IsVacant) && Accepts(link.Definition, presented);
+    }
+
     /// <summary>Whether a witness has seen something of this region that it lacks.</summary>
     /// <param name="presented">What this node had presented to the witness.</param>
     public bool IsAccused(RegionRuns? presented, RegionRuns? witnessed)

@@ -32,6 +32,11 @@ internal sealed class RegionRejoin(ReplicatorParts parts, RegionLinks links)
             from table in StoppedTables(catalog)
             where response.Sources.ContainsKey(table.Name) && table.Kinesis.Count > 0
             select $"Enable the Kinesis destination of {table.Name} again.");
+        response.Notes.Add(
+            from table in StoppedTables(catalog)
+            where !response.Sources.ContainsKey(table.Name) && request.Source != catalog.Cluster.Region
+            select $"{table.Name} keeps its older data as an independent table, because no other region has it as a "
+                + "replica of this one any more. Delete it if you do not need it.");
         if (request.OnlyChecks)
         {
             return response;
@@ -72,6 +77,20 @@ internal sealed class RegionRejoin(ReplicatorParts parts, RegionLinks links)
             return $"{own} is not rolled back. Run the command in the region that `dyna region status` names.";
         }
 
+        if (links.All.FirstOrDefault(static link => link.Health.Problem == LinkHealth.OwnClone) is { } witness)
+        {
+            return $"This is a clone: {witness.Definition.Name} still exchanges data with another copy of {own}. Stop "
+                + "this one. If you have just stopped the other one for good, run the command again.";
+        }
+
+        if (Array.Find(sources, table => catalog.Find(table.Name)?.Definition is { } local
+            && local.Status != TableStatus.Deleting && !table.Global.Id.Equals(local.Global?.Id)) is { Name: var name })
+        {
+            return $"{name} cannot be copied, because the table of that name in {own} is not its replica. It may be "
+                + $"from before the replica was added. Run `dyna backup create {name}`, delete that table here, and "
+                + "run this command again.";
+        }
+
         if (source.Length > 0 && source != own
             && !IsIntact(links.All.FirstOrDefault(link => link.Definition.Name == source)))
         {
@@ -88,7 +107,8 @@ internal sealed class RegionRejoin(ReplicatorParts parts, RegionLinks links)
                 ? $"All regions with {table.Name} are rolled back. Choose the one whose data stays, and run `dyna "
                     + "region rejoin --source NAME` with its name: first there, and then in the others."
                 : $"{table.Name} cannot be copied, because {replica.Region} does not respond. Retry when it does, or "
-                    + $"run `dyna region remove {replica.Region} --lost` to keep this region's data.").FirstOrDefault();
+                    + $"run `dyna region remove {replica.Region} --lost` and then this command, which keeps this "
+                    + "region's data.").FirstOrDefault();
     }
 
     /// <returns>The id of the table that a verified backup holds as it is now; 0 if the job shows no such backup.

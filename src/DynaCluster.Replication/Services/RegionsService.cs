@@ -64,7 +64,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
     {
         if (!MayExchange(Find(delivery.Region, cluster: null), delivery.Runs))
         {
-            return new DeliveryResponse { Verdict = DeliveryVerdict.Later, Reason = "a region was rolled back" };
+            return new DeliveryResponse { Verdict = DeliveryVerdict.Later, Reason = "the histories do not agree yet" };
         }
 
         DeliveryResponse response = await parts.Receiver.TakeAsync(delivery, token);
@@ -90,6 +90,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
             Region = OwnRegion.Of(parts.Role.Catalog.Current),
             Runs = Witness.Present(),
             Witnessed = Witness.WitnessedOf(link.Definition),
+            ReachesIntact = link.Health.IsReachable,
         };
         response.Tables.Add(parts.Gossip.ComposeFor(link));
         response.ClockMs = parts.Role.Time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -131,7 +132,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
 
     /// <summary>A clone must neither deliver writes nor attract shipments to its endpoints (hazard X5).</summary>
     private bool MayExchange(RegionLink caller, RegionRuns? runs)
-        => Witness.Accepts(caller.Definition, runs) && !parts.Role.Catalog.Current.IsRolledBack;
+        => Witness.AcceptsCaller(caller, runs) && !parts.Role.Catalog.Current.IsRolledBack;
 
     /// <param name="region">The id of the calling region.</param>
     /// <param name="id">The table's global id.</param>

@@ -125,7 +125,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         if (isAccused || parts.Catalog.Current.IsRolledBack)
         {
             gossip.Hear(link, response.Tables); // a rejoin copies from these definitions
-            link.Lose(LinkHealth.OwnRollback);
+            link.Lose(response.ReachesIntact ? LinkHealth.OwnClone : LinkHealth.OwnRollback);
             return false;
         }
 

@@ -93,9 +93,10 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         _log.Stopping(reason);
         await (_dax?.LeaveAsync() ?? Task.CompletedTask);
         Task stopping = DisposeAsync().AsTask();
-        if (await Task.WhenAny(stopping, Task.Delay(Limits.StopDuration, TimeProvider.System)) != stopping)
+        TimeSpan limit = (_restarts ? 5 : 1) * Limits.StopDuration; // no supervisor waits for the end of a restart
+        if (await Task.WhenAny(stopping, Task.Delay(limit, TimeProvider.System)) != stopping)
         {
-            _log.StopTimedOut(Limits.StopDuration.TotalSeconds);
+            _log.StopTimedOut(limit.TotalSeconds);
             return ExitCodes.StopTimedOut;
         }
 

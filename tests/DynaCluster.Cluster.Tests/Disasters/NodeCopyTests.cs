@@ -111,6 +111,7 @@ public sealed class NodeCopyTests : IDisposable
         await Task.WhenAll(Enumerable.Range(0, 3).Select(cluster.Nodes.TerminateAsync));
         Assert.Contains(
             "different histories", await _site.SalvageAsync([places[1].Data, places[2].Data], "--to archive", 1));
+        Assert.Contains("is an older copy of node 1", await _site.SalvageAsync([places[0].Data], "--to older"));
         await using ServerProcess server =
             await _site.RestoreAsync(await _site.SalvageAsync([places[2].Data], "--to archive"));
         using AmazonDynamoDBClient client = Clients.Create(server.Endpoint);

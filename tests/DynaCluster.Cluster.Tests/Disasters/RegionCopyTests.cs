@@ -70,6 +70,7 @@ public sealed class RegionCopyTests : IAsyncLifetime
         await UntilStoppedAsync(InEu);
         await InEu.PutItemAsync("local", Key("works"), Token);
         await UntilStatusAsync(Us, $"{Eu}: rolled back");
+        await UntilStatusAsync(Eu, "because this region was rolled back");
         Assert.Contains("dyna region rejoin", await _site.DynaAsync(Eu, "status --check", 1));
         Assert.Contains("in that region", await _site.DynaAsync(Us, "region rejoin", 1));
         Runbook runbook = new("runbooks/snapshots.md", _site.Path);
@@ -90,6 +91,28 @@ public sealed class RegionCopyTests : IAsyncLifetime
     }
 
     [Fact(Explicit = true)]
+    public async Task A_table_from_before_its_replication_must_be_deleted_before_the_region_rejoins()
+    {
+        await Clients.CreateTableAsync(InEu, "late");
+        string snapshot = await SnapshotAsync(_site.At(Eu), _servers[Eu].Process.Id);
+        await InEu.UpdateTableAsync(
+            new() { TableName = "late", ReplicaUpdates = [new() { Create = new() { RegionName = Us } }] }, Token);
+        await UntilActiveAsync(InUs, "late");
+        await InUs.PutItemAsync("late", Key("new"), Token);
+        await KillAsync(Eu);
+        await RevertAsync(_site.At(Eu), snapshot);
+        await StartAsync(Eu, Eu);
+        await UntilStatusAsync(Eu, "because this region was rolled back");
+
+        Assert.Contains("`dyna backup create late`", await _site.DynaAsync(Eu, "region rejoin", 1));
+        await _site.DynaAsync(Eu, "backup create late");
+        await InEu.DeleteTableAsync("late", Token);
+        await _site.DynaAsync(Eu, "region rejoin");
+        await UntilActiveAsync(InEu, "late");
+        Assert.Equal("new", Assert.Single(await SalvageSite.ScanAsync(InEu, "late"))["pk"].S);
+    }
+
+    [Fact(Explicit = true)]
     public async Task HazardX5_A_clone_of_a_region_is_stopped_and_changes_nothing_in_production()
     {
         string snapshot = await SnapshotAsync(_site.At(Eu), _servers[Eu].Process.Id);
@@ -101,6 +124,8 @@ public sealed class RegionCopyTests : IAsyncLifetime
         _servers[Us].Process.Continue();
 
         await UntilStoppedAsync(_servers["clone"].Sdk);
+        await UntilStatusAsync("clone", "another copy of this region is running");
+        Assert.Contains("This is a clone", await _site.DynaAsync("clone", "region rejoin", 1));
         await InUs.PutItemAsync(Table, Item("after", "1"), Token);
         await Eventually.IsSoAsync("it has arrived", async () => await ReadAsync(InEu, "after") == "1");
         Assert.Equal("1", await ReadAsync(InUs, "before the replica"));

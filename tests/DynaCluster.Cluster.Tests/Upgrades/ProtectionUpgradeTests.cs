@@ -12,8 +12,9 @@ namespace DynaCluster.Cluster.Tests.Upgrades;
 [Trait("Suite", "upgrade")]
 public sealed class ProtectionUpgradeTests
 {
-    /// <summary>The first data directory format whose servers enforce credentials.</summary>
-    private const int CredentialsFormat = 2;
+    /// <summary>The first data directory format whose nodes keep histories, as those of an upgraded cluster do.
+    /// </summary>
+    private const int HistoryFormat = 6;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -46,8 +47,8 @@ public sealed class ProtectionUpgradeTests
         (_, IReadOnlyList<string> differing) = await DigestCheck.RunAsync(trio.Watch, ServerTrio.Count, Token);
         Assert.Empty(differing);
 
-        Assert.Equal(CredentialsFormat, await ReadManifestAsync(trio, "minimumReader"));
-        if (formerFormat < CredentialsFormat) // later builds enforce credentials themselves
+        Assert.Equal(HistoryFormat, await ReadManifestAsync(trio, "minimumReader"));
+        if (formerFormat < HistoryFormat)
         {
             await trio.Nodes.TerminateAsync(0);
             trio.Nodes.Start(0, former);

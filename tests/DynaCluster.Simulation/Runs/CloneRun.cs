@@ -224,7 +224,7 @@ public sealed class CloneRun
             }
         }
 
-        while (await connection.WriteAsync(table.Put(new RowKey("last", 0), 0)) is null)
+        while (await connection.WriteAsync(table.Put(new RowKey("last", 0), 0)) is not { Error: null })
         {
             await Task.Delay(s_pause, _world.Time);
         }

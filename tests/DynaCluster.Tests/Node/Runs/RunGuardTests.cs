@@ -23,6 +23,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     private readonly StoredRuns _disk = new() { Own = History(1, (1, 10)), Others = { History(2, (2, 10)) } };
     private readonly NodeDefinition _self = Node(1);
     private NodeState _stateOfThird = NodeState.Active;
+    private RebuildPlan? _plan;
     private int _restarts;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -96,6 +97,23 @@ public sealed class RunGuardTests : IAsyncDisposable
     }
 
     [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)]
+    public void An_older_copy_is_deleted_only_if_no_loss_has_been_accepted(uint era, bool deletes)
+    {
+        foreach (ulong node in (ulong[])[2, 3])
+        {
+            Greeting peer = _responses[$"node{node}:1"] = From(node, History(1, (1, 20)));
+            peer.Histories[0].Era = era;
+            ReplicaState voter = new() { Replica = node, Voters = { 1, 2, 3 } };
+            peer.Coverage = new() { NeededGroups = { 0 }, FreshVoters = { voter } };
+        }
+
+        Start();
+        Assert.Equal(deletes, _plan?.Deletes);
+    }
+
+    [Theory]
     [InlineData(8, true, false, false)]
     [InlineData(7, true, false, true)]
     [InlineData(7, false, false, false)]
@@ -165,7 +183,7 @@ public sealed class RunGuardTests : IAsyncDisposable
             Seeds = [],
             Replicas = static () => [],
             Restart = () => _restarts++,
-            PlanRebuild = static _ => throw new NotSupportedException(),
+            PlanRebuild = plan => _plan = plan,
             Failed = static fault => throw fault,
         });
         _ = guard.AdmitAsync(_tasks, _ending.Token);

@@ -39,6 +39,22 @@ public sealed class RegionWitnessTests
         Assert.True(_witness.Accepts(new(_region) { AddedAtMs = 1 }, older));
     }
 
+    [Fact]
+    public void HazardX5_A_caller_introduces_a_new_run_or_era_only_when_the_recorded_endpoints_are_silent()
+    {
+        RegionRuns original = new() { ClusterId = "c1", Nodes = { RunHistoriesTests.Of((1, 5)) } };
+        RegionRuns copy = new() { ClusterId = "c1", Nodes = { RunHistoriesTests.Of((1, 7), (2, 1)) } };
+        RegionLink link = new(own: 1, _region, channel: null!);
+        Assert.True(_witness.AcceptsCaller(link, original));
+        Assert.False(_witness.AcceptsCaller(link, copy));
+        link.Reach(TimeSpan.Zero, 0);
+        Assert.False(_witness.AcceptsCaller(link, copy));
+        Assert.False(_witness.AcceptsCaller(link, new(original) { Era = 1 }));
+        Assert.True(_witness.AcceptsCaller(link, original));
+        link.Lose("no response");
+        Assert.True(_witness.AcceptsCaller(link, copy));
+    }
+
     private static (RegionWitness Witness, RunLedger Ledger) Start(StoredRuns disk, ulong run)
     {
         RunLedger ledger = new(disk, run, static _ => Task.CompletedTask);
