@@ -220,8 +220,9 @@ internal sealed partial class ClusterConnector
     public async Task<AdminClient> OpenReplicatorAsync(ParseResult parsed, CancellationToken token)
     {
         (AdminClient client, ClusterStatusResponse status) = await OpenAsync(parsed, token);
-        NodeReport[] replicators = [.. status.Nodes.Where(static node => node is
-            { Alive: true, Definition: { State: NodeState.Active, Replicator: true } })];
+        NodeReport[] replicators = [.. status.Nodes.Where(node
+            => node.Definition is { State: NodeState.Active, Replicator: true }
+                && (node.Alive || node.Definition.Id == status.AnsweredBy))]; // a busy node can miss its own query
         if (replicators.Any(node => node.Definition.Id == status.AnsweredBy))
         {
             return client;
