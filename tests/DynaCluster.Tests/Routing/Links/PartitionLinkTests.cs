@@ -128,6 +128,7 @@ public sealed class PartitionLinkTests : IAsyncDisposable
         Assert.Null((await link.AskAsync(new WriteRequest(), _late.Token)).Error);
         _memory.Return(MemoryBytes);
         Assert.Null((await link.AskAsync(LargeWrite(), _late.Token)).Error);
+        SpinWait.SpinUntil(() => _memory.Held == 0, s_patience); // it is returned after the response is queued
         Assert.Equal((2, 0), (writes, _memory.Held));
     }
 

@@ -68,10 +68,11 @@ public sealed class SimulationRunTests
     [Trait("Suite", "properties")]
     public void A_witnessed_rollback_is_reported_and_its_run_replays_to_the_byte()
     {
-        RunReport report = Enumerable.Range(1, 20).Select(static seed => CloneRun.Run(seed, NodeForms.Three))
+        NodeForms forms = NodeForms.Three.WithController();
+        RunReport report = Enumerable.Range(1, 20).Select(seed => CloneRun.Run(seed, forms))
             .First(static run => run.Findings.Count > 0 || run.HasWitnessedLoss);
         Assert.Empty(report.Findings);
-        Assert.Equal(report.Hash, CloneRun.Run(report.Seed, NodeForms.Three).Hash);
+        Assert.Equal(report.Hash, CloneRun.Run(report.Seed, forms).Hash);
     }
 
     [Fact(Explicit = true)]
