@@ -57,12 +57,16 @@ internal static class TableCheck
             return $"{receiver.Name} lists no item to delete: {found.Refusal}";
         }
 
+        // A delivery must carry histories that agree with those that the receiver has witnessed.
+        RegionDefinition caller = new() { Id = member.RegionId, ClusterId = sender.Watch.Cluster.ToString() };
+        SyncResponse known = await door.SyncAsync(new SyncRequest { Region = caller }, token);
         DeliveryResponse taken = await door.DeliverAsync(
             new DeliveryRequest
             {
                 Region = member.RegionId,
                 Table = table.Id,
                 Membership = member.Version,
+                Runs = known.Witnessed,
                 Changes = { new VersionedItem { Key = victim.Key, Time = victim.Time + 1, Region = member.RegionId } },
             },
             token);
