@@ -14,8 +14,8 @@ internal static partial class RunEvents
 
     [LoggerMessage(EventName = "NodeRebuilds", Level = LogLevel.Warning,
         Message = "The other nodes have a quorum without node {Node}, so it joins them again with a new id. Its "
-            + "present data is {Fate}")]
-    public static partial void NodeRebuilds(this ILogger log, ulong node, string fate);
+            + "present data is {Outcome}")]
+    public static partial void NodeRebuilds(this ILogger log, ulong node, string outcome);
 
     [LoggerMessage(EventName = "RebuildWaits", Level = LogLevel.Error,
         Message = "This node cannot begin its rebuild. Check the free space and permissions of its disk: {Reason}")]

@@ -117,7 +117,7 @@ public sealed class CloneRun
                 _report.AcknowledgedCount++;
             }
 
-            await Task.Delay(2 * s_pause, _world.Time);
+            await Task.Delay(2 * s_pause, _world.Time); // virtual: paces the writes
         }
     }
 
@@ -152,7 +152,7 @@ public sealed class CloneRun
     private async Task<bool?> OperateAsync()
     {
         bool hasAcceptedLoss = false;
-        for (long begun = _world.Now; !IsHealthy(); await Task.Delay(4 * s_pause, _world.Time))
+        for (long begun = _world.Now; !IsHealthy(); await Task.Delay(4 * s_pause, _world.Time)) // virtual: polls
         {
             var waited = TimeSpan.FromTicks(_world.Now - begun);
             foreach (SimulatedNode node in Running)
