@@ -69,6 +69,9 @@ public static partial class Limits
     public static readonly TimeSpan LinkPingDelay = TimeSpan.FromSeconds(2);
     public static readonly TimeSpan LinkPingDuration = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long a stopping node waits for the other nodes to close their request streams.</summary>
+    public static readonly TimeSpan LinkDrainDuration = TimeSpan.FromMilliseconds(500);
+
     /// <summary>From the order to close the node port to the end of its connections.</summary>
     public static readonly TimeSpan NodePortStopDuration = TimeSpan.FromSeconds(1);
 

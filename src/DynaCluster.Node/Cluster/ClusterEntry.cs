@@ -112,7 +112,8 @@ public sealed class ClusterEntry(
                 }
 
                 reason = $"the cluster at {seed} cannot accept a node at the moment; check that it has a quorum, and "
-                    + $"that it can reach this node at {self.NodeAddress}";
+                    + $"that it can reach this node at {self.NodeAddress}. If most of its disks are lost, see "
+                    + "docs/runbooks/lost-quorum.md";
             }
             catch (IOException e)
             {

@@ -25,6 +25,7 @@ namespace DynaCluster.Node.Cluster;
 public sealed partial class ClusterNode : IAsyncDisposable
 {
     private readonly ComponentStack _components;
+    private readonly ExchangeDrain _drain = new();
     private readonly ClusterClients _clients;
     private readonly DiskNode _disk;
     private readonly NodeDirectory _directory;
@@ -216,7 +217,11 @@ public sealed partial class ClusterNode : IAsyncDisposable
             _disk.Links, _disk.Snapshots,
             [
                 NodePortService.Of<PartitionsService>(
-                    new PartitionsServiceParts(Identity.Cluster, Host.ForOtherNodes, Memory) { Link = _links.Find }),
+                    new PartitionsServiceParts(Identity.Cluster, Host.ForOtherNodes, Memory)
+                    {
+                        Link = _links.Find,
+                        Drain = _drain,
+                    }),
                 NodePortService.Of<ClusterService>(ServiceParts()) with { Gates = [new RunGate(_guard).ServeAsync] },
                 .. more,
             ]);
@@ -258,9 +263,11 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Host.EndWaits();
     }
 
-    /// <summary>Transfers this node's leaderships while all components still run, and then stops them.</summary>
+    /// <summary>Transfers this node's leaderships and drains the other nodes' requests while all components still run,
+    /// and then stops them.</summary>
     public async ValueTask DisposeAsync()
     {
+        _components.OnStop(async () => await _drain.RunAsync(_settings.Time));
         _components.OnStop(HandOverAsync);
         await _components.DisposeAsync();
     }

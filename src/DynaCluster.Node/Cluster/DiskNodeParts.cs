@@ -17,9 +17,9 @@ public sealed record DiskNodeParts
     /// <summary>The node's description of itself, used when it creates the cluster.</summary>
     public required NodeDefinition Definition { get; init; }
 
-    /// <summary>The node's copy of the catalog, which its own replica of group 0 updates.</summary>
     public PeerRuns Runs { get; init; } = PeerRuns.None;
 
+    /// <summary>The node's copy of the catalog, which its own replica of group 0 updates.</summary>
     public required CatalogView Catalog { get; init; }
 
     /// <summary>

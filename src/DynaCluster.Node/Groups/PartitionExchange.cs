@@ -32,7 +32,12 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(token);
         Task sending = SendAsync(answers, ending.Token);
         Task receiving = ReceiveAsync(requests, ending.Token);
-        await Task.WhenAny(sending, receiving);
+        if (await Task.WhenAny(sending, receiving, parts.Drain.Begun) == parts.Drain.Begun)
+        {
+            _answers.Writer.TryWrite(new PartitionAnswer { IsStopping = true });
+            await Task.WhenAny(sending, receiving);
+        }
+
         await ending.CancelAsync(); // cancels the waits of the requests in progress
         await Task.WhenAll(IgnoreDisconnectAsync(sending), IgnoreDisconnectAsync(receiving));
         await _serving.CloseAsync();

@@ -25,11 +25,23 @@ public sealed class PartitionsService(
             throw new RpcException(new Status(StatusCode.PermissionDenied, "this node belongs to another cluster"));
         }
 
-        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(
-            context.CancellationToken, lifetime.ApplicationStopping);
-        await context.WriteResponseHeadersAsync(
-            new Metadata { { Partitions.ClusterHeader, parts.Cluster.ToString("D") } });
-        await new PartitionExchange(parts, log).RunAsync(requestStream, responseStream, ending.Token);
+        if (!parts.Drain.Streams.TryEnter())
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, "the node is stopping"));
+        }
+
+        try
+        {
+            using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(
+                context.CancellationToken, lifetime.ApplicationStopping);
+            await context.WriteResponseHeadersAsync(
+                new Metadata { { Partitions.ClusterHeader, parts.Cluster.ToString("D") } });
+            await new PartitionExchange(parts, log).RunAsync(requestStream, responseStream, ending.Token);
+        }
+        finally
+        {
+            parts.Drain.Streams.Exit();
+        }
     }
 }
 
@@ -40,4 +52,6 @@ public sealed record PartitionsServiceParts(Guid Cluster, IPartitionChannel Grou
     /// <summary>Returns the direct link to another node, for calls that this node relays; null if there is none.
     /// </summary>
     public Func<ulong, IPartitionChannel?> Link { get; init; } = static _ => null;
+
+    public ExchangeDrain Drain { get; init; } = new();
 }

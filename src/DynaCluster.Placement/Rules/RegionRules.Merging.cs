@@ -215,7 +215,7 @@ public static partial class RegionRules
         bool isRequested = own.DeletedVersion == held.Version
             || (own.Status == TableReplicaStatus.Deleting && own.Version == held.Version);
         return held.Status == TableReplicaStatus.Creating ? null
-            : !isRequested ? "another region has removed this region as lost"
+            : !isRequested ? "another region has removed this replica as lost, or while this region was rolled back"
             : before.DeletionProtection ? "it has deletion protection, although another region deleted this replica"
             : isDenied ? "its resource policy denies the deletion that another region requested"
             : merged.Find(own.RemovedBy) is { RemovedBy: not 0 }

@@ -28,6 +28,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     private ulong _correlation;
     private Channel<PartitionCall>? _queue;
     private volatile bool _isLost;
+    private bool _isDraining;
     private long? _pingedAt;
     private Task _running = Task.CompletedTask;
 
@@ -93,14 +94,14 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     /// <summary>It was asked whether it lives, and has said nothing since. Under the lock.</summary>
     private bool IsSilent => _pingedAt is { } at && _time.GetElapsedTime(at) > Limits.PartitionSilenceMax;
 
-    /// <returns>False: there is no connection, or nothing comes back over it.</returns>
+    /// <returns>False if there is no connection, or the node is unresponsive or stopping.</returns>
     private bool TryQueue(PartitionCall call, PendingAnswer pending)
     {
         Channel<PartitionCall>? queue;
         lock (_gate)
         {
             queue = Queue();
-            if (queue is null || IsSilent || _pending.Count >= Limits.PartitionCallsMax)
+            if (queue is null || IsSilent || _isDraining || _pending.Count >= Limits.PartitionCallsMax)
             {
                 return false;
             }
@@ -303,19 +304,25 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     {
         while (await stream.MoveNext(token))
         {
-            lock (_gate)
-            {
-                _pingedAt = null;
-            }
-
+            bool isStopping = false;
             foreach (PartitionAnswer answer in stream.Current.Answers)
             {
+                isStopping |= answer.IsStopping;
                 FindPending(answer.Correlation)?.TrySetResult(answer);
             }
 
             if (stream.Current.Fragment is { } fragment)
             {
                 FindPending(fragment.Correlation)?.Add(fragment);
+            }
+
+            lock (_gate)
+            {
+                (_pingedAt, _isDraining) = (null, _isDraining || isStopping);
+                if (_isDraining && _pending.Values.All(static one => one.IsRepeatable || one.Task.IsCompleted))
+                {
+                    throw new IOException("the node is stopping");
+                }
             }
         }
     }
@@ -337,7 +344,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
             _queue?.Writer.TryComplete();
             _queue = null;
             _pingedAt = null;
-            _isLost = true;
+            (_isLost, _isDraining) = (true, false);
             waiting = [.. _pending.Values];
             _pending.Clear();
         }

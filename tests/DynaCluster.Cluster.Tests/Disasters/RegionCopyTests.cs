@@ -30,11 +30,19 @@ public sealed class RegionCopyTests : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        await StartAsync(Us, Us);
-        await StartAsync(Eu, Eu);
-        await _site.DynaAsync(Us, $"region add {Eu} --endpoints 127.0.0.1:{_grpcPorts[Eu]}");
-        await ShareTableAsync(InUs, InEu, Eu);
-        await Task.WhenAll(UntilKeepsHistoryAsync(_site.At(Us)), UntilKeepsHistoryAsync(_site.At(Eu)));
+        try
+        {
+            await StartAsync(Us, Us);
+            await StartAsync(Eu, Eu);
+            await _site.DynaAsync(Us, $"region add {Eu} --endpoints 127.0.0.1:{_grpcPorts[Eu]}");
+            await ShareTableAsync(InUs, InEu, Eu);
+            await Task.WhenAll(UntilKeepsHistoryAsync(_site.At(Us)), UntilKeepsHistoryAsync(_site.At(Eu)));
+        }
+        catch
+        {
+            await DisposeAsync(); // xUnit does not call it after a failed start
+            throw;
+        }
     }
 
     public async ValueTask DisposeAsync()

@@ -53,6 +53,26 @@ public sealed class SalvageCommandTests : IDisposable
     }
 
     [Fact(Explicit = true)]
+    public async Task A_split_that_is_only_in_the_log_creates_its_child()
+    {
+        int round = await FillAsync(isKilled: false);
+        await Shell.MustAsync($"cp -a {Old[0]}/groups {_site.At("unsplit")}");
+        await using (ServerProcess again = await ServerProcess.StartAsync(Old[0]))
+        {
+            using AmazonDynamoDBClient writer = Clients.Create(again.Endpoint);
+            await new RoundTable(writer) { Round = round++ }.WriteRoundAsync();
+            await _site.DynaAsync("old", "group split 1");
+        }
+
+        await Shell.MustAsync($"rm -r {Old[0]}/groups && mv {_site.At("unsplit")} {Old[0]}/groups");
+        string report = await _site.SalvageAsync(Old, "--to archive");
+        Assert.Contains(": group 3 in ", report, StringComparison.Ordinal);
+        await using ServerProcess server = await _site.RestoreAsync(report);
+        using AmazonDynamoDBClient client = Clients.Create(server.Endpoint);
+        await new RoundTable(client) { Round = round }.CheckAsync();
+    }
+
+    [Fact(Explicit = true)]
     public async Task An_export_of_encrypted_data_needs_the_key_and_plaintext_and_can_be_imported()
     {
         string key = _site.CreateKey("master.key");

@@ -5,6 +5,7 @@ using DynaCluster.Routing;
 using DynaCluster.Routing.Links;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Routing.Links;
 
@@ -162,6 +163,31 @@ public sealed class PartitionLinkTests : IAsyncDisposable
         await arrived.Task.WaitAsync(_late.Token);
         await _served!.DisposeAsync(); // opened by ConnectAsync
         Assert.Equal(RequestFate.Unknown, (await writing).Error.Fate);
+    }
+
+    [Fact]
+    public async Task A_draining_node_completes_the_writes_in_progress_and_gets_no_new_ones()
+    {
+        TaskCompletionSource arrived = new();
+        TaskCompletionSource<WriteResponse> held = new();
+        _groups.OnWrite = (request, token) => request.Key.IsEmpty && arrived.TrySetResult()
+            ? held.Task.WaitAsync(token)
+            : Task.FromResult(new WriteResponse());
+        IPartitionChannel link = await ConnectAsync();
+        Task<WriteResponse> writing = link.AskAsync(new WriteRequest(), _late.Token).AsTask();
+        await arrived.Task.WaitAsync(_late.Token);
+        Task drain = _served!.Drain.RunAsync(new FakeTimeProvider()); // it cannot end by its timeout
+        WriteResponse later;
+        do
+        {
+            later = await link.AskAsync(new WriteRequest(), _late.Token); // until the link has been notified
+        }
+        while (later.Error is null);
+
+        Assert.Equal((RequestFate.NotApplied, false), (later.Error.Fate, drain.IsCompleted));
+        held.SetResult(new WriteResponse());
+        Assert.Null((await writing).Error);
+        await drain.WaitAsync(_late.Token);
     }
 
     [Fact]

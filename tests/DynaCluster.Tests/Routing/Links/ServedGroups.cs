@@ -24,6 +24,8 @@ internal sealed class ServedGroups : IAsyncDisposable
 
     public string Address { get; }
 
+    public ExchangeDrain Drain => _application.Services.GetRequiredService<PartitionsServiceParts>().Drain;
+
     public static async Task<ServedGroups> OpenAsync(
         Guid cluster, IPartitionChannel groups, MemoryBudget? memory = null)
     {

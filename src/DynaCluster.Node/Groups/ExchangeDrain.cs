@@ -1,0 +1,24 @@
+using DynaCluster.Model;
+using DynaCluster.Node.Sequencing;
+
+namespace DynaCluster.Node.Groups;
+
+/// <summary>Asks the other nodes to close their request streams before this one stops. A write that is on a stream when
+/// this node closes it would have an unknown outcome. Thread-safe.</summary>
+public sealed class ExchangeDrain
+{
+    private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Counts the open streams, and admits none once the drain has begun.</summary>
+    internal RequestGate Streams { get; } = new();
+
+    internal Task Begun => _begun.Task;
+
+    /// <summary>Completes when all streams have ended, or after <see cref="Limits.LinkDrainDuration"/>.</summary>
+    public async Task RunAsync(TimeProvider time)
+    {
+        Task closed = Streams.CloseAsync();
+        _begun.TrySetResult();
+        await closed.WaitAsync(Limits.LinkDrainDuration, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+}
