@@ -53,7 +53,15 @@ internal sealed class TransferWorkload(ClientField field) : IWorkload
                     $"account {account} has {found[account]}, but its transfers sum to {_balances[account]}")));
         }
 
-        await FindLocksAsync(token);
+        try
+        {
+            await FindLocksAsync(token);
+        }
+        catch (AdminException unreachable)
+        {
+            _wrong.Add($"the locks could not be listed: {unreachable.Message}");
+        }
+
         return _wrong;
     }
 
