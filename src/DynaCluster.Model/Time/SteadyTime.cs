@@ -1,7 +1,7 @@
 namespace DynaCluster.Model.Time;
 
 /// <summary>Wall-clock time that ignores a jump against the monotonic clock until the jump has lasted for a while.
-/// Thread-safe.</summary>
+/// A further jump starts the wait again. Thread-safe.</summary>
 /// <param name="tolerance">How far the wall clock may deviate from the elapsed time between two readings.</param>
 /// <param name="delayMax">A jump is ignored for as long as it is large, but for at least
 /// <see cref="Limits.ClockJumpDelay"/>, and at most this long.</param>
@@ -10,7 +10,8 @@ public sealed class SteadyTime(TimeProvider time, TimeSpan tolerance, TimeSpan d
     private readonly Lock _gate = new();
     private DateTimeOffset _seen = time.GetUtcNow();
     private long _seenAt = time.GetTimestamp();
-    private long? _jumpedAt;
+    private TimeSpan _offset;
+    private long _jumpedAt;
 
     public DateTimeOffset GetUtcNow()
     {
@@ -19,14 +20,16 @@ public sealed class SteadyTime(TimeProvider time, TimeSpan tolerance, TimeSpan d
             DateTimeOffset wall = time.GetUtcNow();
             long now = time.GetTimestamp();
             DateTimeOffset steady = _seen + time.GetElapsedTime(_seenAt, now);
-            TimeSpan jump = (wall - steady).Duration();
-            if (jump > tolerance && time.GetElapsedTime(_jumpedAt ??= now, now) is var lasted && lasted < delayMax
-                && (lasted < jump || lasted < Limits.ClockJumpDelay))
+            TimeSpan offset = wall - steady;
+            _jumpedAt = (offset - _offset).Duration() > tolerance ? now : _jumpedAt;
+            _offset = offset;
+            (TimeSpan jump, TimeSpan lasted) = (offset.Duration(), time.GetElapsedTime(_jumpedAt, now));
+            if (jump > tolerance && lasted < delayMax && (lasted < jump || lasted < Limits.ClockJumpDelay))
             {
                 return steady;
             }
 
-            (_seen, _seenAt, _jumpedAt) = (wall, now, null);
+            (_seen, _seenAt, _offset) = (wall, now, TimeSpan.Zero);
             return wall;
         }
     }

@@ -51,6 +51,20 @@ public sealed class NodeClockTests
     }
 
     [Fact]
+    public void An_agreement_from_before_a_second_jump_does_not_confirm_it()
+    {
+        NodeClock node = NewClock();
+        GroupClock clock = new(node, static () => false);
+        node.NoteAgreement();
+        _time.Jump(TimeSpan.FromSeconds(1));
+        Assert.Equal(_time.TrueTime, clock.GetUtcNow());
+        _time.Pass(Limits.ClockJumpDelay);
+        _time.Jump(-s_twoDays);
+        node.NoteAgreement(); // from a poll that began before the jump
+        Assert.Equal((_time.TrueTime, false), (clock.GetUtcNow(), clock.IsTrusted));
+    }
+
+    [Fact]
     public void Timestamps_follow_a_jump_only_when_a_quorum_agrees()
     {
         NodeClock node = NewClock();
