@@ -3,7 +3,8 @@
 -- Environment: WORKLOAD get|strong-get|put|put-changed|query|scan|transact, KEYS, ITEM_BYTES, POOL (different
 -- requests), OUT (file for the result), ENDPOINTS (host:port with blanks between: one for each thread), KEY_FILES (one
 -- for each thread, with the numbers of its keys; none: all of KEYS). transact puts two items in one transaction, whose
--- numbers stand side by side there. REQUEST_FILE has whole requests instead, a zero byte behind each.
+-- numbers stand side by side there. REQUEST_FILE has whole requests instead, a zero byte behind each. With
+-- IN_ORDER, they are dealt out to the threads, and each thread sends its share in order.
 local function env(name, default) return os.getenv(name) or default end
 local workload = env("WORKLOAD", "get")
 local keys = tonumber(env("KEYS", "100000"))
@@ -11,6 +12,8 @@ local itemBytes = tonumber(env("ITEM_BYTES", "1024"))
 local pool = tonumber(env("POOL", "5000"))
 local threads = 0
 local requests = {}
+local inOrder = env("IN_ORDER", "") ~= ""
+local sent = 0
 
 local function words(text)
   local all = {}
@@ -73,7 +76,11 @@ local bodies = {
 function init(args)
   math.randomseed(number * 7919)
   if env("REQUEST_FILE", "") ~= "" then
-    for one in assert(io.open(env("REQUEST_FILE"))):read("*a"):gmatch("%Z+") do requests[#requests + 1] = one end
+    local shares, at = inOrder and #words(env("ENDPOINTS")) or 1, 0
+    for one in assert(io.open(env("REQUEST_FILE"))):read("*a"):gmatch("%Z+") do
+      at = at + 1
+      if at % shares == number % shares then requests[#requests + 1] = one end
+    end
     pool = #requests
     return
   end
@@ -98,7 +105,10 @@ function init(args)
   end
 end
 
-function request() return requests[math.random(1, pool)] end
+function request()
+  sent = sent + 1
+  return requests[inOrder and sent % pool + 1 or math.random(1, pool)]
+end
 
 function done(summary, latency, _)
   local e = summary.errors

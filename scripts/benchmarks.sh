@@ -7,6 +7,9 @@ usage: ./dev bench NAME [options]
 
   compare   One node compared with dynalite and with a bare web server (the default). Needs wrk and node.
   cluster   Three nodes compared with a three-member etcd and dynalite. --parts groups redraws the chart in docs.
+  production  Three nodes with signatures, TLS, encryption and PITR, compared with plain ones, another build and MongoDB.
+            Needs wrk, and mongod or micromamba. For the targets, add --other "$(./dev build former --native 940faeec)".
+  scale     The busiest node's CPU time and traffic at one load on 3, 6 and 12 such nodes. Needs ss.
   log       The replicated log compared with a three-member etcd; strong reads; the cost when idle.
   links     Raft frames between two nodes, over gRPC and over a plain socket.
   builds    CPU per operation compared with another build: --other "$(./dev build former)".
@@ -50,6 +53,9 @@ bench() {
       ;;
   esac
   case $command in log | cluster | changes | regions | ttl | import | auth | trace) command+=-bench ;; esac
+  if [[ $command == production && ($* == *mongodb* || ! $* =~ --parts|--help) ]]; then
+    from_conda mongod mongodb=8.0.23 || return
+  fi
   build_changed src/DynaCluster.Server
   start bench/DynaCluster.Bench DynaCluster.Bench "$command" "$@"
 }

@@ -15,6 +15,16 @@ needs() {
   done
 }
 
+# Puts the program $1 on the PATH. If it is missing, this installs the package $2 (NAME=VERSION) in artifacts/NAME.
+from_conda() {
+  local prefix=$PWD/artifacts/${2%%=*}
+  PATH=$PATH:$prefix/bin
+  if command -v "$1" >/dev/null; then return; fi
+  command -v micromamba >/dev/null || { echo "needs $1, or micromamba to install it" >&2; return 75; }
+  timeout 300 micromamba create --yes --quiet --prefix "$prefix" --channel conda-forge "$2" </dev/null ||
+    { echo "could not install $2 from conda-forge" >&2; return 75; }
+}
+
 # Lists the files that the project $1 is built from: its own, those of the projects that it references (recorded by the
 # last restore), and the shared settings. Further arguments are tests for find.
 sources() {
@@ -86,12 +96,21 @@ start() {
   exec "$1/bin/Release/net10.0/$2" "${@:3}"
 }
 
-# Compiles the server, dyna or both to native code in artifacts/native, with the code generation of a release. To save
-# time, it takes the libraries of the normal build, and keeps function names but no other debug information.
-build_native() {
-  local program project built linker=gcc runtime
+# Compiles the project $1 to native code in the directory $2, with the code generation of a release. To save time, it
+# takes the libraries of the normal build, and keeps function names but no other debug information.
+compile_native() {
+  local linker=gcc runtime
   if command -v clang >/dev/null; then linker=clang; fi
   command -v "$linker" >/dev/null || { echo "Native code needs clang or gcc: apt-get install gcc zlib1g-dev" >&2; return 1; }
+  runtime=$(dotnet msbuild "$1" -getProperty:NETCoreSdkPortableRuntimeIdentifier)
+  compile publish "$1" -c Release -v q -clp:ErrorsOnly --nologo -r "$runtime" -p:PublishAot=true \
+    -p:BuildProjectReferences=false -p:NativeDebugSymbols=false -p:StripSymbols=false \
+    "-p:CppCompilerAndLinker=$linker" -o "$2" >&2
+}
+
+# Compiles the server, dyna or both to native code in artifacts/native.
+build_native() {
+  local program project built
   mkdir -p artifacts/native
   [ $# -gt 0 ] || set -- server dyna
   for program; do
@@ -106,10 +125,7 @@ build_native() {
     rm -f "$built"
     touch "$built.begin"
     build_changed "$project"
-    runtime=$(dotnet msbuild "$project" -getProperty:NETCoreSdkPortableRuntimeIdentifier)
-    compile publish "$project" -v q -clp:ErrorsOnly --nologo -r "$runtime" -p:PublishAot=true \
-      -p:BuildProjectReferences=false -p:NativeDebugSymbols=false -p:StripSymbols=false \
-      "-p:CppCompilerAndLinker=$linker" -o artifacts/native >&2
+    compile_native "$project" artifacts/native
     mark_built "$project" "$built" "$built.begin"
     rm "$built.begin"
   done
@@ -137,21 +153,25 @@ build_release() {
   echo "artifacts/native has the programs of artifacts/release/$name"
 }
 
-# Prints the path of an earlier commit's server, which is built once and kept.
+# Prints the path of an earlier commit's server, which is built once and kept. Arguments: [--native] [COMMIT].
 former_server() {
-  local name=${1:-$oldest_upgradable} commit folder source status=0
+  local native=""
+  if [ "${1:-}" = --native ]; then native=-native && shift; fi
+  local name=${1:-$oldest_upgradable} commit folder source built status=0
   if ! commit=$(git rev-parse --verify --quiet "$name^{commit}"); then
     echo "needs commit $name, which this clone does not have; in a shallow clone, run git fetch --unshallow" >&2
     return 75
   fi
-  folder=artifacts/builds/$commit
+  folder=artifacts/builds/$commit$native
   if [ ! -x "$folder/dynacluster" ]; then
     say "Building the server of $name" >&2
     mkdir -p artifacts/builds
     source=$(mktemp -d artifacts/builds/source-XXXXXX)
+    built=$source/src/DynaCluster.Server/bin/Release/net10.0$native
     git archive "$commit" | tar -x -C "$source" &&
       compile build -c Release -v q -clp:ErrorsOnly --nologo -p:RunAnalyzers=false "$source/src/DynaCluster.Server" >&2 &&
-      mv "$source/src/DynaCluster.Server/bin/Release/net10.0" "$folder" || status=1
+      { [ -z "$native" ] || compile_native "$source/src/DynaCluster.Server" "$built"; } &&
+      mv "$built" "$folder" || status=1
     rm -rf "$source"
     [ "$status" -eq 0 ] || return "$status"
   fi

@@ -201,14 +201,9 @@ suite_triggers() {
 }
 
 suite_backups() {
-  local seaweed=$PWD/artifacts/seaweedfs
   simulated_tests backups "$@"
-  if ! command -v weed >/dev/null && [ ! -x "$seaweed/bin/weed" ]; then
-    command -v micromamba >/dev/null || { echo "needs weed (SeaweedFS), or micromamba to install it" >&2; return 75; }
-    timeout 300 micromamba create --yes --quiet --prefix "$seaweed" --channel conda-forge seaweedfs=4.18 </dev/null ||
-      { echo "could not install seaweedfs from conda-forge" >&2; return 75; }
-  fi
-  PATH=$PATH:$seaweed/bin run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=backups
+  from_conda weed seaweedfs=4.18 || return
+  run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=backups
 }
 
 suite_encryption() {

@@ -84,7 +84,7 @@ internal static class Dataset
             new ParallelOptions { MaxDegreeOfParallelism = Writers },
             async (chunk, _) => await WriteAsync(http, target, table, chunk, item));
 
-    private static async Task WaitAsync(HttpClient http, Target target, string table)
+    public static async Task WaitAsync(HttpClient http, Target target, string table)
     {
         string body = $$"""{"TableName":"{{table}}"}""";
         while (!(await SendAsync(http, target, "DescribeTable", body)).Contains("\"ACTIVE\"", StringComparison.Ordinal))

@@ -10,6 +10,7 @@ using DynaCluster.Bench.Disk;
 using DynaCluster.Bench.Elasticity;
 using DynaCluster.Bench.Expiry;
 using DynaCluster.Bench.Logs;
+using DynaCluster.Bench.Production;
 using DynaCluster.Bench.Regions;
 using DynaCluster.Processes;
 
@@ -260,12 +261,13 @@ Command logNode = new("log-node", "Internal: run one node for log-bench.") { dat
 logNode.SetAction((parsed, _) => new LogNode(
     parsed.GetValue(data)!, parsed.GetValue(node), parsed.GetValue(groups), parsed.GetValue(tcp)).RunAsync());
 
+ProductionCommands production = new(pairs, Exit);
 RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared with a baseline or a target.")
 {
     unjudged, authBench, traceBench, importBench, metering, overload, encryption, cache, split, growth,
     compare, idle, starts, amplify, soak, large, ladder, links, linkNode, logBench, logNode, clusterBench,
     clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog, trigger, checks,
-    DiskCommand.Create(pairs, seconds, Exit, GraphFile),
+    DiskCommand.Create(pairs, seconds, Exit, GraphFile), production.CreateProduction(seconds), production.CreateScale(),
 };
 return await root.Parse(args).InvokeAsync();
 

@@ -1,4 +1,3 @@
-using System.Text;
 using DynaCluster.Cli.Security;
 using DynaCluster.Processes;
 using DynaCluster.Protocol.Security;
@@ -59,13 +58,6 @@ internal static class SecurityComparison
         return Median(1) <= SignatureBar && plain / get <= PlainPolicyBar && conditional / get <= ConditionalPolicyBar;
     }
 
-    private static string RequestOf(AccessCredentials key, int n)
-    {
-        const string target = "DynamoDB_20120810.GetItem";
-        string body = "{\"TableName\":\"items\",\"Key\":{\"pk\":{\"S\":\"" + Dataset.Key(n) + "\"}}}";
-        string signature = string.Concat(RequestSigner.Sign(key, "localhost", target, Encoding.UTF8.GetBytes(body))
-            .Select(static header => $"{header.Name}: {header.Value}\r\n"));
-        return $"POST / HTTP/1.1\r\nHost: localhost\r\nX-Amz-Target: {target}\r\n{signature}"
-            + $"Content-Type: application/x-amz-json-1.0\r\nContent-Length: {body.Length}\r\n\r\n{body}\0";
-    }
+    private static string RequestOf(AccessCredentials key, int n) => Wrk.SignedRequest(
+        key, "GetItem", "{\"TableName\":\"items\",\"Key\":{\"pk\":{\"S\":\"" + Dataset.Key(n) + "\"}}}");
 }

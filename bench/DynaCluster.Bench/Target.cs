@@ -45,7 +45,16 @@ internal sealed class Target : IAsyncDisposable
     /// <summary>Null: requests are not signed.</summary>
     public AccessCredentials? Key { get; init; }
 
-    public HttpClient Connect() => Key is null ? new() : new(new RequestSigner(Key, new SocketsHttpHandler()));
+    /// <summary>The CA of the servers' certificates; null without TLS.</summary>
+    public string? AuthorityFile { get; init; }
+
+    public HttpClient Connect()
+    {
+        SocketsHttpHandler sockets = new();
+        sockets.SslOptions.CertificateChainPolicy =
+            AuthorityFile is { } file ? Authorities.Read(file).CreatePolicy() : null;
+        return new(Key is null ? sockets : new RequestSigner(Key, sockets));
+    }
 
     public ValueTask DisposeAsync() => _end();
 

@@ -12,4 +12,7 @@ internal sealed record Workload(
 
     /// <summary>A file with whole requests, a zero byte behind each, to be sent in place of made ones.</summary>
     public string RequestFile { get; init; } = "";
+
+    /// <summary>The file's requests are dealt out to the endpoints, and each sends its share in order.</summary>
+    public bool IsInOrder { get; init; }
 }

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text;
 using DynaCluster.Processes;
+using DynaCluster.Protocol.Security;
 
 namespace DynaCluster.Bench;
 
@@ -33,6 +35,7 @@ internal static class Wrk
         start.Environment["ENDPOINTS"] = string.Join(' ', target.Endpoints.Select(static e => new Uri(e).Authority));
         start.Environment["KEY_FILES"] = string.Join(' ', load.KeyFiles);
         start.Environment["REQUEST_FILE"] = load.RequestFile;
+        start.Environment["IN_ORDER"] = load.IsInOrder ? "yes" : "";
         TimeSpan cpu = target.Cpu;
         using Process wrk = Start(start);
         Task<string> output = wrk.StandardOutput.ReadToEndAsync();
@@ -52,6 +55,16 @@ internal static class Wrk
         return new LoadResult(
             numbers[0], numbers[0] / (numbers[1] / 1e6), numbers[2] / 1e3, numbers[3] / 1e3,
             cpu.TotalMicroseconds / numbers[0]);
+    }
+
+    /// <summary>One entry of a <see cref="Workload.RequestFile"/>.</summary>
+    public static string SignedRequest(AccessCredentials key, string operation, string body)
+    {
+        string target = $"DynamoDB_20120810.{operation}";
+        string signature = string.Concat(RequestSigner.Sign(key, "localhost", target, Encoding.UTF8.GetBytes(body))
+            .Select(static header => $"{header.Name}: {header.Value}\r\n"));
+        return $"POST / HTTP/1.1\r\nHost: localhost\r\nX-Amz-Target: {target}\r\n{signature}"
+            + $"Content-Type: application/x-amz-json-1.0\r\nContent-Length: {body.Length}\r\n\r\n{body}\0";
     }
 
     private static Process Start(ProcessStartInfo start)

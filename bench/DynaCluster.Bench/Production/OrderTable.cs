@@ -1,0 +1,69 @@
+namespace DynaCluster.Bench.Production;
+
+internal enum OrderOperation
+{
+    PutItem,
+    GetItem,
+    Query,
+}
+
+/// <summary>The table "orders": ten items of 1 KB for each partition key, with text that compresses like prose.
+/// Requests are numbered. Each pass over the keys writes the other of two versions, so every put changes its item.
+/// </summary>
+internal static class OrderTable
+{
+    public const string Name = "orders";
+    public const int Items = 6000;
+    public const int OrdersPerCustomer = 10;
+
+    private const int FieldLength = 100;
+
+    private static readonly (string Name, string Text)[][] s_fields = CreateFields();
+
+    public static string Definition => $$"""
+        {"TableName":"{{Name}}","BillingMode":"PAY_PER_REQUEST",
+         "AttributeDefinitions":[{"AttributeName":"pk","AttributeType":"S"},{"AttributeName":"sk","AttributeType":"S"}],
+         "KeySchema":[{"AttributeName":"pk","KeyType":"HASH"},{"AttributeName":"sk","KeyType":"RANGE"}]}
+        """;
+
+    /// <summary>The number of requests after which they repeat.</summary>
+    public static int Cycle => s_fields.Length;
+
+    /// <summary>Consecutive requests have different partition keys.</summary>
+    public static (string Customer, string Order) KeyOf(int request)
+    {
+        (int order, int customer) = Math.DivRem(request % Items, Items / OrdersPerCustomer);
+        return (FormattableString.Invariant($"customer{customer:D8}"), FormattableString.Invariant($"order{order}"));
+    }
+
+    public static IEnumerable<(string Name, string Text)> FieldsOf(int request) => s_fields[request % Cycle];
+
+    public static string BodyOf(OrderOperation operation, int request)
+    {
+        (string customer, string order) = KeyOf(request);
+        (string, string)[] key = [("pk", customer), ("sk", order)];
+        string rest = operation switch
+        {
+            OrderOperation.PutItem => $"\"Item\":{MapOf([.. key, .. FieldsOf(request)])}",
+            OrderOperation.GetItem => $"\"Key\":{MapOf(key)}",
+            _ => $"\"KeyConditionExpression\":\"pk = :p\",\"ExpressionAttributeValues\":{MapOf([(":p", customer)])}",
+        };
+        return $$"""{"TableName":"{{Name}}",{{rest}}}""";
+    }
+
+    private static string MapOf(IEnumerable<(string Name, string Text)> attributes)
+        => $"{{{string.Join(',', attributes.Select(static one => $"\"{one.Name}\":{{\"S\":\"{one.Text}\"}}"))}}}";
+
+    private static (string, string)[][] CreateFields()
+    {
+        Random random = new(1);
+        string[] words =
+            [.. Enumerable.Range(0, 3000).Select(_ => random.GetString("etaoinshrdlucmfw", random.Next(2, 10)))];
+        string Text() => string.Join(' ', random.GetItems(words, FieldLength / 2))[..FieldLength];
+        return
+        [
+            .. Enumerable.Range(0, 2 * Items)
+                .Select(_ => Enumerable.Range(0, 9).Select(field => ($"field{field}", Text())).ToArray()),
+        ];
+    }
+}

@@ -1,0 +1,161 @@
+using System.Security.Cryptography;
+using DynaCluster.Bench.Backups;
+using DynaCluster.Chaos.Clusters;
+using DynaCluster.Cli.Security;
+using DynaCluster.Client;
+using DynaCluster.Client.Admin;
+using DynaCluster.Processes;
+using DynaCluster.Protocol;
+using DynaCluster.Protocol.Security;
+
+namespace DynaCluster.Bench.Production;
+
+/// <summary>How a <see cref="ProductionCluster"/> is started.</summary>
+internal sealed record ClusterShape(string Name)
+{
+    public string Server { get; init; } = ServerBinary.Path;
+
+    /// <summary>A multiple of three.</summary>
+    public int Nodes { get; init; } = 3;
+
+    /// <summary>Null for the default on this machine.</summary>
+    public int? Groups { get; init; }
+
+    /// <summary>Turns off signatures, TLS, encryption and point-in-time recovery.</summary>
+    public bool IsPlain { get; init; }
+}
+
+/// <summary>Nodes in three zones with signatures, TLS, encryption at rest, and point-in-time recovery for a filled
+/// <see cref="OrderTable"/>.</summary>
+internal sealed class ProductionCluster : IAsyncDisposable
+{
+    private const int Zones = 3;
+
+    private readonly RunFolder _folder;
+    private readonly ClusterShape _shape;
+    private readonly AccessCredentials _key = AccessCredentials.Create();
+    private readonly LocalCluster _nodes;
+    private readonly Target[] _routers;
+    private readonly HttpClient _http;
+
+    private ProductionCluster(RunFolder folder, ClusterShape shape)
+    {
+        (_folder, _shape) = (folder, shape);
+        string[] options =
+            ["--archive", folder.At("archive"), "--journal-interval", "1s", "--split", "off", .. CreateSecrets()];
+        NodeSetup[] places = [.. Enumerable.Range(0, shape.Nodes).Select(node => NodeSetup.In(folder, node) with
+        {
+            Zone = $"z{(node % Zones) + 1}",
+            Server = shape.Server,
+            Options = options,
+        })];
+        _nodes = new LocalCluster(places, folder) { Groups = shape.Groups };
+        Enumerable.Range(0, shape.Nodes).ToList().ForEach(_nodes.Start);
+        Target = new Target(
+            shape.Name, [.. places.Select(place => $"{(shape.IsPlain ? "http" : "https")}://127.0.0.1:{place.Port}")],
+            [.. places.Select(place => _nodes.ProcessIdOf(place.Index))], static () => default)
+        {
+            Key = _key,
+            AuthorityFile = AuthorityFile,
+        };
+        _routers = [.. Target.Endpoints.Select(one => new Target(shape.Name, [one], [], static () => default))];
+        _http = Target.Connect();
+    }
+
+    public Target Target { get; }
+
+    private string? AuthorityFile
+        => _shape.IsPlain ? null : Path.Combine(_folder.At("certs"), CertificateFiles.AuthorityName);
+
+    public static async Task<ProductionCluster> StartAsync(ClusterShape shape)
+    {
+        ProductionCluster cluster = new(await RunFolder.CreateAsync(), shape);
+        try
+        {
+            await cluster.WaitUntilBalancedAsync();
+            await cluster.FillAsync();
+            Console.WriteLine($"      {shape.Name}: processes {string.Join(',', cluster.Target.Processes)}");
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
+        }
+    }
+
+    /// <summary>The nodes take turns, whichever of them has the key.</summary>
+    public Task SendAsync(OrderOperation operation, int request) => Dataset.CallAsync(
+        _http, _routers[(request + (request / OrderTable.Items)) % _routers.Length], operation.ToString(),
+        OrderTable.BodyOf(operation, request));
+
+    /// <summary>Signs requests for wrk. They stay valid for 15 minutes.</summary>
+    public Workload Prepare(OrderOperation operation)
+    {
+        string file = _folder.At($"{operation}.requests");
+        int count = operation == OrderOperation.PutItem ? OrderTable.Cycle : OrderTable.Items;
+        File.WriteAllText(file, string.Concat(Enumerable.Range(0, count)
+            .Select(request => Wrk.SignedRequest(_key, operation.ToString(), OrderTable.BodyOf(operation, request)))));
+        return new Workload(operation.ToString(), RatedLoad.InFlight) { RequestFile = file, IsInOrder = true };
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _http.Dispose();
+        await _nodes.DisposeAsync();
+        await _folder.DisposeAsync();
+    }
+
+    private static bool IsEven(IEnumerable<int> counts) => counts.Max() - counts.Min() <= 1;
+
+    /// <returns>The options that use them.</returns>
+    private string[] CreateSecrets()
+    {
+        if (_shape.IsPlain)
+        {
+            return [];
+        }
+
+        (string certs, string key, string master) = (_folder.At("certs"), _folder.At("key"), _folder.At("master"));
+        new CertificateFolder(certs, TimeProvider.System).Create("us-east-1", ["127.0.0.1"], days: 1);
+        File.WriteAllText(key, CredentialsFile.Format(_key, "us-east-1"));
+        File.WriteAllText(master, RandomNumberGenerator.GetHexString(64));
+        return ["--auth", "on", "--first-key", key, "--certs", certs, "--master-key", $"file:{master}"];
+    }
+
+    private async Task WaitUntilBalancedAsync()
+    {
+        using AdminClient admin = new(
+            _nodes.Places[0].GrpcAddress, new ClientSecurity { Credentials = _key, AuthorityFile = AuthorityFile });
+        ClusterOperator cluster = new(admin, CancellationToken.None) { Patience = TimeSpan.FromMinutes(10) };
+        await cluster.UntilAsync("the replicas and leaders are spread evenly", status =>
+        {
+            NodeDefinition[] nodes =
+                [.. status.Nodes.Where(static node => node.Alive).Select(static node => node.Definition)];
+            return nodes.Length == _shape.Nodes && ClusterOperator.IsSteady(status, Zones)
+                && IsEven(nodes.Select(node => ClusterOperator.ReplicasOn(status, node.Id)))
+                && IsEven(nodes.Select(node => status.Groups.Count(group => group.LeaderNode == node.Id)));
+        });
+    }
+
+    private async Task FillAsync()
+    {
+        await Dataset.CallAsync(_http, Target, "CreateTable", OrderTable.Definition);
+        await Parallel.ForEachAsync(
+            _routers, async (router, _) => await Dataset.WaitAsync(_http, router, OrderTable.Name));
+        await Parallel.ForAsync(
+            OrderTable.Items, OrderTable.Cycle, new ParallelOptions { MaxDegreeOfParallelism = RatedLoad.InFlight },
+            async (request, _) => await SendAsync(OrderOperation.PutItem, request));
+        if (_shape.IsPlain)
+        {
+            return;
+        }
+
+        await Dataset.CallAsync(_http, Target, "UpdateContinuousBackups", $$$"""
+            {"TableName":"{{{OrderTable.Name}}}","PointInTimeRecoverySpecification":{"PointInTimeRecoveryEnabled":true}}
+            """);
+        await BackupRequests.WaitUntilAsync("the table is recorded", async () => (await Dataset.SendAsync(
+                _http, Target, "DescribeContinuousBackups", $$"""{"TableName":"{{OrderTable.Name}}"}"""))
+            .Contains("LatestRestorableDateTime", StringComparison.Ordinal));
+    }
+}

@@ -1,0 +1,77 @@
+using System.CommandLine;
+
+namespace DynaCluster.Bench.Production;
+
+/// <summary>The benchmarks with signatures, TLS, encryption and point-in-time recovery.</summary>
+/// <param name="exit">Turns the verdict into an exit status.</param>
+internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bool, int> exit)
+{
+    public Command CreateProduction(Option<int> seconds)
+    {
+        Option<string[]> parts = new("--parts")
+        {
+            Description = "What to compare with: plain (this build without those features), other (needs --other), "
+                + "mongodb. Default: all that are possible.",
+            AllowMultipleArgumentsPerToken = true,
+        };
+        parts.AcceptOnlyFromAmong("plain", "other", "mongodb");
+        Option<FileInfo> other = new Option<FileInfo>("--other")
+        {
+            Description = "Path of another build's dynacluster.",
+        }.AcceptExistingOnly();
+        Option<double[]> targets = new("--targets")
+        {
+            Description = "Minimum throughput of PutItem, GetItem and Query, as multiples of the other build's. The "
+                + "defaults are for 940faeec.",
+            AllowMultipleArgumentsPerToken = true,
+            Arity = new ArgumentArity(3, 3),
+            DefaultValueFactory = _ => [1.6, 1.5, 1.4],
+        };
+        Option<OrderOperation[]> operations = new("--operations")
+        {
+            Description = "Operations to measure.",
+            AllowMultipleArgumentsPerToken = true,
+            DefaultValueFactory = _ => Enum.GetValues<OrderOperation>(),
+        };
+        Command command = new("production", "Compare three nodes with signatures, TLS, encryption and PITR.")
+        {
+            pairs, seconds, parts, other, targets, operations,
+        };
+        command.Validators.Add(given =>
+        {
+            if (given.GetResult(parts) is { } chosen
+                && chosen.Tokens.Any(static part => part.Value == "other") != given.GetResult(other) is not null)
+            {
+                given.AddError("Give --other and the part other together.");
+            }
+        });
+        command.SetAction(async (parsed, _) =>
+        {
+            bool Wants(string part) => parsed.GetValue(parts) is not [_, ..] chosen || chosen.Contains(part);
+            await using ProductionCluster ours = await ProductionCluster.StartAsync(new ClusterShape("production"));
+            ProductionComparison comparison =
+                new(ours, parsed.GetRequiredValue(operations), parsed.GetValue(pairs), parsed.GetValue(seconds));
+            bool isMet = !Wants("plain")
+                || await comparison.CompareThroughputAsync(new ClusterShape("plain") { IsPlain = true }, targets: null);
+            isMet &= parsed.GetValue(other) is not { } build || await comparison.CompareThroughputAsync(
+                new ClusterShape("the other build") { Server = build.FullName }, parsed.GetRequiredValue(targets));
+            return exit(parsed, isMet & (!Wants("mongodb") || await comparison.CompareWithMongoAsync()));
+        });
+        return command;
+    }
+
+    public Command CreateScale()
+    {
+        Option<int> seconds = new("--seconds") { Description = "Seconds per run.", DefaultValueFactory = _ => 10 };
+        Option<int> rate = new("--rate") { Description = "Requests per second.", DefaultValueFactory = _ => 500 };
+        Option<int> nodes = new("--nodes") { Description = "The largest cluster.", DefaultValueFactory = _ => 12 };
+        nodes.AcceptOnlyFromAmong("3", "6", "12");
+        Command command = new("scale", "Measure the busiest node's CPU time and traffic on 3, 6 and 12 nodes.")
+        {
+            pairs, seconds, rate, nodes,
+        };
+        command.SetAction(async (parsed, _) => exit(parsed, await new ScaleTrial(
+            parsed.GetValue(rate), parsed.GetValue(pairs), parsed.GetValue(seconds)).RunAsync(parsed.GetValue(nodes))));
+        return command;
+    }
+}
