@@ -106,7 +106,7 @@ internal sealed class ProductionCluster : IAsyncDisposable
         await _folder.DisposeAsync();
     }
 
-    private static bool IsEven(IEnumerable<int> counts) => counts.Max() - counts.Min() <= 1;
+    private static int SpreadOf(IEnumerable<int> counts) => counts.Max() - counts.Min();
 
     /// <returns>The options that use them.</returns>
     private string[] CreateSecrets()
@@ -128,13 +128,15 @@ internal sealed class ProductionCluster : IAsyncDisposable
         using AdminClient admin = new(
             _nodes.Places[0].GrpcAddress, new ClientSecurity { Credentials = _key, AuthorityFile = AuthorityFile });
         ClusterOperator cluster = new(admin, CancellationToken.None) { Patience = TimeSpan.FromMinutes(10) };
+        int leaderSpread = _shape.Nodes / Zones; // a leadership moves only among the replicas of its group
         await cluster.UntilAsync("the replicas and leaders are spread evenly", status =>
         {
             NodeDefinition[] nodes =
                 [.. status.Nodes.Where(static node => node.Alive).Select(static node => node.Definition)];
             return nodes.Length == _shape.Nodes && ClusterOperator.IsSteady(status, Zones)
-                && IsEven(nodes.Select(node => ClusterOperator.ReplicasOn(status, node.Id)))
-                && IsEven(nodes.Select(node => status.Groups.Count(group => group.LeaderNode == node.Id)));
+                && SpreadOf(nodes.Select(node => ClusterOperator.ReplicasOn(status, node.Id))) <= 1
+                && SpreadOf(nodes.Select(node => status.Groups.Count(one => one.LeaderNode == node.Id)))
+                    <= leaderSpread;
         });
     }
 
