@@ -407,7 +407,9 @@ expect_violation() {
 
 suite_chaos_mutants() {
   local status=0
-  expect_violation '.* acknowledged elements are missing' --without-sync --nemeses power-2,power-all --minutes 1 || status=$?
+  # A node that has flushed its state since the last sync notices the loss itself, and does not start.
+  expect_violation '.*\(acknowledged elements are missing\|has exited: .* has applied this entry, but the log ends\)' \
+    --without-sync --nemeses power-2,power-all --minutes 1 || status=$?
   expect_violation 'set: .* strongly consistent reads missed' --without-read-barrier --nemeses pause,partition-isolate \
     --minutes 1 || status=$((status == 1 ? 1 : $?))
   return "$status"

@@ -31,6 +31,12 @@ internal sealed class NemesisField(ClusterSite site, LocalCluster cluster, Clust
         ? $"{NameOf(node)}, leader of no partition group"
         : $"{NameOf(node)}, leader of groups {string.Join(", ", led)}";
 
+    /// <summary>For each node whose process has ended, what it printed after its last log event.</summary>
+    public IEnumerable<string> DescribeExits() => Enumerable.Range(0, cluster.Count)
+        .Where(node => !cluster.IsRunning(node))
+        .Select(node => $"{NameOf(node)} has exited: " + string.Join(' ', File.ReadLines(cluster.Places[node].Log)
+            .Reverse().TakeWhile(static line => !line.StartsWith('{')).Reverse()));
+
     public IReadOnlyList<int> Others(int node) => [.. Enumerable.Range(0, cluster.Count).Where(n => n != node)];
 
     public Task HoldAsync(double seconds, CancellationToken token)

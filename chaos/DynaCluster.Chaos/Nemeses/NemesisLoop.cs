@@ -88,7 +88,8 @@ internal sealed class NemesisLoop(IReadOnlyList<NemesisField> fields, IReadOnlyL
             if (await fields[region].Watch.WaitUntilWholeAsync(s_patience, token) is { } lack)
             {
                 fields[region].NoteWrong(
-                    $"the cluster has not recovered {s_patience.TotalSeconds} s after {fault}: {lack}");
+                    $"the cluster has not recovered {s_patience.TotalSeconds} s after {fault}: "
+                    + string.Join("; ", fields[region].DescribeExits().Prepend(lack)));
                 broken.Add(region);
             }
         }

@@ -16,9 +16,12 @@ internal static class DigestCheck
     {
         List<string> digests = [];
         List<string> wrong = [];
+        string lack = "";
         foreach (uint group in watch.Groups)
         {
-            (DigestResponse[] answers, string lack) = await LevelAsync(watch, nodes, group, token);
+            // A node that is down fails every group, so only the first failure is waited for.
+            TimeSpan patience = lack.Length == 0 ? s_patience : s_pause;
+            (DigestResponse[] answers, lack) = await LevelAsync(watch, nodes, group, patience, token);
             string line = string.Create(CultureInfo.InvariantCulture, $"group {group}: ") + string.Join(
                 ", ", answers.Select(a => string.Create(
                     CultureInfo.InvariantCulture,
@@ -40,12 +43,12 @@ internal static class DigestCheck
     }
 
     private static async Task<(DigestResponse[] Answers, string Lack)> LevelAsync(
-        ClusterWatch watch, int nodes, uint group, CancellationToken token)
+        ClusterWatch watch, int nodes, uint group, TimeSpan patience, CancellationToken token)
     {
         long begin = TimeProvider.System.GetTimestamp();
         DigestResponse[] answers = [];
         string lack = "";
-        while (TimeProvider.System.GetElapsedTime(begin) < s_patience)
+        while (TimeProvider.System.GetElapsedTime(begin) < patience)
         {
             try
             {
