@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Threading.Channels;
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
@@ -125,8 +126,8 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
     }
 
     /// <summary>
-    /// Reserves memory for a response until it is sent. If the budget is used up, a read is rejected as busy, but the
-    /// response to a write is always kept.
+    /// Reserves memory for a response until it is sent. If the budget is used up, a read is rejected, but the response
+    /// to a write is always kept. A client's page is throttled, because the router's retries would each read it again.
     /// </summary>
     private IGroupAnswer ReserveMemory(IGroupRequest request, IGroupAnswer answer)
     {
@@ -136,7 +137,9 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
             if (request.IsRead)
             {
                 (answer as IDisposable)?.Dispose();
-                return request.Refused(RequestErrors.Busy());
+                return request.Refused(request is RangeRequest page
+                    ? RequestErrors.Refused(ApiErrors.Throttled(new(ThrottleCause.Overload, page.Target.Table)))
+                    : RequestErrors.Busy());
             }
 
             parts.Memory.Take(bytes);

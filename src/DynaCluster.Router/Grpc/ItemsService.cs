@@ -258,14 +258,10 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
         Func<TAnswer, RequestAccess, CancellationToken, ValueTask<ApiError?>> execute, bool mayBeLarge = false)
         where TAnswer : IMessage, new()
     {
-        ItemsCall<TAnswer> items = new(operation, execute);
-        ApiError? error = await RunAsync(items, call);
-        if (error is null && mayBeLarge)
-        {
-            error = LargeCalls.Hold(items.Answer, call);
-        }
-
-        return error is null ? items.Answer : throw ErrorStatus.Of(error);
+        ItemsCall<TAnswer> items = new(operation, mayBeLarge
+            ? async (answer, access, token) => await execute(answer, access, token) ?? LargeCalls.Hold(answer, call)
+            : execute);
+        return await RunAsync(items, call) is { } error ? throw ErrorStatus.Of(error) : items.Answer;
     }
 
     private RequestAccess AccessOf(ServerCallContext call, string operation) => Gate is null

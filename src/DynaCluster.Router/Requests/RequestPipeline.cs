@@ -55,6 +55,12 @@ internal sealed class RequestPipeline(RouterContext context)
             error = await ConfirmAsync(call, access, error, revision, token);
         }
 
+        // Only a read can lack memory after its admission. Throttling makes the SDKs slow down, which a 503 does not.
+        if (ReferenceEquals(error, ApiErrors.LargeBodies) && access.FirstCharges is { } charges)
+        {
+            error = charges.Throttled(new Throttle(ThrottleCause.Overload), isWrite: false, key: default);
+        }
+
         access.Report(error);
         if (error is not null)
         {

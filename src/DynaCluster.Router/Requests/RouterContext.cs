@@ -115,8 +115,12 @@ public sealed class RouterContext
 
     /// <summary>The meter of a request for a table's items.</summary>
     internal TableCharges Charges(RequestAccess access, TableSchema table)
-        => new(this, Capacity.Meters.Of(table), access.Permit.Metered
+    {
+        TableCharges charges = new(this, Capacity.Meters.Of(table), access.Permit.Metered
             ?? throw new InvariantBrokenException("an operation that consumes capacity declares its meter"));
+        access.FirstCharges ??= charges;
+        return charges;
+    }
 
     /// <summary>Whether a throttled read may run nevertheless, because it would be a hit. An overloaded node throttles
     /// those too.</summary>

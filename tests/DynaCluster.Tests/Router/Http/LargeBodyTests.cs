@@ -5,6 +5,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Tests.Node.Items;
+using Google.Protobuf;
 
 namespace DynaCluster.Tests.Router.Http;
 
@@ -60,6 +61,26 @@ public sealed class LargeBodyTests
         _read.End(answerBytes: 500_000);
         Assert.Equal(500_002, (await _host.CallAsync("Read", Body(1_000))).Text.Length);
         Assert.Equal(1, _host.Memory.Held);
+    }
+
+    [Theory]
+    [InlineData("Scan", "")]
+    [InlineData("GetItem", """, "Key": {"pk": {"S": "a"}}""")]
+    public async Task A_read_of_a_table_is_throttled_while_there_is_no_memory_for_its_response(
+        string operation, string members)
+    {
+        await CreateTableAsync();
+        ByteString item = ByteString.CopyFrom(NodeItems.Map(("pk", new string('a', 390_000))));
+        _host.Partitions.OnGet = _ => new GetResponse { Found = true, Item = item };
+        _host.Partitions.OnRange = _ => new RangeResponse { Items = item, Count = 1, Scanned = 1, Stopped = true };
+        string request = $$"""{"TableName": "Tunes"{{members}} }""";
+        _host.Memory.Take(2 * BytesMax);
+        DoorAnswer throttled = await _host.CallAsync(operation, request);
+        Assert.Equal(400, throttled.Status);
+        Assert.Contains("#ThrottlingException", throttled.Text, StringComparison.Ordinal);
+        Assert.Contains("table/Tunes", throttled.Text, StringComparison.Ordinal);
+        _host.Memory.Return(2 * BytesMax);
+        Assert.Equal((200, 0), ((await _host.CallAsync(operation, request)).Status, _host.Memory.Held));
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -146,6 +147,18 @@ public sealed class PartitionLinkTests : IAsyncDisposable
         Assert.Equal(item, (await link.AskAsync(new WriteRequest(), _late.Token)).Attributes);
         _memory.Return(MemoryBytes);
         Assert.Equal(item, (await link.AskAsync(new GetRequest(), _late.Token)).Item);
+    }
+
+    [Fact]
+    public async Task A_page_for_which_the_node_has_no_memory_is_throttled_instead_of_retried()
+    {
+        _groups.Page = ByteString.CopyFrom(new byte[400_000]);
+        _memory.Take(MemoryBytes);
+        IPartitionChannel link = await ConnectAsync();
+        RangeRequest page = new() { Target = new() { Table = 7 } };
+        RequestError error = (await link.AskAsync(page, _late.Token)).Error;
+        Assert.Equal(RequestFate.Refused, error.Fate);
+        Assert.Equal(new Throttle(ThrottleCause.Overload, Table: 7), PartitionClient.ThrottleOf(error));
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using Google.Protobuf;
 
 namespace DynaCluster.Tests.Routing.Links;
 
@@ -19,13 +20,15 @@ internal sealed class ScriptedGroups : IPartitionChannel
     public Func<ReplicationRequest, CancellationToken, Task<ReplicationResponse>> OnReplicate { get; set; }
         = static (_, _) => Task.FromResult(new ReplicationResponse { Error = NotApplied() });
 
+    public ByteString Page { get; set; } = ByteString.Empty;
+
     public bool HasLocks { get; set; }
 
     public async ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token) => request switch
     {
         WriteRequest write => await OnWrite(write, token),
         GetRequest get => OnGet(get),
-        RangeRequest range => new RangeResponse { Count = range.Limit },
+        RangeRequest range => new RangeResponse { Count = range.Limit, Items = Page },
         TableStatisticsRequest statistics => new TableStatisticsResponse { ItemCount = statistics.Target.Table },
         ChangesRequest => new ChangesResponse { Ended = true },
         ShardsRequest shards => new ShardsResponse { Shards = { new Shard { StartIndex = shards.Stream } } },
