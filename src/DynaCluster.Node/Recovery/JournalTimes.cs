@@ -17,5 +17,8 @@ public sealed record JournalTimes
     /// <summary>Even a healthy archive needs some time for the first upload after a start.</summary>
     public TimeSpan ArchiveGraceMin { get; init; } = TimeSpan.FromSeconds(10);
 
-    public TimeSpan PollInterval => MarkerInterval / 60;
+    public TimeSpan PollInterval => MarkerInterval / 60 > PollIntervalMin ? MarkerInterval / 60 : PollIntervalMin;
+
+    /// <summary>Each poll reads the store, also while nothing changes.</summary>
+    public TimeSpan PollIntervalMin { get; init; } = TimeSpan.FromMilliseconds(100);
 }

@@ -18,8 +18,12 @@ public sealed record BackupForms
         FileBytes = 2000,
     };
 
-    public JournalTimes Journal { get; init; } =
-        new() { MarkerInterval = TimeSpan.FromMilliseconds(600), ArchiveGraceMin = TimeSpan.Zero };
+    public JournalTimes Journal { get; init; } = new()
+    {
+        MarkerInterval = TimeSpan.FromMilliseconds(600),
+        ArchiveGraceMin = TimeSpan.Zero,
+        PollIntervalMin = TimeSpan.Zero,
+    };
 
     /// <summary>Changes what a node's jobs work with, for example to give them buckets.</summary>
     public Func<JobContext, JobContext> Adjust { get; init; } = static context => context;
