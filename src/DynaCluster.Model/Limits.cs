@@ -73,6 +73,15 @@ public static partial class Limits
     public const int HttpHeadersBytesMax = 32 * 1024;
     public static readonly TimeSpan HttpHeadersDuration = TimeSpan.FromSeconds(30);
 
+    /// <summary>The longest body of a request that runs on the thread which received it.</summary>
+    public const int InlineRequestBytesMax = 4 * 1024;
+
+    /// <summary>After a longer request, the connection's next one runs on the thread pool.</summary>
+    public static readonly TimeSpan InlineRequestDuration = TimeSpan.FromMilliseconds(2);
+
+    /// <summary>How long such a thread runs requests before it passes the waiting ones to the thread pool.</summary>
+    public static readonly TimeSpan SocketLoopRoundDuration = TimeSpan.FromMilliseconds(10);
+
     /// <summary>From a stop signal to the end of the process.</summary>
     public static readonly TimeSpan StopDuration = TimeSpan.FromSeconds(9);
 

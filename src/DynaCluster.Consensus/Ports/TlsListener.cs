@@ -17,7 +17,7 @@ namespace DynaCluster.Consensus.Ports;
 public static class TlsListener
 {
     /// <summary>The first byte of a TLS handshake (RFC 8446, 5.1). No HTTP request starts with it.</summary>
-    private const byte HandshakeRecord = 22;
+    public const byte HandshakeRecord = 22;
 
     /// <param name="optionsFor">Returns the TLS options for the server name that the client requested.</param>
     /// <param name="passesClearText">Whether connections that do not start with a TLS handshake continue in plaintext.
@@ -55,7 +55,7 @@ public static class TlsListener
     /// <summary>
     /// Whether the connection uses TLS. The request's scheme is no evidence, because the sender sets it.
     /// </summary>
-    public static bool IsEncrypted(HttpContext context) => context.Features.Get<ITlsHandshakeFeature>() is not null;
+    public static bool IsEncrypted(HttpContext context) => context.Features[typeof(ITlsHandshakeFeature)] is not null;
 
     /// <summary>Whether secrets may travel on the request's connection.</summary>
     public static bool IsConfidential(HttpContext context)
@@ -67,12 +67,19 @@ public static class TlsListener
         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
     };
 
+    /// <summary>Ends when a handshake has taken too long, or the connection is asked to close.</summary>
+    public static CancellationTokenSource BeginHandshakeTimeout(ConnectionContext connection)
+    {
+        CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(
+            connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
+        timeout.CancelAfter(Limits.HandshakeDuration);
+        return timeout;
+    }
+
     /// <returns>The connection's first byte, or null if none arrived.</returns>
     private static async Task<byte?> PeekAsync(ConnectionContext connection)
     {
-        using CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(
-            connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
-        timeout.CancelAfter(Limits.HandshakeDuration);
+        using CancellationTokenSource timeout = BeginHandshakeTimeout(connection);
         try
         {
             PipeReader input = connection.Transport.Input;

@@ -9,11 +9,14 @@ namespace DynaCluster.Model.Flows;
 public sealed class AsyncSignal : IValueTaskSource
 {
     private readonly Lock _gate = new();
-    private ManualResetValueTaskSourceCore<bool> _core = new() { RunContinuationsAsynchronously = true };
+    private ManualResetValueTaskSourceCore<bool> _core;
     private bool _signalled;
     private bool _waiting;
 
-    public void Set()
+    public void Set() => Set(continuesInline: false);
+
+    /// <param name="continuesInline">Runs the waiting task on this thread, before the call returns.</param>
+    public void Set(bool continuesInline)
     {
         lock (_gate)
         {
@@ -26,6 +29,7 @@ public sealed class AsyncSignal : IValueTaskSource
             _waiting = false;
         }
 
+        _core.RunContinuationsAsynchronously = !continuesInline;
         _core.SetResult(true);
     }
 

@@ -57,7 +57,7 @@ internal sealed class RangeRead
             return new RangeResponse(); // the index is not known to the group yet, or was deleted
         }
 
-        using var output = new ItemWriter(4096);
+        using var output = new ItemWriter(Limits.FirstPieceBytes);
         var read = new RangeRead(state, schema, request, output);
         if (first?.Rest is var (after, fetchedBytes))
         {
@@ -133,7 +133,10 @@ internal sealed class RangeRead
 
         if (_output.Length > 0)
         {
-            _response.Items = UnsafeByteOperations.UnsafeWrap((byte[])[.. _response.Items.Span, .. _output.Written]);
+            byte[] items = GC.AllocateUninitializedArray<byte>(_response.Items.Length + _output.Length);
+            _response.Items.Span.CopyTo(items);
+            _output.Written.CopyTo(items.AsSpan(_response.Items.Length));
+            _response.Items = UnsafeByteOperations.UnsafeWrap(items);
         }
     }
 

@@ -1,6 +1,7 @@
 using DynaCluster.Capacity.Metering;
 using DynaCluster.Expressions;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
@@ -70,6 +71,11 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
         WriteItemCall call, AnswerWriter<TTarget, WriteItemDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
+        if (!call.Request.Condition.IsEmpty && Turns.IsOnSocketLoop)
+        {
+            await Task.Yield(); // the leader evaluates a costly condition on the caller's thread
+        }
+
         Outcome<WriteResponse> outcome = await Context.Router.Partitions.AskAsync(call.Hash, call.Request, token);
         if (outcome.Error?.Type == "TransactionConflictException")
         {

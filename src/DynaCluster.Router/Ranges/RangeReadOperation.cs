@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
 using DynaCluster.Router.Parameters;
@@ -68,6 +69,11 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
         RangeReadCall call, AnswerWriter<TTarget, RangeReadDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
+        if (!call.Filter.IsEmpty && Turns.IsOnSocketLoop)
+        {
+            await Task.Yield(); // a filter can take long on large items
+        }
+
         if (Context.Router.Partitions.Map is not { } map)
         {
             return ApiErrors.NotApplied;

@@ -340,7 +340,10 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
         DatabaseReset? reset = options.IsEphemeral ? new(router, operations, seeder) : null;
         WebApplication listener = DynamoListener.Build(options, logging, secrets, endpoint, WhyNotReady, grpc, reset);
-        return await StartApiAsync(listener, new IPEndPoint(options.Bind, options.Port), OptionTable.Port.Name);
+        string url = await StartApiAsync(listener, new IPEndPoint(options.Bind, options.Port), OptionTable.Port.Name);
+
+        // Kestrel does not know about the TLS of a LoopConnection.
+        return secrets.ForClients is null ? url : url.Replace("http:", "https:", StringComparison.Ordinal);
     }
 
     /// <inheritdoc cref="HttpHost.StartAsync"/>

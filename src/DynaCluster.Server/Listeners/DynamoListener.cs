@@ -23,7 +23,7 @@ public static class DynamoListener
         Func<string?> whyNotReady, GrpcLocation grpc, DatabaseReset? reset)
     {
         IPEndPoint address = new(options.Bind, options.Port);
-        WebApplication app = HttpHost.CreateBuilder(address, logging, secrets.ForClients).Build();
+        WebApplication app = HttpHost.BuildForRequests(address, logging, secrets.ForClients);
 
         // Before all guards: a probe has no key, and does not come by the proxies.
         app.Use((context, next) =>

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Security;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
+using DynaCluster.Server.Listeners.Loops;
 using DynaCluster.Telemetry.Traces;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -24,8 +25,28 @@ public static class HttpHost
         IPEndPoint address, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls,
         HttpProtocols protocols = HttpProtocols.Http1, ConnectionDelegate? serve = null)
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton(logging).AddSingleton<IHostLifetime, SignalFreeLifetime>();
+        WebApplicationBuilder builder = CreateKestrel(address, logging, listen =>
+        {
+            listen.Protocols = protocols;
+            if (tls is not null)
+            {
+                TlsListener.Use(listen, tls, passesClearText: true);
+            }
+
+            if (serve is not null)
+            {
+                listen.Use(_ => serve);
+            }
+            else if (protocols == HttpProtocols.Http1)
+            {
+                listen.Use(next => connection =>
+                {
+                    HalfClosedInput.Attach(connection);
+                    return next(connection);
+                });
+            }
+        });
+
         // A connection of HTTP/1 has one request at a time: it is handled where it was received, since each change of
         // threads costs more than most of handling it does. Those of HTTP/2 would hold up one another.
         if (protocols == HttpProtocols.Http1)
@@ -38,41 +59,36 @@ public static class HttpHost
             });
         }
 
-        var connections = new ConnectionTurnover(
-            (int)Math.Min(Limits.HttpConnectionsMax, OpenFileLimit.Read() / Limits.FilesPerHttpConnection));
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
-        {
-            kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxConcurrentConnections = connections.Most + Limits.HttpConnectionsClosingMax;
-            kestrel.Limits.MaxRequestHeadersTotalSize = Limits.HttpHeadersBytesMax;
-            kestrel.Limits.MaxRequestHeaderCount = Limits.HttpHeadersMax;
-            kestrel.Limits.RequestHeadersTimeout = Limits.HttpHeadersDuration;
-            // The endpoint bounds the body itself, to answer in DynamoDB's words.
-            kestrel.Limits.MaxRequestBodySize = null;
-            kestrel.Listen(address, listen =>
-            {
-                listen.Protocols = protocols;
-                listen.Use(next => connection => connections.ServeAsync(connection, next));
-                if (tls is not null)
-                {
-                    TlsListener.Use(listen, tls, passesClearText: true);
-                }
+        return builder;
+    }
 
-                if (serve is not null)
+    /// <summary>An HTTP/1.1 listener for many small requests, on <see cref="SocketLoop"/>s if the system has them.
+    /// </summary>
+    /// <inheritdoc cref="CreateBuilder" path="/param[@name='tls']"/>
+    public static WebApplication BuildForRequests(
+        IPEndPoint address, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls)
+    {
+        if (!OperatingSystem.IsLinux())
+        {
+            return CreateBuilder(address, logging, tls).Build();
+        }
+
+        ILogger log = logging.CreateLogger("DynaCluster.Server");
+        WebApplicationBuilder builder = CreateKestrel(address, logging, listen =>
+        {
+            listen.Protocols = HttpProtocols.Http1;
+            listen.Use(next => async connection =>
+            {
+                if (tls is null || await ((LoopConnection)connection).TryAcceptTlsAsync(tls, log))
                 {
-                    listen.Use(_ => serve);
-                }
-                else if (protocols == HttpProtocols.Http1)
-                {
-                    listen.Use(next => connection =>
-                    {
-                        HalfClosedInput.Attach(connection);
-                        return next(connection);
-                    });
+                    await next(connection);
                 }
             });
         });
-        return builder;
+        builder.Services.AddSingleton<IConnectionListenerFactory>(new LoopTransport(log));
+        WebApplication listener = builder.Build();
+        listener.Use(InlineRequests.RunAsync);
+        return listener;
     }
 
     /// <summary>Lets the requests in progress finish for a while.</summary>
@@ -126,5 +142,30 @@ public static class HttpHost
         }
 
         return door.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.First();
+    }
+
+    private static WebApplicationBuilder CreateKestrel(
+        IPEndPoint address, ILoggerFactory logging, Action<ListenOptions> configure)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Services.AddSingleton(logging).AddSingleton<IHostLifetime, SignalFreeLifetime>();
+        var connections = new ConnectionTurnover(
+            (int)Math.Min(Limits.HttpConnectionsMax, OpenFileLimit.Read() / Limits.FilesPerHttpConnection));
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            kestrel.Limits.MaxConcurrentConnections = connections.Most + Limits.HttpConnectionsClosingMax;
+            kestrel.Limits.MaxRequestHeadersTotalSize = Limits.HttpHeadersBytesMax;
+            kestrel.Limits.MaxRequestHeaderCount = Limits.HttpHeadersMax;
+            kestrel.Limits.RequestHeadersTimeout = Limits.HttpHeadersDuration;
+            // The endpoint bounds the body itself, to answer in DynamoDB's words.
+            kestrel.Limits.MaxRequestBodySize = null;
+            kestrel.Listen(address, listen =>
+            {
+                listen.Use(next => connection => connections.ServeAsync(connection, next));
+                configure(listen);
+            });
+        });
+        return builder;
     }
 }

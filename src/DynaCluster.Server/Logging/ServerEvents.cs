@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace DynaCluster.Server.Logging;
 
 /// <summary>
@@ -104,6 +106,10 @@ internal static partial class ServerEvents
             + "with those values as --region and --account before you use these features")]
     public static partial void ArnsDiffer(
         this ILogger log, string region, string account, string clusterRegion, string clusterAccount);
+
+    [LoggerMessage(EventName = "ClientDropped", Level = LogLevel.Debug,
+        Message = "The connection from {Source} ended before its first request: {Reason}")]
+    public static partial void ClientDropped(this ILogger log, EndPoint? source, string reason);
 
     [LoggerMessage(EventName = "SeedWarning", Level = LogLevel.Warning, Message = "In the seed, {Warning}")]
     public static partial void SeedWarning(this ILogger log, string warning);

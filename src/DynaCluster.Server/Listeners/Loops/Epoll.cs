@@ -1,0 +1,62 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+
+namespace DynaCluster.Server.Listeners.Loops;
+
+/// <summary>Linux's edge-triggered notification of socket events. One thread waits; any thread may add a socket.
+/// </summary>
+internal sealed partial class Epoll
+{
+    public const uint Readable = 0x1;
+    public const uint Writable = 0x4;
+
+    /// <summary>EPOLLERR, EPOLLHUP and EPOLLRDHUP: no more data will arrive.</summary>
+    public const uint Ended = 0x8 | 0x10 | 0x2000;
+
+    private const uint EdgeTriggered = 0x8000_0000;
+    private const int CloseOnExec = 0x80000;
+    private const int AddOperation = 1;
+    private const int Interrupted = 4;
+    private const int EventsMax = 1024;
+
+    /// <summary>An event is 32 flags and a 64-bit id. Only x64 has no padding between them.</summary>
+    private static readonly int s_eventBytes = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 12 : 16;
+
+    private readonly int _descriptor = Check(Create(CloseOnExec));
+    private readonly byte[] _events = new byte[EventsMax * s_eventBytes];
+
+    /// <summary>Reports the socket's events under an id, until the socket is closed.</summary>
+    /// <exception cref="IOException">The system has no resources for it.</exception>
+    public void Add(Socket socket, long id)
+    {
+        Span<byte> wanted = stackalloc byte[s_eventBytes];
+        MemoryMarshal.Write(wanted, Readable | Writable | Ended | EdgeTriggered);
+        MemoryMarshal.Write(wanted[^sizeof(long)..], id);
+        Check(Control(_descriptor, AddOperation, (int)socket.Handle, wanted));
+    }
+
+    /// <returns>The number of events that <see cref="EventAt"/> now returns.</returns>
+    public int Wait()
+    {
+        int count = Wait(_descriptor, _events, EventsMax, Timeout.Infinite);
+        return count < 0 && Marshal.GetLastPInvokeError() == Interrupted ? 0 : Check(count);
+    }
+
+    public (long Id, uint Flags) EventAt(int index)
+    {
+        ReadOnlySpan<byte> bytes = _events.AsSpan(index * s_eventBytes, s_eventBytes);
+        return (MemoryMarshal.Read<long>(bytes[^sizeof(long)..]), MemoryMarshal.Read<uint>(bytes));
+    }
+
+    private static int Check(int result)
+        => result >= 0 ? result : throw new IOException($"epoll failed: {Marshal.GetLastPInvokeErrorMessage()}");
+
+    [LibraryImport("libc", EntryPoint = "epoll_create1", SetLastError = true)]
+    private static partial int Create(int flags);
+
+    [LibraryImport("libc", EntryPoint = "epoll_ctl", SetLastError = true)]
+    private static partial int Control(int epoll, int operation, int socket, ReadOnlySpan<byte> wanted);
+
+    [LibraryImport("libc", EntryPoint = "epoll_wait", SetLastError = true)]
+    private static partial int Wait(int epoll, Span<byte> events, int eventsMax, int milliseconds);
+}

@@ -1,0 +1,43 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Flows;
+
+namespace DynaCluster.Server.Listeners.Loops;
+
+/// <summary>
+/// Decides which requests run on the thread of their <see cref="SocketLoop"/>: small ones for a single item or a single
+/// partition key. All others first move to the thread pool, so that they do not delay the loop's other clients.
+/// </summary>
+internal static class InlineRequests
+{
+    private const string Prefix = "DynamoDB_20120810.";
+
+    public static Task RunAsync(HttpContext context, RequestDelegate next)
+    {
+        LoopStream stream = (LoopStream)context.Features[typeof(LoopStream)]!; // every LoopConnection has it
+        if (!IsSmall(context.Request))
+        {
+            stream.RunsInline = false;
+            return Turns.IsOnSocketLoop ? RunOnPoolAsync(context, next) : next(context);
+        }
+
+        // The client's next request is probably like this one. After a slow one, such as a Query that has skipped many
+        // deleted items, it must not hold the loop. After one that waited for a sequencer or another node, it can share
+        // a log entry or a message with the requests that the thread pool takes up together with it.
+        long begun = TimeProvider.System.GetTimestamp();
+        Task running = next(context);
+        stream.RunsInline =
+            running.IsCompleted && TimeProvider.System.GetElapsedTime(begun) < Limits.InlineRequestDuration;
+        return running;
+    }
+
+    private static bool IsSmall(HttpRequest request)
+        => request.ContentLength <= Limits.InlineRequestBytesMax && request.Headers.ContentEncoding.Count == 0
+            && (string?)request.Headers["X-Amz-Target"] is Prefix + "GetItem" or Prefix + "Query" or Prefix + "PutItem"
+                or Prefix + "UpdateItem" or Prefix + "DeleteItem";
+
+    private static async Task RunOnPoolAsync(HttpContext context, RequestDelegate next)
+    {
+        await Task.Yield();
+        await next(context);
+    }
+}

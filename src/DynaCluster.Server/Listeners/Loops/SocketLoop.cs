@@ -1,0 +1,71 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+using DynaCluster.Model;
+using DynaCluster.Model.Flows;
+
+namespace DynaCluster.Server.Listeners.Loops;
+
+/// <summary>
+/// A thread that waits for the sockets of some clients, and runs their small requests itself. The process has up to one
+/// loop for each processor, which lives as long as the process. No socket between nodes belongs to a loop, so clients
+/// cannot delay Raft here. Thread-safe.
+/// </summary>
+internal sealed class SocketLoop
+{
+    private static readonly SocketLoop?[] s_loops = new SocketLoop?[Environment.ProcessorCount];
+    private static readonly Lock s_gate = new();
+    private static int s_last;
+
+    private readonly Epoll _epoll = new();
+    private readonly ConcurrentDictionary<long, LoopStream> _streams = [];
+    private long _lastId;
+
+    private SocketLoop() => new Thread(Run) { IsBackground = true, Name = "socket loop" }.UnsafeStart();
+
+    /// <summary>Returns the loops in turn, and starts each when it is first needed.</summary>
+    /// <exception cref="IOException">The system has no resources for another loop.</exception>
+    public static SocketLoop Next()
+    {
+        lock (s_gate)
+        {
+            s_last = (s_last + 1) % s_loops.Length;
+            return s_loops[s_last] ??= new SocketLoop();
+        }
+    }
+
+    /// <summary>Returns a stream that owns the socket.</summary>
+    /// <inheritdoc cref="Epoll.Add" path="/exception"/>
+    public LoopStream Add(Socket socket)
+    {
+        long id = Interlocked.Increment(ref _lastId);
+        socket.Blocking = false;
+        LoopStream stream = _streams[id] = new LoopStream(socket, () => _streams.TryRemove(id, out _));
+        try
+        {
+            _epoll.Add(socket, id);
+            return stream;
+        }
+        catch (IOException)
+        {
+            stream.Dispose();
+            throw;
+        }
+    }
+
+    private void Run()
+    {
+        Turns.IsOnSocketLoop = true;
+        while (true)
+        {
+            int count = _epoll.Wait();
+            long begun = TimeProvider.System.GetTimestamp();
+            for (int index = 0; index < count; index++)
+            {
+                // A backlog goes to the thread pool, where the overload protection measures it.
+                (long id, uint flags) = _epoll.EventAt(index);
+                bool keepsUp = TimeProvider.System.GetElapsedTime(begun) < Limits.SocketLoopRoundDuration;
+                _streams.GetValueOrDefault(id)?.Notify(flags, mayRunInline: keepsUp);
+            }
+        }
+    }
+}
