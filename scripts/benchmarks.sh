@@ -1,6 +1,9 @@
 # shellcheck shell=bash
 # ./dev bench NAME. bench/DynaCluster.Bench implements the benchmarks. Every benchmark needs a short run in .ci/steps.
 
+# The build that nightly compares with. After a gain, move it to that commit, so that the gain is kept.
+pinned_build=c884d916
+
 bench_usage() {
   cat <<'END'
 usage: ./dev bench NAME [options]
@@ -9,6 +12,7 @@ usage: ./dev bench NAME [options]
   cluster   Three nodes compared with a three-member etcd and dynalite. --parts groups redraws the chart in docs.
   production  Three nodes with signatures, TLS, encryption and PITR, compared with plain ones, another build and MongoDB.
             Needs wrk, and mongod or micromamba. For the targets, add --other "$(./dev build former --native 940faeec)".
+  regression  Such nodes and plain ones, compared with a pinned earlier build. Needs wrk, and a native server to compare.
   scale     The busiest node's CPU time and traffic at one load on 3, 6 and 12 such nodes. Needs ss.
   log       The replicated log compared with a three-member etcd; strong reads; the cost when idle.
   links     Raft frames between two nodes, over gRPC and over a plain socket.
@@ -42,7 +46,7 @@ END
 }
 
 bench() {
-  local command=compare
+  local command=compare other
   case ${1:-} in
     -h | --help) bench_usage; return ;;
     "" | -*) ;;
@@ -56,6 +60,28 @@ bench() {
   if [[ $command == production && ($* == *mongodb* || ! $* =~ --parts|--help) ]]; then
     from_conda mongod mongodb=8.0.23 || return
   fi
+  if [[ $command == regression && ! $* =~ --other|--help ]]; then
+    other=$(former_server --native "$pinned_build") || return
+    set -- --other "$other" "$@"
+  fi
   build_changed src/DynaCluster.Server
   start bench/DynaCluster.Bench DynaCluster.Bench "$command" "$@"
+}
+
+# Rewrites the list of the native server's methods that run under load, with the most frequent first. DYNACLUSTER_SERVER
+# may name a native server that has its symbols.
+list_hot_methods() {
+  local server=${DYNACLUSTER_SERVER:-$PWD/artifacts/native/dynacluster} profile=artifacts/hot-methods.perf
+  needs perf wrk
+  [ -n "${DYNACLUSTER_SERVER:-}" ] || build_native server
+  build_changed bench/DynaCluster.Bench
+  DYNACLUSTER_SERVER=$server perf record --quiet -g --freq 3000 --output "$profile" -- \
+    bench/DynaCluster.Bench/bin/Release/net10.0/DynaCluster.Bench production --parts plain --pairs 1 --seconds 3
+  perf script --input "$profile" --fields ip,sym,dso --no-demangle |
+    awk -v file="($(realpath "$server"))" '$3 == file && $2 ~ /^[A-Za-z].*__/ { samples[$2]++ }
+      END { for (name in samples) if (samples[name] > 1) print samples[name], name }' |
+    LC_ALL=C sort -k1,1nr -k2 | cut -d ' ' -f 2 >"$profile.txt"
+  rm "$profile"
+  [ -s "$profile.txt" ] || { echo "The profile names no methods. Use a server from ./dev build native." >&2; return 1; }
+  mv "$profile.txt" src/DynaCluster.Server/hot-methods.txt
 }

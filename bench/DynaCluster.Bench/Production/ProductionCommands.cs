@@ -15,10 +15,7 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
             AllowMultipleArgumentsPerToken = true,
         };
         parts.AcceptOnlyFromAmong("plain", "other", "mongodb");
-        Option<FileInfo> other = new Option<FileInfo>("--other")
-        {
-            Description = "Path of another build's dynacluster.",
-        }.AcceptExistingOnly();
+        Option<FileInfo> other = CreateOther(isRequired: false);
         Option<double[]> targets = new("--targets")
         {
             Description = "Minimum throughput of PutItem, GetItem and Query, as multiples of the other build's. The "
@@ -60,6 +57,37 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
         return command;
     }
 
+    public Command CreateRegression(Option<int> seconds)
+    {
+        Option<FileInfo> other = CreateOther(isRequired: true);
+        Command command = new("regression", "Check that no operation takes more CPU time than in another build.")
+        {
+            pairs, seconds, other,
+        };
+        command.Validators.Add(given =>
+        {
+            if (given.GetResult(pairs)?.Tokens is [{ Value: "0" or "1" or "2" }])
+            {
+                given.AddError("Give at least three --pairs, from which the noise is estimated.");
+            }
+        });
+        command.SetAction(async (parsed, _) =>
+        {
+            bool isMet = true;
+            foreach (ClusterShape shape in (ClusterShape[])[new("production"), new("plain") { IsPlain = true }])
+            {
+                await using ProductionCluster ours = await ProductionCluster.StartAsync(shape);
+                ProductionComparison comparison =
+                    new(ours, Enum.GetValues<OrderOperation>(), parsed.GetValue(pairs), parsed.GetValue(seconds));
+                isMet &= await comparison.CheckRegressionAsync(
+                    shape with { Name = "the other build", Server = parsed.GetRequiredValue(other).FullName });
+            }
+
+            return exit(parsed, isMet);
+        });
+        return command;
+    }
+
     public Command CreateScale()
     {
         Option<int> seconds = new("--seconds") { Description = "Seconds per run.", DefaultValueFactory = _ => 10 };
@@ -74,4 +102,10 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
             parsed.GetValue(rate), parsed.GetValue(pairs), parsed.GetValue(seconds)).RunAsync(parsed.GetValue(nodes))));
         return command;
     }
+
+    private static Option<FileInfo> CreateOther(bool isRequired) => new Option<FileInfo>("--other")
+    {
+        Description = "Path of another build's dynacluster.",
+        Required = isRequired,
+    }.AcceptExistingOnly();
 }
