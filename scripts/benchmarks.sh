@@ -68,19 +68,20 @@ bench() {
   start bench/DynaCluster.Bench DynaCluster.Bench "$command" "$@"
 }
 
-# Rewrites the list of the native server's methods that run under load, with the most frequent first. DYNACLUSTER_SERVER
-# may name a native server that has its symbols.
+# Rewrites the list of the native server's methods that run while wrk does, which leaves out its start. Sorting by name
+# keeps related code together. DYNACLUSTER_SERVER may name a native server that has its symbols.
 list_hot_methods() {
   local server=${DYNACLUSTER_SERVER:-$PWD/artifacts/native/dynacluster} profile=artifacts/hot-methods.perf
   needs perf wrk
   [ -n "${DYNACLUSTER_SERVER:-}" ] || build_native server
   build_changed bench/DynaCluster.Bench
   DYNACLUSTER_SERVER=$server perf record --quiet -g --freq 3000 --output "$profile" -- \
-    bench/DynaCluster.Bench/bin/Release/net10.0/DynaCluster.Bench production --parts plain --pairs 1 --seconds 3
-  perf script --input "$profile" --fields ip,sym,dso --no-demangle |
-    awk -v file="($(realpath "$server"))" '$3 == file && $2 ~ /^[A-Za-z].*__/ { samples[$2]++ }
-      END { for (name in samples) if (samples[name] > 1) print samples[name], name }' |
-    LC_ALL=C sort -k1,1nr -k2 | cut -d ' ' -f 2 >"$profile.txt"
+    bench/DynaCluster.Bench/bin/Release/net10.0/DynaCluster.Bench production --parts plain --pairs 1 --seconds 2
+  perf script --input "$profile" --fields comm,time,ip,sym,dso --no-demangle |
+    awk -v file="($(realpath "$server"))" '
+      /^[^\t].*:/ { now = $NF + 0; if ($1 == "wrk") until = now + 0.01 }
+      now < until && $3 == file && $2 ~ /^[A-Za-z].*__/ && ++samples[$2] == 2 { print $2 }' |
+    LC_ALL=C sort >"$profile.txt"
   rm "$profile"
   [ -s "$profile.txt" ] || { echo "The profile names no methods. Use a server from ./dev build native." >&2; return 1; }
   mv "$profile.txt" src/DynaCluster.Server/hot-methods.txt

@@ -1,4 +1,5 @@
 using DynaCluster.Capacity.Metering;
+using DynaCluster.Model.Flows;
 using DynaCluster.Placement.Catalog;
 
 namespace DynaCluster.Capacity.Overload;
@@ -9,7 +10,11 @@ namespace DynaCluster.Capacity.Overload;
 /// <param name="Processors">How many processors this process has kept busy on average.</param>
 /// <param name="LargeReads">The pieces of large reads that wait, for each processor.</param>
 internal readonly record struct LoadSample(
-    TimeSpan Duration, TimeSpan DelayMin, TimeSpan DelayMax, double Processors, double LargeReads);
+    TimeSpan Duration, TimeSpan DelayMin, TimeSpan DelayMax, double Processors, double LargeReads)
+{
+    /// <summary>The requests that have run on <see cref="SocketThreads"/>, and so were not delayed.</summary>
+    public long InlineRequests { get; init; }
+}
 
 /// <summary>
 /// Decides which tables an overloaded node throttles: those above their fair share, for a growing part of the time.
@@ -37,7 +42,8 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
     public void Decide(LoadSample sample)
     {
         Share[] active = [.. meters.All.Select(Measure).Where(static share => share.Requests > 0 || share.Load > 0)];
-        double backlog = active.Sum(static share => share.Requests) * (sample.DelayMin / sample.Duration);
+        double backlog =
+            (active.Sum(static share => share.Requests) - sample.InlineRequests) * (sample.DelayMin / sample.Duration);
         bool isOverloaded = sample.Processors >= BusyProcessors && (active.Length > 1 || !isAlone())
             && ((sample.DelayMin > Overloaded && backlog >= BacklogRequests)
                 || sample.LargeReads >= LargeReadsOverloaded);

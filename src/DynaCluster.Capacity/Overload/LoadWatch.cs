@@ -113,6 +113,7 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
     private LoadSample Measure()
     {
         (long begun, TimeSpan used) = (context.Time.GetTimestamp(), Environment.CpuUsage.TotalTime);
+        long inline = SocketThreads.Requests;
         (TimeSpan least, TimeSpan most, int waiting) = (TimeSpan.MaxValue, TimeSpan.Zero, int.MaxValue);
         do
         {
@@ -142,6 +143,9 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
         TimeSpan duration = context.Time.GetElapsedTime(begun);
         return new LoadSample(
             duration, least < most ? least : most, most, (Environment.CpuUsage.TotalTime - used) / duration,
-            (double)waiting / Environment.ProcessorCount);
+            (double)waiting / Environment.ProcessorCount)
+        {
+            InlineRequests = SocketThreads.Requests - inline,
+        };
     }
 }

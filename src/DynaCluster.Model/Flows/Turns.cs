@@ -5,10 +5,6 @@ public static class Turns
 {
     private static readonly Action s_nothing = static () => { };
 
-    /// <summary>Whether this thread also waits for the sockets of other clients, and so must do no long work.</summary>
-    [field: ThreadStatic]
-    public static bool IsOnSocketLoop { get; set; }
-
     /// <summary>Completes when what can run now has had its turn: what those flows want to send can go with this one's
     /// message. On an idle machine that is at once, on a busy one it is when it pays.</summary>
     public static Task YieldToOthersAsync()

@@ -71,7 +71,7 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
         WriteItemCall call, AnswerWriter<TTarget, WriteItemDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
-        if (!call.Request.Condition.IsEmpty && Turns.IsOnSocketLoop)
+        if (!call.Request.Condition.IsEmpty && SocketThreads.IsCurrent)
         {
             await Task.Yield(); // the leader evaluates a costly condition on the caller's thread
         }

@@ -69,7 +69,7 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
         RangeReadCall call, AnswerWriter<TTarget, RangeReadDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
-        if (!call.Filter.IsEmpty && Turns.IsOnSocketLoop)
+        if (!call.Filter.IsEmpty && SocketThreads.IsCurrent)
         {
             await Task.Yield(); // a filter can take long on large items
         }

@@ -17,7 +17,7 @@ internal static class InlineRequests
         if (!IsSmall(context.Request))
         {
             stream.RunsInline = false;
-            return Turns.IsOnSocketLoop ? RunOnPoolAsync(context, next) : next(context);
+            return SocketThreads.IsCurrent ? RunOnPoolAsync(context, next) : next(context);
         }
 
         // The client's next request is probably like this one. After a slow one, such as a Query that has skipped many

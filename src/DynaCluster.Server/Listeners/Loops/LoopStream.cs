@@ -34,7 +34,8 @@ internal sealed class LoopStream(Socket socket, Action disposed) : Stream
         set => throw new NotSupportedException();
     }
 
-    public void Notify(uint flags, bool mayRunInline)
+    /// <returns>Whether there was input for this thread.</returns>
+    public bool Notify(uint flags, bool mayRunInline)
     {
         if ((flags & Epoll.Ended) != 0)
         {
@@ -46,10 +47,14 @@ internal sealed class LoopStream(Socket socket, Action disposed) : Stream
             _writable.Set();
         }
 
-        if ((flags & (Epoll.Readable | Epoll.Ended)) != 0)
+        if ((flags & (Epoll.Readable | Epoll.Ended)) == 0)
         {
-            _readable.Set(continuesInline: mayRunInline && RunsInline);
+            return false;
         }
+
+        bool isInline = mayRunInline && RunsInline;
+        _readable.Set(isInline);
+        return isInline;
     }
 
     /// <exception cref="ConnectionResetException">The client has reset the connection.</exception>
@@ -161,7 +166,7 @@ internal sealed class LoopStream(Socket socket, Action disposed) : Stream
                 _readable.Set(); // no event announces what has already arrived
             }
 
-            if (count == buffer.Length && Turns.IsOnSocketLoop)
+            if (count == buffer.Length && SocketThreads.IsCurrent)
             {
                 await Task.Yield(); // a client that keeps sending must not hold the loop
             }

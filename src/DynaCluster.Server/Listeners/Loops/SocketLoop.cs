@@ -54,18 +54,21 @@ internal sealed class SocketLoop
 
     private void Run()
     {
-        Turns.IsOnSocketLoop = true;
+        SocketThreads.IsCurrent = true;
         while (true)
         {
             int count = _epoll.Wait();
             long begun = TimeProvider.System.GetTimestamp();
+            int requests = 0;
             for (int index = 0; index < count; index++)
             {
                 // A backlog goes to the thread pool, where the overload protection measures it.
                 (long id, uint flags) = _epoll.EventAt(index);
                 bool keepsUp = TimeProvider.System.GetElapsedTime(begun) < Limits.SocketLoopRoundDuration;
-                _streams.GetValueOrDefault(id)?.Notify(flags, mayRunInline: keepsUp);
+                requests += _streams.GetValueOrDefault(id)?.Notify(flags, mayRunInline: keepsUp) == true ? 1 : 0;
             }
+
+            SocketThreads.AddRequests(requests);
         }
     }
 }

@@ -64,6 +64,7 @@ public sealed class OverloadTests
         (TableMeter busy, TableMeter quiet) = (Table("busy", 0), Table("quiet", 0));
         Assert.Equal([1, 1], Run(10, s_overloaded with { Processors = 0.1 }, (busy, 2000), (quiet, 20)));
         Assert.Equal([1, 1], Run(10, s_overloaded, (busy, 50), (quiet, 1)));
+        Assert.Equal([1, 1], Run(10, s_overloaded with { InlineRequests = 1950 }, (busy, 2000), (quiet, 20)));
     }
 
     [Fact]

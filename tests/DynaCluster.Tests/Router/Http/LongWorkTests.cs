@@ -28,7 +28,7 @@ public sealed class LongWorkTests
         List<bool> wasOnLoop = [];
         T Note<T>(T response)
         {
-            wasOnLoop.Add(Turns.IsOnSocketLoop);
+            wasOnLoop.Add(SocketThreads.IsCurrent);
             return response;
         }
 
@@ -37,7 +37,7 @@ public sealed class LongWorkTests
         Task<DoorAnswer>? call = null;
         Thread loop = new(() =>
         {
-            Turns.IsOnSocketLoop = true;
+            SocketThreads.IsCurrent = true;
             call = host.CallAsync(operation, $$"""{"TableName": "Tunes", {{members}} }""");
         });
         loop.Start();
