@@ -12,6 +12,13 @@ namespace DynaCluster.Server.Listeners.Loops;
 /// </summary>
 internal sealed class LoopStream(Socket socket, Action disposed) : Stream
 {
+    /// <summary>The clients' own queue for the thread pool, which takes a few at a time. If each were a work item,
+    /// every step of a Raft heartbeat would wait behind all of them, and an overload would cause elections.</summary>
+    private static readonly TaskFactory s_clients = new(
+        CancellationToken.None, TaskCreationOptions.HideScheduler, TaskContinuationOptions.None,
+        new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, 2 * Environment.ProcessorCount, maxItemsPerTask: 8)
+            .ConcurrentScheduler);
+
     private readonly AsyncSignal _readable = new();
     private readonly AsyncSignal _writable = new();
     private volatile bool _hasInputEnded;
@@ -52,9 +59,14 @@ internal sealed class LoopStream(Socket socket, Action disposed) : Stream
             return false;
         }
 
-        bool isInline = mayRunInline && RunsInline;
-        _readable.Set(isInline);
-        return isInline;
+        if (mayRunInline && RunsInline)
+        {
+            _readable.Set(continuesInline: true);
+            return true;
+        }
+
+        _ = s_clients.StartNew(static readable => ((AsyncSignal)readable!).Set(continuesInline: true), _readable);
+        return false;
     }
 
     /// <exception cref="ConnectionResetException">The client has reset the connection.</exception>
