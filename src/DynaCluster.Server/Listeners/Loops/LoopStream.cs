@@ -13,7 +13,7 @@ namespace DynaCluster.Server.Listeners.Loops;
 internal sealed class LoopStream(Socket socket, Action disposed) : Stream
 {
     /// <summary>The clients' own queue for the thread pool, which takes a few at a time. If each were a work item,
-    /// every step of a Raft heartbeat would wait behind all of them, and an overload would cause elections.</summary>
+    /// every step of a Raft heartbeat would wait behind all of them during an overload.</summary>
     private static readonly TaskFactory s_clients = new(
         CancellationToken.None, TaskCreationOptions.HideScheduler, TaskContinuationOptions.None,
         new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, 2 * Environment.ProcessorCount, maxItemsPerTask: 8)
