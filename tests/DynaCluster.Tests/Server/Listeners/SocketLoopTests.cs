@@ -201,8 +201,9 @@ public sealed class SocketLoopTests : IAsyncDisposable
         await context.Response.WriteAsync(text);
     }
 
-    /// <summary>Gives the server time to wait for its socket, without which it would not use its loop.</summary>
-    private Task PauseAsync() => Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, _late.Token);
+    /// <summary>A server that is not yet waiting for its socket would not use its loop.</summary>
+    private Task PauseAsync()
+        => Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System, _late.Token); // lets the server wait
 
     private async Task ListenAsync(RequestDelegate? serve = null)
     {
