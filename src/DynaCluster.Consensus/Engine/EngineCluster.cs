@@ -189,8 +189,11 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
 
         (LogPosition committed, long echo) = log.CommittedFor(member);
-        TermAnswer? answer = await CallAsync(
-            member, new Heartbeat(term, committed, log.Start, log.CommonIndex) { Echo = echo }, token);
+        Heartbeat heartbeat = new(term, committed, log.Start, log.CommonIndex) { Echo = echo };
+        TermAnswer? answer = await HeartbeatCall.SendAsync(
+            () => parts.Links.CallAsync(
+                parts.RouteTo(member), FrameKind.Heartbeat, heartbeat, EngineTiming.Election, token),
+            parts.Time, token);
         _roundEnded.Change(EngineTiming.RoundEnd, Timeout.InfiniteTimeSpan);
         if (answer is { IsYes: true } alive)
         {
@@ -242,31 +245,6 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
                 EngineFields.ElectionTimeout(this) = _normalElectionTimeout;
             }
         }
-    }
-
-    /// <summary>
-    /// Resends the heartbeat until a response arrives or the longest election timeout has passed. A single round
-    /// without a majority ends a leadership, and a link that is still connecting must not cause that.
-    /// </summary>
-    private async ValueTask<TermAnswer?> CallAsync(ulong member, Heartbeat heartbeat, CancellationToken token)
-    {
-        long begin = parts.Time.GetTimestamp();
-        do
-        {
-            using (PeerReply reply = await parts.Links.CallAsync(
-                parts.RouteTo(member), FrameKind.Heartbeat, heartbeat, EngineTiming.HeartbeatAttempt, token))
-            {
-                if (reply.Outcome == CallOutcome.Answered)
-                {
-                    return TermAnswer.Decode(reply.Body.Span);
-                }
-            }
-
-            await Task.Delay(EngineTiming.HeartbeatRetry, parts.Time, token);
-        }
-        while (parts.Time.GetElapsedTime(begin) < EngineTiming.Election);
-
-        return null;
     }
 
     private void RecordActivity() => Volatile.Write(ref _lastActivityAt, parts.Time.GetTimestamp());

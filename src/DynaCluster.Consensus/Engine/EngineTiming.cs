@@ -23,12 +23,8 @@ internal sealed class EngineTiming : IClusterMemberConfiguration
     /// <summary>The timeout for a request about a vote or a term.</summary>
     public static readonly TimeSpan Answer = TimeSpan.FromMilliseconds(ElectionMillisecondsMin);
 
-    /// <summary>
-    /// The timeout for one attempt to send a heartbeat. Attempts repeat after <see cref="HeartbeatRetry"/> until the
-    /// longest election timeout has passed.
-    /// </summary>
-    public static readonly TimeSpan HeartbeatAttempt = Answer / 2;
-    public static readonly TimeSpan HeartbeatRetry = HeartbeatAttempt / 5;
+    /// <summary>A heartbeat without a response is sent again after this long.</summary>
+    public static readonly TimeSpan HeartbeatRetry = Answer / 3;
 
     /// <summary>The engine is assumed to have finished its heartbeat round this long after the last response.</summary>
     public static readonly TimeSpan RoundEnd = TimeSpan.FromMilliseconds(20);
