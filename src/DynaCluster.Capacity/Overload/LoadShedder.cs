@@ -5,7 +5,7 @@ using DynaCluster.Placement.Catalog;
 namespace DynaCluster.Capacity.Overload;
 
 /// <summary>What <see cref="LoadWatch"/> has measured in about a tenth of a second.</summary>
-/// <param name="DelayMin">The shortest time that a callback has waited for the thread pool.</param>
+/// <param name="DelayMin">The shortest time that a callback has waited in the slower of the two queues.</param>
 /// <param name="DelayMax">The longest such time.</param>
 /// <param name="Processors">How many processors this process has kept busy on average.</param>
 /// <param name="LargeReads">The pieces of large reads that wait, for each processor.</param>

@@ -6,8 +6,9 @@ using Microsoft.Extensions.Logging;
 namespace DynaCluster.Capacity.Overload;
 
 /// <summary>
-/// Measures how long callbacks wait for the thread pool, on which Raft also runs, so that requests give way before
-/// heartbeats are late. It has its own thread, because a timer's callback would wait in the queue that it measures.
+/// Measures how long callbacks wait for the thread pool, on which Raft also runs, and in the clients' queue before it,
+/// so that requests give way before heartbeats are late. It has its own thread, because a timer's callback would wait
+/// in the queue that it measures.
 /// </summary>
 internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeReads, CapacityContext context)
     : IDisposable
@@ -26,7 +27,7 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
         .Count(static node => node.State == NodeState.Active) <= 1);
 
     private Thread? _thread;
-    private Task<long> _probe = Task.FromResult(0L);
+    private Task<long[]> _probe = Task.FromResult<long[]>([]);
     private long _probedAt;
     private long? _shedAt;
     private bool _wasMeasuring;
@@ -37,6 +38,8 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
         get => Volatile.Read(ref field);
         private set => Volatile.Write(ref field, value);
     }
+
+    internal TaskFactory Clients { get; init; } = SocketThreads.Backlog;
 
     public void Start()
     {
@@ -110,7 +113,7 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
         }
     }
 
-    private LoadSample Measure()
+    internal LoadSample Measure()
     {
         (long begun, TimeSpan used) = (context.Time.GetTimestamp(), Environment.CpuUsage.TotalTime);
         long inline = SocketThreads.Requests;
@@ -120,9 +123,11 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
             if (_probe.IsCompleted)
             {
                 _probedAt = context.Time.GetTimestamp();
-                _probe = Task.Factory.StartNew(
-                    context.Time.GetTimestamp, CancellationToken.None, TaskCreationOptions.PreferFairness,
-                    TaskScheduler.Default);
+                _probe = Task.WhenAll(
+                    Clients.StartNew(context.Time.GetTimestamp),
+                    Task.Factory.StartNew(
+                        context.Time.GetTimestamp, CancellationToken.None, TaskCreationOptions.PreferFairness,
+                        TaskScheduler.Default));
             }
 
             _stop.Wait(s_tick);
@@ -133,7 +138,7 @@ internal sealed partial class LoadWatch(TableMeters meters, ReadScheduler largeR
 
             bool hasRun = _probe.IsCompleted;
             TimeSpan delay =
-                context.Time.GetElapsedTime(_probedAt, hasRun ? _probe.Result : context.Time.GetTimestamp());
+                context.Time.GetElapsedTime(_probedAt, hasRun ? _probe.Result.Max() : context.Time.GetTimestamp());
             least = hasRun && delay < least ? delay : least;
             most = delay > most ? delay : most;
             waiting = Math.Min(waiting, largeReads.Waiting);

@@ -10,6 +10,14 @@ public static class SocketThreads
     [field: ThreadStatic]
     public static bool IsCurrent { get; set; }
 
+    /// <summary>The queue of the clients that these threads pass on to the thread pool, which takes a few at a time. If
+    /// each were a work item, every step of a Raft heartbeat would wait behind all of them during an overload.
+    /// </summary>
+    public static TaskFactory Backlog { get; } = new(
+        CancellationToken.None, TaskCreationOptions.HideScheduler, TaskContinuationOptions.None,
+        new ConcurrentExclusiveSchedulerPair(TaskScheduler.Default, 2 * Environment.ProcessorCount, maxItemsPerTask: 8)
+            .ConcurrentScheduler);
+
     /// <summary>About how many requests have started on these threads, without waiting for the thread pool.</summary>
     public static long Requests => Volatile.Read(ref s_requests);
 

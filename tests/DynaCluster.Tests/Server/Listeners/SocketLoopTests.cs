@@ -6,6 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
+using DynaCluster.Model.Flows;
 using DynaCluster.Server.Listeners;
 using DynaCluster.Tests.Consensus.Links;
 using Microsoft.AspNetCore.Builder;
@@ -83,6 +84,47 @@ public sealed class SocketLoopTests : IAsyncDisposable
             ends.Release();
             await PauseAsync();
         }
+    }
+
+    [Fact]
+    public async Task Requests_that_ran_on_a_loop_are_counted_for_the_overload_protection()
+    {
+        await ListenAsync();
+        Stream client = await ConnectAsync(tls: false);
+        long before = SocketThreads.Requests;
+        await ReachLoopAsync(client);
+        await ReachLoopAsync(client); // the loop has finished the round of the first one
+        Assert.True(SocketThreads.Requests > before);
+    }
+
+    [Fact]
+    public async Task Requests_that_wait_behind_a_slow_one_move_to_the_thread_pool()
+    {
+        using ManualResetEventSlim allSent = new();
+        await ListenAsync(context =>
+        {
+            if (context.Request.ContentLength == 3 && SocketThreads.IsCurrent)
+            {
+                allSent.Wait(_late.Token);
+                Thread.Sleep(2 * Limits.SocketLoopRoundDuration); // makes the loop fall behind
+            }
+
+            return DescribeAsync(context);
+        });
+        List<Stream> clients = [];
+        while (clients.Count < 4 * Environment.ProcessorCount)
+        {
+            clients.Add(await ConnectAsync(tls: false));
+            await ReachLoopAsync(clients[^1]);
+        }
+
+        await PauseAsync();
+        clients.ForEach(static client => client.Write(Request("GetItem", 3)));
+        allSent.Set();
+
+        // A loop serves one of its clients in the round that waits for the others, and one in the next round.
+        string[] responses = await Task.WhenAll(clients.Select(ReadResponseAsync));
+        Assert.InRange(responses.Count(static one => one == "loop 3"), 0, 2 * Environment.ProcessorCount);
     }
 
     [Fact]
