@@ -16,7 +16,7 @@ public sealed class GcmCipher(byte[] key)
     public const int TagBytes = 16;
     public const int OverheadBytes = NonceBytes + TagBytes;
 
-    private readonly ThreadLocal<ThreadState> _states = new(() => new ThreadState(new AesGcm(key, TagBytes)));
+    private readonly ThreadLocal<ThreadState> _states = new(() => new ThreadState(GcmContext.Create(key)));
 
     public static byte[] NewKey() => RandomNumberGenerator.GetBytes(KeyBytes);
 
@@ -25,8 +25,7 @@ public sealed class GcmCipher(byte[] key)
     {
         ThreadState state = _states.Value!; // the factory returns one
         state.NextNonce().CopyTo(target);
-        state.Cipher.Encrypt(
-            target[..NonceBytes], plaintext, target[NonceBytes..^TagBytes], target[^TagBytes..], associated);
+        state.Cipher.Encrypt(plaintext, associated, target);
     }
 
     public byte[] Encrypt(ReadOnlySpan<byte> plaintext, ReadOnlySpan<byte> associated)
@@ -39,23 +38,8 @@ public sealed class GcmCipher(byte[] key)
     /// <param name="target">Exactly <see cref="OverheadBytes"/> shorter than the input.</param>
     /// <returns>False unless this key has encrypted the input with the same associated data.</returns>
     public bool TryDecrypt(ReadOnlySpan<byte> encrypted, ReadOnlySpan<byte> associated, Span<byte> target)
-    {
-        if (encrypted.Length < OverheadBytes)
-        {
-            return false;
-        }
-
-        try
-        {
-            _states.Value!.Cipher.Decrypt( // the factory returns one
-                encrypted[..NonceBytes], encrypted[NonceBytes..^TagBytes], encrypted[^TagBytes..], target, associated);
-            return true;
-        }
-        catch (AuthenticationTagMismatchException)
-        {
-            return false;
-        }
-    }
+        => encrypted.Length >= OverheadBytes
+            && _states.Value!.Cipher.TryDecrypt(encrypted, associated, target); // the factory returns one
 
     /// <returns>Null unless this key has encrypted the input with the same associated data.</returns>
     public byte[]? Decrypt(ReadOnlySpan<byte> encrypted, ReadOnlySpan<byte> associated)
@@ -64,12 +48,12 @@ public sealed class GcmCipher(byte[] key)
         return TryDecrypt(encrypted, associated, plaintext) ? plaintext : null;
     }
 
-    private sealed class ThreadState(AesGcm cipher)
+    private sealed class ThreadState(GcmContext cipher)
     {
         private readonly byte[] _nonce = new byte[NonceBytes];
         private uint _left;
 
-        public AesGcm Cipher => cipher;
+        public GcmContext Cipher => cipher;
 
         /// <summary>The last four bytes count, and all twelve are drawn again before they repeat.</summary>
         public ReadOnlySpan<byte> NextNonce()

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
-using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using DynaCluster.Model.Encryption;
 
 namespace DynaCluster.Router.Identity;
 
@@ -13,12 +13,9 @@ internal sealed unsafe class ShortHash
 {
     private const int BlockBytes = 64;
 
-    private static readonly nint s_library =
-        OperatingSystem.IsLinux() && NativeLibrary.TryLoad("libcrypto.so.3", out nint library) ? library : 0;
-
-    private static readonly nint s_init = Export("SHA256_Init");
-    private static readonly nint s_update = Export("SHA256_Update");
-    private static readonly nint s_final = Export("SHA256_Final");
+    private static readonly nint s_init = OpenSsl.Export("SHA256_Init");
+    private static readonly nint s_update = OpenSsl.Export("SHA256_Update");
+    private static readonly nint s_final = OpenSsl.Export("SHA256_Final");
     private static readonly bool s_isNative = s_init != 0 && s_update != 0 && s_final != 0;
     private static readonly State s_empty = Begin([]);
 
@@ -54,9 +51,6 @@ internal sealed unsafe class ShortHash
             HMACSHA256.HashData(_key, text, hash);
         }
     }
-
-    private static nint Export(string name)
-        => s_library != 0 && NativeLibrary.TryGetExport(s_library, name, out nint function) ? function : 0;
 
     private static byte[] Pad(byte[] key, byte pad)
         => [.. key.Concat(new byte[BlockBytes - key.Length]).Select(one => (byte)(one ^ pad))];

@@ -72,6 +72,36 @@ public sealed class CipherTests
         Assert.Null(cipher.Decrypt(encrypted.AsSpan(0, 27), []));
     }
 
+    [Theory]
+    [InlineData(0, 0)]
+    [InlineData(0, 5)]
+    [InlineData(1, 0)]
+    [InlineData(33, 17)]
+    [InlineData(400_001, 3000)]
+    public void Both_ways_to_call_AES_GCM_agree_and_reject_every_changed_part(int length, int associatedLength)
+    {
+        byte[] key = GcmCipher.NewKey();
+        GcmContext[] contexts = [GcmContext.Create(key), GcmContext.CreatePortable(key)];
+        foreach ((int writer, int reader) in ((int, int)[])[(0, 1), (1, 0), (0, 0), (0, 1)])
+        {
+            byte[] plaintext = RandomNumberGenerator.GetBytes(length), decrypted = new byte[length];
+            byte[] associated = RandomNumberGenerator.GetBytes(associatedLength);
+            byte[] encrypted = RandomNumberGenerator.GetBytes(length + GcmCipher.OverheadBytes);
+            contexts[writer].Encrypt(plaintext, associated, encrypted);
+            foreach (int at in (int[])[0, GcmCipher.NonceBytes, encrypted.Length - 1])
+            {
+                encrypted[at] ^= 1;
+                Assert.False(contexts[reader].TryDecrypt(encrypted, associated, decrypted));
+                Assert.False(decrypted.AsSpan().ContainsAnyExcept((byte)0));
+                encrypted[at] ^= 1;
+            }
+
+            Assert.False(contexts[reader].TryDecrypt(encrypted, [.. associated, 0], decrypted));
+            Assert.True(contexts[reader].TryDecrypt(encrypted, associated, decrypted));
+            Assert.Equal(plaintext, decrypted);
+        }
+    }
+
     [Fact]
     public void HazardR20_No_nonce_repeats_between_threads_or_openings_of_one_key()
     {
