@@ -1,3 +1,4 @@
+using System.Buffers;
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Protocol;
@@ -41,13 +42,17 @@ public sealed class JournalFileWriter(IObjectStore store, JournalName name, Jour
         _blocks.Add(change);
     }
 
-    public Task FinishAsync(CancellationToken token)
+    public async Task FinishAsync(CancellationToken token)
     {
         EndSection();
         header.Format = header.MinimumReader =
             header.Splits.Count > 0 ? ArchiveIdentity.SplitFormat : ArchiveIdentity.Format;
-        return store.PutAsync(
-            name.Key, (byte[])[.. Blocks.Encode(header.ToByteArray()), .. _blocks.Flush().Span], token);
+        FileBuffer file = new();
+        file.Write(Blocks.Encode(header.ToByteArray()));
+        file.Write(_blocks.Flush().Span);
+        _blocks.Clear();
+        await store.PutAsync(name.Key, file.Written, token);
+        file.Recycle();
     }
 
     public void Dispose() => _blocks.Dispose();
