@@ -7,23 +7,35 @@ public sealed record LedGroup(uint Group, ulong Leader, IReadOnlyList<ulong> Can
     /// <summary>Groups that use less count as equal, so leaders are then spread by their number.</summary>
     private const double QuietProcessors = 0.5;
 
+    /// <summary>The catalog serves no items, so it must not keep a data group away from its node.</summary>
+    private const double CatalogWeight = 0.25;
+
     /// <summary>The CPU use of the group's leader.</summary>
     public double Processors { get; init; }
 
-    internal double Weight => Math.Max(1, Processors / QuietProcessors);
+    internal double Weight => Group == 0 ? CatalogWeight : Math.Max(1, Processors / QuietProcessors);
 }
 
 /// <summary>A transfer of leadership to be made.</summary>
 public readonly record struct LeaderMove(uint Group, ulong From, ulong To);
 
 /// <summary>
-/// Balances group leaders across nodes, one leadership transfer at a time. Each transfer makes the distribution more
-/// even, so the process converges.
+/// Balances group leaders across nodes, one leadership transfer at a time. Each transfer, or each chain of transfers,
+/// makes the distribution more even, so the process converges.
 /// </summary>
 public static class LeaderPlan
 {
-    /// <returns>Null: no transfer makes the spread more even.</returns>
+    /// <summary>The margin of half a group's weight keeps a varying load from moving a leader back and forth.</summary>
+    private const double Margin = 1.5;
+
+    /// <returns>Null if no transfers make the distribution more even.</returns>
     public static LeaderMove? Next(IReadOnlyList<LedGroup> groups)
+    {
+        LedGroup[] ordered = [.. groups.OrderBy(static one => one.Group)];
+        return FindDirect(ordered) ?? FindChained([.. ordered.Where(static one => one.Group != 0)]);
+    }
+
+    private static Dictionary<ulong, double> LoadOf(LedGroup[] groups)
     {
         Dictionary<ulong, double> load = [];
         foreach (LedGroup group in groups)
@@ -35,14 +47,19 @@ public static class LeaderPlan
             }
         }
 
+        return load;
+    }
+
+    private static LeaderMove? FindDirect(LedGroup[] groups)
+    {
+        Dictionary<ulong, double> load = LoadOf(groups);
         LeaderMove? best = null;
         double gain = 0;
-        foreach (LedGroup group in groups.OrderBy(one => one.Group))
+        foreach (LedGroup group in groups)
         {
             foreach (ulong to in group.Candidates.Where(node => node != group.Leader).Order())
             {
-                // The margin of half the group's weight keeps a varying load from moving a leader back and forth.
-                double difference = load[group.Leader] - load[to] - (1.5 * group.Weight);
+                double difference = load[group.Leader] - load[to] - (Margin * group.Weight);
                 if (difference > gain)
                 {
                     (best, gain) = (new LeaderMove(group.Group, group.Leader, to), difference);
@@ -51,5 +68,39 @@ public static class LeaderPlan
         }
 
         return best;
+    }
+
+    /// <summary>
+    /// The busiest node may share no group with the idlest, as the nodes of one zone never do. This finds the shortest
+    /// chain of transfers from a node to one that leads two groups fewer, and returns the last of them. That transfer
+    /// only swaps two nodes' counts, and shortens the chain. Nodes with a busy group take no part.
+    /// </summary>
+    private static LeaderMove? FindChained(LedGroup[] groups)
+    {
+        Dictionary<ulong, double> load = LoadOf(groups);
+        ILookup<ulong, LedGroup> led = groups.ToLookup(static one => one.Leader);
+
+        // A breadth-first search from all nodes at once, which passes on the load of each chain's first node.
+        Dictionary<ulong, double> reached = new(load.Where(node => node.Value == led[node.Key].Count()));
+        Queue<(ulong Node, double First)> chains = new(reached.Keys.Order().Select(node => (node, load[node])));
+        while (chains.TryDequeue(out (ulong Node, double First) chain))
+        {
+            foreach (LedGroup group in led[chain.Node])
+            {
+                foreach (ulong to in group.Candidates.Order()
+                    .Where(node => reached.TryGetValue(node, out double first) && first < chain.First))
+                {
+                    if (chain.First - load[to] > Margin)
+                    {
+                        return new LeaderMove(group.Group, chain.Node, to);
+                    }
+
+                    reached[to] = chain.First;
+                    chains.Enqueue((to, chain.First));
+                }
+            }
+        }
+
+        return null;
     }
 }
