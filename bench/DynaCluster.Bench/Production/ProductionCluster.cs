@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using DynaCluster.Bench.Backups;
+using DynaCluster.Bench.Clusters;
 using DynaCluster.Chaos.Clusters;
 using DynaCluster.Cli.Security;
 using DynaCluster.Client;
@@ -89,14 +90,22 @@ internal sealed class ProductionCluster : IAsyncDisposable
         _http, _routers[(request + (request / OrderTable.Items)) % _routers.Length], operation.ToString(),
         OrderTable.BodyOf(operation, request));
 
-    /// <summary>Signs requests for wrk. They stay valid for 15 minutes.</summary>
-    public Workload Prepare(OrderOperation operation)
+    /// <summary>Signs requests for wrk, which stay valid for 15 minutes. A run's CPU time includes the background work
+    /// after it.</summary>
+    public Side Saturate(OrderOperation operation)
     {
         string file = _folder.At($"{operation}.requests");
         int count = operation == OrderOperation.PutItem ? OrderTable.Cycle : OrderTable.Items;
         File.WriteAllText(file, string.Concat(Enumerable.Range(0, count)
             .Select(request => Wrk.SignedRequest(_key, operation.ToString(), OrderTable.BodyOf(operation, request)))));
-        return new Workload(operation.ToString(), RatedLoad.InFlight) { RequestFile = file, IsInOrder = true };
+        Workload load = new(operation.ToString(), RatedLoad.InFlight) { RequestFile = file, IsInOrder = true };
+        return new Side(Target.Name, async length =>
+        {
+            TimeSpan before = Target.Cpu;
+            LoadResult run = await Wrk.RunAsync(Target, load, length);
+            await Task.Delay(RatedLoad.Aftermath);
+            return run with { CpuMicroseconds = (Target.Cpu - before).TotalMicroseconds / run.Operations };
+        });
     }
 
     public async ValueTask DisposeAsync()
@@ -128,15 +137,16 @@ internal sealed class ProductionCluster : IAsyncDisposable
         using AdminClient admin = new(
             _nodes.Places[0].GrpcAddress, new ClientSecurity { Credentials = _key, AuthorityFile = AuthorityFile });
         ClusterOperator cluster = new(admin, CancellationToken.None) { Patience = TimeSpan.FromMinutes(10) };
-        int leaderSpread = _shape.Nodes / Zones; // a leadership moves only among the replicas of its group
         await cluster.UntilAsync("the replicas and leaders are spread evenly", status =>
         {
             NodeDefinition[] nodes =
                 [.. status.Nodes.Where(static node => node.Alive).Select(static node => node.Definition)];
             return nodes.Length == _shape.Nodes && ClusterOperator.IsSteady(status, Zones)
                 && SpreadOf(nodes.Select(node => ClusterOperator.ReplicasOn(status, node.Id))) <= 1
-                && SpreadOf(nodes.Select(node => status.Groups.Count(one => one.LeaderNode == node.Id)))
-                    <= leaderSpread;
+                && AreEven(status.Groups) && AreEven(status.Groups.Where(static one => one.Group > 0));
+
+            bool AreEven(IEnumerable<GroupReport> groups)
+                => SpreadOf(nodes.Select(node => groups.Count(one => one.LeaderNode == node.Id))) <= 1;
         });
     }
 

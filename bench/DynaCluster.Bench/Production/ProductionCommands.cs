@@ -73,17 +73,10 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
         });
         command.SetAction(async (parsed, _) =>
         {
-            bool isMet = true;
-            foreach (ClusterShape shape in (ClusterShape[])[new("production"), new("plain") { IsPlain = true }])
-            {
-                await using ProductionCluster ours = await ProductionCluster.StartAsync(shape);
-                ProductionComparison comparison =
-                    new(ours, Enum.GetValues<OrderOperation>(), parsed.GetValue(pairs), parsed.GetValue(seconds));
-                isMet &= await comparison.CheckRegressionAsync(
-                    shape with { Name = "the other build", Server = parsed.GetRequiredValue(other).FullName });
-            }
-
-            return exit(parsed, isMet);
+            RegressionTrial trial =
+                new(parsed.GetRequiredValue(other).FullName, parsed.GetValue(pairs), parsed.GetValue(seconds));
+            bool isMet = await trial.RunAsync(new ClusterShape("production"));
+            return exit(parsed, isMet & await trial.RunAsync(new ClusterShape("plain") { IsPlain = true }));
         });
         return command;
     }

@@ -6,8 +6,6 @@ namespace DynaCluster.Bench.Production;
 internal sealed class ProductionComparison(
     ProductionCluster ours, IReadOnlyList<OrderOperation> operations, int pairs, int seconds)
 {
-    private const double CpuRatioMax = 1.05;
-
     /// <summary>The most CPU time as a share of MongoDB's, in the order of <see cref="OrderOperation"/>.</summary>
     private static readonly double[] s_mongoTargets = [0.2, 0.4, 0.6];
 
@@ -20,7 +18,7 @@ internal sealed class ProductionComparison(
         bool isMet = true;
         foreach (OrderOperation operation in operations)
         {
-            Runs runs = await AlternateAsync(Saturating(baseline, operation), Saturating(ours, operation));
+            Runs runs = await AlternateAsync(baseline.Saturate(operation), ours.Saturate(operation));
             double[] rates = runs.Ratios(static run => run.OperationsPerSecond);
             FormattableString result =
                 $"{operation} compared with {shape.Name}: throughput {ClusterComparison.Range(rates)}, {runs.Costs}";
@@ -32,26 +30,6 @@ internal sealed class ProductionComparison(
             {
                 Console.WriteLine(FormattableString.Invariant($"      {result}"));
             }
-        }
-
-        return isMet;
-    }
-
-    /// <summary>Fails if the CPU time per request exceeds the allowed multiple of the baseline's by more than the
-    /// noise, which is twice the standard error of the pairs' ratios.</summary>
-    public async Task<bool> CheckRegressionAsync(ClusterShape shape)
-    {
-        await using ProductionCluster baseline = await ProductionCluster.StartAsync(shape);
-        bool isMet = true;
-        foreach (OrderOperation operation in operations)
-        {
-            Runs runs = await AlternateAsync(Saturating(baseline, operation), Saturating(ours, operation));
-            double[] ratios = runs.Ratios(static run => run.CpuMicroseconds);
-            double mean = ratios.Average();
-            double noise = 2 * Math.Sqrt(ratios.Sum(one => Math.Pow(one - mean, 2)) / (pairs - 1) / pairs);
-            isMet &= Footprint.Judge(
-                mean <= CpuRatioMax + noise,
-                $"{operation}, {ours.Target.Name}: {runs.Costs}, mean {mean:F2} (target {CpuRatioMax} + {noise:F2})");
         }
 
         return isMet;
@@ -80,18 +58,6 @@ internal sealed class ProductionComparison(
         }
 
         return isMet;
-    }
-
-    private static Side Saturating(ProductionCluster cluster, OrderOperation operation)
-    {
-        Workload load = cluster.Prepare(operation);
-        return new Side(cluster.Target.Name, async length =>
-        {
-            TimeSpan before = cluster.Target.Cpu;
-            LoadResult run = await Wrk.RunAsync(cluster.Target, load, length);
-            await Task.Delay(RatedLoad.Aftermath);
-            return run with { CpuMicroseconds = (cluster.Target.Cpu - before).TotalMicroseconds / run.Operations };
-        });
     }
 
     private async Task<double> FindPeakAsync(RatedLoad load)
