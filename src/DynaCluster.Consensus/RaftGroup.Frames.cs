@@ -40,6 +40,7 @@ public sealed partial class RaftGroup
             TermAnswer answer = await engine.Cluster.HearAsync(frame.Route.Sender, heartbeat.Term);
             if (answer.IsYes)
             {
+                engine.Cluster.LeaderDisconnected = frame.Disconnected;
                 RecordLeader(frame.Route.Sender, heartbeat.Term);
                 Log.SetCommonIndex(heartbeat.CommonIndex);
                 NeedsSnapshot = !Log.Contains(heartbeat.Start);

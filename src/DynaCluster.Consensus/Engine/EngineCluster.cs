@@ -29,6 +29,13 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
 
     public EngineParts Parts => parts;
 
+    /// <summary>Completes when the connection ends on which the last accepted heartbeat arrived.</summary>
+    public Task LeaderDisconnected
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = Task.CompletedTask;
+
     /// <summary>The last term in which a majority of the latest membership voted for this replica.</summary>
     public long WonTerm => Volatile.Read(ref _wonTerm);
 
@@ -146,8 +153,8 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             return false; // only voters stand for election
         }
 
-        if (parts.MustStepDown() || (!parts.MayLead()
-            && parts.Time.GetElapsedTime(Volatile.Read(ref _leaderSeenAt)) < EngineTiming.Deference))
+        TimeSpan withoutLeader = parts.Time.GetElapsedTime(Volatile.Read(ref _leaderSeenAt));
+        if (parts.MustStepDown() || (!parts.MayLead() && withoutLeader < EngineTiming.Deference))
         {
             return false;
         }
@@ -160,6 +167,11 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             }
 
             ClearElectionRequest();
+            if (withoutLeader < EngineTiming.PauseMax && !LeaderDisconnected.IsCompleted)
+            {
+                return false; // the leader may only be paused
+            }
+
             round = VoteRoundFor(FrameKind.PreVote, term + 1, member);
         }
 
@@ -191,8 +203,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         (LogPosition committed, long echo) = log.CommittedFor(member);
         Heartbeat heartbeat = new(term, committed, log.Start, log.CommonIndex) { Echo = echo };
         TermAnswer? answer = await HeartbeatCall.SendAsync(
-            () => parts.Links.CallAsync(
-                parts.RouteTo(member), FrameKind.Heartbeat, heartbeat, EngineTiming.Election, token),
+            timeout => parts.Links.CallAsync(parts.RouteTo(member), FrameKind.Heartbeat, heartbeat, timeout, token),
             parts.Time, token);
         _roundEnded.Change(EngineTiming.RoundEnd, Timeout.InfiniteTimeSpan);
         if (answer is { IsYes: true } alive)

@@ -20,6 +20,12 @@ internal sealed class EngineTiming : IClusterMemberConfiguration
     /// </summary>
     public static readonly TimeSpan Deference = 5 * Election;
 
+    /// <summary>
+    /// How long a node that is still connected may be unreachable before it counts as failed. On overloaded processors,
+    /// a garbage collection can take longer than an election timeout. A process that ends closes its connections.
+    /// </summary>
+    public static readonly TimeSpan PauseMax = 3 * TimeSpan.FromMilliseconds(ElectionMillisecondsMin);
+
     /// <summary>The timeout for a request about a vote or a term.</summary>
     public static readonly TimeSpan Answer = TimeSpan.FromMilliseconds(ElectionMillisecondsMin);
 

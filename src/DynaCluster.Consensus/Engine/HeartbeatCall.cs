@@ -4,16 +4,16 @@ using DynaCluster.Consensus.Links;
 namespace DynaCluster.Consensus.Engine;
 
 /// <summary>
-/// Resends a heartbeat until any attempt gets a response, or the longest election timeout has passed. A single round
-/// without a majority ends a leadership. Neither a link that is still connecting nor a busy node, whose responses all
-/// take longer than the interval between the attempts, may cause that.
+/// Resends a heartbeat until any attempt gets a response, or <see cref="EngineTiming.PauseMax"/> has passed. A single
+/// round without a majority ends a leadership. Neither a link that is still connecting nor a busy node, whose responses
+/// all take longer than the interval between the attempts, may cause that.
 /// </summary>
 internal static class HeartbeatCall
 {
-    /// <param name="attempt">Sends the heartbeat once, with a timeout.</param>
+    /// <param name="attempt">Sends the heartbeat once, with the given timeout.</param>
     /// <returns>Null if no response arrived in time.</returns>
     public static async ValueTask<TermAnswer?> SendAsync(
-        Func<ValueTask<PeerReply>> attempt, TimeProvider time, CancellationToken token)
+        Func<TimeSpan, ValueTask<PeerReply>> attempt, TimeProvider time, CancellationToken token)
     {
         TaskCompletionSource<TermAnswer?> response = new();
         long begin = time.GetTimestamp();
@@ -29,18 +29,18 @@ internal static class HeartbeatCall
 
             token.ThrowIfCancellationRequested();
         }
-        while (time.GetElapsedTime(begin) < EngineTiming.Election);
+        while (time.GetElapsedTime(begin) < EngineTiming.PauseMax);
 
         return null;
     }
 
     /// <summary>Never faults.</summary>
     private static async Task AttemptAsync(
-        Func<ValueTask<PeerReply>> attempt, TaskCompletionSource<TermAnswer?> response)
+        Func<TimeSpan, ValueTask<PeerReply>> attempt, TaskCompletionSource<TermAnswer?> response)
     {
         try
         {
-            using PeerReply reply = await attempt();
+            using PeerReply reply = await attempt(EngineTiming.PauseMax);
             if (reply.Outcome == CallOutcome.Answered)
             {
                 response.TrySetResult(TermAnswer.Decode(reply.Body.Span));

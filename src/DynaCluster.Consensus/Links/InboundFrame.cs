@@ -24,6 +24,9 @@ public readonly struct InboundFrame
     /// <summary>A slice of the receive buffer. Copy any data that must outlive the handler.</summary>
     public ReadOnlyMemory<byte> Body { get; }
 
+    /// <inheritdoc cref="InboundLink.Ended"/>
+    internal Task Disconnected => _link.Ended;
+
     /// <summary>
     /// Sends the response; call it at most once. It never blocks. If the connection is closed or its queue is full, the
     /// response is dropped.

@@ -20,6 +20,9 @@ internal sealed class InboundLink
         _replies = new OutgoingFrames(scope);
     }
 
+    /// <summary>Completes when the connection has ended.</summary>
+    public Task Ended => _ended.Task;
+
     /// <summary>Runs until the stream ends. If a fault ended it, the task throws that fault.</summary>
     public async Task RunAsync(PeerConnection connection, CancellationToken token)
     {

@@ -176,6 +176,38 @@ public sealed class RaftClusterTests
     }
 
     [Fact]
+    public async Task HazardK09_a_follower_waits_for_a_paused_leader_that_is_still_connected()
+    {
+        await using RaftClusterBed bed = RaftClusterBed.Found(3);
+        bed.Barred.Add(3);
+        await bed.StartAsync(2);
+        await using PeerLinks leader = ConnectAsFirstReplica(bed);
+        long heard = TimeProvider.System.GetTimestamp();
+        using (PeerReply reply = await AskAsync(leader, FrameKind.Heartbeat, new Heartbeat(6, default, default, 0)))
+        {
+            Assert.True(TermAnswer.Decode(reply.Body.Span)?.IsYes);
+        }
+
+        await bed.StartAsync(3);
+        await bed.LeaderAsync();
+        Assert.True(TimeProvider.System.GetElapsedTime(heard) >= EngineTiming.PauseMax);
+    }
+
+    [Fact]
+    public async Task A_follower_notices_when_its_leader_disconnects()
+    {
+        await using RaftClusterBed bed = RaftClusterBed.Found(3);
+        await bed.StartAsync(2);
+        await using (PeerLinks leader = ConnectAsFirstReplica(bed))
+        {
+            using PeerReply reply = await AskAsync(leader, FrameKind.Heartbeat, new Heartbeat(6, default, default, 0));
+            Assert.False(bed.Group(2).Engine!.Cluster.LeaderDisconnected.IsCompleted);
+        }
+
+        await bed.Group(2).Engine!.Cluster.LeaderDisconnected.WaitAsync(bed.Token);
+    }
+
+    [Fact]
     public async Task A_candidate_that_the_voter_does_not_know_of_yet_is_elected()
     {
         await using RaftClusterBed bed = RaftClusterBed.Found(2);
@@ -230,10 +262,18 @@ public sealed class RaftClusterTests
     private static async Task<PeerReply> AskAsync<TBody>(RaftClusterBed bed, FrameKind kind, TBody body)
         where TBody : IFrameBody
     {
-        await using PeerLinks links = new(
-            GroupLogBed.Identity.Cluster, node: 99, TimeProvider.System, NullLogger.Instance);
+        await using PeerLinks links = ConnectAsFirstReplica(bed);
+        return await AskAsync(links, kind, body);
+    }
+
+    private static ValueTask<PeerReply> AskAsync<TBody>(PeerLinks links, FrameKind kind, TBody body)
+        where TBody : IFrameBody
+        => links.CallAsync(new(GroupLogBed.Identity.Group, 1, 2), kind, body, TimeSpan.FromSeconds(30), Token);
+
+    private static PeerLinks ConnectAsFirstReplica(RaftClusterBed bed)
+    {
+        PeerLinks links = new(GroupLogBed.Identity.Cluster, node: 99, TimeProvider.System, NullLogger.Instance);
         links.Directory.Set(2, bed.AddressOf(2));
-        FrameRoute route = new(GroupLogBed.Identity.Group, 1, 2);
-        return await links.CallAsync(route, kind, body, TimeSpan.FromSeconds(30), Token);
+        return links;
     }
 }

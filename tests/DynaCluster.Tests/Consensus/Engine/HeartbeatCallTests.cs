@@ -18,9 +18,9 @@ public sealed class HeartbeatCallTests : IDisposable
     [Theory]
     [InlineData(0)]
     [InlineData(4)]
-    public Task A_response_to_any_attempt_is_accepted_until_the_election_timeout(int answered) => RunAsync(async call =>
+    public Task A_response_to_any_attempt_is_accepted_after_a_pause(int answered) => RunAsync(async call =>
     {
-        Pass(EngineTiming.Election - TimeSpan.FromMilliseconds(1));
+        Pass(EngineTiming.PauseMax - TimeSpan.FromMilliseconds(1));
         _attempts[1].SetResult(PeerReply.Unavailable);
         byte[] body = new byte[s_answer.Bytes];
         s_answer.Write(body);
@@ -29,11 +29,11 @@ public sealed class HeartbeatCallTests : IDisposable
     });
 
     [Fact]
-    public Task Without_a_response_the_heartbeat_is_repeated_until_the_election_timeout() => RunAsync(async call =>
+    public Task Without_a_response_the_heartbeat_is_repeated_for_the_longest_pause() => RunAsync(async call =>
     {
-        Pass(EngineTiming.Election);
+        Pass(EngineTiming.PauseMax);
         Assert.Null(await call);
-        Assert.Equal(EngineTiming.Election / EngineTiming.HeartbeatRetry, _attempts.Count);
+        Assert.Equal(EngineTiming.PauseMax / EngineTiming.HeartbeatRetry, _attempts.Count);
     });
 
     [Fact]
@@ -48,10 +48,12 @@ public sealed class HeartbeatCallTests : IDisposable
         () => test(HeartbeatCall.SendAsync(Attempt, _time, _stop.Token).AsTask()), CancellationToken.None,
         TaskCreationOptions.None, TaskScheduler.Default).Unwrap().WaitAsync(TimeSpan.FromMinutes(1));
 
-    private ValueTask<PeerReply> Attempt()
+    private ValueTask<PeerReply> Attempt(TimeSpan timeout)
     {
-        _attempts.Add(new TaskCompletionSource<PeerReply>());
-        return new(_attempts[^1].Task);
+        TaskCompletionSource<PeerReply> attempt = new();
+        _attempts.Add(attempt);
+        _time.CreateTimer(_ => attempt.TrySetResult(PeerReply.TimedOut), null, timeout, Timeout.InfiniteTimeSpan);
+        return new(attempt.Task);
     }
 
     private void Pass(TimeSpan duration)
