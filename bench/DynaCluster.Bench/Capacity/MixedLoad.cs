@@ -30,7 +30,7 @@ internal sealed class MixedLoad(Target target, int keys) : IDisposable
     private readonly (byte[] Bytes, int Units)[] _requests =
         [.. Enumerable.Range(0, 2003).Select(at => Make(at, keys))];
 
-    /// <summary>How often each server error was returned.</summary>
+    /// <summary>How often each error that counts as a failure has occurred.</summary>
     public ConcurrentDictionary<string, int> Errors { get; } = [];
 
     /// <param name="seconds">The first third of them is not measured.</param>
@@ -77,6 +77,8 @@ internal sealed class MixedLoad(Target target, int keys) : IDisposable
         };
     }
 
+    private void CountError(string text) => Errors.AddOrUpdate(text, 1, static (_, count) => count + 1);
+
     private void Send(double rate, Counts counts)
     {
         for (long sent = 0; counts.Now < counts.Until; Thread.Sleep(1))
@@ -106,12 +108,13 @@ internal sealed class MixedLoad(Target target, int keys) : IDisposable
             counts.Add(ref counts.Units, status == 200 && counts.Now - begun <= 1 ? units : 0);
             if (status >= 500)
             {
-                Errors.AddOrUpdate(connection.Body, 1, static (_, count) => count + 1);
+                CountError(connection.Body);
             }
         }
         catch (Exception e) when (e is IOException or System.Net.Sockets.SocketException)
         {
             Interlocked.Increment(ref counts.Failed);
+            CountError(e.Message);
         }
         finally
         {
@@ -129,7 +132,13 @@ internal sealed class MixedLoad(Target target, int keys) : IDisposable
         for (int call = 0; counts.Now < counts.Until || latencies.Count == 0; call++, Thread.Sleep(5))
         {
             double begun = counts.Now;
-            counts.Add(ref counts.Failed, connections[call % connections.Length].Call(request) == 200 ? 0 : 1);
+            HttpConnection connection = connections[call % connections.Length];
+            if (connection.Call(request) != 200)
+            {
+                counts.Add(ref counts.Failed, 1);
+                CountError($"the quiet table: {connection.Body}");
+            }
+
             latencies.AddRange(counts.Now >= counts.From ? [1000 * (counts.Now - begun)] : []);
         }
 

@@ -41,7 +41,8 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
 
     public void Decide(LoadSample sample)
     {
-        Share[] active = [.. meters.All.Select(Measure).Where(static share => share.Requests > 0 || share.Load > 0)];
+        Share[] active = [.. meters.All.Select(meter => Measure(meter, sample))
+            .Where(static share => share.Requests > 0 || share.Load > 0)];
         double backlog =
             (active.Sum(static share => share.Requests) - sample.InlineRequests) * (sample.DelayMin / sample.Duration);
         bool isOverloaded = sample.Processors >= BusyProcessors && (active.Length > 1 || !isAlone())
@@ -98,7 +99,7 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
         return active.Where(share => share.Load >= Math.Max(noticeable, 0.99 * loadPerWeight * WeightOf(share)));
     }
 
-    private Share Measure(TableMeter meter)
+    private Share Measure(TableMeter meter, LoadSample sample)
     {
         (long requests, long load) = (0, 0);
         foreach (MeterCells cells in meter.Resources.Select(static one => one.Cells))
@@ -120,7 +121,9 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
             _shares[meter] = share = new Share();
         }
 
-        (share.Requests, share.Load) = (requests - share.Totals.Requests, Math.Max(0, load - share.Totals.Load));
+        share.Requests = requests - share.Totals.Requests;
+        share.Load =
+            sample.Processors < BusyProcessors ? 0 : Math.Max(0, load - share.Totals.Load) + (share.Load * 3 / 4);
         share.Totals = (requests, load);
         share.Units = share.Load == 0 ? 0 : CapacityResource.AllOf(meter.Definition)
             .Sum(static one => (double)one.Units(isWrite: false) + one.Units(isWrite: true));
@@ -134,7 +137,8 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
         /// <summary>In the last sample, throttled ones included.</summary>
         public long Requests { get; set; }
 
-        /// <summary>The work done in the last sample, in the measure of half units.</summary>
+        /// <summary>The work done in the last few busy samples, in the measure of half units. In a single sample, the
+        /// busiest table may have been closed or waiting all the time.</summary>
         public long Load { get; set; }
 
         /// <summary>Provisioned; 0 on demand.</summary>

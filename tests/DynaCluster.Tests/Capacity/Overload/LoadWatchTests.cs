@@ -27,9 +27,9 @@ public sealed class LoadWatchTests
         };
         Task backlog = clients.StartNew(served.Wait, TestContext.Current.CancellationToken);
         watch.Measure(); // queues the probe
-        LoadSample sample = watch.Measure();
+        LoadSample during = watch.Measure();
         served.Set();
         await backlog;
-        Assert.True(sample.DelayMin > LoadShedder.Overloaded, $"The delay is {sample.DelayMin}.");
+        Assert.True(during.DelayMin > LoadShedder.Overloaded, $"The delay is {during.DelayMin}.");
     }
 }

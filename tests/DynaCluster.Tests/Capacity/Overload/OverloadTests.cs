@@ -42,6 +42,15 @@ public sealed class OverloadTests
     }
 
     [Fact]
+    public void The_quiet_table_is_not_throttled_for_a_moment_in_which_it_alone_was_served()
+    {
+        (TableMeter busy, TableMeter quiet) = (Table("busy", 0), Table("quiet", 0));
+        _isAlone = false;
+        Run(3, s_overloaded, (busy, 2000), (quiet, 5));
+        Assert.Equal([1], Run(2, s_overloaded with { LargeReads = 20 }, (quiet, 5)));
+    }
+
+    [Fact]
     public void HazardK10_a_table_within_its_provision_is_throttled_last()
     {
         double[] open = Run(3, s_overloaded, (Table("large", 30_000), 2000), (Table("small", 100), 1000));
