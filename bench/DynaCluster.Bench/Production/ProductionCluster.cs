@@ -19,7 +19,8 @@ internal sealed record ClusterShape(string Name)
     /// <summary>A multiple of three.</summary>
     public int Nodes { get; init; } = 3;
 
-    /// <summary>Null for the default on this machine.</summary>
+    /// <summary>Null for the default on this machine. With a number, the start also waits until the data groups'
+    /// leaders are spread evenly, which older builds may never reach.</summary>
     public int? Groups { get; init; }
 
     /// <summary>Turns off signatures, TLS, encryption and point-in-time recovery.</summary>
@@ -143,7 +144,8 @@ internal sealed class ProductionCluster : IAsyncDisposable
                 [.. status.Nodes.Where(static node => node.Alive).Select(static node => node.Definition)];
             return nodes.Length == _shape.Nodes && ClusterOperator.IsSteady(status, Zones)
                 && SpreadOf(nodes.Select(node => ClusterOperator.ReplicasOn(status, node.Id))) <= 1
-                && AreEven(status.Groups) && AreEven(status.Groups.Where(static one => one.Group > 0));
+                && AreEven(status.Groups)
+                && (_shape.Groups is null || AreEven(status.Groups.Where(static one => one.Group > 0)));
 
             bool AreEven(IEnumerable<GroupReport> groups)
                 => SpreadOf(nodes.Select(node => groups.Count(one => one.LeaderNode == node.Id))) <= 1;

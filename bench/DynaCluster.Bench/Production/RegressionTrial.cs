@@ -5,8 +5,8 @@ namespace DynaCluster.Bench.Production;
 
 /// <summary>
 /// Fails if the CPU time per request exceeds the allowed multiple of another build's by more than the noise, which is
-/// twice the standard error of the pairs' ratios. Each pair starts new clusters from new copies of the programs, because
-/// the speed of a program also depends on where the system has loaded it.
+/// twice the standard error of the pairs' ratios. Each pair starts new clusters from new copies of the programs,
+/// because the speed of a program also depends on where the system has loaded it.
 /// </summary>
 internal sealed class RegressionTrial(string other, int pairs, int seconds)
 {

@@ -25,8 +25,9 @@ public readonly record struct LeaderMove(uint Group, ulong From, ulong To);
 /// </summary>
 public static class LeaderPlan
 {
-    /// <summary>The margin of half a group's weight keeps a varying load from moving a leader back and forth.</summary>
-    private const double Margin = 1.5;
+    /// <summary>A transfer must gain this part of a data group's weight, so that a varying load does not move a leader
+    /// back and forth.</summary>
+    private const double Margin = 0.5;
 
     /// <returns>Null if no transfers make the distribution more even.</returns>
     public static LeaderMove? Next(IReadOnlyList<LedGroup> groups)
@@ -59,7 +60,7 @@ public static class LeaderPlan
         {
             foreach (ulong to in group.Candidates.Where(node => node != group.Leader).Order())
             {
-                double difference = load[group.Leader] - load[to] - (Margin * group.Weight);
+                double difference = load[group.Leader] - load[to] - group.Weight - (Margin * Math.Max(1, group.Weight));
                 if (difference > gain)
                 {
                     (best, gain) = (new LeaderMove(group.Group, group.Leader, to), difference);
@@ -90,7 +91,7 @@ public static class LeaderPlan
                 foreach (ulong to in group.Candidates.Order()
                     .Where(node => reached.TryGetValue(node, out double first) && first < chain.First))
                 {
-                    if (chain.First - load[to] > Margin)
+                    if (chain.First - load[to] >= 2)
                     {
                         return new LeaderMove(group.Group, chain.Node, to);
                     }

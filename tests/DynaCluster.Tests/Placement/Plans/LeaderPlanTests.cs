@@ -41,6 +41,12 @@ public sealed class LeaderPlanTests
             LeaderPlan.Next([new LedGroup(0, 2, [1, 2]), new LedGroup(1, 1, [1, 2]), new LedGroup(2, 1, [1, 2])]));
 
     [Fact]
+    public void The_catalog_stays_while_the_loads_of_the_nodes_differ_little()
+        => Assert.Null(LeaderPlan.Next([
+            new LedGroup(0, 1, [1, 2]), new LedGroup(1, 1, [1, 2]) { Processors = 0.9 },
+            new LedGroup(2, 2, [1, 2]) { Processors = 0.7 }]));
+
+    [Fact]
     public void A_node_makes_room_for_a_leader_that_cannot_move_to_the_idle_node()
         => Assert.Equal(
             new LeaderMove(3, 2, 3),
