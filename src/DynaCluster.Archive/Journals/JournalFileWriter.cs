@@ -50,8 +50,8 @@ public sealed class JournalFileWriter(IObjectStore store, JournalName name, Jour
         FileBuffer file = new();
         file.Write(Blocks.Encode(header.ToByteArray()));
         file.Write(_blocks.Flush().Span);
-        _blocks.Clear();
         await store.PutAsync(name.Key, file.Written, token);
+        _blocks.Clear();
         file.Recycle();
     }
 
