@@ -77,7 +77,7 @@ internal sealed unsafe class OpenSslGcmContext : GcmContext
     {
         if (!hasSucceeded)
         {
-            throw new CryptographicException("OpenSSL has failed to run AES-256-GCM. Check the system's OpenSSL setup.");
+            throw new CryptographicException("AES-256-GCM has failed. Check the system's OpenSSL configuration.");
         }
     }
 
