@@ -3,7 +3,7 @@ using ZstdSharp;
 
 namespace DynaCluster.Archive.Formats;
 
-/// <summary>Collects records as compressed blocks in a <see cref="FileBuffer"/>.</summary>
+/// <summary>Collects records as compressed blocks in a buffer that is reused after <see cref="Clear"/>.</summary>
 public sealed class BlockWriter : IDisposable
 {
     /// <summary>Decoded blocks of this size stay out of the large object heap.</summary>
@@ -11,7 +11,7 @@ public sealed class BlockWriter : IDisposable
 
     private readonly Compressor _compressor = new(Blocks.CompressionLevel);
     private readonly ArrayBufferWriter<byte> _block = new();
-    private readonly FileBuffer _output = new();
+    private readonly ArrayBufferWriter<byte> _output = new();
 
     /// <summary>The uncompressed length of the records since the last <see cref="Clear"/>.</summary>
     public long RecordBytes { get; private set; }
@@ -36,13 +36,12 @@ public sealed class BlockWriter : IDisposable
             _block.ResetWrittenCount();
         }
 
-        return _output.Written;
+        return _output.WrittenMemory;
     }
 
-    /// <inheritdoc cref="FileBuffer.Recycle"/>
     public void Clear()
     {
-        _output.Recycle();
+        _output.ResetWrittenCount();
         RecordBytes = 0;
     }
 

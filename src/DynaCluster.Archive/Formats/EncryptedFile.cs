@@ -56,27 +56,25 @@ internal sealed class EncryptedFile
     public static int StoredLengthOf(int length) => HeaderBytes
         + (StoredBlockBytes * (((Math.Clamp(length, 1, ObjectStores.FileBytesMax) - 1) / BlockBytes) + 1));
 
-    public static FileBuffer Encrypt(ReadOnlySpan<byte> content, string path, ArchiveKey key)
+    public static byte[] Encrypt(ReadOnlySpan<byte> content, string path, ArchiveKey key)
     {
         int blocks = (Math.Max(0, content.Length - 1) / BlockBytes) + 1;
-        int length = HeaderBytes + content.Length + (blocks * GcmCipher.TagBytes);
-        FileBuffer file = new();
-        Span<byte> stored = file.GetSpan(length);
+        byte[] stored = GC.AllocateUninitializedArray<byte>(
+            HeaderBytes + content.Length + (blocks * GcmCipher.TagBytes));
         Magic.CopyTo(stored);
-        BinaryPrimitives.WriteUInt64LittleEndian(stored[IdOffset..], key.Id);
-        BinaryPrimitives.WriteInt64LittleEndian(stored[LengthOffset..], content.Length);
-        RandomNumberGenerator.Fill(stored[SaltOffset..WrappedOffset]);
-        key.Wrapped.CopyTo(stored[WrappedOffset..]);
+        BinaryPrimitives.WriteUInt64LittleEndian(stored.AsSpan(IdOffset), key.Id);
+        BinaryPrimitives.WriteInt64LittleEndian(stored.AsSpan(LengthOffset), content.Length);
+        RandomNumberGenerator.Fill(stored.AsSpan(SaltOffset..WrappedOffset));
+        key.Wrapped.CopyTo(stored, WrappedOffset);
         using AesGcm cipher = new EncryptedFile(stored, path).CreateCipher(key.Bytes);
         for (int block = 0; block < blocks; block++)
         {
             ReadOnlySpan<byte> part = content[(block * BlockBytes)..Math.Min((block + 1) * BlockBytes, content.Length)];
-            Span<byte> target = stored[(HeaderBytes + (block * StoredBlockBytes))..];
+            Span<byte> target = stored.AsSpan(HeaderBytes + (block * StoredBlockBytes));
             cipher.Encrypt(NonceOf(block), part, target[..part.Length], target.Slice(part.Length, GcmCipher.TagBytes));
         }
 
-        file.Advance(length);
-        return file;
+        return stored;
     }
 
     /// <summary>Where the blocks for a range of the content are in the file. There is at least one.</summary>

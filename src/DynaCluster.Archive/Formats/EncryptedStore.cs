@@ -35,9 +35,7 @@ public sealed class EncryptedStore(IObjectStore inner, NodeKeys node) : IObjectS
         if (!ObjectStores.IsNeverEncrypted(key) && Encrypts)
         {
             ArchiveKey dataKey = await Keys.ForWritingAsync(key, node.CurrentGeneration(), token);
-            FileBuffer file = EncryptedFile.Encrypt(content.Span, key, dataKey);
-            await inner.PutAsync(key, file.Written, token);
-            file.Recycle();
+            await inner.PutAsync(key, EncryptedFile.Encrypt(content.Span, key, dataKey), token);
         }
     }
 

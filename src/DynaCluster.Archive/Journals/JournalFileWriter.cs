@@ -1,4 +1,3 @@
-using System.Buffers;
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Protocol;
@@ -42,17 +41,13 @@ public sealed class JournalFileWriter(IObjectStore store, JournalName name, Jour
         _blocks.Add(change);
     }
 
-    public async Task FinishAsync(CancellationToken token)
+    public Task FinishAsync(CancellationToken token)
     {
         EndSection();
         header.Format = header.MinimumReader =
             header.Splits.Count > 0 ? ArchiveIdentity.SplitFormat : ArchiveIdentity.Format;
-        FileBuffer file = new();
-        file.Write(Blocks.Encode(header.ToByteArray()));
-        file.Write(_blocks.Flush().Span);
-        await store.PutAsync(name.Key, file.Written, token);
-        _blocks.Clear();
-        file.Recycle();
+        return store.PutAsync(
+            name.Key, (byte[])[.. Blocks.Encode(header.ToByteArray()), .. _blocks.Flush().Span], token);
     }
 
     public void Dispose() => _blocks.Dispose();

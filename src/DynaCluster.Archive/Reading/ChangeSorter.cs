@@ -135,7 +135,6 @@ internal sealed class ChangeSorter(SortSpace space, Func<ArchiveRecord, ArchiveR
             rest = rest[block.Length..];
         }
 
-        blocks.Clear();
         _spilled.Add((start, _scratch.Position));
         _run.Clear();
         _bytes = 0;

@@ -32,10 +32,8 @@ public sealed class FolderStore(string root) : IObjectStore
     {
         try
         {
-            // If the caller continued on that thread, the buffers that it returns to a pool would end with the thread.
-            const TaskCreationOptions Options =
-                TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
-            return await Task.Factory.StartNew(call, token, Options, TaskScheduler.Default).WaitAsync(token);
+            return await Task.Factory.StartNew(call, token, TaskCreationOptions.LongRunning, TaskScheduler.Default)
+                .WaitAsync(token);
         }
         catch (UnauthorizedAccessException denied)
         {
