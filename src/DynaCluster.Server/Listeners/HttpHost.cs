@@ -1,8 +1,10 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Security;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
 using DynaCluster.Server.Listeners.Loops;
+using DynaCluster.Telemetry.Metrics;
 using DynaCluster.Telemetry.Traces;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Hosting.Server;
@@ -77,9 +79,11 @@ public static class HttpHost
         WebApplicationBuilder builder = CreateKestrel(address, logging, listen =>
         {
             listen.Protocols = HttpProtocols.Http1;
+            HandshakeMetrics metrics =
+                new(new KestrelInstruments(listen.ApplicationServices.GetRequiredService<IMeterFactory>()));
             listen.Use(next => async connection =>
             {
-                if (tls is null || await ((LoopConnection)connection).TryAcceptTlsAsync(tls, log))
+                if (tls is null || await ((LoopConnection)connection).TryAcceptTlsAsync(tls, metrics, log))
                 {
                     await next(connection);
                 }

@@ -36,7 +36,8 @@ internal sealed class LoopConnection : DefaultConnectionContext
     /// <summary>Performs a TLS handshake if the client begins with one.</summary>
     /// <param name="optionsFor">Returns the TLS options for the server name that the client requested.</param>
     /// <returns>False if the client has sent nothing in time, or the handshake has failed.</returns>
-    public async Task<bool> TryAcceptTlsAsync(Func<string, SslServerAuthenticationOptions> optionsFor, ILogger log)
+    public async Task<bool> TryAcceptTlsAsync(
+        Func<string, SslServerAuthenticationOptions> optionsFor, HandshakeMetrics metrics, ILogger log)
     {
         using CancellationTokenSource timeout = TlsListener.BeginHandshakeTimeout(this);
         try
@@ -47,17 +48,7 @@ internal sealed class LoopConnection : DefaultConnectionContext
                 return true;
             }
 
-            _tls = new SslStream(_stream);
-            await _tls.AuthenticateAsServerAsync(
-                (_, hello, _, _) =>
-                {
-                    SslServerAuthenticationOptions options = optionsFor(hello.ServerName);
-                    options.ApplicationProtocols = [SslApplicationProtocol.Http11];
-                    return new(options);
-                },
-                state: null, timeout.Token);
-            Features.Set<ITlsHandshakeFeature>(new Handshake(_tls.SslProtocol));
-            Transport = new Pipes(_tls);
+            await metrics.RecordAsync(this, () => AuthenticateAsync(optionsFor, timeout.Token));
             return true;
         }
         catch (Exception e) when (e is OperationCanceledException or IOException or AuthenticationException
@@ -77,6 +68,23 @@ internal sealed class LoopConnection : DefaultConnectionContext
         _stream.Finish();
         _tls?.Dispose();
         return base.DisposeAsync();
+    }
+
+    private async Task<SslProtocols> AuthenticateAsync(
+        Func<string, SslServerAuthenticationOptions> optionsFor, CancellationToken token)
+    {
+        _tls = new SslStream(_stream);
+        await _tls.AuthenticateAsServerAsync(
+            (_, hello, _, _) =>
+            {
+                SslServerAuthenticationOptions options = optionsFor(hello.ServerName);
+                options.ApplicationProtocols = [SslApplicationProtocol.Http11];
+                return new(options);
+            },
+            state: null, token);
+        Features.Set<ITlsHandshakeFeature>(new Handshake(_tls.SslProtocol));
+        Transport = new Pipes(_tls);
+        return _tls.SslProtocol;
     }
 
     private sealed class Pipes(Stream stream) : IDuplexPipe

@@ -1,9 +1,11 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using System.Threading.Channels;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
@@ -227,6 +229,36 @@ public sealed class SocketLoopTests : IAsyncDisposable
         await broken.WriteAsync(new byte[] { TlsListener.HandshakeRecord, 3, 1, 0, 4, 9, 9, 9, 9 }, _late.Token);
         await broken.CopyToAsync(Stream.Null, _late.Token);
         await ReachLoopAsync(await ConnectAsync(tls: true));
+    }
+
+    [Fact]
+    public async Task Handshakes_and_their_failures_are_in_the_metrics_of_Kestrel()
+    {
+        await ListenAsync();
+        Channel<string> measured = Channel.CreateUnbounded<string>();
+        using MeterListener meters = new()
+        {
+            InstrumentPublished = (instrument, listener) =>
+            {
+                if (instrument.Meter.Scope == _listener!.Services.GetService(typeof(IMeterFactory))
+                    && instrument.Name.StartsWith("kestrel.", StringComparison.Ordinal))
+                {
+                    listener.EnableMeasurementEvents(instrument);
+                }
+            },
+        };
+        meters.SetMeasurementEventCallback<double>((instrument, _, tags, _)
+            => measured.Writer.TryWrite($"{instrument.Name} {string.Concat(tags.ToArray())}"));
+        meters.Start();
+        await ConnectAsync(tls: true);
+        Assert.Matches(
+            $@"^kestrel.tls_handshake.duration .*port, {_port}\].*version, 1.3",
+            await measured.Reader.ReadAsync(_late.Token));
+        Stream broken = await ConnectAsync(tls: false);
+        await broken.WriteAsync(new byte[] { TlsListener.HandshakeRecord, 3, 1, 0, 4, 9, 9, 9, 9 }, _late.Token);
+        Assert.Matches("^kestrel.tls_handshake.duration .*error.type", await measured.Reader.ReadAsync(_late.Token));
+        Assert.Matches(
+            "^kestrel.connection.duration .*tls_handshake_failed", await measured.Reader.ReadAsync(_late.Token));
     }
 
     private static byte[] Request(string operation, int bytes = 2, string headers = "") => Encoding.ASCII.GetBytes(
