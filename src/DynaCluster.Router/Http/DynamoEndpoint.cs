@@ -144,6 +144,11 @@ public sealed partial class DynamoEndpoint
 
         if (bodyError is not null)
         {
+            if (ReferenceEquals(bodyError, ApiErrors.LargeBodies))
+            {
+                _failures.AddLackOfMemory();
+            }
+
             await RejectUnreadAsync(context, exchange, bodyError);
             return;
         }

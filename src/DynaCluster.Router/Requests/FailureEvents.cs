@@ -3,14 +3,15 @@ using Microsoft.Extensions.Logging;
 namespace DynaCluster.Router.Requests;
 
 /// <summary>
-/// Logs requests that hit a bug (at most once a second), and rejected web origins and changes that are signed for
-/// another region (at most once a minute), each with the number of suppressed events.
+/// Logs requests that hit a bug (at most once a second), and rejected web origins, changes that are signed for
+/// another region and a lack of memory (at most once a minute), each with the number of suppressed events.
 /// </summary>
 internal sealed partial class FailureEvents(ILogger log, TimeProvider time)
 {
     private readonly EventPace _bugs = new(time, TimeSpan.FromSeconds(1));
     private readonly EventPace _pages = new(time, TimeSpan.FromMinutes(1));
     private readonly EventPace _regions = new(time, TimeSpan.FromMinutes(1));
+    private readonly EventPace _memory = new(time, TimeSpan.FromMinutes(1));
 
     public void Add(string operation, Exception failure)
     {
@@ -36,6 +37,20 @@ internal sealed partial class FailureEvents(ILogger log, TimeProvider time)
             SignedForOtherRegion(log, operation, region, unsaid);
         }
     }
+
+    public void AddLackOfMemory()
+    {
+        if (_memory.Lets(out int unsaid))
+        {
+            RequestMemoryExhausted(log, unsaid);
+        }
+    }
+
+    [LoggerMessage(EventName = "RequestMemoryExhausted", Level = LogLevel.Warning,
+        Message = "A request was throttled or rejected, because large requests and responses have used up their "
+            + "memory. Send fewer at a time, look for clients that do not read their responses, or raise --memory, "
+            + "of which the heap gets a quarter but at least 256 MiB. Similar events suppressed: {Unsaid}")]
+    private static partial void RequestMemoryExhausted(ILogger log, int unsaid);
 
     [LoggerMessage(EventId = 1, EventName = "RequestFailed", Level = LogLevel.Error,
         Message = "{Operation} failed with InternalServerError because of a bug. "

@@ -47,7 +47,7 @@ internal sealed class RequestPipeline(RouterContext context)
         }
         catch (Exception failure)
         {
-            error = access.Settle(ErrorOf(call, failure));
+            error = access.Settle(ErrorOf(call, access, failure));
         }
 
         if (CatalogRefresh.IsDenial(error))
@@ -56,9 +56,11 @@ internal sealed class RequestPipeline(RouterContext context)
         }
 
         // Only a read can lack memory after its admission. Throttling makes the SDKs slow down, which a 503 does not.
-        if (ReferenceEquals(error, ApiErrors.LargeBodies) && access.FirstCharges is { } charges)
+        if (ReferenceEquals(error, ApiErrors.LargeBodies))
         {
-            error = charges.Throttled(new Throttle(ThrottleCause.Overload), isWrite: false, key: default);
+            _failures.AddLackOfMemory();
+            error = access.FirstCharges?.Throttled(new Throttle(ThrottleCause.Overload), isWrite: false, key: default)
+                ?? error;
         }
 
         access.Report(error);
@@ -100,11 +102,11 @@ internal sealed class RequestPipeline(RouterContext context)
         }
         catch (Exception failure)
         {
-            return access.Settle(ErrorOf(call, failure));
+            return access.Settle(ErrorOf(call, access, failure));
         }
     }
 
-    private ApiError ErrorOf<TCall>(TCall call, Exception failure)
+    private ApiError ErrorOf<TCall>(TCall call, RequestAccess access, Exception failure)
         where TCall : IOperationCall
     {
         if (failure is OperationCanceledException)
@@ -115,6 +117,12 @@ internal sealed class RequestPipeline(RouterContext context)
         if (call.RefusalOf(failure) is { } refusal)
         {
             return refusal;
+        }
+
+        // The budget covers the requests' own buffers, but not all that a small heap may hold.
+        if (failure is OutOfMemoryException && access.Permit.IsReadOnly)
+        {
+            return ApiErrors.LargeBodies;
         }
 
         _failures.Add(call.Operation, failure);

@@ -62,6 +62,9 @@ internal sealed class RouterHost
     /// <param name="more">Operations beside the product's.</param>
     public static RouterHost WithMemory(int bytes, params DynamoOperation[] more) => new(bytes, null, null, more);
 
+    public static RouterHost WithMemory(int bytes, ILogger log, params DynamoOperation[] more)
+        => new(bytes, null, log, more);
+
     public static RouterHost WithBuckets(IBuckets buckets) => new(int.MaxValue, null, null, [], buckets);
 
     /// <summary>A request as an SDK sends it.</summary>

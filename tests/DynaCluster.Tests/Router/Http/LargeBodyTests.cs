@@ -4,13 +4,14 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
+using DynaCluster.Tests.Consensus.Links;
 using DynaCluster.Tests.Node.Items;
 using Google.Protobuf;
 
 namespace DynaCluster.Tests.Router.Http;
 
 /// <summary>Large requests and answers hold 4 MiB together at most, however long each takes.</summary>
-public sealed class LargeBodyTests
+public sealed class LargeBodyTests : IDisposable
 {
     private const int BytesMax = 4 * 1024 * 1024;
 
@@ -19,10 +20,13 @@ public sealed class LargeBodyTests
 
     private readonly HeldOperation _held = new();
     private readonly HeldOperation _read = new("Read", isRead: true);
+    private readonly LinkLog _log = new(1);
     private readonly RouterHost _host;
     private int _writes;
 
-    public LargeBodyTests() => _host = RouterHost.WithMemory(BytesMax, _held, _read);
+    public LargeBodyTests() => _host = RouterHost.WithMemory(BytesMax, _log, _held, _read);
+
+    public void Dispose() => _log.Dispose();
 
     [Fact]
     public async Task A_large_request_is_refused_while_others_hold_the_memory()
@@ -31,6 +35,7 @@ public sealed class LargeBodyTests
         DoorAnswer second = await _host.StallAsync(_host.CallAsync("Hold", Body(LargeBytes)));
         Assert.Equal((503, "close"), (second.Status, second.Headers.Connection.ToString()));
         Assert.Contains("nothing was changed", second.Text, StringComparison.Ordinal);
+        Assert.Contains(("RequestMemoryExhausted", false), _log.Events);
         Assert.Equal(200, (await _host.CallAsync("ListTables", Body(50_000))).Status);
         _held.End(answerBytes: 10);
         Assert.Equal(200, (await first).Status);
@@ -81,6 +86,18 @@ public sealed class LargeBodyTests
         Assert.Contains("table/Tunes", throttled.Text, StringComparison.Ordinal);
         _host.Memory.Return(2 * BytesMax);
         Assert.Equal((200, 0), ((await _host.CallAsync(operation, request)).Status, _host.Memory.Held));
+    }
+
+    [Fact]
+    public async Task A_full_heap_throttles_a_read_but_leaves_the_outcome_of_a_write_unknown()
+    {
+        await CreateTableAsync();
+        _host.Partitions.OnGet = _ => throw new InsufficientMemoryException();
+        _host.Partitions.OnWrite = _ => throw new InsufficientMemoryException();
+        DoorAnswer read = await _host.CallAsync("GetItem", """{"TableName": "Tunes", "Key": {"pk": {"S": "a"}}}""");
+        Assert.Contains("#ThrottlingException", read.Text, StringComparison.Ordinal);
+        Assert.Contains(("RequestMemoryExhausted", false), _log.Events);
+        Assert.Equal(500, (await PutAsync("")).Status);
     }
 
     [Fact]
