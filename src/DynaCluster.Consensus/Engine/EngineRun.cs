@@ -78,7 +78,7 @@ internal sealed class EngineRun : IAsyncDisposable
     {
         try
         {
-            await _cluster.ForceReplicationAsync().AsTask().WaitAsync(EngineTiming.Patience, _parts.Time);
+            await _cluster.ForceReplicationAsync().AsTask().WaitAsync(EngineTiming.TwoRounds, _parts.Time);
             return Replicator is { Running.IsCompleted: false };
         }
         catch (Exception)

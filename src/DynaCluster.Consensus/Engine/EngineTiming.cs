@@ -10,7 +10,7 @@ internal sealed class EngineTiming : IClusterMemberConfiguration
 
     /// <summary>
     /// The longest election timeout. A voter stands for election after a time without heartbeats that is between
-    /// <see cref="ElectionMillisecondsMin"/> and this value.
+    /// <see cref="ElectionMillisecondsMin"/> and this value, or after <see cref="PauseMax"/>.
     /// </summary>
     public static readonly TimeSpan Election = TimeSpan.FromMilliseconds(ElectionMillisecondsMax);
 
@@ -31,6 +31,9 @@ internal sealed class EngineTiming : IClusterMemberConfiguration
 
     /// <summary>A heartbeat without a response is sent again after this long.</summary>
     public static readonly TimeSpan HeartbeatRetry = Answer / 3;
+
+    /// <summary>The time for a round of heartbeats that has just begun and for the next one.</summary>
+    public static readonly TimeSpan TwoRounds = (2 * (PauseMax + HeartbeatRetry)) + Answer;
 
     /// <summary>The engine is assumed to have finished its heartbeat round this long after the last response.</summary>
     public static readonly TimeSpan RoundEnd = TimeSpan.FromMilliseconds(20);

@@ -25,8 +25,8 @@ public readonly record struct LeaderMove(uint Group, ulong From, ulong To);
 /// </summary>
 public static class LeaderPlan
 {
-    /// <summary>A transfer must gain this part of a data group's weight, so that a varying load does not move a leader
-    /// back and forth.</summary>
+    /// <summary>A transfer must gain this part of the group's weight, and at least of a quiet group's, so that a
+    /// varying load does not move a leader back and forth.</summary>
     private const double Margin = 0.5;
 
     /// <returns>Null if no transfers make the distribution more even.</returns>

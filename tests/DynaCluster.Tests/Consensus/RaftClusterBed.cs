@@ -52,6 +52,9 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
     /// <summary>Replicas whose nodes may not lead.</summary>
     public HashSet<ulong> Barred { get; } = [];
 
+    /// <summary>Clocks for replicas that start later. The engine's election timers always use the real one.</summary>
+    public Dictionary<ulong, TimeProvider> Clocks { get; } = [];
+
     public RaftGroup Group(ulong replica) => _running[replica].Group;
 
     /// <summary>The replica's disk; whether it runs or not.</summary>
@@ -76,6 +79,7 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
             new Place(node, identity, store, _folder[$"replica-{node}"])
             {
                 MayLead = () => !Barred.Contains(node),
+                Time = Clocks.GetValueOrDefault(node, TimeProvider.System),
             },
             _founding,
             Token);
@@ -169,6 +173,8 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
     private sealed record Place(ulong Node, ReplicaIdentity Identity, MemoryLogStore Store, string Folder)
     {
         public required Func<bool> MayLead { get; init; }
+
+        public required TimeProvider Time { get; init; }
     }
 
     private sealed class Replica : IAsyncDisposable
@@ -206,7 +212,7 @@ public sealed class RaftClusterBed : ReplicatedClusterBed, IAsyncDisposable
                 place.Store, static (message, cause) => throw new InvalidOperationException(message, cause));
             NodeLogThread thread = new(log);
             RecordingState state = new();
-            RaftNode node = new(log, links, TimeProvider.System, snapshots) { MayLead = place.MayLead };
+            RaftNode node = new(log, links, place.Time, snapshots) { MayLead = place.MayLead };
             RaftGroup group = new(node, place.Identity, founding, state, place.Folder);
             await group.StartAsync(token);
             return new Replica(node, port, thread, group, state);

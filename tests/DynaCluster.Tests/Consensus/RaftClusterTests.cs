@@ -6,6 +6,7 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Model.Log;
 using DynaCluster.Tests.Consensus.Logs;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Consensus;
 
@@ -175,36 +176,37 @@ public sealed class RaftClusterTests
         Assert.Equal(1UL, (await bed.LeaderAsync()).Replica);
     }
 
-    [Fact]
-    public async Task HazardK09_a_follower_waits_for_a_paused_leader_that_is_still_connected()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task HazardK09_a_follower_waits_for_its_leader_until_it_disconnects_or_has_paused_too_long(
+        bool disconnects)
     {
         await using RaftClusterBed bed = RaftClusterBed.Found(3);
-        bed.Barred.Add(3);
+        FakeTimeProvider clock = new();
+        bed.Clocks[2] = clock;
+        await bed.PrepareAsync(2, term: 5, entries: 3); // so the third replica cannot win
         await bed.StartAsync(2);
+        clock.Advance(EngineTiming.Election); // ends the promise of a restarted voter
         await using PeerLinks leader = ConnectAsFirstReplica(bed);
-        long heard = TimeProvider.System.GetTimestamp();
         using (PeerReply reply = await AskAsync(leader, FrameKind.Heartbeat, new Heartbeat(6, default, default, 0)))
         {
             Assert.True(TermAnswer.Decode(reply.Body.Span)?.IsYes);
         }
 
         await bed.StartAsync(3);
-        await bed.LeaderAsync();
-        Assert.True(TimeProvider.System.GetElapsedTime(heard) >= EngineTiming.PauseMax);
-    }
-
-    [Fact]
-    public async Task A_follower_notices_when_its_leader_disconnects()
-    {
-        await using RaftClusterBed bed = RaftClusterBed.Found(3);
-        await bed.StartAsync(2);
-        await using (PeerLinks leader = ConnectAsFirstReplica(bed))
+        await Task.Delay(2 * EngineTiming.Election, TimeProvider.System, Token); // shows that no election happens
+        Assert.Equal(6, bed.Group(2).Log.Term);
+        if (disconnects)
         {
-            using PeerReply reply = await AskAsync(leader, FrameKind.Heartbeat, new Heartbeat(6, default, default, 0));
-            Assert.False(bed.Group(2).Engine!.Cluster.LeaderDisconnected.IsCompleted);
+            leader.Directory.Remove(2);
+        }
+        else
+        {
+            clock.Advance(EngineTiming.PauseMax);
         }
 
-        await bed.Group(2).Engine!.Cluster.LeaderDisconnected.WaitAsync(bed.Token);
+        Assert.Equal(2UL, (await bed.LeaderAsync()).Replica);
     }
 
     [Fact]
