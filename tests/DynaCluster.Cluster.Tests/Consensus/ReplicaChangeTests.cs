@@ -97,7 +97,8 @@ public sealed class ReplicaChangeTests
     [Fact(Explicit = true)]
     public async Task A_voter_that_was_away_too_long_comes_back_by_a_snapshot_by_itself_though_it_is_killed_over_it()
     {
-        await using HostTrio trio = new() { SnapshotBytesPerSecond = 16 * 1024 * 1024 };
+        // The rows compress to a snapshot of about 1 MB, whose transfer must last until the test has killed the node.
+        await using HostTrio trio = new() { SnapshotBytesPerSecond = 128 * 1024 };
         await using HostDoor door = new(trio.Clients);
         await trio.StartAsync(HostTrio.All);
         RowTable table = await trio.CreateTableAsync("counters");
