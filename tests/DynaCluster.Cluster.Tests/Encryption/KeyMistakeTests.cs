@@ -8,6 +8,7 @@ using DynaCluster.Processes;
 namespace DynaCluster.Cluster.Tests.Encryption;
 
 /// <summary>An operator who gives a wrong key, or follows the status, loses nothing.</summary>
+[Trait("Suite", "encryption")]
 public sealed class KeyMistakeTests : IDisposable
 {
     private readonly EncryptedSite _site = new();
