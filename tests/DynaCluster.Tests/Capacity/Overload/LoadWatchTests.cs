@@ -7,7 +7,7 @@ namespace DynaCluster.Tests.Capacity.Overload;
 public sealed class LoadWatchTests
 {
     [Fact]
-    public async Task A_backlog_of_clients_is_a_delay_although_the_thread_pool_has_none()
+    public async Task A_backlog_of_clients_is_a_delay_until_it_is_served_although_the_thread_pool_has_none()
     {
         CapacityCatalog catalog = new(TimeProvider.System);
         CapacityContext context = new()
@@ -31,5 +31,6 @@ public sealed class LoadWatchTests
         served.Set();
         await backlog;
         Assert.True(during.DelayMin > LoadShedder.Overloaded, $"The delay is {during.DelayMin}.");
+        Assert.Contains(Enumerable.Range(0, 1000), _ => watch.Measure().DelayMin < LoadShedder.Overloaded);
     }
 }

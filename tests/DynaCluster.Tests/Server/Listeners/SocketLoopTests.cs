@@ -120,13 +120,20 @@ public sealed class SocketLoopTests : IAsyncDisposable
             await ReachLoopAsync(clients[^1]);
         }
 
-        await PauseAsync();
-        clients.ForEach(static client => client.Write(Request("GetItem", 3)));
-        allSent.Set();
+        // On a busy machine, all loops may be behind already. The deadline of the test bounds the repetitions.
+        int onLoops;
+        do
+        {
+            allSent.Reset();
+            await PauseAsync();
+            clients.ForEach(static client => client.Write(Request("GetItem", 3)));
+            allSent.Set();
+            onLoops = (await Task.WhenAll(clients.Select(ReadResponseAsync))).Count(static one => one == "loop 3");
+        }
+        while (onLoops == 0);
 
         // A loop serves one of its clients in the round that waits for the others, and one in the next round.
-        string[] responses = await Task.WhenAll(clients.Select(ReadResponseAsync));
-        Assert.InRange(responses.Count(static one => one == "loop 3"), 0, 2 * Environment.ProcessorCount);
+        Assert.InRange(onLoops, 1, 2 * Environment.ProcessorCount);
     }
 
     [Fact]
