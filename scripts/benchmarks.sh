@@ -13,6 +13,8 @@ usage: ./dev bench NAME [options]
   production  Three nodes with signatures, TLS, encryption and PITR, compared with plain ones, another build and MongoDB.
             Needs wrk, and mongod or micromamba. For the targets, add --other "$(./dev build former --native 940faeec)".
   regression  Such nodes and plain ones, compared with a pinned earlier build. Needs wrk, and a native server to compare.
+  interference  The p99 of small reads beside TLS handshakes, a slow disk and large batches, compared with that build.
+            Needs wrk and cc.
   scale     The busiest node's CPU time and traffic at one load on 3, 6 and 12 such nodes. Needs ss.
   log       The replicated log compared with a three-member etcd; strong reads; the cost when idle.
   links     Raft frames between two nodes, over gRPC and over a plain socket.
@@ -60,7 +62,7 @@ bench() {
   if [[ $command == production && ($* == *mongodb* || ! $* =~ --parts|--help) ]]; then
     from_conda mongod mongodb=8.0.23 || return
   fi
-  if [[ $command == regression && ! $* =~ --other|--help ]]; then
+  if [[ $command =~ ^(regression|interference)$ && ! $* =~ --other|--help ]]; then
     other=$(former_server --native "$pinned_build") || return
     set -- --other "$other" "$@"
   fi

@@ -1,13 +1,10 @@
-using System.Security.Cryptography;
 using DynaCluster.Bench.Backups;
 using DynaCluster.Bench.Clusters;
 using DynaCluster.Chaos.Clusters;
-using DynaCluster.Cli.Security;
 using DynaCluster.Client;
 using DynaCluster.Client.Admin;
 using DynaCluster.Processes;
 using DynaCluster.Protocol;
-using DynaCluster.Protocol.Security;
 
 namespace DynaCluster.Bench.Production;
 
@@ -35,16 +32,19 @@ internal sealed class ProductionCluster : IAsyncDisposable
 
     private readonly RunFolder _folder;
     private readonly ClusterShape _shape;
-    private readonly AccessCredentials _key = AccessCredentials.Create();
+    private readonly ClusterSecrets _secrets;
     private readonly LocalCluster _nodes;
     private readonly Target[] _routers;
     private readonly HttpClient _http;
 
     private ProductionCluster(RunFolder folder, ClusterShape shape)
     {
-        (_folder, _shape) = (folder, shape);
+        (_folder, _shape, _secrets) = (folder, shape, new ClusterSecrets(folder));
         string[] options =
-            ["--archive", folder.At("archive"), "--journal-interval", "1s", "--split", "off", .. CreateSecrets()];
+        [
+            "--archive", folder.At("archive"), "--journal-interval", "1s", "--split", "off",
+            .. shape.IsPlain ? [] : _secrets.CreateFiles(),
+        ];
         NodeSetup[] places = [.. Enumerable.Range(0, shape.Nodes).Select(node => NodeSetup.In(folder, node) with
         {
             Zone = $"z{(node % Zones) + 1}",
@@ -57,7 +57,7 @@ internal sealed class ProductionCluster : IAsyncDisposable
             shape.Name, [.. places.Select(place => $"{(shape.IsPlain ? "http" : "https")}://127.0.0.1:{place.Port}")],
             [.. places.Select(place => _nodes.ProcessIdOf(place.Index))], static () => default)
         {
-            Key = _key,
+            Key = _secrets.Key,
             AuthorityFile = AuthorityFile,
         };
         _routers = [.. Target.Endpoints.Select(one => new Target(shape.Name, [one], [], static () => default))];
@@ -66,8 +66,7 @@ internal sealed class ProductionCluster : IAsyncDisposable
 
     public Target Target { get; }
 
-    private string? AuthorityFile
-        => _shape.IsPlain ? null : Path.Combine(_folder.At("certs"), CertificateFiles.AuthorityName);
+    private string? AuthorityFile => _shape.IsPlain ? null : _secrets.AuthorityFile;
 
     public static async Task<ProductionCluster> StartAsync(ClusterShape shape)
     {
@@ -97,8 +96,8 @@ internal sealed class ProductionCluster : IAsyncDisposable
     {
         string file = _folder.At($"{operation}.requests");
         int count = operation == OrderOperation.PutItem ? OrderTable.Cycle : OrderTable.Items;
-        File.WriteAllText(file, string.Concat(Enumerable.Range(0, count)
-            .Select(request => Wrk.SignedRequest(_key, operation.ToString(), OrderTable.BodyOf(operation, request)))));
+        File.WriteAllText(file, string.Concat(Enumerable.Range(0, count).Select(
+            request => Wrk.SignedRequest(_secrets.Key, operation.ToString(), OrderTable.BodyOf(operation, request)))));
         Workload load = new(operation.ToString(), RatedLoad.InFlight) { RequestFile = file, IsInOrder = true };
         return new Side(Target.Name, async length =>
         {
@@ -118,25 +117,11 @@ internal sealed class ProductionCluster : IAsyncDisposable
 
     private static int SpreadOf(IEnumerable<int> counts) => counts.Max() - counts.Min();
 
-    /// <returns>The options that use them.</returns>
-    private string[] CreateSecrets()
-    {
-        if (_shape.IsPlain)
-        {
-            return [];
-        }
-
-        (string certs, string key, string master) = (_folder.At("certs"), _folder.At("key"), _folder.At("master"));
-        new CertificateFolder(certs, TimeProvider.System).Create("us-east-1", ["127.0.0.1"], days: 1);
-        File.WriteAllText(key, CredentialsFile.Format(_key, "us-east-1"));
-        File.WriteAllText(master, RandomNumberGenerator.GetHexString(64));
-        return ["--auth", "on", "--first-key", key, "--certs", certs, "--master-key", $"file:{master}"];
-    }
-
     private async Task WaitUntilBalancedAsync()
     {
         using AdminClient admin = new(
-            _nodes.Places[0].GrpcAddress, new ClientSecurity { Credentials = _key, AuthorityFile = AuthorityFile });
+            _nodes.Places[0].GrpcAddress,
+            new ClientSecurity { Credentials = _secrets.Key, AuthorityFile = AuthorityFile });
         ClusterOperator cluster = new(admin, CancellationToken.None) { Patience = TimeSpan.FromMinutes(10) };
         await cluster.UntilAsync("the replicas and leaders are spread evenly", status =>
         {

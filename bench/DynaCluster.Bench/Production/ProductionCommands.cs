@@ -1,4 +1,5 @@
 using System.CommandLine;
+using DynaCluster.Processes;
 
 namespace DynaCluster.Bench.Production;
 
@@ -77,6 +78,22 @@ internal sealed class ProductionCommands(Option<int> pairs, Func<ParseResult, bo
                 new(parsed.GetRequiredValue(other).FullName, parsed.GetValue(pairs), parsed.GetValue(seconds));
             bool isMet = await trial.RunAsync(new ClusterShape("production"));
             return exit(parsed, isMet & await trial.RunAsync(new ClusterShape("plain") { IsPlain = true }));
+        });
+        return command;
+    }
+
+    public Command CreateInterference(Option<int> seconds)
+    {
+        Option<FileInfo> other = CreateOther(isRequired: true);
+        Command command = new("interference", "Compare the p99 of small reads beside other work with another build's.")
+        {
+            pairs, seconds, other,
+        };
+        command.SetAction(async (parsed, _) =>
+        {
+            await using RunFolder folder = await RunFolder.CreateAsync();
+            await using InterferenceTrial trial = new(parsed.GetValue(pairs), parsed.GetValue(seconds));
+            return exit(parsed, await trial.RunAsync(folder, parsed.GetRequiredValue(other).FullName));
         });
         return command;
     }

@@ -18,7 +18,8 @@ internal sealed class ProductionComparison(
         bool isMet = true;
         foreach (OrderOperation operation in operations)
         {
-            Runs runs = await AlternateAsync(baseline.Saturate(operation), ours.Saturate(operation));
+            PairedRuns runs =
+                await PairedRuns.AlternateAsync(baseline.Saturate(operation), ours.Saturate(operation), pairs, seconds);
             double[] rates = runs.Ratios(static run => run.OperationsPerSecond);
             FormattableString result =
                 $"{operation} compared with {shape.Name}: throughput {ClusterComparison.Range(rates)}, {runs.Costs}";
@@ -45,9 +46,9 @@ internal sealed class ProductionComparison(
             RatedLoad theirs = new(() => mongo.Cpu, request => mongo.SendAsync(operation, request));
             RatedLoad own = new(() => ours.Target.Cpu, request => ours.SendAsync(operation, request));
             double rate = Math.Min(await FindPeakAsync(theirs), await FindPeakAsync(own)) / 2;
-            Runs runs = await AlternateAsync(
+            PairedRuns runs = await PairedRuns.AlternateAsync(
                 new Side("MongoDB", length => theirs.RunAsync(rate, length)),
-                new Side(ours.Target.Name, length => own.RunAsync(rate, length)));
+                new Side(ours.Target.Name, length => own.RunAsync(rate, length)), pairs, seconds);
             double target = s_mongoTargets[(int)operation];
             isMet &= runs.Pairs.TrueForAll(
                 pair => RatedLoad.HasKept(pair.Baseline, rate) && RatedLoad.HasKept(pair.Ours, rate))
@@ -64,43 +65,5 @@ internal sealed class ProductionComparison(
     {
         await load.RunAsync(rate: 0, seconds); // opens the connections, and compiles the client
         return (await load.RunAsync(rate: 0, seconds)).OperationsPerSecond;
-    }
-
-    /// <summary>The sides take turns to go first. The first pair only warms them up.</summary>
-    private async Task<Runs> AlternateAsync(Side baseline, Side own)
-    {
-        async Task<LoadResult> RunAsync(Side side)
-        {
-            LoadResult result = await side.Run(seconds);
-            ClusterComparison.Print(side.Name, result);
-            return result;
-        }
-
-        List<(LoadResult, LoadResult)> all = [];
-        for (int pair = 0; pair <= pairs; pair++)
-        {
-            LoadResult first = await RunAsync(pair % 2 == 0 ? baseline : own);
-            LoadResult second = await RunAsync(pair % 2 == 0 ? own : baseline);
-            all.Add(pair % 2 == 0 ? (first, second) : (second, first));
-        }
-
-        return new Runs(all[1..]);
-    }
-
-    private sealed record Runs(List<(LoadResult Baseline, LoadResult Ours)> Pairs)
-    {
-        public string Costs
-        {
-            get
-            {
-                double before = ClusterComparison.Median(Pairs.Select(static pair => pair.Baseline.CpuMicroseconds));
-                double after = ClusterComparison.Median(Pairs.Select(static pair => pair.Ours.CpuMicroseconds));
-                string ratio = ClusterComparison.Range(Ratios(static run => run.CpuMicroseconds));
-                return FormattableString.Invariant($"CPU {after:F0} against {before:F0} us/op, {ratio}");
-            }
-        }
-
-        public double[] Ratios(Func<LoadResult, double> figure)
-            => [.. Pairs.Select(pair => figure(pair.Ours) / figure(pair.Baseline))];
     }
 }
