@@ -11,15 +11,17 @@ internal sealed class MetPeers(TimeProvider time)
     private readonly Dictionary<ByteString, Entry> _peers = [];
 
     /// <summary>Notes a meeting, and ends the calls of the node's previous process.</summary>
+    /// <param name="mayCall">Whether this meeting permits the calls of the process.</param>
     /// <returns>True if this is the first meeting with the process.</returns>
-    public bool Note(Greeting peer)
+    public bool Note(Greeting peer, bool mayCall)
     {
         Entry? known;
         lock (_gate)
         {
             known = _peers.GetValueOrDefault(peer.Incarnation);
+            Entry? same = known?.Run == peer.Run ? known : null;
             _peers[peer.Incarnation] = new Entry(
-                peer.Run, peer.Address, time.GetTimestamp(), known?.Run == peer.Run ? known.Revoked : new());
+                peer.Run, peer.Address, mayCall ? time.GetTimestamp() : same?.PermittedAt, same?.Revoked ?? new());
         }
 
         if (known?.Run == peer.Run)
@@ -48,12 +50,14 @@ internal sealed class MetPeers(TimeProvider time)
         known.Revoked.Cancel();
     }
 
-    /// <returns>A token that ends the process's calls; null if it has not been met within the duration.</returns>
+    /// <returns>A token that ends the process's calls; null if no meeting within the duration permits them.
+    /// </returns>
     public CancellationToken? Find(ulong run, TimeSpan duration)
     {
         lock (_gate)
         {
-            return _peers.Values.FirstOrDefault(peer => peer.Run == run && time.GetElapsedTime(peer.MetAt) <= duration)
+            return _peers.Values.FirstOrDefault(
+                peer => peer.Run == run && peer.PermittedAt is { } at && time.GetElapsedTime(at) <= duration)
                 ?.Revoked.Token;
         }
     }
@@ -68,5 +72,5 @@ internal sealed class MetPeers(TimeProvider time)
         }
     }
 
-    private sealed record Entry(ulong Run, string Address, long MetAt, CancellationTokenSource Revoked);
+    private sealed record Entry(ulong Run, string Address, long? PermittedAt, CancellationTokenSource Revoked);
 }

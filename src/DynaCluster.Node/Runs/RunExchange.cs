@@ -47,7 +47,8 @@ internal sealed class RunExchange(RunParts parts)
     /// <summary>Calls the addresses, and replaces <see cref="Meetings"/>.</summary>
     public async Task MeetAsync(IEnumerable<string> addresses, CancellationToken token)
     {
-        Meeting?[] meetings = await Task.WhenAll(addresses.Select(address => MeetAsync(address, token)));
+        Meeting?[] meetings =
+            await Task.WhenAll(addresses.Select(address => MeetAsync(address, mayRepeat: true, token)));
         _meetings = [.. meetings.OfType<Meeting>()];
     }
 
@@ -88,6 +89,12 @@ internal sealed class RunExchange(RunParts parts)
             : run == Ledger.Run ? CancellationToken.None
             : Met.Find(run, (2 * Pause) + Limits.MeetingDuration);
 
+    /// <summary>Whether the sender of a greeting has recorded the latest run in a history. A node without a history has
+    /// nothing to record.</summary>
+    private static bool HasRecorded(Greeting sender, RunHistory? history)
+        => history is not { Runs: [.., var latest] }
+            || (sender.Histories.Find(history.Incarnation) is { Runs: [.., var recorded] } && recorded.Id == latest.Id);
+
     private Greeting Greet() => new()
     {
         ClusterId = _cluster,
@@ -100,12 +107,13 @@ internal sealed class RunExchange(RunParts parts)
         ClusterUptimeMs = (long)ClusterUptime.TotalMilliseconds,
     };
 
-    private async Task<Meeting?> MeetAsync(string address, CancellationToken token)
+    private async Task<Meeting?> MeetAsync(string address, bool mayRepeat, CancellationToken token)
     {
+        Greeting own = Greet();
         Greeting peer;
         try
         {
-            peer = await parts.Peer(address).MeetAsync(Greet(), token);
+            peer = await parts.Peer(address).MeetAsync(own, token);
         }
         catch (IOException)
         {
@@ -122,11 +130,14 @@ internal sealed class RunExchange(RunParts parts)
             return null;
         }
 
-        Hear(peer);
-        return new Meeting(address, peer);
+        // The peer accepts this node's calls only after a greeting that has its run.
+        Meeting meeting = new(address, peer);
+        return Hear(peer) && mayRepeat && !HasRecorded(own, peer.Histories.Find(peer.Incarnation))
+            ? await MeetAsync(address, mayRepeat: false, token) ?? meeting
+            : meeting;
     }
 
-    /// <returns>Whether the two processes may exchange data.</returns>
+    /// <returns>Whether the histories agree.</returns>
     private bool Hear(Greeting peer)
     {
         if (!IsAdmitted || !peer.IsAdmitted || peer.Incarnation == parts.Self.Incarnation)
@@ -151,8 +162,9 @@ internal sealed class RunExchange(RunParts parts)
                 return false;
             }
 
+            // A caller that used this node's votes without recording its run could also follow a witness (hazard X3).
             Merge(peer.Histories);
-            if (Met.Note(peer))
+            if (Met.Note(peer, mayCall: HasRecorded(peer, known.Own)))
             {
                 _earlierUptimeMs += Math.Max(0, peer.ClusterUptimeMs - (long)ClusterUptime.TotalMilliseconds);
                 _ = Ledger.SaveAsync(); // a new run should be on disk before this node has followed it for long

@@ -20,6 +20,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     private readonly ComponentStack _tasks = new();
     private readonly CancellationTokenSource _ending = new();
     private readonly Dictionary<string, Greeting> _responses = [];
+    private readonly Dictionary<string, Greeting> _lastGreetings = [];
     private readonly StoredRuns _disk = new() { Own = History(1, (1, 10)), Others = { History(2, (2, 10)) } };
     private readonly NodeDefinition _self = Node(1);
     private NodeState _stateOfThird = NodeState.Active;
@@ -27,6 +28,8 @@ public sealed class RunGuardTests : IAsyncDisposable
     private int _restarts;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private static RunHistory ThisRun => History(1, (1, 10), (100, 1));
 
     public async ValueTask DisposeAsync()
     {
@@ -56,6 +59,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     {
         Greeting follower = _responses["node3:1"] = From(3);
         RunGuard guard = Start();
+        guard.Exchange.Respond(From(3, ThisRun));
         CancellationToken call = guard.Exchange.Accept(follower.Run)!.Value;
 
         follower.Histories.Add(History(2, (2, 5), (9, 1)));
@@ -70,10 +74,31 @@ public sealed class RunGuardTests : IAsyncDisposable
     public void HazardX3_A_meeting_expires()
     {
         RunGuard guard = Start();
-        guard.Exchange.Respond(From(3));
+        guard.Exchange.Respond(From(3, ThisRun));
         Assert.NotNull(guard.Exchange.Accept(From(3).Run));
         _time.Advance(3 * Limits.MeetingDuration);
         Assert.Null(guard.Exchange.Accept(From(3).Run));
+    }
+
+    [Fact]
+    public void HazardX3_A_node_may_call_only_after_it_has_recorded_this_run()
+    {
+        RunGuard guard = Start();
+        Greeting[] unaware = [From(3), From(3, History(1, (1, 10)))];
+        Array.ForEach(unaware, greeting => guard.Exchange.Respond(greeting));
+        Assert.Null(guard.Exchange.Accept(From(3).Run));
+
+        guard.Exchange.Respond(From(3, ThisRun));
+        guard.Exchange.Respond(unaware[0]); // a delayed greeting takes nothing back
+        Assert.NotNull(guard.Exchange.Accept(From(3).Run));
+    }
+
+    [Fact]
+    public void A_starting_node_tells_a_peer_at_once_that_it_has_recorded_its_run()
+    {
+        _responses["node3:1"] = From(3);
+        Start();
+        Assert.Contains(From(3).Histories[0], _lastGreetings["node3:1"].Histories);
     }
 
     [Fact]
@@ -177,9 +202,13 @@ public sealed class RunGuardTests : IAsyncDisposable
         RunLedger ledger = new(_disk, 100, static _ => Task.CompletedTask);
         guard = new RunGuard(new RunParts(Guid.Empty, _self, ledger, catalog, _time, NullLogger.Instance)
         {
-            Peer = address => new ScriptedPeer(own => address == _self.NodeAddress
-                ? guard!.Exchange.Respond(own)
-                : _responses.GetValueOrDefault(address)?.Clone() ?? throw new IOException("refused")),
+            Peer = address => new ScriptedPeer(own =>
+            {
+                _lastGreetings[address] = own;
+                return address == _self.NodeAddress
+                    ? guard!.Exchange.Respond(own)
+                    : _responses.GetValueOrDefault(address)?.Clone() ?? throw new IOException("refused");
+            }),
             Seeds = [],
             Replicas = static () => [],
             Restart = () => _restarts++,
