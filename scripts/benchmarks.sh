@@ -13,8 +13,8 @@ usage: ./dev bench NAME [options]
   production  Three nodes with signatures, TLS, encryption and PITR, compared with plain ones, another build and MongoDB.
             Needs wrk, and mongod or micromamba. For the targets, add --other "$(./dev build former --native 940faeec)".
   regression  Such nodes and plain ones, compared with a pinned earlier build. Needs wrk, and a native server to compare.
-  interference  The p99 of small reads beside TLS handshakes, a slow disk and large batches, compared with that build.
-            Needs wrk and cc.
+  interference  The p99 of small reads beside TLS handshakes, a slow disk and large batches, compared with 940faeec.
+            Needs wrk, cc and a native server.
   scale     The busiest node's CPU time and traffic at one load on 3, 6 and 12 such nodes. Needs ss.
   log       The replicated log compared with a three-member etcd; strong reads; the cost when idle.
   links     Raft frames between two nodes, over gRPC and over a plain socket.
@@ -48,7 +48,7 @@ END
 }
 
 bench() {
-  local command=compare other
+  local command=compare baseline=$pinned_build other
   case ${1:-} in
     -h | --help) bench_usage; return ;;
     "" | -*) ;;
@@ -63,7 +63,8 @@ bench() {
     from_conda mongod mongodb=8.0.23 || return
   fi
   if [[ $command =~ ^(regression|interference)$ && ! $* =~ --other|--help ]]; then
-    other=$(former_server --native "$pinned_build") || return
+    [ "$command" = regression ] || baseline=940faeec
+    other=$(former_server --native "$baseline") || return
     set -- --other "$other" "$@"
   fi
   build_changed src/DynaCluster.Server

@@ -32,9 +32,10 @@ internal sealed class InterferenceTrial(int pairs, int seconds) : IAsyncDisposab
             await File.WriteAllTextAsync(load.RequestFile, string.Concat(requests));
             PairedRuns runs =
                 await PairedRuns.AlternateAsync(ReadBeside(theirs, load), ReadBeside(ours, load), pairs, seconds);
+            Console.WriteLine($"      {runs.Describe(name, "per second", static run => run.OperationsPerSecond)}");
             return Footprint.Judge(
                 ClusterComparison.Median(runs.Ratios(static run => run.P99Milliseconds)) <= RatioMax,
-                $"beside {name}: {runs.Describe("p99", "ms", static run => run.P99Milliseconds)} (target {RatioMax})");
+                $"beside them: {runs.Describe("p99", "ms", static run => run.P99Milliseconds)} (target {RatioMax})");
         }
 
         string Get(int key) => Wrk.SignedRequest(secrets.Key, "GetItem", GetItemBody(key));
@@ -42,6 +43,7 @@ internal sealed class InterferenceTrial(int pairs, int seconds) : IAsyncDisposab
         IEnumerable<string> uncached = Enumerable.Range(0, Items).Shuffle().Take(Items / 3).Select(Get);
         return await CompareAsync("new TLS connections", connections: 16, [closing])
             & await _disk.WhileSlowAsync(ours, () => CompareAsync("reads from a slow disk", connections: 64, uncached))
+            & Footprint.Judge(_disk.PoolReads >= pairs * seconds * Rate, $"{_disk.PoolReads} reads were delayed")
             & await CompareAsync(
                 "batches of 2.5 MB", connections: 4, [Wrk.SignedRequest(secrets.Key, "BatchWriteItem", BatchBody())]);
     }
@@ -67,6 +69,8 @@ internal sealed class InterferenceTrial(int pairs, int seconds) : IAsyncDisposab
         return $$"""{"RequestItems":{"items":[{{string.Join(',', puts)}}]} }""";
     }
 
+    /// <summary>A run has the latency of the reads, and the rate of wrk, which sends as much as the build takes.
+    /// </summary>
     private static Side ReadBeside(Target target, Workload load) => new(target.Name, async length =>
     {
         using HttpClient http = target.Connect();
@@ -74,8 +78,7 @@ internal sealed class InterferenceTrial(int pairs, int seconds) : IAsyncDisposab
         await Task.WhenAll(Enumerable.Range(0, CachedKeys).Select(GetAsync)); // opens connections and fills the cache
         Task<LoadResult> busy = Wrk.RunAsync(target, load, length);
         LoadResult reads = await new RatedLoad(() => target.Cpu, GetAsync).RunAsync(Rate, length);
-        ClusterComparison.Print("  wrk", await busy);
-        return reads;
+        return reads with { OperationsPerSecond = (await busy).OperationsPerSecond };
     });
 
     private async Task<Target> StartAsync(

@@ -37,6 +37,6 @@ internal sealed record PairedRuns(List<(LoadResult Baseline, LoadResult Ours)> P
         double before = ClusterComparison.Median(Pairs.Select(pair => figure(pair.Baseline)));
         double after = ClusterComparison.Median(Pairs.Select(pair => figure(pair.Ours)));
         return FormattableString.Invariant(
-            $"{name} {after:F0} against {before:F0} {unit}, {ClusterComparison.Range(Ratios(figure))}");
+            $"{name} {after:F1} against {before:F1} {unit}, {ClusterComparison.Range(Ratios(figure))}");
     }
 }
