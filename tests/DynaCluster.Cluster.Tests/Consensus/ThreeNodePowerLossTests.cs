@@ -22,7 +22,7 @@ public sealed class ThreeNodePowerLossTests
     public Task Nothing_acknowledged_is_lost_when_one_two_and_all_nodes_lose_power() => WithDisksAsync(RunAsync);
 
     [Fact(Explicit = true)]
-    [Trait("Suite", "power-loss")] // it checks the test above, which rarely changes
+    [Trait("Suite", "failpoints")] // it checks the test above, which rarely changes
     public Task Mutant_that_acknowledges_before_the_sync_is_found() => WithDisksAsync(async disks =>
     {
         await using HostTrio trio = new(Folders(disks));

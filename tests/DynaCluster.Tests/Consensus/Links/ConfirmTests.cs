@@ -60,7 +60,8 @@ public sealed class ConfirmTests
     {
         await using LinkPair pair = await LinkPair.OpenAsync();
         await Task.WhenAll(Enumerable.Range(1, 100).Select(group => pair.ConfirmAsync(5, (uint)group)));
-        Assert.InRange(pair.FarNode.Links.Counters.FramesReceived, 1, 10); // how many depends on who is faster
+        await pair.ConfirmAsync(5); // a batch is counted after its responses are sent, but before the next is read
+        Assert.InRange(pair.FarNode.Links.Counters.FramesReceived, 1, 11); // how many depends on who is faster
     }
 
     [Fact]
