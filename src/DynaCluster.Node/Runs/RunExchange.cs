@@ -23,6 +23,10 @@ internal sealed class RunExchange(RunParts parts)
     private volatile bool _isAdmitted;
     private long _earlierUptimeMs;
 
+    /// <summary>This node's last run when the latest round of meetings began, and when the one before it did.</summary>
+    private volatile NodeRun? _latestRound;
+    private volatile NodeRun? _previousRound;
+
     public MetPeers Met { get; } = new(parts.Time);
 
     /// <summary>False while the node is starting or held. It then compares histories, but accepts none.</summary>
@@ -47,6 +51,7 @@ internal sealed class RunExchange(RunParts parts)
     /// <summary>Calls the addresses, and replaces <see cref="Meetings"/>.</summary>
     public async Task MeetAsync(IEnumerable<string> addresses, CancellationToken token)
     {
+        (_previousRound, _latestRound) = (_latestRound, Ledger.Current.Own?.Runs.LastOrDefault());
         Meeting?[] meetings =
             await Task.WhenAll(addresses.Select(address => MeetAsync(address, mayRepeat: true, token)));
         _meetings = [.. meetings.OfType<Meeting>()];
@@ -89,11 +94,18 @@ internal sealed class RunExchange(RunParts parts)
             : run == Ledger.Run ? CancellationToken.None
             : Met.Find(run, (2 * Pause) + Limits.MeetingDuration);
 
-    /// <summary>Whether the sender of a greeting has recorded the latest run in a history. A node without a history has
-    /// nothing to record.</summary>
-    private static bool HasRecorded(Greeting sender, RunHistory? history)
-        => history is not { Runs: [.., var latest] }
-            || (sender.Histories.Find(history.Incarnation) is { Runs: [.., var recorded] } && recorded.Id == latest.Id);
+    /// <summary>Whether a peer has recorded a recent state of this node. Histories travel together, so it then also has
+    /// what this node had witnessed by then. A node without a history has nothing to record.</summary>
+    private bool IsInformed(Greeting peer)
+    {
+        if (Ledger.Current.Own is not { Runs: [.., var own] })
+        {
+            return true;
+        }
+
+        return peer.Histories.Find(parts.Self.Incarnation) is { Runs: [.., var recorded] } && recorded.Id == own.Id
+            && (_previousRound is not { } recent || recent.Id != own.Id || recorded.Count >= recent.Count);
+    }
 
     private Greeting Greet() => new()
     {
@@ -109,11 +121,10 @@ internal sealed class RunExchange(RunParts parts)
 
     private async Task<Meeting?> MeetAsync(string address, bool mayRepeat, CancellationToken token)
     {
-        Greeting own = Greet();
         Greeting peer;
         try
         {
-            peer = await parts.Peer(address).MeetAsync(own, token);
+            peer = await parts.Peer(address).MeetAsync(Greet(), token);
         }
         catch (IOException)
         {
@@ -130,11 +141,9 @@ internal sealed class RunExchange(RunParts parts)
             return null;
         }
 
-        // The peer accepts this node's calls only after a greeting that has its run.
-        Meeting meeting = new(address, peer);
-        return Hear(peer) && mayRepeat && !HasRecorded(own, peer.Histories.Find(peer.Incarnation))
-            ? await MeetAsync(address, mayRepeat: false, token) ?? meeting
-            : meeting;
+        // After a break, the first greeting was too old for the peer to accept this node's calls.
+        (Meeting meeting, bool repeats) = (new(address, peer), mayRepeat && Accept(peer.Run) is null);
+        return Hear(peer) && repeats ? await MeetAsync(address, mayRepeat: false, token) ?? meeting : meeting;
     }
 
     /// <returns>Whether the histories agree.</returns>
@@ -162,9 +171,9 @@ internal sealed class RunExchange(RunParts parts)
                 return false;
             }
 
-            // A caller that used this node's votes without recording its run could also follow a witness (hazard X3).
+            // An uninformed caller could use the vote of a rolled-back node, and then overwrite a witness (hazard X3).
             Merge(peer.Histories);
-            if (Met.Note(peer, mayCall: HasRecorded(peer, known.Own)))
+            if (Met.Note(peer, mayCall: IsInformed(peer)))
             {
                 _earlierUptimeMs += Math.Max(0, peer.ClusterUptimeMs - (long)ClusterUptime.TotalMilliseconds);
                 _ = Ledger.SaveAsync(); // a new run should be on disk before this node has followed it for long

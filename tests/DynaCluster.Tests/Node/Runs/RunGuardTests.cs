@@ -24,6 +24,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     private readonly StoredRuns _disk = new() { Own = History(1, (1, 10)), Others = { History(2, (2, 10)) } };
     private readonly NodeDefinition _self = Node(1);
     private NodeState _stateOfThird = NodeState.Active;
+    private RunLedger _ledger = null!;
     private RebuildPlan? _plan;
     private int _restarts;
 
@@ -44,7 +45,7 @@ public sealed class RunGuardTests : IAsyncDisposable
         _stateOfThird = NodeState.Removed;
         _responses["node3:1"] = From(3, History(1, (1, 99)));
         RunGuard guard = Start();
-        guard.Exchange.Respond(From(2, History(1, (1, 99))));
+        guard.Exchange.Respond(From(2, History(1, (1, 10), (100, 99))));
         await guard.ConfirmAsync(acceptsLoss: false, Token); // holds another round
         Assert.Equal((null, 0), (guard.Doubt, _restarts));
         Assert.Null(guard.Exchange.Accept(From(2).Run));
@@ -90,6 +91,20 @@ public sealed class RunGuardTests : IAsyncDisposable
 
         guard.Exchange.Respond(From(3, ThisRun));
         guard.Exchange.Respond(unaware[0]); // a delayed greeting takes nothing back
+        Assert.NotNull(guard.Exchange.Accept(From(3).Run));
+    }
+
+    [Fact]
+    public async Task HazardX3_A_node_that_was_away_may_call_only_after_it_has_caught_up_with_this_history()
+    {
+        RunGuard guard = Start();
+        await _ledger.SaveAsync();
+        await guard.Exchange.MeetAsync([], Token);
+        await guard.Exchange.MeetAsync([], Token);
+        guard.Exchange.Respond(From(3, ThisRun));
+        Assert.Null(guard.Exchange.Accept(From(3).Run));
+
+        guard.Exchange.Respond(From(3, _ledger.Current.Own));
         Assert.NotNull(guard.Exchange.Accept(From(3).Run));
     }
 
@@ -199,8 +214,8 @@ public sealed class RunGuardTests : IAsyncDisposable
             new() { Whole = true, Revision = 1, Cluster = cluster, Nodes = { nodes }, Placements = { group } },
             CatalogSnapshot.Empty));
         RunGuard? guard = null;
-        RunLedger ledger = new(_disk, 100, static _ => Task.CompletedTask);
-        guard = new RunGuard(new RunParts(Guid.Empty, _self, ledger, catalog, _time, NullLogger.Instance)
+        _ledger = new(_disk, 100, static _ => Task.CompletedTask);
+        guard = new RunGuard(new RunParts(Guid.Empty, _self, _ledger, catalog, _time, NullLogger.Instance)
         {
             Peer = address => new ScriptedPeer(own =>
             {
