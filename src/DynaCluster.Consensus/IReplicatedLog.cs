@@ -134,6 +134,10 @@ public abstract class ReplicatedState
     {
     }
 
+    /// <summary>Called when a leader has another entry in the place of one that is committed here.</summary>
+    /// <returns>True if that is expected and the state will be replaced; false if it shows a bug.</returns>
+    public virtual bool TryGiveWay() => false;
+
     /// <summary>Returns the number of bytes that a snapshot would have to copy.</summary>
     public virtual long MeasureBytes() => 0;
 

@@ -149,7 +149,7 @@ public sealed partial class GroupLog
         bool replaces = first <= _last;
         if (first <= _commit)
         {
-            throw new InvariantBrokenException(
+            return _state.TryGiveWay() ? false : throw new InvariantBrokenException(
                 $"group {Identity.Group}: the leader's entry {first} differs from the committed entry");
         }
 

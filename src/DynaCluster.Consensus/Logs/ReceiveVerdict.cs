@@ -12,6 +12,7 @@ public enum ReceiveVerdict
     /// <summary>The preceding entry is missing from this log or has a different term.</summary>
     Mismatch,
 
-    /// <summary>Too much data is queued or not yet applied. The leader may resend the entries later.</summary>
+    /// <summary>Too much data is queued or not yet applied, or the state waits for its replacement. The leader may
+    /// resend the entries later.</summary>
     Busy,
 }

@@ -80,6 +80,9 @@ public sealed record NodeParts
 
     public FlushLimits Flushing { get; init; } = new();
 
+    /// <summary>Whether an operator has ever let a node of this cluster continue from an older state.</summary>
+    public Func<bool> IsLossAccepted { get; init; } = static () => false;
+
     /// <summary>Whether this node's own disk is nearly full.</summary>
     public Func<bool> IsDiskNearlyFull { get; init; } = static () => false;
 

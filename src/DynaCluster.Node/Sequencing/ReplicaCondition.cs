@@ -47,6 +47,15 @@ internal sealed class ReplicaCondition
         }
     }
 
+    public void NoteOverruled()
+    {
+        if (_checks.Damage != ReplicaDamage.Outvoted)
+        {
+            Change(static checks => (checks.Damage, checks.DamageReason) =
+                (ReplicaDamage.Outvoted, "It has writes that the other replicas lost when they were rolled back."));
+        }
+    }
+
     /// <summary>Schedules the next verification. One that has passed also shows that a read error was transient.
     /// </summary>
     /// <param name="passed">The checks when a verification began that has passed; null if it has not.</param>

@@ -64,5 +64,7 @@ public sealed class WatchedState(LogWatch watch, ReplicaIdentity replica, Replic
 
     public override void Suspect() => state.Suspect();
 
+    public override bool TryGiveWay() => state.TryGiveWay();
+
     public override void RequestFlush() => state.RequestFlush();
 }

@@ -69,7 +69,12 @@ internal sealed class SimulatedSupply(SimulatedNode node, NodeControl control, N
     }
 
     public override void SetAside(ReplicaIdentity replica)
-        => throw new SimulationException($"{replica} was outvoted, although no comparison has run.");
+    {
+        if (!control.Runs.Ledger.IsLossAccepted)
+        {
+            throw new SimulationException($"{replica} was outvoted, without a comparison or an accepted loss.");
+        }
+    }
 
     public override void Discard(FetchedState state) => _fetched.Remove(state.Name);
 

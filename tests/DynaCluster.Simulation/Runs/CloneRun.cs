@@ -224,11 +224,18 @@ public sealed class CloneRun
             }
         }
 
-        while (await connection.WriteAsync(table.Put(new RowKey("last", 0), 0)) is not { Error: null })
+        // An overruled replica is repaired only after its group has had enough new writes (hazard X15).
+        for (int number = 0;
+            await connection.WriteAsync(table.Put(new RowKey($"last-{number}", 0), 0)) is not { Error: null }
+                || Running.Any(HasDamagedItems);
+            number++)
         {
-            await Task.Delay(s_pause, _world.Time);
+            await Task.Delay(s_pause, _world.Time); // virtual: paces the writes
         }
     }
+
+    private static bool HasDamagedItems(SimulatedNode node) => node.Serving?.Host?.Replicas.Any(
+        static replica => replica.Identity.Group > 0 && replica.Checks.Damage != ReplicaDamage.None) == true;
 
     private bool IsHealthy()
     {

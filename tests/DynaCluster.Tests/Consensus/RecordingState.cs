@@ -30,6 +30,10 @@ public sealed class RecordingState : ReplicatedState
 
     public bool FlushesWhenAsked { get; init; }
 
+    public bool GivesWay { get; set; }
+
+    public override bool TryGiveWay() => GivesWay;
+
     public int FlushRequests { get; private set; }
 
     /// <summary>Runs before every apply.</summary>
