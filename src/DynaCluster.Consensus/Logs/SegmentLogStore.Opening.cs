@@ -142,6 +142,19 @@ public sealed partial class SegmentLogStore
         }
 
         RepeatLastWrite(newest, last);
+        headless.ForEach(EraseHeader);
+    }
+
+    /// <summary>
+    /// A later header in the same file repeats most of a torn one. If it were torn too, it could complete the first,
+    /// which would then hide every commit between the two.
+    /// </summary>
+    private void EraseHeader(LogSegment segment)
+    {
+        if (segment.Capacity >= Limits.LogPageBytes)
+        {
+            segment.Write(new byte[Limits.LogPageBytes], 0, _sync);
+        }
     }
 
     /// <summary>

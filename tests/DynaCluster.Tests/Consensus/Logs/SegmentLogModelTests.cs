@@ -28,6 +28,10 @@ public sealed class SegmentLogModelTests
     public void HazardR21_so_it_is_while_encryption_begins_and_its_keys_rotate()
         => Gen.Int.Sample(seed => Run(new Random(seed), rotates: true), iter: 20, threads: 1);
 
+    /// <summary>With this seed, two power losses tear the header of one file, and a commit lies between them.</summary>
+    [Fact]
+    public void Hazard11_two_torn_headers_do_not_add_up_to_an_outdated_one() => Run(new Random(100731), rotates: true);
+
     private static void Run(Random random, bool rotates)
     {
         using TemporaryFolder folder = new();
