@@ -45,7 +45,7 @@ public abstract class SalvageOutput(IObjectStore store, SalvageSource source, Ti
                 CancellationToken = token,
             },
             (one, ending) => WritePartAsync(
-                one.Job, one.Part, source.Read(one.Job.Table, (int)one.Part.Group - 1), ending));
+                one.Job, one.Part, Until(source.Read(one.Job.Table, (int)one.Part.Group - 1), ending), token));
     }
 
     /// <summary>Writes the manifests.</summary>
@@ -79,6 +79,17 @@ public abstract class SalvageOutput(IObjectStore store, SalvageSource source, Ti
         lock (random)
         {
             return new Random(random.Next());
+        }
+    }
+
+    /// <summary>After the failure of one part, the others stop between items. A cancelled write could still create its
+    /// file after <see cref="DiscardAsync"/>.</summary>
+    private static IEnumerable<ArchiveRecord> Until(IEnumerable<ArchiveRecord> items, CancellationToken ending)
+    {
+        foreach (ArchiveRecord item in items)
+        {
+            ending.ThrowIfCancellationRequested();
+            yield return item;
         }
     }
 }
