@@ -134,8 +134,12 @@ public abstract class ReplicatedState
     {
     }
 
-    /// <summary>Called when a leader has another entry in the place of one that is committed here.</summary>
-    /// <returns>True if that is expected and the state will be replaced; false if it shows a bug.</returns>
+    /// <summary>An existing log that is in a lower term moves to this one when it opens.</summary>
+    public virtual long TermFloor { get; init; }
+
+    /// <summary>Called when a leader of a later era has another entry in the place of one that is committed here.
+    /// </summary>
+    /// <returns>False if this state cannot be replaced.</returns>
     public virtual bool TryGiveWay() => false;
 
     /// <summary>Returns the number of bytes that a snapshot would have to copy.</summary>

@@ -3,6 +3,7 @@ using DynaCluster.Bench.Clusters;
 using DynaCluster.Chaos.Clusters;
 using DynaCluster.Client;
 using DynaCluster.Client.Admin;
+using DynaCluster.Placement.Plans;
 using DynaCluster.Processes;
 using DynaCluster.Protocol;
 
@@ -16,8 +17,8 @@ internal sealed record ClusterShape(string Name)
     /// <summary>A multiple of three.</summary>
     public int Nodes { get; init; } = 3;
 
-    /// <summary>Null for the default on this machine. With a number, the start also waits until the data groups'
-    /// leaders are spread evenly, which older builds may never reach.</summary>
+    /// <summary>Null for the default on this machine. With a number, the start also waits until no transfer would
+    /// spread the leaders more evenly, which older builds may never reach.</summary>
     public int? Groups { get; init; }
 
     /// <summary>Turns off signatures, TLS, encryption and point-in-time recovery.</summary>
@@ -117,6 +118,10 @@ internal sealed class ProductionCluster : IAsyncDisposable
 
     private static int SpreadOf(IEnumerable<int> counts) => counts.Max() - counts.Min();
 
+    /// <summary>Some placements of the replicas allow no even spread of the leaders.</summary>
+    private static bool IsSettled(IEnumerable<GroupReport> groups) => LeaderPlan.Next([.. groups.Select(static one
+        => new LedGroup(one.Group, one.LeaderNode, [.. one.Replicas.Select(static replica => replica.Node)]))]) is null;
+
     private async Task WaitUntilBalancedAsync()
     {
         using AdminClient admin = new(
@@ -129,8 +134,7 @@ internal sealed class ProductionCluster : IAsyncDisposable
                 [.. status.Nodes.Where(static node => node.Alive).Select(static node => node.Definition)];
             return nodes.Length == _shape.Nodes && ClusterOperator.IsSteady(status, Zones)
                 && SpreadOf(nodes.Select(node => ClusterOperator.ReplicasOn(status, node.Id))) <= 1
-                && AreEven(status.Groups)
-                && (_shape.Groups is null || AreEven(status.Groups.Where(static one => one.Group > 0)));
+                && (_shape.Groups is null ? AreEven(status.Groups) : IsSettled(status.Groups));
 
             bool AreEven(IEnumerable<GroupReport> groups)
                 => SpreadOf(nodes.Select(node => groups.Count(one => one.LeaderNode == node.Id))) <= 1;

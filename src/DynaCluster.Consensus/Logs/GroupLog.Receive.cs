@@ -17,8 +17,8 @@ public sealed partial class GroupLog
     public LogPosition Committed => Read(() => new LogPosition(_commit, TermOf(_commit)));
 
     /// <summary>
-    /// Whether this log contains the position. An index before the log's start counts as contained, because truncated
-    /// entries were committed and every leader has them.
+    /// Whether this log contains the position. An index before the log's start counts as contained unless its term is
+    /// too high for that, because truncated entries were committed and every leader has them.
     /// </summary>
     public bool Contains(LogPosition place)
     {
@@ -113,8 +113,13 @@ public sealed partial class GroupLog
         return CommitIndex;
     }
 
-    private bool Holds(LogPosition place)
-        => place.Index < _start.Position.Index || (place.Index <= _last && TermOf(place.Index) == place.Term);
+    private bool Holds(LogPosition place) => place.Index < _start.Position.Index
+        ? place.Term <= _start.Position.Term
+        : place.Index <= _last && TermOf(place.Index) == place.Term;
+
+    /// <summary>A leader may lack committed entries only if it continues from an older snapshot (hazard X15).
+    /// </summary>
+    private bool TryGiveWay() => TermEras.EraOf(_ballot.Term) > TermEras.EraOf(TermOf(_commit)) && _state.TryGiveWay();
 
     private ReceiveVerdict? CheckReceive(long term, LogPosition previous)
     {
@@ -123,7 +128,9 @@ public sealed partial class GroupLog
             return ReceiveVerdict.OtherTerm;
         }
 
-        return Holds(previous) ? null : ReceiveVerdict.Mismatch;
+        return Holds(previous) ? null
+            : previous.Index <= _commit && TryGiveWay() ? ReceiveVerdict.Busy
+            : ReceiveVerdict.Mismatch;
     }
 
     /// <summary>Counts the leading entries that are already in the log.</summary>
@@ -149,7 +156,7 @@ public sealed partial class GroupLog
         bool replaces = first <= _last;
         if (first <= _commit)
         {
-            return _state.TryGiveWay() ? false : throw new InvariantBrokenException(
+            return TryGiveWay() ? false : throw new InvariantBrokenException(
                 $"group {Identity.Group}: the leader's entry {first} differs from the committed entry");
         }
 

@@ -94,6 +94,10 @@ public sealed partial class GroupLog : IAsyncDisposable
                 (LogMetadataKey.Start, log._start.Encode()),
                 (LogMetadataKey.Ballot, log._ballot.Encode()));
         }
+        else if (log._ballot.Term < state.TermFloor)
+        {
+            await log.UpdateTermAsync(state.TermFloor, resetVote: true);
+        }
 
         log._applying = log.ApplyCommittedAsync();
         return log;

@@ -45,7 +45,8 @@ public abstract class SalvageOutput(IObjectStore store, SalvageSource source, Ti
                 CancellationToken = token,
             },
             (one, ending) => WritePartAsync(
-                one.Job, one.Part, Until(source.Read(one.Job.Table, (int)one.Part.Group - 1), ending), token));
+                one.Job, one.Part, Until(source.Read(one.Job.Table, (int)one.Part.Group - 1), ending),
+                CancellationToken.None));
     }
 
     /// <summary>Writes the manifests.</summary>
@@ -82,7 +83,7 @@ public abstract class SalvageOutput(IObjectStore store, SalvageSource source, Ti
         }
     }
 
-    /// <summary>After the failure of one part, the others stop between items. A cancelled write could still create its
+    /// <summary>After a failure or a signal, the parts stop between items. A cancelled write could still create its
     /// file after <see cref="DiscardAsync"/>.</summary>
     private static IEnumerable<ArchiveRecord> Until(IEnumerable<ArchiveRecord> items, CancellationToken ending)
     {

@@ -286,7 +286,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
             ? disks.LacksQuorum(members, isNearlyFull)
             : isNearlyFull,
         IsOtherDiskLow = members => _fitness?.Disks.IsLowOnAnyOf(members) == true,
-        IsLossAccepted = () => Runs.IsLossAccepted,
+        TermFloor = () => Runs.Current.TermFloor,
         Voters = snapshots => new CatalogVoterPlan(_catalog, snapshots),
         ReachCluster = own => _cluster = new ClusterPartitions(() => Table, LinkTo, own)
         {

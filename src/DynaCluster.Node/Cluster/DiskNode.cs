@@ -211,7 +211,7 @@ public sealed class DiskNode : IAsyncDisposable
             Flushing = own.Shares.Flushing,
             IsDiskNearlyFull = () => IsNearlyFull,
             IsDiskLow = members => IsLow || parts.IsOtherDiskLow(members),
-            IsLossAccepted = parts.IsLossAccepted,
+            TermFloor = parts.TermFloor,
         };
 
     private async Task PaceCheckAsync(int bytes, CancellationToken token)

@@ -48,8 +48,8 @@ public sealed record DiskNodeParts
     /// <summary>Whether another node with one of these voters has reported that its disk is low.</summary>
     public Func<Membership, bool> IsOtherDiskLow { get; init; } = static _ => false;
 
-    /// <inheritdoc cref="NodeParts.IsLossAccepted"/>
-    public Func<bool> IsLossAccepted { get; init; } = static () => false;
+    /// <inheritdoc cref="NodeParts.TermFloor"/>
+    public Func<long> TermFloor { get; init; } = static () => 0;
 
     /// <inheritdoc cref="NodeParts.ReachCluster"/>
     public required Func<IPartitionChannel, IPartitionChannel> ReachCluster { get; init; }

@@ -80,8 +80,8 @@ public sealed record NodeParts
 
     public FlushLimits Flushing { get; init; } = new();
 
-    /// <summary>Whether an operator has ever let a node of this cluster continue from an older state.</summary>
-    public Func<bool> IsLossAccepted { get; init; } = static () => false;
+    /// <summary>The lowest term in which replicas continue; 0 unless an operator has accepted a loss here.</summary>
+    public Func<long> TermFloor { get; init; } = static () => 0;
 
     /// <summary>Whether this node's own disk is nearly full.</summary>
     public Func<bool> IsDiskNearlyFull { get; init; } = static () => false;

@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Model.Log;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
@@ -263,6 +264,7 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         };
         (all.Own.Era, all.Accusation) = (all.Accusation.Era + 1, null);
         all.Others.Clear();
+        all.TermFloor = Math.Max(all.TermFloor, TermEras.FirstTermAt(parts.Time.GetUtcNow()));
     }
 
     /// <summary>The members' addresses by every source. The seeds help while a member may have moved.</summary>

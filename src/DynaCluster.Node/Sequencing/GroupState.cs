@@ -21,8 +21,6 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
     /// <summary>The replica's condition; null if nothing checks it.</summary>
     public ReplicaCondition? Condition { get; init; }
 
-    public Func<bool> IsLossAccepted { get; init; } = static () => false;
-
     public override bool IsDamaged => Condition?.IsDamaged == true;
 
     public override long AppliedIndex => state.AppliedIndex;
@@ -75,17 +73,10 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
 
     public override void Suspect() => Condition?.RequestVerification();
 
-    /// <summary>Older snapshots may have formed a majority before this replica's newer one was started (hazard X15).
-    /// </summary>
     public override bool TryGiveWay()
     {
-        if (Condition is null || !IsLossAccepted())
-        {
-            return false;
-        }
-
-        Condition.NoteOverruled();
-        return true;
+        Condition?.NoteOverruled();
+        return Condition is not null;
     }
 
     public override void RequestFlush() => state.RequestFlush();

@@ -36,9 +36,6 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
     public IReadOnlyList<RunHistory> Histories
         => _current is { Own: { } own } all ? [own, .. all.Others] : _current.Others;
 
-    /// <summary>Whether an operator has ever let one of these nodes continue from an older state.</summary>
-    public bool IsLossAccepted => Histories.Any(static history => history.Era > 0);
-
     /// <summary>Changes a copy of the content, which the next save stores.</summary>
     public void Change(Action<StoredRuns> change)
     {

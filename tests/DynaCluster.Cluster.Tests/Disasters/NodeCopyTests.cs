@@ -81,6 +81,8 @@ public sealed class NodeCopyTests : IDisposable
         await runbook.RunAsync("dyna node confirm", Runbook.Data, places[1].Data);
         await UntilHealthyAsync(cluster);
         await runbook.RunAsync("dyna status", Runbook.Data, places[0].Data);
+        Assert.Matches( // hazard X16
+            @"leader of group 1 in term \d{16}", File.ReadAllText(places[0].Log) + File.ReadAllText(places[1].Log));
         await cluster.VerifyAsync();
         await new RoundTable(cluster.Sdk) { Round = round }.CheckAsync();
         Assert.DoesNotContain("later", (await cluster.Sdk.ListTablesAsync(Token)).TableNames);

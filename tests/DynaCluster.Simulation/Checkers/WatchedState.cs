@@ -64,6 +64,8 @@ public sealed class WatchedState(LogWatch watch, ReplicaIdentity replica, Replic
 
     public override void Suspect() => state.Suspect();
 
+    public override long TermFloor => state.TermFloor;
+
     public override bool TryGiveWay() => state.TryGiveWay();
 
     public override void RequestFlush() => state.RequestFlush();

@@ -249,7 +249,7 @@ public sealed partial class SimulatedNode
                 FlushScheduler = process.Scheduler,
                 Flushing = forms.Flushing,
                 IsDiskLow = _ => IsDiskLow,
-                IsLossAccepted = () => control?.Runs.Ledger.IsLossAccepted == true,
+                TermFloor = () => control?.Runs.Ledger.Current.TermFloor ?? 0,
             });
     }
 

@@ -30,9 +30,9 @@ public sealed class RecordingState : ReplicatedState
 
     public bool FlushesWhenAsked { get; init; }
 
-    public bool GivesWay { get; set; }
+    public bool HasGivenWay { get; private set; }
 
-    public override bool TryGiveWay() => GivesWay;
+    public override bool TryGiveWay() => HasGivenWay = true;
 
     public int FlushRequests { get; private set; }
 

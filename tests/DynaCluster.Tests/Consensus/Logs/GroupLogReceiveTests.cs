@@ -173,10 +173,7 @@ public sealed class GroupLogReceiveTests
         await bed.FollowAsync(2);
         await Assert.ThrowsAsync<InvariantBrokenException>(
             () => bed.Log.ReceiveAsync(2, default, GroupLogBed.Entries(2, 1, 1)).AsTask());
-
-        bed.State.GivesWay = true; // hazard X15
-        Assert.Equal(ReceiveVerdict.Busy, await bed.Log.ReceiveAsync(2, default, GroupLogBed.Entries(2, 1, 1)));
-        Assert.Equal(5, bed.Log.LastIndex);
+        Assert.False(bed.State.HasGivenWay);
     }
 
     [Fact]
