@@ -141,8 +141,23 @@ internal sealed class ProductionCluster : IAsyncDisposable
         });
     }
 
+    /// <summary>A node opens its HTTP port a moment after its replicas are steady.</summary>
+    private async Task<bool> AreReadyAsync()
+    {
+        try
+        {
+            await Task.WhenAll(Target.Endpoints.Select(url => _http.GetStringAsync(new Uri(url + "/readyz"))));
+            return true;
+        }
+        catch (HttpRequestException) when (_nodes.Places.All(place => _nodes.IsRunning(place.Index)))
+        {
+            return false;
+        }
+    }
+
     private async Task FillAsync()
     {
+        await BackupRequests.WaitUntilAsync("all nodes are ready", AreReadyAsync);
         await Dataset.CallAsync(_http, Target, "CreateTable", OrderTable.Definition);
         await Parallel.ForEachAsync(
             _routers, async (router, _) => await Dataset.WaitAsync(_http, router, OrderTable.Name));
