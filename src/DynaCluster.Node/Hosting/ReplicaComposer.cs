@@ -122,7 +122,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         {
             CreateChildAsync = entry => Children.CreateAsync(identity, state, entry),
             Condition = condition,
-            TermFloor = parts.TermFloor(),
+            FindTermFloor = parts.TermFloor,
         });
         GroupClock clock = new(parts.Clock, () => log.Members.IsAlone(identity.Replica));
         var sequencer = new GroupSequencer(new SequencerParts

@@ -21,6 +21,11 @@ internal sealed class GroupState(PartitionState state, EntriesInFlight inFlight,
     /// <summary>The replica's condition; null if nothing checks it.</summary>
     public ReplicaCondition? Condition { get; init; }
 
+    /// <summary>A held node composes its replicas before it is confirmed, and opens their logs afterwards.</summary>
+    public Func<long> FindTermFloor { get; init; } = static () => 0;
+
+    public override long TermFloor => FindTermFloor();
+
     public override bool IsDamaged => Condition?.IsDamaged == true;
 
     public override long AppliedIndex => state.AppliedIndex;
