@@ -26,7 +26,11 @@ COPY --from=build /usr/share/zoneinfo /usr/share/zoneinfo
 COPY --from=build --chown=1654:1654 /image/data /data
 # A new volume that is mounted at /archive for --archive takes its owner from this empty directory.
 COPY --from=build --chown=1654:1654 /image/data /archive
-ENV PATH="/app:$PATH" DYNA_DATA=/data
+# Compose files for DynamoDB Local work in its home directory, and mount a volume below it.
+COPY --from=build --chown=1654:1654 /image/data /home/dynamodblocal
+COPY --from=build --chown=1654:1654 /image/data /home/dynamodblocal/data
+# The last variable makes local mode listen on all addresses.
+ENV PATH="/app:$PATH" DYNA_DATA=/data DYNACLUSTER_IN_IMAGE=true
 # Limit the managed heap to half of the memory (the value is hexadecimal: 0x32 is 50 %). RocksDB allocates outside the
 # heap, and the total must stay below the container's memory limit.
 ENV DOTNET_GCHeapHardLimitPercent=32

@@ -26,6 +26,7 @@ Use from outside
   tutorials           The commands of the README and the tutorials, as written. Needs the AWS CLI and user namespaces.
   migration           dyna copy under random faults, kills and long breaks.
   triggers            dyna trigger, also under kills of triggers and nodes, and the Orders sample. Needs node.
+  local               DynamoDB Local's flags, --health, and dyna through the HTTP port.
   backups             Backups, restores and exports under kills and archive faults, also with S3. Installs SeaweedFS.
   terraform           OpenTofu with the AWS provider against two regions. Needs micromamba.
   kinesis             Kinesis destinations against kinesalite, with leader kills and outages. Needs node.
@@ -175,7 +176,8 @@ suite_lint() {
   scripts/lint
   actionlint
   sed -n '/^on: push/,/make test/p' docs/how-to/test-in-containers.md | actionlint -
-  artifacts/python/bin/mypy --strict --cache-dir artifacts/mypy deploy/python/dynacluster deploy/release/packages.py
+  artifacts/python/bin/mypy --strict --cache-dir artifacts/mypy deploy/python/dynacluster deploy/release/packages.py \
+    src/DynaCluster.Cli/Triggers/lambda_host.py
   (cd tests/console && npm ci --no-audit --no-fund --loglevel=error >/dev/null && node_modules/.bin/tsc)
   npm ci --prefix samples/Orders --no-audit --no-fund --loglevel=error >/dev/null
   tests/console/node_modules/.bin/tsc --project samples/Orders
@@ -194,8 +196,12 @@ suite_migration() {
   run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=migration
 }
 
+suite_local() {
+  run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=local
+}
+
 suite_triggers() {
-  needs node npm
+  needs node npm python3
   run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=triggers
   samples/Orders/run --check
 }

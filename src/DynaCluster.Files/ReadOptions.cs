@@ -63,6 +63,9 @@ public sealed record ReadOptions
     /// with its manifests and a full export.</summary>
     public bool IsOfService { get; init; }
 
+    /// <summary>The user cannot pass the options of dyna import, so messages advise a change of the file.</summary>
+    public bool IsOfSeed { get; init; }
+
     /// <summary>Is told what was found out, and what looks incomplete.</summary>
     public Action<string> Tell { get; init; } = static _ => { };
 
@@ -86,13 +89,16 @@ public sealed record ReadOptions
 
     /// <summary>That a name is missing, with the one that was likely meant.</summary>
     /// <param name="kind">column or attribute.</param>
-    internal static string Missing(string kind, string name, IReadOnlyList<string> names)
+    internal string Missing(string kind, string name, IReadOnlyList<string> names)
         => $"there is no {kind} {InputException.Shown(name)}"
             + (names.FirstOrDefault(one => AreAlike(one, name)) is { } near
                 ? $", but there is {InputException.Shown(near)}: "
-                    + $"use dyna import --rename {Model.ShellWord.Of($"{near}={name}")}"
+                    + Advice($"use dyna import --rename {Model.ShellWord.Of($"{near}={name}")}", "rename it")
                 : $" among {string.Join(", ", names.Take(8).Select(InputException.Shown))}: "
-                    + "use dyna import --rename OLD=NEW");
+                    + Advice("use dyna import --rename OLD=NEW", "add it"));
+
+    /// <summary>Selects a remedy that the user can apply.</summary>
+    internal string Advice(string byOption, string inFile) => IsOfSeed ? inFile : byOption;
 
     internal static bool AreAlike(string one, string other)
         => one.Where(char.IsLetterOrDigit).Select(char.ToUpperInvariant)

@@ -72,6 +72,7 @@ public static partial class Limits
     public const int HttpReceiveBytesMax = 128 * 1024;
     public const int HttpHeadersBytesMax = 32 * 1024;
     public static readonly TimeSpan HttpHeadersDuration = TimeSpan.FromSeconds(30);
+    public static readonly TimeSpan HttpIdleDuration = TimeSpan.FromSeconds(130);
 
     /// <summary>The longest body of a request that runs on the thread which received it.</summary>
     public const int InlineRequestBytesMax = 4 * 1024;

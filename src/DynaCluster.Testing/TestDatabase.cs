@@ -51,6 +51,12 @@ public sealed class TestDatabase : IAsyncDisposable
             await database.ListenAsync(limit.Token);
             return database;
         }
+        catch (OperationCanceledException e) when (!token.IsCancellationRequested)
+        {
+            await database.DisposeAsync();
+            throw new InvalidOperationException(
+                $"The server did not start within {s_startDuration}:{Environment.NewLine}{database.Said()}", e);
+        }
         catch
         {
             await database.DisposeAsync();
@@ -60,10 +66,17 @@ public sealed class TestDatabase : IAsyncDisposable
 
     /// <summary>Deletes all tables and backups, and applies the server's <c>--seed</c> again.</summary>
     /// <exception cref="InvalidOperationException">The server refused, or could not finish.</exception>
-    public async Task ResetAsync(CancellationToken token = default)
+    public Task ResetAsync(CancellationToken token = default) => ResetAsync(keepTables: false, token);
+
+    /// <summary>Deletes all backups, and all tables or only their items. Applies the server's <c>--seed</c> again.
+    /// </summary>
+    /// <param name="keepTables">Whether the tables stay, including those that a test has created.</param>
+    /// <exception cref="InvalidOperationException">The server refused, or could not finish.</exception>
+    public async Task ResetAsync(bool keepTables, CancellationToken token = default)
     {
+        Uri url = new(Endpoint + (keepTables ? "/reset?keep=tables" : "/reset"));
         using HttpClient http = new(new SocketsHttpHandler { UseProxy = false });
-        using HttpResponseMessage response = await http.PostAsync(new Uri(Endpoint + "/reset"), null, token);
+        using HttpResponseMessage response = await http.PostAsync(url, null, token);
         if (!response.IsSuccessStatusCode)
         {
             throw new InvalidOperationException(await response.Content.ReadAsStringAsync(token));

@@ -69,6 +69,25 @@ public sealed class ImageTests
         Assert.Equal(["songs"], (await client.ListTablesAsync(Token)).TableNames);
     }
 
+    /// <summary>The settings are those of AWS's Compose file for DynamoDB Local.</summary>
+    [Fact(Skip = Lack, SkipUnless = nameof(HasImage))]
+    public async Task It_replaces_the_image_of_DynamoDB_Local()
+    {
+        await using IVolume volume = new VolumeBuilder().Build();
+        await using IContainer container = new ContainerBuilder(Image!) // the test is skipped without it
+            .WithCommand("-jar", "DynamoDBLocal.jar", "-sharedDb", "-dbPath", "./data")
+            .WithWorkingDirectory("/home/dynamodblocal").WithVolumeMount(volume, "/home/dynamodblocal/data")
+            .WithPortBinding(Port, assignRandomHostPort: true)
+            .WithWaitStrategy(Wait.ForUnixContainer().UntilContainerIsHealthy())
+            .Build();
+        await container.StartAsync(Token);
+        await container.ExecAsync(["dyna", "table", "create", "things", "--key", "pk"], Token);
+        using AmazonDynamoDBClient client = CreateClient(container);
+        Assert.Equal(["things"], (await client.ListTablesAsync(Token)).TableNames);
+        ExecResult unwritable = await container.ExecAsync(["dynacluster", "-sharedDb", "-dbPath", "/app"], Token);
+        Assert.Contains("chown -R 1654:1654", unwritable.Stderr, StringComparison.Ordinal);
+    }
+
     /// <returns>When its own health check says that it serves requests.</returns>
     private static async Task<IContainer> StartAsync(IVolume? volume)
     {

@@ -32,7 +32,7 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
         TableDefinition[] tables =
         [
             .. context.Catalog.Current.UserTables()
-                .Where(one => table.Length == 0 || one.Name == table),
+                .Where(one => (table.Length == 0 || one.Name == table) && TriggerTag.Of(one) is null),
         ];
         foreach (TableDefinition[] some in tables.Chunk(TablesPerChange))
         {

@@ -123,7 +123,8 @@ internal sealed class UsageBooker(TableMeters meters, CapacityContext context) :
 
                 TableUsage table = new() { Table = meter.Definition.Id, Name = meter.Definition.Name };
                 ResourceUsage[] taken = [.. meter.TakeBookable().Select(TakeUsage).OfType<ResourceUsage>()];
-                table.Resources.Add(isSupported ? taken : []); // booked later, it would count as one burst
+                bool isBooked = isSupported && TriggerTag.Of(meter.Definition) is null;
+                table.Resources.Add(isBooked ? taken : []); // booked later, it would count as one burst
                 if (bookings[^1].Tables.Sum(static one => one.Resources.Count) >= ResourcesPerBookingMax)
                 {
                     bookings.Add(new UsageBooking());

@@ -48,6 +48,7 @@ internal static class UsageRecords
             });
         }
 
+        Dictionary<(uint Day, string Table), double> hours = []; // tests create a table of one name many times
         using IStorageCursor cursor = Open(state, (uint)first);
         while (cursor.MoveNext())
         {
@@ -56,6 +57,8 @@ internal static class UsageRecords
             foreach (ResourceUsage resource in
                 request.Table.Length == 0 || request.Table == record.Name ? record.Resources : [])
             {
+                (uint, string) day = (DayOf(cursor.Key), record.Name);
+                hours[day] = hours.GetValueOrDefault(day) + (resource.Index == "" ? resource.Total?.Hours ?? 0 : 0);
                 AddHoldings(RowOf(record.Name, resource.Index, ""), resource, isToday);
                 foreach (OperationUsage operation in resource.Operations)
                 {
@@ -64,6 +67,7 @@ internal static class UsageRecords
             }
         }
 
+        response.Hours = hours.GroupBy(static one => one.Key.Day).Sum(static day => day.Max(static one => one.Value));
         response.Rows.Add(rows.Values.OrderBy(static row => row.Table == "*")
             .ThenBy(static row => $"{row.Table} {row.Index} {row.Operation}", StringComparer.Ordinal));
         return response;

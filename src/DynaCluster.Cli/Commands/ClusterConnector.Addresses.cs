@@ -26,7 +26,8 @@ internal sealed partial class ClusterConnector
     {
         void Ignore(string reason, bool mayBeDown) => _context.Errors.WriteLine(IsDestructive && mayBeDown
             ? throw new CliException($"{reason}. Start that server, or specify a server with --endpoint.")
-            : $"Warning: {reason}. Using the default server {s_usual} instead. Use --endpoint to select another.");
+            : $"Warning: {reason}. Using the default server {ServerAddress.Usual} instead. Use --endpoint to select "
+                + "another.");
 
         if (parsed.GetValue(_folder) is null
             && await ServerAddress.OfVariablesAsync(Ignore, token) is { } named)
@@ -37,7 +38,7 @@ internal sealed partial class ClusterConnector
         }
 
         return parsed.GetValue(_folder) is null && parsed.GetValue(_region) is null
-            ? new ServerAddress(s_usual)
+            ? ServerAddress.Usual
             : throw new CliException($"There is no lab in {LabFolder.Find(parsed.GetValue(_folder))}. Start one with "
                 + "`dyna lab up`, or specify a server with --endpoint.");
     }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using DynaCluster.Archive.Aws;
 using DynaCluster.Cli.Lab;
+using DynaCluster.Cli.Moving;
 using DynaCluster.Client;
 using DynaCluster.Client.Admin;
 using DynaCluster.Model.Errors;
@@ -14,12 +15,11 @@ namespace DynaCluster.Cli.Commands;
 /// variables, and last the default port on this machine.</summary>
 internal sealed partial class ClusterConnector
 {
-    private static readonly string s_usual = FormattableString.Invariant($"127.0.0.1:{Endpoint.UsualPort}");
     private readonly Option<string?> _endpoint = new("--endpoint")
     {
         Description = "HTTP or gRPC address of any node, for example http://127.0.0.1:8000. Separate several addresses "
             + "with commas. Default: the node in --data, else a node of the lab in --dir, else the node in DYNA_DATA, "
-            + $"else AWS_ENDPOINT_URL_DYNAMODB or AWS_ENDPOINT_URL, else {s_usual}.",
+            + $"else AWS_ENDPOINT_URL_DYNAMODB or AWS_ENDPOINT_URL, else {ServerAddress.Usual} or its port 8000.",
         HelpName = "ADDRESS",
     };
 
@@ -89,7 +89,7 @@ internal sealed partial class ClusterConnector
     /// <summary>For items and tables. The client is the caller's.</summary>
     public async Task<DynaClient> ConnectAsync(ParseResult parsed, CancellationToken token)
     {
-        if (Array.Exists(await ResolveAsync(parsed, token), static address => address.Http is not null))
+        if (Array.Exists(await ResolveAsync(parsed, token), static one => (one.Fallback ?? one).Http is not null))
         {
             await ReachAsync(parsed, token);
         }
@@ -108,8 +108,19 @@ internal sealed partial class ClusterConnector
 
     /// <summary>Checks that a node responds and accepts the credentials, which need no permission for that.</summary>
     /// <exception cref="AdminException">None does.</exception>
-    public async Task ReachAsync(ParseResult parsed, CancellationToken token)
-        => (await OpenAsync(parsed, token, needsStatus: false)).Client.Dispose();
+    /// <returns>The status; an empty one if the caller may not see it.</returns>
+    public async Task<ClusterStatusResponse> ReachAsync(ParseResult parsed, CancellationToken token)
+    {
+        (AdminClient client, ClusterStatusResponse status) = await OpenAsync(parsed, token, needsStatus: false);
+        client.Dispose();
+        return status;
+    }
+
+    /// <summary>The HTTP API of the connected server. The address that the user gave is the likeliest to work.
+    /// </summary>
+    public AwsTarget AwsTargetOf(ParseResult parsed, ClusterStatusResponse status) => new(
+        _addresses[0].Http?.GetLeftPart(UriPartial.Authority) ?? AwsTarget.Of(status).Url,
+        status.Region.Length > 0 ? status.Region : SecurityOf(parsed).Region);
 
     /// <summary>A client that waits out a restart. Call it after <see cref="OpenAsync"/>.</summary>
     public DynaClient CreatePatientClient(ParseResult parsed, bool retriesThrottled = true)
@@ -128,7 +139,8 @@ internal sealed partial class ClusterConnector
     {
         Endpoints = [.. _addresses.Select(static address => address.Grpc)],
         Security = SecurityOf(parsed),
-        FollowsPartitions = FindOperator(parsed) is null, // its key counts at one node
+        FollowsPartitions = FindOperator(parsed) is null // its key counts at one node
+            && !Array.Exists(_addresses, static address => address.IsHttpPort),
     };
 
     /// <summary>What the lab calls the nodes, by their ids in the cluster; none if the cluster is no lab.</summary>
@@ -163,35 +175,30 @@ internal sealed partial class ClusterConnector
         AdminException? last = null;
         foreach (ServerAddress address in addresses)
         {
-            AdminClient client = new(address.Grpc, SecurityOf(parsed));
-            try
+            AdminException? first = null;
+            foreach (ServerAddress way in address.Fallback is { } http ? [address, http] : (ServerAddress[])[address])
             {
-                ClusterStatusResponse status = await client.StatusAsync(token);
-                string found = GrpcLocation.FingerprintOf(status.ClusterId);
-                return (address.Fingerprint ?? found) == found
-                    ? (client, status)
-                    : throw new CliException($"The HTTP and gRPC ports of {address} belong to different clusters. "
-                        + $"If the ports are mapped, specify the mapped gRPC port: --endpoint {Endpoint.Form}");
-            }
-            catch (AdminException e) when (!needsStatus && IsDeniedByPolicy(e))
-            {
-                return (client, new ClusterStatusResponse());
-            }
-            catch (AdminException e) when (!IsDeniedByPolicy(e))
-            {
-                client.Dispose();
-                last = e;
-            }
-            catch
-            {
-                client.Dispose();
-                throw;
+                try
+                {
+                    if (await TryOpenAsync(way, SecurityOf(parsed), needsStatus, token) is { } opened)
+                    {
+                        // If one gRPC port is not this cluster's, the others are in doubt too.
+                        _addresses = [.. addresses.Select(one => way.IsHttpPort ? one.Fallback ?? one : one)];
+                        return opened;
+                    }
+                }
+                catch (AdminException e) when (!IsDeniedByPolicy(e))
+                {
+                    last = first = first is null || IsRejection(e) ? e : first;
+                    if (way.Fingerprint is null && (IsDestructive || IsRejection(e)))
+                    {
+                        break; // nothing shows that the fallback is the same server
+                    }
+                }
             }
         }
 
-        if (last?.InnerException is RpcException refused
-            && (refused.StatusCode is StatusCode.Unauthenticated or StatusCode.PermissionDenied
-                || GrpcChannels.FindTlsFault(refused.Status.DebugException) is not null))
+        if (last is not null && IsRejection(last))
         {
             throw new AdminException(
                 $"{last.Message}{Environment.NewLine}On a node's machine, use --data DIR. On other machines, use "
@@ -229,10 +236,16 @@ internal sealed partial class ClusterConnector
         }
 
         client.Dispose();
-        return replicators.Length > 0
-            ? new AdminClient(replicators[0].Definition.GrpcAddress, SecurityOf(parsed))
-            : throw new CliException(
-                "No reachable node of the cluster has the replicator role. Start a node with that role and retry.");
+        string address = replicators.FirstOrDefault()?.Definition.GrpcAddress ?? throw new CliException(
+            "No reachable node of the cluster has the replicator role. Start a node with that role and retry.");
+        client = new AdminClient(address, SecurityOf(parsed));
+        if (_addresses[0].IsHttpPort && (await client.StatusAsync(token)).ClusterId != status.ClusterId)
+        {
+            client.Dispose();
+            throw new CliException($"{address} belongs to another cluster here. Pass a replicator to --endpoint.");
+        }
+
+        return client;
     }
 
     /// <summary>The credentials and TLS settings for another region.</summary>
@@ -251,6 +264,34 @@ internal sealed partial class ClusterConnector
             ? throw new CliException(why)
             : security with { Credentials = aws.Credentials };
     }
+
+    /// <returns>Null if the address belongs to another cluster, and has a fallback.</returns>
+    private static async Task<(AdminClient, ClusterStatusResponse)?> TryOpenAsync(
+        ServerAddress address, ClientSecurity security, bool needsStatus, CancellationToken token)
+    {
+        AdminClient? client = new(address.Grpc, security);
+        try
+        {
+            ClusterStatusResponse status = await client.StatusAsync(token);
+            string found = GrpcLocation.FingerprintOf(status.ClusterId);
+            return (address.Fingerprint ?? found) == found ? (Interlocked.Exchange(ref client, null), status)
+                : address.Fallback is not null ? null
+                : throw new CliException($"The HTTP and gRPC ports of {address} belong to different clusters. "
+                    + $"If the ports are mapped, specify the mapped gRPC port: --endpoint {Endpoint.Form}");
+        }
+        catch (AdminException e) when (!needsStatus && IsDeniedByPolicy(e))
+        {
+            return (Interlocked.Exchange(ref client, null)!, new ClusterStatusResponse()); // not handed out yet
+        }
+        finally
+        {
+            client?.Dispose();
+        }
+    }
+
+    private static bool IsRejection(AdminException failure) => failure.InnerException is RpcException refused
+        && (refused.StatusCode is StatusCode.Unauthenticated or StatusCode.PermissionDenied
+            || GrpcChannels.FindTlsFault(refused.Status.DebugException) is not null);
 
     private static bool IsDeniedByPolicy(AdminException failure)
         => failure.InnerException is RpcException { StatusCode: StatusCode.PermissionDenied } denied

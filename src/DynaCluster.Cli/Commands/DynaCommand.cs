@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Help;
 using DynaCluster.Client.Admin;
 using DynaCluster.Protocol;
 using Spectre.Console;
@@ -26,43 +27,19 @@ internal sealed class DynaCommand
         _context = context;
         Root = new RootCommand(
             "dyna is the administration tool of DynaCluster. It manages data, clusters, regions and security, and runs "
-            + "test clusters on this machine.")
+            + "test clusters on this machine.");
+        Sections = [.. DataSections(context), .. OperatorSections(context)];
+        foreach (Command command in Sections.SelectMany(static section => section.Commands))
         {
-            new TableCommands(context).Create(),
-            QueryCommand.Create(context),
-            new ImportCommand(context).Create(),
-            new ExportCommand(context).Create(),
-            new CopyCommand(context).Create(),
-            new BackupCommands(context).Create(),
-            StreamCommands.Create(context),
-            new TriggerCommand(context).Create(),
-            StatusCommand.Create(context),
-            CapacityCommands.CreateCapacity(context),
-            new UsageCommand(context).Create(),
-            CapacityCommands.CreateHotKeys(context),
-            VerifyCommand.Create(context),
-            new TaskCommands(context).CreateCluster(),
-            NodeCommands.CreateNode(context),
-            new TaskCommands(context).CreateGroup(),
-            new TaskCommands(context).CreateTask(),
-            NodeCommands.CreateTransfer(context),
-            TransactionCommands.Create(context),
-            RegionCommands.Create(context),
-            new AccessCommands(context).CreateKeys(),
-            new IdentityCommands(context, AccessKind.User).Create(),
-            new IdentityCommands(context, AccessKind.Group).Create(),
-            new IdentityCommands(context, AccessKind.Role).Create(),
-            new PolicyCommands(context).Create(),
-            new NetworkCommands(context).Create(),
-            new AccessCommands(context).CreateAuth(),
-            new AccessCommands(context).CreateKeyring(),
-            new EncryptionCommands(context).Create(),
-            new CertificateCommands(context).Create(),
-            LabCommands.Create(context),
-        };
+            Root.Subcommands.Add(command);
+        }
+
+        Root.Options.OfType<HelpOption>().Single().Action = new DynaHelp(Sections);
     }
 
     public RootCommand Root { get; }
+
+    public IReadOnlyList<CommandSection> Sections { get; }
 
     /// <summary>Whatever goes wrong is told in a sentence.</summary>
     public async Task<int> RunAsync(IReadOnlyList<string> args)
@@ -107,6 +84,58 @@ internal sealed class DynaCommand
             return CliExitCodes.Failed;
         }
     }
+
+    private static CommandSection[] DataSections(CliContext context) =>
+    [
+        new(
+            "Tables and items",
+            [new TableCommands(context).Create(), QueryCommand.Create(context)],
+            ["table create songs --key artist,title", "query 'SELECT * FROM songs'"]),
+        new(
+            "Moving and backing up data",
+            [
+                new ImportCommand(context).Create(), new ExportCommand(context).Create(),
+                new CopyCommand(context).Create(), new BackupCommands(context).Create(),
+            ],
+            ["import songs.csv --table songs --key artist,title", "copy --from http://127.0.0.1:8100"]),
+        new(
+            "Changes",
+            [StreamCommands.Create(context), new TriggerCommand(context).Create()],
+            ["trigger songs --handler index.handler"]),
+    ];
+
+    private static CommandSection[] OperatorSections(CliContext context) =>
+    [
+        new(
+            "Status and usage",
+            [
+                StatusCommand.Create(context), CapacityCommands.CreateCapacity(context),
+                new UsageCommand(context).Create(), CapacityCommands.CreateHotKeys(context),
+                VerifyCommand.Create(context),
+            ],
+            ["status", "usage --days 7"]),
+        new(
+            "Clusters and regions",
+            [
+                new TaskCommands(context).CreateCluster(), NodeCommands.CreateNode(context),
+                new TaskCommands(context).CreateGroup(), new TaskCommands(context).CreateTask(),
+                NodeCommands.CreateTransfer(context), TransactionCommands.Create(context),
+                RegionCommands.Create(context),
+            ],
+            ["node drain 3", "region status"]),
+        new(
+            "Security",
+            [
+                new AccessCommands(context).CreateKeys(), new IdentityCommands(context, AccessKind.User).Create(),
+                new IdentityCommands(context, AccessKind.Group).Create(),
+                new IdentityCommands(context, AccessKind.Role).Create(), new PolicyCommands(context).Create(),
+                new NetworkCommands(context).Create(), new AccessCommands(context).CreateAuth(),
+                new AccessCommands(context).CreateKeyring(), new EncryptionCommands(context).Create(),
+                new CertificateCommands(context).Create(),
+            ],
+            ["keys list", "certs create certs --region us-east-1 --host db.example.com"]),
+        new("Test clusters on this machine", [LabCommands.Create(context)], ["lab up --zones 3"]),
+    ];
 
     /// <summary>What a shell makes of a variable that is not set.</summary>
     private static string? FindEmpty(IReadOnlyList<string> args)

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using DynaCluster.Archive.Aws;
 using DynaCluster.Cli.Security;
 using DynaCluster.Cli.Views;
@@ -13,6 +14,23 @@ internal sealed record ServerAddress(string Grpc)
     /// <summary>HOST:PORT is usually a gRPC address, so a node that hangs should not delay the command for long.
     /// </summary>
     private static readonly TimeSpan s_addressTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>Behind a firewall, a connection to the gRPC port neither succeeds nor fails.</summary>
+    private static readonly TimeSpan s_connectTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>A server on this machine with the default ports, of which a container may publish only one.</summary>
+    public static ServerAddress Usual { get; } = new(FormattableString.Invariant($"127.0.0.1:{Endpoint.UsualPort}"))
+    {
+        Fallback = new("127.0.0.1:8000") { Http = new("http://127.0.0.1:8000") },
+    };
+
+    /// <summary>The HTTP port of the same node, to try if the gRPC port fails; null if that port serves no calls.
+    /// </summary>
+    public ServerAddress? Fallback { get; private init; }
+
+    /// <summary>Calls go to the HTTP port, so the addresses that the nodes advertise may lead to another cluster.
+    /// </summary>
+    public bool IsHttpPort => Http is not null && Grpc == $"{Http.Host}:{Http.Port}";
 
     /// <summary>The HTTP API through which the gRPC port was found, or null.</summary>
     public Uri? Http { get; private init; }
@@ -34,7 +52,7 @@ internal sealed record ServerAddress(string Grpc)
         Uri url = new((usesTls ? "https://" : "http://") + address);
         HttpProbe probe = await HttpProbe.RunAsync(
             url, text.Contains("://", StringComparison.Ordinal) ? s_urlTimeout : s_addressTimeout, token);
-        return OfProbe(url, probe) ?? new ServerAddress(address) { IsOtherHttp = probe.IsHttp };
+        return await OfProbeAsync(url, probe, token) ?? new ServerAddress(address) { IsOtherHttp = probe.IsHttp };
     }
 
     /// <summary>The node that AWS_ENDPOINT_URL_DYNAMODB or AWS_ENDPOINT_URL names.</summary>
@@ -59,7 +77,7 @@ internal sealed record ServerAddress(string Grpc)
         }
 
         HttpProbe? probe = AwsHost.Of(url) is null ? await HttpProbe.RunAsync(url, s_urlTimeout, token) : null;
-        if (OfProbe(url, probe) is { } found)
+        if (await OfProbeAsync(url, probe, token) is { } found)
         {
             return found with { Variable = variable };
         }
@@ -72,9 +90,37 @@ internal sealed record ServerAddress(string Grpc)
         return null;
     }
 
-    public override string ToString() => Http is null ? Grpc : $"{Http.Scheme}://{Http.Authority} (gRPC {Grpc})";
+    public override string ToString()
+        => Http is null ? Grpc : $"{Http.Scheme}://{Http.Authority}" + (IsHttpPort ? "" : $" (gRPC {Grpc})");
 
-    private static ServerAddress? OfProbe(Uri url, HttpProbe? probe) => probe?.Grpc is { } grpc
-        ? new ServerAddress($"{url.Host}:{grpc.Port}") { Http = url, Fingerprint = grpc.Fingerprint }
-        : null;
+    /// <summary>The gRPC port comes first, because a proxy in front of the HTTP port may not pass calls on.</summary>
+    private static async Task<ServerAddress?> OfProbeAsync(Uri url, HttpProbe? probe, CancellationToken token)
+    {
+        if (probe?.Grpc is not { } grpc)
+        {
+            return null;
+        }
+
+        ServerAddress own = new($"{url.Host}:{grpc.Port}") { Http = url, Fingerprint = grpc.Fingerprint };
+        ServerAddress shared = own with { Grpc = $"{url.Host}:{url.Port}" };
+        return !grpc.IsOnHttpPort ? own
+            : await AcceptsAsync(url.IdnHost, grpc.Port, token) ? own with { Fallback = shared }
+            : shared;
+    }
+
+    private static async Task<bool> AcceptsAsync(string host, int port, CancellationToken token)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(token);
+        timeout.CancelAfter(s_connectTimeout);
+        using TcpClient client = new();
+        try
+        {
+            await client.ConnectAsync(host, port, timeout.Token);
+            return true;
+        }
+        catch (Exception e) when (e is SocketException or OperationCanceledException && !token.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
-using System.Text.Json;
 using DynaCluster.Cli.Triggers;
 using DynaCluster.Client.Streams;
 
@@ -9,8 +8,6 @@ namespace DynaCluster.Cli.Commands;
 /// <summary>The options of dyna trigger that control how it reads a stream. A replay uses none of them.</summary>
 internal sealed class TriggerOptions
 {
-    private const int FiltersMax = 10;
-
     private readonly Option<string?> _start = Arguments.Text(
         "--starting-position", "POSITION",
         "Where a trigger without checkpoints starts: TRIM_HORIZON (the oldest record) or LATEST (new changes only). "
@@ -25,10 +22,11 @@ internal sealed class TriggerOptions
         "--batch-window", "s", "How long to wait for a batch to fill, up to 300s. Default: 0s.",
         TimeSpan.Zero, TimeSpan.FromMinutes(5));
 
-    private readonly Option<Predicate<JsonElement>?> _filter = new("--filter")
+    private readonly Option<RecordFilter?> _filter = new("--filter")
     {
-        Description = "Deliver only records that match this Lambda filter pattern. Repeat the option for up to "
-            + $"{FiltersMax} alternatives. Default: all records.",
+        Description = "Deliver only records that match this Lambda filter pattern, or a pattern of Lambda's "
+            + "document {\"Filters\": [...]}. file://PATH reads either from a file. Repeat the option for up to "
+            + $"{RecordFilter.PatternsMax} patterns. Default: all records.",
         HelpName = "JSON",
         Arity = ArgumentArity.OneOrMore,
         CustomParser = ParseFilters,
@@ -80,13 +78,11 @@ internal sealed class TriggerOptions
             : new TriggerSettings(consumer, failures, parsed.GetValue(_filter), parsed.GetValue(_metrics));
     }
 
-    private static Predicate<JsonElement>? ParseFilters(ArgumentResult result)
+    private static RecordFilter? ParseFilters(ArgumentResult result)
     {
         try
         {
-            return result.Tokens.Count <= FiltersMax
-                ? ValueRule.AnyOf(result.Tokens.Select(static token => EventPattern.Parse(token.Value)))
-                : throw new FormatException($"Use at most {FiltersMax} patterns, or combine them with $or.");
+            return new RecordFilter(result.Tokens.Select(static token => token.Value));
         }
         catch (FormatException invalid)
         {

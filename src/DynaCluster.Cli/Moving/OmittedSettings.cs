@@ -95,13 +95,7 @@ internal sealed class OmittedSettings(ClusterStatusResponse own)
         }
     }
 
-    /// <summary>Without an endpoint, the command would go to AWS.</summary>
     private string Aws(string operation, string table, params string[] options)
-    {
-        string url = own.Nodes.Where(static node => node is { Alive: true, Definition.HttpAddress.Length: > 0 })
-            .Select(static node => $"{(node.Definition.Tls ? "https" : "http")}://{node.Definition.HttpAddress}")
-            .FirstOrDefault("URL");
-        string[] words = [operation, "--table-name", table, .. options, "--region", own.Region, "--endpoint-url", url];
-        return $"aws dynamodb {string.Join(' ', words.Select(JoinView.Quote))}";
-    }
+        => $"aws dynamodb {operation} --table-name {string.Join(' ', options.Prepend(table).Select(JoinView.Quote))} "
+            + AwsTarget.Of(own).Options;
 }

@@ -48,6 +48,8 @@ internal sealed class SourceEndpoint(SourceSettings settings, ProgressLine progr
 
     public TimeProvider Time => progress.Time;
 
+    public AwsTarget Aws => new(settings.Tables.AbsoluteUri.TrimEnd('/'), settings.Region);
+
     /// <summary>Throttling and failures are tried again, once it has answered at all.</summary>
     /// <param name="request">Members that are null are left out.</param>
     /// <exception cref="SourceException">It refuses, or does not answer.</exception>
@@ -107,7 +109,7 @@ internal sealed class SourceEndpoint(SourceSettings settings, ProgressLine progr
         catch (Exception e) when (!token.IsCancellationRequested) // providers throw many unrelated types
         {
             string message = $"Cannot get credentials for the source: {e.GetBaseException().Message} Check them with "
-                + "`aws sts get-caller-identity`, or name another profile with --from-profile.";
+                + "`aws configure list`, or name another profile with --from-profile.";
             throw _hasAnswered ? new SourceException("", message) : new CliException(message, e);
         }
     }

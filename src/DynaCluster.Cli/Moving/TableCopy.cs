@@ -88,7 +88,7 @@ internal sealed class TableCopy(SourceTable source, TargetTable target, CopySett
                 + (known is null ? "" : "Delete the table in DynaCluster. ")
                 + "Enable the stream at the source with: aws dynamodb update-table "
                 + $"--table-name {ShellWord.Of(source.Name)} "
-                + "--stream-specification StreamEnabled=true,StreamViewType=NEW_IMAGE");
+                + "--stream-specification StreamEnabled=true,StreamViewType=NEW_IMAGE " + source.Endpoint.Aws.Options);
         }
     }
 

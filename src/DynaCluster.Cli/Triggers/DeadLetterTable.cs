@@ -1,7 +1,7 @@
 using System.Text.Json;
 using DynaCluster.Cli.Moving;
 using DynaCluster.Client;
-using DynaCluster.Client.Errors;
+using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 
 namespace DynaCluster.Cli.Triggers;
@@ -21,17 +21,10 @@ internal sealed class DeadLetterTable(DynaClient client, string table, string so
 
     public async Task CreateAsync(CancellationToken token)
     {
-        try
+        if (await TriggerTables.CreateAsync(client, table, ("source", "id"), TriggerTag.DeadLetters, token)
+            is not { KeySchema: [{ AttributeName: "source" }, { AttributeName: "id" }] })
         {
-            await client.CreateTableAsync(table, ("source", "S"), ("id", "S"), token);
-        }
-        catch (ResourceInUseException)
-        {
-            TableDescription found = await client.DescribeTableAsync(table, token);
-            if (found.KeySchema is not [{ AttributeName: "source" }, { AttributeName: "id" }])
-            {
-                throw new CliException($"{table} is not a dead-letter table. Name a new one with --dead-letter-table.");
-            }
+            throw new CliException($"{table} is not a dead-letter table. Name a new one with --dead-letter-table.");
         }
     }
 

@@ -1,19 +1,28 @@
-using System.Text.Json;
 using DynaCluster.Cli.Moving;
 using DynaCluster.Client;
 using DynaCluster.Client.Errors;
 using DynaCluster.Client.Streams;
+using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 
 namespace DynaCluster.Cli.Triggers;
 
 /// <summary>The settings of a trigger, apart from its handler and its dead-letter store.</summary>
 internal sealed record TriggerSettings(
-    StreamConsumerOptions Consumer, FailurePolicy Failures, Predicate<JsonElement>? Filter, string? MetricsFile);
+    StreamConsumerOptions Consumer, FailurePolicy Failures, RecordFilter? Filter, string? MetricsFile)
+{
+    /// <summary>The options with which the AWS CLI reaches the same server, for commands in messages.</summary>
+    public string AwsOptions { get; init; } = "";
+}
 
 /// <summary>Runs the stream consumer of a trigger process and publishes its status.</summary>
 internal sealed class TriggerRun(DynaClient client, TriggerSettings settings, ProgressLine progress)
 {
+    private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>A reset deletes the table and its checkpoints within this time of each other.</summary>
+    private static readonly TimeSpan s_resetDuration = TimeSpan.FromSeconds(2);
+
     private readonly TriggerStatus _status = new(progress);
     private volatile bool _hasStarted;
 
@@ -24,20 +33,21 @@ internal sealed class TriggerRun(DynaClient client, TriggerSettings settings, Pr
     /// <summary>Returns when the token is cancelled, or the stream is disabled and fully delivered.</summary>
     public async Task RunAsync(ITriggerHandler handler, IDeadLetterStore deadLetters, CancellationToken token)
     {
-        string arn = await FindStreamAsync(token);
+        TableDescription table = await FindStreamAsync(token);
         if (WriteMetrics() is { } problem)
         {
             throw new CliException(problem);
         }
 
-        if (settings.Failures is not { RetriesMax: null, AgeMax: null })
+        foreach (string warning in settings.Filter?.FindImpossible(table) ?? [])
         {
-            await deadLetters.CreateAsync(token);
+            progress.Say($"Warning: {warning} The trigger passes over the changes that do not match.");
         }
 
         StreamConsumerOptions options = settings.Consumer with
         {
-            Filter = record => IsSelected(record, arn),
+            IsTrigger = true,
+            Filter = record => IsSelected(record, table.LatestStreamArn),
             Polled = OnPolled,
             Failed = OnFailed,
             Lost = shard => _status.Report(
@@ -46,20 +56,83 @@ internal sealed class TriggerRun(DynaClient client, TriggerSettings settings, Pr
                 + $"record. Rebuild data that the handler maintains from a Scan of {Table}."),
         };
         BatchDelivery delivery = new(handler, deadLetters, settings.Failures, _status, progress.Time);
-        string? latest = arn;
-        do
+        string ending = "Stopped. Run the same command to continue from the checkpoints.";
+        try
         {
-            arn = latest;
-            await ShowAsync(new StreamConsumer(client, options, delivery.DeliverAsync).RunAsync(token));
-            latest = token.IsCancellationRequested ? arn : await FindLatestAsync(token);
+            while (true)
+            {
+                TableDescription? next =
+                    await FindNextAsync(table, await ConsumeAsync(options, delivery, deadLetters, token), token);
+                if (next is null || next.LatestStreamArn == table.LatestStreamArn)
+                {
+                    ending = next is null
+                        ? "The table was deleted, and its stream is fully read."
+                        : "The stream is disabled and fully read. If you enable a new stream, run the command again.";
+                    break;
+                }
+
+                options = options with { FromHorizon = options.FromHorizon || next.TableId != table.TableId };
+                table = next;
+            }
         }
-        while (latest is { Length: > 0 } && latest != arn);
+        catch (OperationCanceledException) when (token.IsCancellationRequested)
+        {
+            // The checkpoints are stored.
+        }
 
         _ = WriteMetrics(); // the final counts; a failure has been reported before
         progress.Say(_status.Line);
-        progress.Say(token.IsCancellationRequested ? "Stopped. Run the same command to continue from the checkpoints."
-            : latest is null ? "The table was deleted, and its stream is fully read."
-            : "The stream is disabled and fully read. If you enable a new stream, run the command again.");
+        progress.Say(ending);
+    }
+
+    /// <returns>Null at the end of the stream; otherwise why a table that the trigger was using is missing.</returns>
+    private async Task<ResourceNotFoundException?> ConsumeAsync(
+        StreamConsumerOptions options, BatchDelivery delivery, IDeadLetterStore deadLetters, CancellationToken token)
+    {
+        try
+        {
+            if (settings.Failures is not { RetriesMax: null, AgeMax: null })
+            {
+                await deadLetters.CreateAsync(token);
+            }
+
+            await TriggerTables.CreateAsync(client, Name, LeaseTable.Key, TriggerTag.Checkpoints, token);
+            await ShowAsync(new StreamConsumer(client, options, delivery.DeliverAsync).RunAsync(token));
+            token.ThrowIfCancellationRequested();
+            return null;
+        }
+        catch (ResourceNotFoundException missing) when (_hasStarted)
+        {
+            return missing;
+        }
+    }
+
+    /// <summary>A reset of a test server deletes both the table and the checkpoints. The trigger then waits until the
+    /// table is created again.</summary>
+    /// <returns>The table as it is now; null if it was deleted.</returns>
+    private async Task<TableDescription?> FindNextAsync(
+        TableDescription read, ResourceNotFoundException? missing, CancellationToken token)
+    {
+        bool wasReset = false;
+        for (long begun = progress.Time.GetTimestamp(); ; await Task.Delay(s_poll, progress.Time, token))
+        {
+            TableDescription? now = await TriggerTables.FindAsync(client, Table, token);
+            if (now is { LatestStreamArn: [_, ..] arn } && (arn != read.LatestStreamArn || missing is null))
+            {
+                return now;
+            }
+
+            if (!wasReset && now?.TableId != read.TableId && await TriggerTables.FindAsync(client, Name, token) is null)
+            {
+                wasReset = true;
+                progress.Say($"{Table} and its checkpoints were deleted. Waiting for a new {Table} with a stream.");
+            }
+
+            if (!wasReset && progress.Time.GetElapsedTime(begun) > s_resetDuration)
+            {
+                return missing is null ? null : throw missing;
+            }
+        }
     }
 
     private async Task ShowAsync(Task consuming)
@@ -77,28 +150,16 @@ internal sealed class TriggerRun(DynaClient client, TriggerSettings settings, Pr
         await consuming;
     }
 
-    /// <returns>The ARN of the table's latest stream; null if the table no longer exists.</returns>
-    private async Task<string?> FindLatestAsync(CancellationToken token)
-    {
-        try
-        {
-            return (await client.DescribeTableAsync(Table, token)).LatestStreamArn;
-        }
-        catch (ResourceNotFoundException)
-        {
-            return null;
-        }
-    }
-
-    private async Task<string> FindStreamAsync(CancellationToken token)
-        => (await client.DescribeTableAsync(Table, token)).LatestStreamArn is { Length: > 0 } arn
-            ? arn
+    private async Task<TableDescription> FindStreamAsync(CancellationToken token)
+        => await client.DescribeTableAsync(Table, token) is { LatestStreamArn.Length: > 0 } table
+            ? table
             : throw new CliException($"{Table} has no stream. Enable one: aws dynamodb update-table --table-name "
-                + $"{Table} --stream-specification StreamEnabled=true,StreamViewType=NEW_AND_OLD_IMAGES");
+                + $"{Table} --stream-specification StreamEnabled=true,StreamViewType=NEW_AND_OLD_IMAGES "
+                + settings.AwsOptions);
 
     private bool IsSelected(StreamRecord record, string arn)
     {
-        if (settings.Filter is null || settings.Filter(LambdaEvent.RecordOf(record, arn)))
+        if (settings.Filter is null || settings.Filter.Matches(LambdaEvent.RecordOf(record, arn)))
         {
             return true;
         }
@@ -127,6 +188,11 @@ internal sealed class TriggerRun(DynaClient client, TriggerSettings settings, Pr
                     ? $"If {Name} is not a checkpoint table, choose another --name."
                     : "Allow this action in the user's policy."),
                 failure);
+        }
+
+        if (failure is ResourceNotFoundException)
+        {
+            return; // the next poll of the shards finds that too, and then waits for a reset or ends the command
         }
 
         _status.Report(

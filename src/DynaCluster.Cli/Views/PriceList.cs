@@ -6,6 +6,8 @@ namespace DynaCluster.Cli.Views;
 /// <summary>The price file of dyna usage, which turns usage into cost.</summary>
 internal sealed class PriceList
 {
+    public const double HoursPerMonth = 730;
+
     private const string CurrencyMember = "currency";
     private const string Reads = "perMillionReadUnits";
     private const string Writes = "perMillionWriteUnits";
@@ -26,7 +28,7 @@ internal sealed class PriceList
     private const double Million = 1e6;
 
     /// <summary>A GB has 2^30 bytes, and a month 730 hours.</summary>
-    private const double ByteHoursPerGbMonth = 730.0 * (1 << 30);
+    private const double ByteHoursPerGbMonth = HoursPerMonth * (1 << 30);
 
     private readonly Dictionary<string, double> _prices;
 

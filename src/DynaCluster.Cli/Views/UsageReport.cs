@@ -36,6 +36,15 @@ internal sealed record UsageReport(UsageRequest Request, IReadOnlyList<UsageResp
         }
     }
 
+    /// <summary>For how long tables have existed in the period; 0 if the server does not report it.</summary>
+    public double Hours => Responses.Max(static one => one.Hours);
+
+    /// <summary>The whole cost of a month at the rate of these hours; null without prices or hours.</summary>
+    public (double OnDemand, double Provisioned)? Monthly => Total.Cost is { } cost && Hours > 0
+        ? ((cost.OnDemand + cost.BothModes) * PriceList.HoursPerMonth / Hours,
+            ((cost.Provisioned ?? 0) + cost.BothModes) * PriceList.HoursPerMonth / Hours)
+        : null;
+
     /// <summary>Why the figures are incomplete.</summary>
     public IEnumerable<string> Warnings =>
     [
@@ -55,6 +64,10 @@ internal sealed record UsageReport(UsageRequest Request, IReadOnlyList<UsageResp
         ["currency"] = Prices?.Currency,
         ["rows"] = Array(Lines.Select(FieldsOf)),
         ["total"] = FieldsOf(Total),
+        ["hours"] = Hours,
+        ["monthly"] = Monthly is var (onDemand, provisioned)
+            ? new JsonObject { ["onDemandCost"] = onDemand, ["provisionedCost"] = provisioned }
+            : null,
         ["regions"] = Array(Responses.Select(static one => new JsonObject
         {
             ["name"] = one.Region,

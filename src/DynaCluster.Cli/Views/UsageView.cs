@@ -34,6 +34,7 @@ internal static class UsageView
                 .Number("PITR", static one => Size(one.Usage.Latest.RecoveryBytes))
                 .Lines(lines),
             .. report.Prices is { } prices ? Costs(lines, request.By, prices.Currency) : [],
+            .. Monthly(report),
         ];
     }
 
@@ -85,6 +86,25 @@ internal static class UsageView
                 UsageGrouping.Index => ["An index always has the billing mode of its table."],
                 _ => (string[])[],
             },
+        ];
+    }
+
+    private static string[] Monthly(UsageReport report)
+    {
+        if (report is not { Monthly: var (onDemand, provisioned), Prices.Currency: var currency })
+        {
+            return [];
+        }
+
+        Func<double?, string> money = MoneyUpTo(Math.Max(onDemand, provisioned));
+        string period = report.Hours >= 2
+            ? string.Create(CultureInfo.InvariantCulture, $"{report.Hours:N0} hours")
+            : string.Create(CultureInfo.InvariantCulture, $"{report.Hours * 60:N1} minutes");
+        return
+        [
+            "",
+            $"A month at the rate of these {period}: {money(onDemand)} {currency} on demand, {money(provisioned)} "
+                + $"{currency} provisioned.",
         ];
     }
 

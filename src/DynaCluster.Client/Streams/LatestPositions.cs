@@ -17,11 +17,12 @@ internal static class LatestPositions
 
     /// <returns>The position of each shard by its ID.</returns>
     public static async Task<AttributeMap> FindAsync(
-        DynaClient client, StreamDescription stream, CancellationToken token)
+        DynaClient client, StreamDescription stream, bool isOfTrigger, CancellationToken token)
     {
         ShardPosition[] found = await Task.WhenAll(stream.Shards.Select(shard => shard.EndingSequenceNumber.Length > 0
             ? Task.FromResult(ShardPosition.End)
-            : SearchAsync(client, ShardPosition.Horizon.RequestFor(stream.StreamArn, shard.ShardId), token)));
+            : SearchAsync(
+                client, ShardPosition.Horizon.RequestFor(stream.StreamArn, shard.ShardId), isOfTrigger, token)));
         AttributeMap positions = new();
         foreach ((StreamShard shard, ShardPosition position) in stream.Shards.Zip(found))
         {
@@ -32,9 +33,9 @@ internal static class LatestPositions
     }
 
     private static async Task<ShardPosition> SearchAsync(
-        DynaClient client, GetShardIteratorRequest request, CancellationToken token)
+        DynaClient client, GetShardIteratorRequest request, bool isOfTrigger, CancellationToken token)
     {
-        if (await FirstRecordAsync(client, request, token) is not { } newest)
+        if (await FirstRecordAsync(client, request, isOfTrigger, token) is not { } newest)
         {
             return ShardPosition.Horizon;
         }
@@ -44,20 +45,27 @@ internal static class LatestPositions
         {
             request.SequenceNumber = (BigInteger.Parse(newest, CultureInfo.InvariantCulture) + step)
                 .ToString(CultureInfo.InvariantCulture).PadLeft(newest.Length, '0');
-            newest = await FirstRecordAsync(client, request, token) ?? newest;
+            newest = await FirstRecordAsync(client, request, isOfTrigger, token) ?? newest;
         }
 
         return ShardPosition.After(newest);
     }
 
-    private static async Task<string?> FirstRecordAsync(
-        DynaClient client, GetShardIteratorRequest request, CancellationToken token)
+    /// <returns>The sequence number of the record at a position; null if there is none yet.</returns>
+    public static async Task<string?> FirstRecordAsync(
+        DynaClient client, GetShardIteratorRequest request, bool isOfTrigger, CancellationToken token)
     {
         try
         {
-            string iterator = await client.GetShardIteratorAsync(request, token);
-            return (await client.GetRecordsAsync(new GetRecordsRequest { ShardIterator = iterator, Limit = 1 }, token))
-                .Records.FirstOrDefault()?.SequenceNumber;
+            GetRecordsResponse page = new() { NextShardIterator = await client.GetShardIteratorAsync(request, token) };
+            do
+            {
+                page = await client.GetRecordsAsync(
+                    new() { ShardIterator = page.NextShardIterator, Limit = 1, IsOfTrigger = isOfTrigger }, token);
+            }
+            while (page is { Records.Count: 0, HasMore: true });
+
+            return page.Records.FirstOrDefault()?.SequenceNumber;
         }
         catch (ValidationException)
         {

@@ -12,7 +12,10 @@ internal sealed class LeaseTable(DynaClient client, string table, string streamA
 {
     private const string Stream = "stream";
     private const string ShardId = "shard";
+    private const string CurrentSuffix = "#current";
     private const string StartSuffix = "#start";
+
+    public static (string Partition, string Sort) Key => (Stream, ShardId);
 
     /// <summary>The table can be used when this returns.</summary>
     public async Task CreateAsync(TimeSpan pause, TimeProvider time, CancellationToken token)
@@ -43,13 +46,17 @@ internal sealed class LeaseTable(DynaClient client, string table, string streamA
         UpdateItemRequest request = new()
         {
             TableName = table,
-            Key = new AttributeMap { [Stream] = tableId + "#current", [ShardId] = "all" },
+            Key = new AttributeMap { [Stream] = tableId + CurrentSuffix, [ShardId] = "all" },
             UpdateExpression = replaces ? "SET arn = :arn" : "SET arn = if_not_exists(arn, :arn)",
             ExpressionAttributeValues = { [":arn"] = streamArn },
             ReturnValues = "ALL_NEW",
         };
         return (await client.UpdateItemAsync(request, token)).Attributes["arn"].S;
     }
+
+    /// <summary>Whether the application still reads an earlier stream of its table.</summary>
+    public async Task<bool> IsBehindAsync(string tableId, CancellationToken token)
+        => await QueryAsync(tableId + CurrentSuffix, token).AnyAsync(item => item["arn"].S != streamArn, token);
 
     /// <summary>The positions by shard ID at which the application started; empty for a start at the horizon.</summary>
     public async Task<AttributeMap> ReadStartAsync(CancellationToken token)

@@ -26,6 +26,9 @@ internal sealed class ShardCursor(DynaClient client, string streamArn, string sh
     /// <summary>The shard's first sequence number, if a read from the horizon must detect trimmed records.</summary>
     public string? ExpectedStart { get; set; }
 
+    /// <inheritdoc cref="StreamConsumerOptions.IsTrigger"/>
+    public bool IsOfTrigger { get; init; }
+
     /// <summary>Fixes the position, so that all later changes are read.</summary>
     public async Task OpenAsync(CancellationToken token)
     {
@@ -55,7 +58,7 @@ internal sealed class ShardCursor(DynaClient client, string streamArn, string sh
         {
             await OpenAsync(token);
             GetRecordsResponse page = await client.GetRecordsAsync(
-                new GetRecordsRequest { ShardIterator = _iterator, Limit = limit }, token);
+                new GetRecordsRequest { ShardIterator = _iterator, Limit = limit, IsOfTrigger = IsOfTrigger }, token);
             _trims = 0;
             _iterator = page.NextShardIterator.Length == 0 ? null : page.NextShardIterator;
             if (page.Records.Count > 0)

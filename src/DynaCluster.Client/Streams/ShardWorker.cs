@@ -41,9 +41,9 @@ internal sealed class ShardWorker(
             while (!lease.Position.IsEnd && !lease.IsRequested && !ending.IsCancellationRequested)
             {
                 await (IsBatchReady ? DeliverAsync(ending.Token) : ReadAsync(ending.Token));
-                if (_pending.Count == 0)
+                if (_pending.Count == 0 && lease.Position != _readTo)
                 {
-                    lease.Position = _readTo; // passes filtered records and the end of the shard
+                    (lease.Position, _needsCheckpoint) = (_readTo, true); // passes filtered records and the shard's end
                 }
 
                 _needsCheckpoint = _needsCheckpoint && !lease.TryStartCheckpoint();

@@ -16,6 +16,7 @@ public sealed class StreamConsumer
     private readonly Dictionary<string, (long Counter, long Since)> _seen = new(StringComparer.Ordinal);
     private readonly Dictionary<string, Task> _reading = new(StringComparer.Ordinal);
     private readonly HashSet<string> _undeletable = new(StringComparer.Ordinal);
+    private string? _leasedStream;
 
     /// <summary>Creates a worker. Call <see cref="RunAsync"/> to start it.</summary>
     /// <param name="react">The batch handler. A batch counts as processed when the handler completes. If the handler
@@ -116,7 +117,12 @@ public sealed class StreamConsumer
     {
         while (!await LookAsync(arn, leases, token))
         {
-            await Task.Delay(_options.LookPause, _options.Time, token);
+            // The end of a shard makes its children readable, or shows that the table is gone.
+            using var paused = CancellationTokenSource.CreateLinkedTokenSource(token);
+            await Task.WhenAny(_reading.Values.Where(static reading => !reading.IsCompleted)
+                .Append(Task.Delay(_options.LookPause, _options.Time, paused.Token)));
+            await paused.CancelAsync();
+            token.ThrowIfCancellationRequested();
         }
     }
 
@@ -144,9 +150,16 @@ public sealed class StreamConsumer
         {
             // The leases are read first, so that a lease without a shard is one of an expired shard, not of a new one.
             IReadOnlyDictionary<string, ShardLease> before = await leases.ReadAsync(token);
+            if (before.Count == 0 && _leasedStream == arn && _options.IsTrigger)
+            {
+                // Another process has created the table again after a reset. New leases would repeat all records.
+                throw new ResourceNotFoundException($"The checkpoints in {_options.CheckpointTable} were deleted.");
+            }
+
             StreamDescription stream = await _client.DescribeStreamAsync(arn, token);
             IReadOnlyList<ShardLease> readable = LeasePlan.Readable(
                 stream.Shards, await AddLeasesAsync(stream, leases, before, token));
+            _leasedStream = stream.Shards.Count > 0 ? arn : null;
             foreach ((string shard, Task reading) in _reading.Where(static one => one.Value.IsCompleted).ToArray())
             {
                 _reading.Remove(shard);
@@ -201,7 +214,8 @@ public sealed class StreamConsumer
 
         if (known.Count == 0 && !_options.FromHorizon)
         {
-            await leases.ProposeStartAsync(await LatestPositions.FindAsync(_client, stream, token), token);
+            await leases.ProposeStartAsync(
+                await LatestPositions.FindAsync(_client, stream, _options.IsTrigger, token), token);
         }
 
         AttributeMap start = await leases.ReadStartAsync(token);
@@ -232,6 +246,7 @@ public sealed class StreamConsumer
                 ShardCursor cursor = new(_client, stream.StreamArn, lease.ShardId, lease.Position)
                 {
                     Lost = _options.Lost,
+                    IsOfTrigger = _options.IsTrigger,
                     ExpectedStart = lease.Counter == 0 ? null
                         : stream.Shards.First(shard => shard.ShardId == lease.ShardId).StartingSequenceNumber,
                 };

@@ -77,5 +77,8 @@ public sealed record StreamConsumerOptions
     /// <summary>The clock for leases and delays. The default is the system clock.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    /// <summary>The reads are those of dyna trigger, which usage reports leave out.</summary>
+    internal bool IsTrigger { get; init; }
+
     internal string CheckpointTable => Application;
 }

@@ -97,8 +97,8 @@ internal sealed partial class CsvHeader(TextWindow text, ReadOptions options)
         {
             bool isHeader = options.Header.Count > 0 || HasKey(record);
             return (isHeader ? null : FindElsewhere(names))
-                ?? ReadOptions.Missing("column", missing, names)
-                + (isHeader ? "" : "; if the file has no header, use --columns NAME,…");
+                ?? options.Missing("column", missing, names)
+                + (isHeader ? "" : "; if the file has no header, " + options.Advice("use --columns NAME,…", "add one"));
         }
 
         bool isOfFile = options.Header.Count == 0;
@@ -113,10 +113,10 @@ internal sealed partial class CsvHeader(TextWindow text, ReadOptions options)
             : names.Length > Limits.CsvColumnsMax ? $"the header has more than {Limits.CsvColumnsMax} columns"
             : twice is not null ? $"the header has the column {InputException.Shown(twice)} twice: rename one of them"
             : padded is not null
-                ? $"the column {InputException.Shown(padded)} has spaces around its name: use --trim to remove them "
-                    + "from names and values"
+                ? $"the column {InputException.Shown(padded)} has spaces around its name: "
+                    + options.Advice("use --trim to remove them from names and values", "remove them")
             : options.Types.Keys.Concat(options.Renames.Values).FirstOrDefault(one => !names.Contains(one)) is { } other
-                ? ReadOptions.Missing("column", other, names) + ", or correct the option that names it"
+                ? options.Missing("column", other, names) + ", or correct the option that names it"
             : null;
     }
 
@@ -130,11 +130,14 @@ internal sealed partial class CsvHeader(TextWindow text, ReadOptions options)
             {
                 return line > 0
                     ? $"line {text.Line} has the key {InputException.Shown(options.Keys[0])}, but line {first} does "
-                        + $"not: if the lines above the header are a title, use dyna import --header-line {text.Line}"
+                        + "not: if the lines above the header are a title, "
+                        + options.Advice($"use dyna import --header-line {text.Line}", "remove them")
                     : $"the header {(names.Length == 1 ? "has the single column" : "begins with")} "
                         + $"{InputException.Shown(names.FirstOrDefault(""))}: if the delimiter is "
-                        + $"{Shown(other.Delimiter)}, specify it in "
-                        + (options.IsOfService ? "InputFormatOptions.Csv.Delimiter" : "--delimiter");
+                        + $"{Shown(other.Delimiter)}, " + options.Advice(
+                            "specify it in "
+                                + (options.IsOfService ? "InputFormatOptions.Csv.Delimiter" : "--delimiter"),
+                            "save the file with commas");
             }
         }
 

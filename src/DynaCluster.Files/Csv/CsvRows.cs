@@ -60,8 +60,10 @@ internal sealed partial class CsvRows : IDisposable
         CsvWarnings.AfterRows(_columns, _options);
         if (_escapedCells > 0)
         {
-            _options.Tell($"warning: {_escapedCells:N0} cells keep an apostrophe before =, +, - or @. If the file "
-                + "comes from `dyna export --spreadsheet`, import it again with --spreadsheet");
+            _options.Tell($"warning: {_escapedCells:N0} cells keep an apostrophe before =, +, - or @. "
+                + _options.Advice(
+                    "If the file comes from `dyna export --spreadsheet`, import it again with --spreadsheet",
+                    "Remove those that are not part of the values"));
         }
 
         if (_headers > 1)
@@ -130,7 +132,7 @@ internal sealed partial class CsvRows : IDisposable
             throw new InputException($"the row has {_record.Count} cells, but the header has {_named}: "
                 + (filled > _named
                     ? "check for a delimiter outside quotes"
-                    : "use dyna import --short-rows to accept such rows"));
+                    : _options.Advice("use dyna import --short-rows to accept such rows", "add the empty cells")));
         }
 
         _bytes.ResetWrittenCount();
@@ -144,8 +146,8 @@ internal sealed partial class CsvRows : IDisposable
                 string name = _columns[at].Name;
                 _typed.WritePropertyName(name.Length > 0
                     ? name
-                    : throw new InputException(
-                        $"column {at + 1} has no name: name it with dyna import --rename =NAME"));
+                    : throw new InputException($"column {at + 1} has no name: name it "
+                        + _options.Advice("with dyna import --rename =NAME", "in the header")));
                 if ((_namesInRow?.Add(name) == false ? "is a second value" : Write(cell, _columns[at])) is { } fault)
                 {
                     throw new InputException($"{InputException.Shown(Encoding.UTF8.GetString(cell))} in the column "
@@ -236,8 +238,9 @@ internal sealed partial class CsvRows : IDisposable
             string text = Encoding.UTF8.GetString(number);
             if (_options is { Decimal: null, IsOfService: false } && ThousandsOrFraction.IsMatch(text))
             {
-                return "may be thousands or a fraction: specify the decimal separator with `--decimal ,` or "
-                    + "`--decimal .`";
+                return "may be thousands or a fraction: " + _options.Advice(
+                    "specify the decimal separator with `--decimal ,` or `--decimal .`",
+                    "save the file with commas between cells, and with decimal points");
             }
 
             text = _options.Decimal == ','
@@ -252,7 +255,9 @@ internal sealed partial class CsvRows : IDisposable
             ? null
             : "is not a number of up to 38 digits, such as -1234.5"
                 + (number.Contains((byte)',')
-                    ? ": specify the decimal separator with `dyna import --decimal ,` or `--decimal .`"
+                    ? _options.Advice(
+                        ": specify the decimal separator with `dyna import --decimal ,` or `--decimal .`",
+                        ": write it without commas")
                     : "");
     }
 }

@@ -34,7 +34,7 @@ internal static class CsvWarnings
             is [_, ..] decoded)
         {
             options.Tell($"cells of {string.Join(", ", decoded.Select(InputException.Shown))} were read as DynamoDB "
-                + "JSON; the type JSON in --types reads them as plain JSON");
+                + "JSON" + options.Advice("; the type JSON in --types reads them as plain JSON", ""));
         }
     }
 
@@ -44,7 +44,9 @@ internal static class CsvWarnings
             ',', columns.Where(column => type(column) is not null).Select(column => $"{column.Name}:{type(column)}"));
         if (types.Length > 0)
         {
-            options.Tell($"warning: {finding}. To fix this, import again and add --types {ShellWord.Of(types)}");
+            options.Tell($"warning: {finding}. To fix this, " + options.Advice(
+                $"import again and add --types {ShellWord.Of(types)}",
+                $"use a JSON Lines file, which can have the types {types}"));
         }
     }
 }

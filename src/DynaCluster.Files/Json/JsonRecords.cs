@@ -75,7 +75,7 @@ internal sealed class JsonRecords(ReadOptions options, string formatName = "Dyna
         return Row.Refused(line, names.Contains(options.Keys[0])
             ? $"the key {InputException.Shown(options.Keys[0])} is not a string, number or binary value"
             : $"Missing the key {options.Keys[0]} in the item: "
-                + ReadOptions.Missing("attribute", options.Keys[0], names));
+                + options.Missing("attribute", options.Keys[0], names));
     }
 
     public void Dispose() => _typed.Dispose();

@@ -248,6 +248,6 @@ internal sealed class JsonRows(TextWindow text, ReadOptions options) : IDisposab
         _table = _list == options.SourceTable ? _list : _table ?? _list;
         return options.SourceTable is { } wanted ? _list == wanted
             : _table == _list ? true
-            : throw WrappedArray.Ambiguous(_table, _list);
+            : throw WrappedArray.Ambiguous(_table, _list, options);
     }
 }

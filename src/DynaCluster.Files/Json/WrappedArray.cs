@@ -17,7 +17,7 @@ internal static class WrappedArray
             string name = json.GetString()!; // a property name is never null
             if ((options.SourceTable ?? name) == name && HasItems(json, text, options))
             {
-                found = found is null ? name : throw Ambiguous(found, name);
+                found = found is null ? name : throw Ambiguous(found, name, options);
             }
 
             if (!json.TrySkip())
@@ -38,7 +38,7 @@ internal static class WrappedArray
         string name = json.GetString()!; // a property name is never null
         if (HasItems(json, text, options))
         {
-            throw Ambiguous(imported, name);
+            throw Ambiguous(imported, name, options);
         }
 
         if (StartsArrayOfObjects(ref json))
@@ -66,7 +66,7 @@ internal static class WrappedArray
         return json.TrySkip() && records.Read(text[start..(int)json.BytesConsumed], line: 0) is not null;
     }
 
-    public static InputException Ambiguous(string first, string second) => new(
+    public static InputException Ambiguous(string first, string second, ReadOptions options) => new(
         $"the file has items of {InputException.Shown(first)} and of {InputException.Shown(second)}: "
-        + "select one with dyna import --source-table NAME");
+        + options.Advice("select one with dyna import --source-table NAME", "put each into a file of its own"));
 }

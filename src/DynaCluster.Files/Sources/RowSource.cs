@@ -185,7 +185,7 @@ public sealed class RowSource(IReadOnlyList<InputFile> files, ReadOptions option
 
         (long bytes, long passed) = (Bytes, _passed);
         ReadOptions own = options with { Tell = note => Tell(file, note), FollowsFullExport = AppliesChanges };
-        using TextWindow text = new(stream, options.Encoding)
+        using TextWindow text = new(stream, options)
         {
             Filled = count =>
             {

@@ -14,13 +14,14 @@ internal sealed class TextWindow : IDisposable
     private const int FirstBytes = 256 * 1024;
 
     private readonly Stream _text;
+    private readonly ReadOptions _options;
     private byte[] _buffer = new byte[FirstBytes];
     private int _start;
     private int _end;
 
-    /// <param name="encoding">Of text without a byte-order mark; null: UTF-8.</param>
-    public TextWindow(Stream file, Encoding? encoding)
+    public TextWindow(Stream file, ReadOptions options)
     {
+        _options = options;
         Stream text = Peek(file, out byte[] head);
         text = head switch
         {
@@ -29,7 +30,7 @@ internal sealed class TextWindow : IDisposable
                 => Peek(new DecompressionStream(text, leaveOpen: false), out head),
             _ => text,
         };
-        encoding = EncodingOf(head, encoding);
+        Encoding? encoding = EncodingOf(head, options);
         _text = encoding is null or UTF8Encoding
             ? text
             : Encoding.CreateTranscodingStream(text, encoding, Encoding.UTF8);
@@ -122,13 +123,14 @@ internal sealed class TextWindow : IDisposable
         {
             Utf8.ToUtf16(Span[..count], new char[count], out int at, out _, replaceInvalidSequences: false);
             throw new InputException($"byte {Span[at]:X2} in line {LineAt(at)} is not UTF-8: save the file as UTF-8 "
-                + "(\"CSV UTF-8\"), or specify its encoding, for example with dyna import --encoding windows-1252");
+                + "(\"CSV UTF-8\")" + _options.Advice(
+                    ", or specify its encoding, for example with dyna import --encoding windows-1252", ""));
         }
     }
 
     public void Dispose() => _text.Dispose();
 
-    private static Encoding? EncodingOf(byte[] head, Encoding? said) => head switch
+    private static Encoding? EncodingOf(byte[] head, ReadOptions options) => head switch
     {
         [0xEF, 0xBB, 0xBF, ..] => null,
         [0xFF, 0xFE, 0, 0] => new UTF32Encoding(false, false, throwOnInvalidCharacters: true),
@@ -137,10 +139,12 @@ internal sealed class TextWindow : IDisposable
             "the file is a workbook or a ZIP archive: save the sheet as \"CSV UTF-8\", or unpack the archive"),
         [0xE0, 1, _, 0xEA] => throw new InputException(
             "the file is binary Amazon Ion, which is not supported: convert it to Ion text"),
-        [_, 0, ..] or [0, _, ..] when said is null => throw new InputException(
-            "byte 00 in line 1 is not UTF-8 text: save the file as UTF-8, or, if it is UTF-16 without a "
-            + $"byte-order mark, use dyna import --encoding utf-16{(head[0] == 0 ? "be" : "le")}"),
-        _ => said,
+        [_, 0, ..] or [0, _, ..] when options.Encoding is null => throw new InputException(
+            "byte 00 in line 1 is not UTF-8 text: save the file as UTF-8" + options.Advice(
+                ", or, if it is UTF-16 without a byte-order mark, use dyna import --encoding "
+                    + (head[0] == 0 ? "utf-16be" : "utf-16le"),
+                "")),
+        _ => options.Encoding,
     };
 
     /// <returns>The whole stream, which may be a pipe.</returns>

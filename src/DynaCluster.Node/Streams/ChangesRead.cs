@@ -44,7 +44,7 @@ internal static class ChangesRead
         }
 
         response.Next = PositionOf(next);
-        response.Ended = closed && next >= end;
+        (response.HasMore, response.Ended) = (next < end, closed && next >= end);
         return response;
     }
 

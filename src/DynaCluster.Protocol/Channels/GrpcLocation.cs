@@ -8,8 +8,11 @@ namespace DynaCluster.Protocol.Channels;
 /// response to GET /readyz.</summary>
 /// <param name="Fingerprint">Identifies the cluster without disclosing its id. Behind a port mapping, the same port
 /// number may lead to another cluster.</param>
-public sealed record GrpcLocation(int Port, string Fingerprint)
+/// <param name="IsOnHttpPort">The HTTP port also serves the gRPC calls of clients and operators.</param>
+public sealed record GrpcLocation(int Port, string Fingerprint, bool IsOnHttpPort = false)
 {
+    private const string HttpMark = "h2";
+
     public const string HeaderName = "DynaCluster-Grpc";
 
     public static string FingerprintOf(string clusterId)
@@ -17,10 +20,11 @@ public sealed record GrpcLocation(int Port, string Fingerprint)
 
     /// <returns>Null if the header is malformed.</returns>
     public static GrpcLocation? Parse(string header)
-        => header.Split(' ') is [var port, var fingerprint, ..]
+        => header.Split(' ') is [var port, var fingerprint, .. var rest]
             && ushort.TryParse(port, CultureInfo.InvariantCulture, out ushort number) && number > 0
-            ? new GrpcLocation(number, fingerprint)
+            ? new GrpcLocation(number, fingerprint, rest is [HttpMark, ..])
             : null;
 
-    public string Format() => string.Create(CultureInfo.InvariantCulture, $"{Port} {Fingerprint}");
+    public string Format()
+        => string.Create(CultureInfo.InvariantCulture, $"{Port} {Fingerprint}{(IsOnHttpPort ? " " + HttpMark : "")}");
 }

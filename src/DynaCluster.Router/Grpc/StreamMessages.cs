@@ -41,7 +41,8 @@ internal static class StreamMessages
 
     public static Outcome<GetRecordsWire> Read(GetRecordsRequest request)
         => GetRecordsWire.Of(
-            request.HasShardIterator ? request.ShardIterator : null, request.HasLimit ? request.Limit : null);
+            request.HasShardIterator ? request.ShardIterator : null, request.HasLimit ? request.Limit : null,
+            request.IsOfTrigger);
 
     public static void Write(ListStreamsResponse answer, StreamsPage page, RouterOptions options)
     {
@@ -84,7 +85,7 @@ internal static class StreamMessages
 
     public static void Write(GetRecordsResponse answer, RecordsPage page, string region)
     {
-        answer.NextShardIterator = page.NextIterator ?? "";
+        (answer.NextShardIterator, answer.HasMore) = (page.NextIterator ?? "", page.HasMore);
         foreach (Change change in page.Changes)
         {
             StreamEvent shown = new(page, change);

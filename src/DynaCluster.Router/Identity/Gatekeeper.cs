@@ -42,15 +42,16 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     /// <summary>Admits a gRPC call by its headers, and leaves its <see cref="RequestAccess"/> in the call's features.
     /// </summary>
     /// <param name="isConfidential">It came by TLS or over loopback.</param>
+    /// <param name="isOnHttpPort">That port is often forwarded, so a peer on loopback proves nothing.</param>
     /// <returns>Null if the call may continue.</returns>
-    public ApiError? AdmitCall(HttpContext context, Permit permit, bool isConfidential)
+    public ApiError? AdmitCall(HttpContext context, Permit permit, bool isConfidential, bool isOnHttpPort = false)
     {
         if (permit.IsByCertificate)
         {
             return null;
         }
 
-        bool isGuarded = permit.IsAboutSecrets && !Loopback.Is(context.Connection.RemoteIpAddress);
+        bool isGuarded = permit.IsAboutSecrets && (isOnHttpPort || !Loopback.Is(context.Connection.RemoteIpAddress));
         Outcome<Caller>? caller = Mode == AuthMode.Off && !isGuarded ? default(Outcome<Caller>?)
             : isConfidential ? VerifyCall(context.Request)
             : (Outcome<Caller>)ApiErrors.SignedInClearText;

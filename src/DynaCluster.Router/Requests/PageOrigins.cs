@@ -12,18 +12,27 @@ namespace DynaCluster.Router.Requests;
 /// <param name="named">The configured origins, as returned by <see cref="Normalize"/>.</param>
 public sealed class PageOrigins(IEnumerable<string> named)
 {
+    /// <summary>Allows every page. Only DynamoDB Local's -cors can name it.</summary>
+    public const string Any = "*";
+
+    /// <summary>The origin of Electron applications. Browsers send "null" for a file, as for a sandboxed page.
+    /// </summary>
+    private const string Files = "file://";
+
     private readonly FrozenSet<string> _named = named.ToFrozenSet(StringComparer.Ordinal);
 
     public static PageOrigins OfThisMachine { get; } = new([]);
 
     /// <summary>An origin as browsers write it, without the scheme's own port; null: it is none. Pages that hide theirs
     /// send "null", which is none.</summary>
-    public static string? Normalize(string? text) => Parse(text)?.Origin;
+    public static string? Normalize(string? text)
+        => Files.Equals(text, StringComparison.OrdinalIgnoreCase) ? Files : Parse(text)?.Origin;
 
     /// <param name="header">The request has one.</param>
     public bool Allow(StringValues header)
-        => header.Count == 1 && Parse(header[0]) is var (origin, host)
-            && (IsOwn(host) || _named.Contains(origin));
+        => _named.Contains(Any) || (header.Count == 1 && (Parse(header[0]) is var (origin, host)
+            ? IsOwn(host) || _named.Contains(origin)
+            : header[0] == Files && _named.Contains(Files)));
 
     private static bool IsOwn(string host)
         => host == "localhost" || (IPAddress.TryParse(host, out IPAddress? address) && IPAddress.IsLoopback(address));

@@ -14,23 +14,31 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Router.Seeding;
 
-/// <summary>POST /reset of an ephemeral server: deletes all tables and backups, and applies the seed again.</summary>
+/// <summary>POST /reset of an ephemeral server: deletes all backups, and all tables or only their items. It then
+/// applies the seed again.</summary>
 public sealed class DatabaseReset(RouterContext context, OperationTable operations, Seeder seeder)
 {
     private const string NotFound = "ResourceNotFoundException";
+    private const string KeepTables = "?keep=tables";
 
     private readonly LocalCalls _calls = new(context, operations);
     private Task _previous = Task.CompletedTask;
 
-    /// <summary>The DynamoDB API ignores the path, so a request with a target or a query is not a reset.</summary>
+    /// <summary>The DynamoDB API ignores the path, so a request with a target or an action is not a reset.</summary>
     public static bool IsRequested(HttpRequest request)
-        => request is { Path.Value: "/reset", Method: "POST", QueryString.HasValue: false }
+        => request is { Path.Value: "/reset", Method: "POST" }
+            && (!request.QueryString.HasValue || request.Query.ContainsKey("keep"))
             && !request.Headers.ContainsKey("X-Amz-Target");
 
     /// <summary>Resets run one at a time, and continue if the caller leaves.</summary>
     /// <returns>The HTTP status and the text of the response.</returns>
-    public async Task<(int Status, string Text)> RunAsync()
+    public async Task<(int Status, string Text)> RunAsync(string? query)
     {
+        if (query is not (null or "" or KeepTables))
+        {
+            return (StatusCodes.Status400BadRequest, $"The query is not valid. Use /reset or /reset{KeepTables}.");
+        }
+
         CatalogSnapshot catalog = context.Catalog.Current;
         if (catalog.Nodes.Count > 1 || catalog.Regions.Any(region => region.Name != context.Options.Region))
         {
@@ -44,7 +52,7 @@ public sealed class DatabaseReset(RouterContext context, OperationTable operatio
         ApiError? error = ApiErrors.InternalFailure;
         try
         {
-            await ClearAsync();
+            await ClearAsync(keepsTables: query == KeepTables);
             await seeder.ApplyAsync(NullLogger.Instance, CancellationToken.None);
             error = null;
             return (StatusCodes.Status200OK, "ok");
@@ -60,11 +68,11 @@ public sealed class DatabaseReset(RouterContext context, OperationTable operatio
         }
     }
 
-    private async Task ClearAsync()
+    private async Task ClearAsync(bool keepsTables)
     {
         foreach (TableDefinition[] some in context.Catalog.Current.UserTables().Chunk(Seeder.TablesAtOnce))
         {
-            await Task.WhenAll(some.Select(DeleteAsync));
+            await Task.WhenAll(some.Select(table => keepsTables ? EmptyAsync(table) : DeleteAsync(table)));
         }
 
         IMessage? backups = await _calls.CallAsync<ListBackupsOperation>(new ListBackupsRequest(), null, default);
@@ -78,7 +86,21 @@ public sealed class DatabaseReset(RouterContext context, OperationTable operatio
 
         context.LastReset = new ResetMark(
             (context.LastReset?.Number ?? 0) + 1,
-            context.Catalog.Current.Streams.Select(static stream => stream.Id).DefaultIfEmpty().Max());
+            keepsTables
+                ? context.LastReset?.LastStream ?? 0
+                : context.Catalog.Current.Streams.Select(static stream => stream.Id).DefaultIfEmpty().Max());
+    }
+
+    /// <summary>A trigger without its checkpoints would deliver the changes of earlier tests again.</summary>
+    private async Task EmptyAsync(TableDefinition table)
+    {
+        await _calls.WaitAsync(
+            table.Name, static now => now?.Status is not (TableStatus.Creating or TableStatus.Deleting), default);
+        if (_calls.Find(table.Name) is { } kept && TriggerTag.Of(kept.Definition) != TriggerTag.Checkpoints)
+        {
+            await _calls.DeleteItemsAsync(kept.Schema, default);
+            await seeder.RefillAsync(kept, default);
+        }
     }
 
     private async Task DeleteAsync(TableDefinition table)

@@ -38,6 +38,8 @@ internal sealed class JsonSeedParser(string file, byte[] text)
         }
     }
 
+    private static SeedNode LiteralOf(string text, SeedPosition at) => new(at) { Scalar = text, Literal = text };
+
     private SeedNode ReadValue(ref Utf8JsonReader json)
     {
         SeedPosition at = Advance(json.TokenStartIndex);
@@ -47,7 +49,7 @@ internal sealed class JsonSeedParser(string file, byte[] text)
             JsonTokenType.StartArray => new(at) { Elements = [] },
             JsonTokenType.String => new(at) { Scalar = json.GetString() },
             JsonTokenType.Null => new(at),
-            _ => new(at) { Scalar = Encoding.UTF8.GetString(json.ValueSpan), IsLiteral = true },
+            _ => LiteralOf(Encoding.UTF8.GetString(json.ValueSpan), at),
         };
         while (node.Elements is not null && json.Read() && json.TokenType != JsonTokenType.EndArray)
         {

@@ -1,8 +1,16 @@
+using System.Buffers;
+using System.Text.Json;
+using DynaCluster.Files.Json;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Api;
+using DynaCluster.Router.Codecs;
 using DynaCluster.Router.Http;
 using DynaCluster.Router.Identity;
+using DynaCluster.Router.Imports;
+using DynaCluster.Router.Ranges;
 using DynaCluster.Router.Requests;
 using Google.Protobuf;
 
@@ -29,6 +37,40 @@ internal sealed class LocalCalls(RouterContext context, OperationTable operation
             return answer.Error?.Type == harmless ? null : answer.Error;
         }, token);
         return answer.Error is null ? answer.Value : null;
+    }
+
+    public async Task WriteAsync(TableSchema table, IEnumerable<LoadRow> rows, CancellationToken token)
+    {
+        TableLoader loader = new(context);
+        foreach (LoadRow[] some in rows.Chunk(TableLoader.WritesAtOnce))
+        {
+            await RetryAsync($"Writing to {table.Name}", limit => loader.SeedAsync(table, some, limit), token);
+        }
+    }
+
+    public async Task DeleteItemsAsync(TableSchema table, CancellationToken token)
+    {
+        ScanRequest request = new()
+        {
+            TableName = table.Name,
+            ConsistentRead = true,
+            ProjectionExpression = table.SortKey is null ? "#p" : "#p, #s",
+            ExpressionAttributeNames = { ["#p"] = table.PartitionKey.Name },
+        };
+        if (table.SortKey is { } sort)
+        {
+            request.ExpressionAttributeNames["#s"] = sort.Name;
+        }
+
+        do
+        {
+            ScanResponse page = new();
+            await RetryAsync($"Reading {table.Name}", async limit => await operations.Served<ScanOperation>()
+                .ExecuteAsync(ReadGrpcCodecs.Scan, request, page = new(), Rights.Unchecked("Scan"), limit), token);
+            await WriteAsync(table, page.Items.Select(DeletionOf), token);
+            request.ExclusiveStartKey = page.LastEvaluatedKey;
+        }
+        while (request.ExclusiveStartKey is { Values.Count: > 0 });
     }
 
     /// <summary>Repeats an idempotent step while its table is busy or the cluster is unavailable.</summary>
@@ -70,4 +112,15 @@ internal sealed class LocalCalls(RouterContext context, OperationTable operation
 
             return null;
         }, token);
+
+    private static LoadRow DeletionOf(AttributeMap key)
+    {
+        ArrayBufferWriter<byte> bytes = new();
+        using (Utf8JsonWriter json = new(bytes))
+        {
+            ItemJson.Write(key, JsonStyle.Typed, json);
+        }
+
+        return new LoadRow { Json = UnsafeByteOperations.UnsafeWrap(bytes.WrittenMemory), Deletes = true };
+    }
 }

@@ -20,28 +20,40 @@ internal sealed record SeedNode(SeedPosition At)
 
     public string? Scalar { get; init; }
 
-    /// <summary>The scalar is a JSON number or Boolean, and not a string.</summary>
-    public bool IsLiteral { get; init; }
+    /// <summary>The scalar in JSON's spelling, if it is a number or a Boolean; otherwise null.</summary>
+    public string? Literal { get; init; }
 
-    public bool IsNull => Members is null && Elements is null && Scalar is null;
+    /// <summary>The scalar is Base64.</summary>
+    public bool IsBinary { get; init; }
+
+    /// <summary>Why the value could not be resolved. That is an error only if a table needs the value.</summary>
+    public SeedException? Failure { get; init; }
+
+    public bool IsNull => Members is null && Elements is null && Scalar is null && Failure is null;
 
     /// <summary>Null if the member is missing or null.</summary>
     public SeedNode? this[string name] => AsObject().GetValueOrDefault(name) is { IsNull: false } found ? found : null;
 
-    public OrderedDictionary<string, SeedNode> AsObject() => Members ?? throw At.Error("An object is expected here.");
+    public OrderedDictionary<string, SeedNode> AsObject()
+        => Members ?? throw Failure ?? At.Error("An object is expected here.");
 
-    public List<SeedNode> AsList() => Elements ?? throw At.Error("A list is expected here.");
+    public List<SeedNode> AsList() => Elements ?? throw Failure ?? At.Error("A list is expected here.");
 
-    public string AsText() => Scalar ?? throw At.Error("A string or a number is expected here.");
+    public string AsText() => Scalar ?? throw Failure ?? At.Error("A string or a number is expected here.");
 
     public SeedNode Required(string name) => this[name] ?? throw At.Error($"This object needs the member {name}.");
 
-    public JsonNode? ToJson()
-        => Members is not null
-            ? new JsonObject(Members.Select(static one => KeyValuePair.Create(one.Key, one.Value.ToJson())))
-            : Elements is not null ? new JsonArray([.. Elements.Select(static one => one.ToJson())])
-            : IsLiteral ? JsonNode.Parse(AsText())
-            : JsonValue.Create(Scalar);
+    /// <param name="isTyped">The value is DynamoDB JSON, whose numbers and binary values are strings.</param>
+    public JsonNode? ToJson(bool isTyped) => this switch
+    {
+        { Members: { } members } => new JsonObject(members.Select(one
+            => KeyValuePair.Create(one.Key, one.Value.ToJson(isTyped || one.Key is "$B" or "$BS")))),
+        { Elements: { } elements } => new JsonArray([.. elements.Select(one => one.ToJson(isTyped))]),
+        { Literal: "true" or "false" } => JsonNode.Parse(Literal),
+        { Literal: { } number } when !isTyped => JsonNode.Parse(number),
+        { IsBinary: true } when !isTyped => new JsonObject { ["$B"] = Scalar },
+        _ => JsonValue.Create(Scalar),
+    };
 
     /// <summary>Creates a value whose errors are reported at this position.</summary>
     public SeedNode NewText(string text) => new(At) { Scalar = text };

@@ -50,11 +50,12 @@ internal sealed class SeedTable
 
         if (node[ItemsMember]?.AsList() is [_, ..] items)
         {
-            byte[] lines = Encoding.UTF8.GetBytes(string.Join('\n', items.Select(static item => item.Members is null
+            JsonSerializerOptions deep = new() { MaxDepth = 3 * JsonSeedParser.DepthMax };
+            byte[] lines = Encoding.UTF8.GetBytes(string.Join('\n', items.Select(item => item.Members is null
                 ? throw item.At.Error("An item must be an object.")
-                : item.ToJson()?.ToJsonString(new JsonSerializerOptions { MaxDepth = 3 * JsonSeedParser.DepthMax }))));
+                : item.ToJson(IsTyped(item))?.ToJsonString(deep))));
             InputFile file = new(At.File, null) { Stored = new(lines.Length, () => new MemoryStream(lines)) };
-            AddItems(file, FileFormat.Json, line => items[(int)line - 1].At.ToString());
+            AddItems([file], FileFormat.Json, batch: null, row => items[(int)row.Line - 1].At.ToString());
         }
     }
 
@@ -70,17 +71,25 @@ internal sealed class SeedTable
 
     public List<LoadRow> Rows { get; } = [];
 
-    public void AddItems(string path) => AddItems(new InputFile(path, path), null, line => $"{path}:{line}");
+    /// <param name="batch">The table's name in a file for batch-write-item; null for other files.</param>
+    public void AddItems(IReadOnlyList<InputFile> files, string? batch = null)
+        => AddItems(files, format: null, batch, static row => $"{row.File}:{row.Line}");
 
-    private void AddItems(InputFile file, FileFormat? format, Func<long, string> positionOf)
+    private bool IsTyped(SeedNode item)
+        => item[Request.KeySchema[0].AttributeName]?.Members?.Keys.FirstOrDefault() is "S" or "N" or "B";
+
+    private void AddItems(
+        IReadOnlyList<InputFile> files, FileFormat? format, string? batch, Func<Row, string> positionOf)
     {
         using ItemWriter scratch = new();
-        using RowSource source = new([file], new ReadOptions
+        using RowSource source = new(files, new ReadOptions
         {
             Keys = [.. Request.KeySchema.Select(static key => key.AttributeName)],
             KeyTypes = Request.AttributeDefinitions
                 .ToDictionary(static one => one.AttributeName, static one => one.AttributeType),
             Format = format,
+            SourceTable = batch,
+            IsOfSeed = true,
             Tell = _settings.Warn,
         });
         while (source.Next() is { } row)
@@ -89,9 +98,9 @@ internal sealed class SeedTable
             LoadRow item = new() { Json = UnsafeByteOperations.UnsafeWrap(row.Json), Deletes = row.Deletes };
             _settings.ItemBytes += row.Json.Length;
             string? error = _settings.ItemBytes > Seed.BytesMax
-                ? $"A seed can have at most {Seed.BytesMax >> 20} MiB of items. Load more with dyna import."
+                ? Seed.TooManyItems
                 : row.Error ?? TableLoader.Encode(item, _schema, scratch);
-            Rows.Add(error is null ? item : throw new SeedException($"{positionOf(row.Line)}: {error}"));
+            Rows.Add(error is null ? item : throw new SeedException($"{positionOf(row)}: {error}"));
         }
     }
 }

@@ -3,7 +3,6 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Http;
-using DynaCluster.Router.Imports;
 using DynaCluster.Router.Recovery;
 using DynaCluster.Router.Requests;
 using DynaCluster.Router.Tables;
@@ -43,6 +42,10 @@ public sealed partial class Seeder(RouterContext context, OperationTable operati
         }
     }
 
+    /// <summary>Writes the seed's items, if it has any, into a table that a reset has kept.</summary>
+    internal Task RefillAsync(TableEntry kept, CancellationToken token)
+        => _calls.WriteAsync(kept.Schema, seed.Tables.GetValueOrDefault(kept.Definition.Name)?.Rows ?? [], token);
+
     [LoggerMessage(EventName = "SeedingTable", Level = LogLevel.Information,
         Message = "Creating the table {Table} with {Items} items from the seed")]
     private static partial void SeedingTable(ILogger log, string table, int items);
@@ -79,12 +82,7 @@ public sealed partial class Seeder(RouterContext context, OperationTable operati
 
     private async Task CompleteAsync(SeedTable table, TableEntry created, CancellationToken token)
     {
-        TableLoader loader = new(context);
-        foreach (LoadRow[] rows in table.Rows.Chunk(TableLoader.WritesAtOnce))
-        {
-            await _calls.RetryAsync("Loading items", limit => loader.SeedAsync(created.Schema, rows, limit), token);
-        }
-
+        await _calls.WriteAsync(created.Schema, table.Rows, token);
         if (table.Ttl is { } ttl && created.Definition.Ttl is null)
         {
             await _calls.CallAsync<UpdateTimeToLiveOperation>(

@@ -16,6 +16,9 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
     [GeneratedRegex(@"\$\{(!?)([^}]*)\}")]
     private static partial Regex Variable { get; }
 
+    [GeneratedRegex(@"\{\{resolve:([^}]+)\}\}")]
+    private static partial Regex DynamicReference { get; }
+
     /// <returns>Null for AWS::NoValue.</returns>
     public SeedNode? Evaluate(SeedNode? node)
     {
@@ -42,9 +45,12 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
 
     private SeedNode? Expand(SeedNode node) => node switch
     {
+        { Failure: { } failure } => throw failure,
+        { Scalar: { } text } when DynamicReference.IsMatch(text)
+            => node.NewText(DynamicReference.Replace(text, match => Supplied(match.Groups[1].Value, node))),
         { Members.Count: 1 } when node.Members.GetAt(0) is var (name, argument)
             && (name is "Ref" or "Condition" || name.StartsWith("Fn::", StringComparison.Ordinal))
-            => Call(name, argument),
+            => Call(name, argument) is var result && result?.Scalar is not null ? Expand(result) : result,
         { Members: { } members } => node.NewObject(members.Select(one => (one.Key, Evaluate(one.Value)))),
         { Elements: { } elements } => node.NewList(elements.Select(Evaluate)),
         _ => node,
@@ -53,6 +59,9 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
     private SeedNode? Call(string function, SeedNode argument) => (function, argument.Elements) switch
     {
         ("Ref", null) => Resolve(TextOf(argument), argument),
+        ("Fn::ImportValue" or "Fn::GetAtt", null) => argument.NewText(Supplied(TextOf(argument), argument)),
+        ("Fn::GetAtt", [var resource, var attribute])
+            => argument.NewText(Supplied($"{TextOf(resource)}.{TextOf(attribute)}", argument)),
         ("Fn::Sub", null) => Substitute(argument, null),
         ("Fn::Sub", [var text, var variables]) => Substitute(text, variables),
         ("Fn::Join", [var separator, var list])
@@ -62,7 +71,7 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
         ("Fn::Select", [var index, var list]) when int.TryParse(TextOf(index), CultureInfo.InvariantCulture, out int at)
             => ValueOf(list).AsList().ElementAtOrDefault(at) ?? throw index.At.Error("The list has no such element."),
         ("Fn::FindInMap", [var map, var key, var name, .. var rest])
-            => template["Mappings"]?[TextOf(map)]?[TextOf(key)]?[TextOf(name)] ?? (rest is [var fallback]
+            => Evaluate(template["Mappings"]?[TextOf(map)]?[TextOf(key)]?[TextOf(name)]) ?? (rest is [var fallback]
                 ? Evaluate(fallback.Required("DefaultValue"))
                 : throw map.At.Error($"Add {TextOf(map)}.{TextOf(key)}.{TextOf(name)} to Mappings.")),
         ("Fn::If", [var condition, var yes, var no]) => Evaluate(Holds(condition) ? yes : no),
@@ -79,28 +88,32 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
     {
         SeedNode? parameter = template["Parameters"]?[name];
         string type = parameter?["Type"]?.Scalar ?? "";
-        string? text = settings.Parameters.GetValueOrDefault(name) ?? name switch
+        string? text = settings.Find(name) ?? name switch
         {
             "AWS::NoValue" => null,
             "AWS::Region" => settings.Router.Region,
             "AWS::AccountId" => settings.Router.Account,
             "AWS::Partition" => "aws",
-            "AWS::StackName" => "local",
+            "AWS::URLSuffix" => "amazonaws.com",
+            "AWS::StackName" when parameter is null => "local",
 
             // The default of an SSM parameter is its name, not its value.
             _ when parameter?["Default"] is { } value && !type.StartsWith("AWS::SSM", StringComparison.Ordinal)
                 => value.AsText(),
-            _ => throw use.At.Error($"{name} has no value. Pass --seed-parameters {name}=VALUE."),
+            _ => throw SeedSettings.Missing(name, use.At),
         };
-        settings.KnownParameters.Add(name);
         return text is null ? null
             : type is "CommaDelimitedList" or "List<Number>"
                 ? use.NewList(text.Split(',', StringSplitOptions.TrimEntries).Select(use.NewText))
             : use.NewText(text);
     }
 
+    /// <summary>A value that only AWS could resolve.</summary>
+    private string Supplied(string name, SeedNode use)
+        => settings.Find(name) ?? throw SeedSettings.Missing(name, use.At);
+
     private SeedNode Substitute(SeedNode text, SeedNode? variables) => text.NewText(Variable.Replace(
-        TextOf(text),
+        text.Scalar ?? TextOf(text), // a dynamic reference in it may have variables
         match => match.Groups[2].Value is var name && match.Groups[1].Length > 0
             ? "${" + name + "}"
             : TextOf(variables?[name] ?? Resolve(name, text) ?? text.NewText(""))));

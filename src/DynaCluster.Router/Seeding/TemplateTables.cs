@@ -15,7 +15,8 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
         "SSESpecification", "KinesisStreamSpecification", "ResourcePolicy", "ImportSourceSpecification",
         "ContributorInsightsSpecification", "ReplicaStreamSpecification", "GlobalTableWitnesses",
         "MultiRegionConsistency", "WriteProvisionedThroughputSettings", "WriteOnDemandThroughputSettings",
-        "ReadProvisionedThroughputSettings", "ReadOnDemandThroughputSettings",
+        "ReadProvisionedThroughputSettings", "ReadOnDemandThroughputSettings", "GlobalTableSourceArn",
+        "GlobalTableSettingsReplicationMode",
     ];
 
     private readonly TemplateEvaluator _evaluator = new(template, settings);
@@ -26,6 +27,12 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
         settings.KnownParameters.Add("AWS::StackName");
         foreach ((string id, SeedNode resource) in template.Required("Resources").AsObject())
         {
+            if (resource.Failure is { } failure)
+            {
+                settings.Warn($"{failure.Message} If {id} is a table, it is not created.");
+                continue;
+            }
+
             string? type = id.StartsWith("Fn::", StringComparison.Ordinal) ? null : resource.Required("Type").AsText();
             if (type is null or "AWS::CloudFormation::Stack" or "AWS::Serverless::Application")
             {
@@ -34,12 +41,11 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
             else if (type is Table or GlobalTable or SimpleTable && IsActive(id, resource))
             {
                 SeedNode table = _evaluator.Evaluate(WithoutSkipped(resource["Properties"])) ?? resource.NewObject();
-                table = table.With(
+                table = WithKeyList(table).With(
                     ("TableName", table["TableName"] ?? resource.NewText(id)),
                     (Indexes, NotEmpty(table[Indexes])),
                     ("LocalSecondaryIndexes", NotEmpty(table["LocalSecondaryIndexes"])),
-                    ("StreamSpecification",
-                        table["StreamSpecification"]?.With(("StreamEnabled", table.NewText("true")))));
+                    ("StreamSpecification", StreamOf(table)));
                 yield return type == SimpleTable ? FromSimpleTable(table)
                     : type == GlobalTable ? OnDemand(WithReplica(table))
                     : table["BillingMode"]?.Scalar == "PAY_PER_REQUEST" ? OnDemand(table)
@@ -49,6 +55,22 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
     }
 
     private static SeedNode? NotEmpty(SeedNode? list) => list?.Elements is [] ? null : list;
+
+    /// <summary>CloudFormation still accepts the key schema of DynamoDB's first API version.</summary>
+    private static SeedNode WithKeyList(SeedNode table)
+    {
+        if (table["KeySchema"] is not { Members: not null } schema)
+        {
+            return table;
+        }
+
+        List<SeedNode> keys = schema.NewList(schema.Required("HashKeyElement"), schema["RangeKeyElement"]).AsList();
+        return table.With(
+            ("AttributeDefinitions", table["AttributeDefinitions"] ?? schema.NewList(keys)),
+            ("KeySchema", schema.NewList(keys.Select(static (key, at) => key.NewObject(
+                ("AttributeName", key.Required("AttributeName")),
+                ("KeyType", key.NewText(at == 0 ? "HASH" : "RANGE")))))));
+    }
 
     /// <summary>CloudFormation accepts a throughput of zero for an on-demand table.</summary>
     private static SeedNode OnDemand(SeedNode table)
@@ -74,6 +96,16 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
             ("AttributeDefinitions", name.NewList(name.NewObject(("AttributeName", name), ("AttributeType", type)))),
             ("Tags", table["Tags"] is not { } tags ? null : tags.NewList(tags.AsObject()
                 .Select(tag => tags.NewObject(("Key", tags.NewText(tag.Key)), ("Value", tag.Value))))));
+    }
+
+    private SeedNode? StreamOf(SeedNode table)
+    {
+        if (table["StreamSpecification"]?["Tags"] is { } tags)
+        {
+            settings.Warn($"{tags.At}: The tags of the stream are not applied.");
+        }
+
+        return table["StreamSpecification"]?.With(("StreamEnabled", table.NewText("true")), ("Tags", null));
     }
 
     private bool IsActive(string id, SeedNode resource)
@@ -115,6 +147,12 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
         }
     }
 
+    private SeedNode? SkipTags(SeedException failure)
+    {
+        settings.Warn(failure.Message + " The tags are not applied.");
+        return null;
+    }
+
     private SeedNode? WithoutSkipped(SeedNode? node, string name = "")
     {
         if (node is not null && s_skipped.Contains(name))
@@ -127,6 +165,7 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
         {
             { Members: { } members } when name != "Tags"
                 => node.NewObject(members.Select(one => (one.Key, WithoutSkipped(one.Value, one.Key)))),
+            { Failure: { } failure } when name == "Tags" => SkipTags(failure),
             { Elements: { } tags } when name == "Tags" => node.NewList(tags.Select(EvaluateTag)),
             { Elements: { } elements } => node.NewList(elements.Select(one => WithoutSkipped(one))),
             _ => node,

@@ -44,9 +44,9 @@ internal static class WorkbenchTables
             is "S" or "N" or "B" or "SS" or "NS" or "BS" or "BOOL" or "NULL" => value,
         { Members: not null } => value.NewObject(("M", TypedMap(value))),
         { Elements: { } elements } => value.NewObject(("L", value.NewList(elements.Select(Typed)))),
-        { IsNull: true } => value.NewObject(("NULL", value with { Scalar = "true", IsLiteral = true })),
-        { IsLiteral: true, Scalar: "true" or "false" } => value.NewObject(("BOOL", value)),
-        _ => value.NewObject((value.IsLiteral ? "N" : "S", value with { IsLiteral = false })),
+        { IsNull: true } => value.NewObject(("NULL", value with { Scalar = "true", Literal = "true" })),
+        { Literal: "true" or "false" } => value.NewObject(("BOOL", value)),
+        _ => value.NewObject((value.Literal is null ? "S" : "N", value)),
     };
 
     private static SeedNode ProjectionOf(SeedNode projection)

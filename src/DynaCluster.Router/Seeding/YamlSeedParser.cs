@@ -1,11 +1,10 @@
-using System.Text.RegularExpressions;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 
 namespace DynaCluster.Router.Seeding;
 
 /// <summary>Parses one YAML document. CloudFormation's short forms, such as !Sub, become their long forms.</summary>
-internal sealed partial class YamlSeedParser(string file, string text)
+internal sealed class YamlSeedParser(string file, string text)
 {
     /// <summary>Aliases can make a small file describe a huge or a very deep value.</summary>
     private const long ExpandedSizeMax = 16 << 20;
@@ -13,9 +12,6 @@ internal sealed partial class YamlSeedParser(string file, string text)
     private readonly Parser _parser = new(new StringReader(text));
     private readonly Dictionary<AnchorName, SeedNode> _anchors = [];
     private long _expandedSize;
-
-    [GeneratedRegex(@"\A(true|false|-?(0|[1-9][0-9]*)(\.[0-9]+)?([eE][-+]?[0-9]+)?)\z")]
-    private static partial Regex Literal { get; }
 
     private SeedPosition Position => new(file, _parser.Current?.Start.Line ?? 1, _parser.Current?.Start.Column ?? 1);
 
@@ -32,11 +28,13 @@ internal sealed partial class YamlSeedParser(string file, string text)
         }
         catch (YamlException e)
         {
-            throw new SeedPosition(file, e.Start.Line, e.Start.Column).Error("The YAML is invalid: " + e.Message);
+            throw FindTab(e.Start.Line, Math.Max(e.End.Line, Position.Line))
+                ?? new SeedPosition(file, e.Start.Line, e.Start.Column).Error("The YAML is invalid: " + e.Message);
         }
         catch (Exception e) when (e is InvalidOperationException or ArgumentException)
         {
-            throw Position.Error("The YAML after this position is invalid. Check its brackets and indentation.");
+            throw FindTab(Position.Line, Position.Line)
+                ?? Position.Error("The YAML after this position is invalid. Check its brackets and indentation.");
         }
     }
 
@@ -53,7 +51,7 @@ internal sealed partial class YamlSeedParser(string file, string text)
         }
 
         NodeEvent start = _parser.Consume<NodeEvent>();
-        SeedNode node = start is Scalar scalar ? ScalarOf(scalar, at)
+        SeedNode node = start is Scalar scalar ? YamlScalars.Read(scalar, at)
             : start is MappingStart ? ReadMapping(at, depth)
             : new(at) { Elements = [] };
         while (node.Elements is not null && !_parser.TryConsume<SequenceEnd>(out _))
@@ -88,14 +86,32 @@ internal sealed partial class YamlSeedParser(string file, string text)
         return node;
     }
 
-    private static SeedNode ScalarOf(Scalar scalar, SeedPosition at) => scalar switch
+    /// <summary>The parser reports a tab at the token before it, or at an earlier line.</summary>
+    private SeedException? FindTab(long from, long to)
     {
-        not { Style: ScalarStyle.Plain, Tag.IsEmpty: true } => new(at) { Scalar = scalar.Value },
-        { Value: "" or "~" or "null" or "Null" or "NULL" } => new(at),
-        { Value: "True" or "TRUE" or "False" or "FALSE" }
-            => new(at) { Scalar = scalar.Value.ToLowerInvariant(), IsLiteral = true },
-        _ => new(at) { Scalar = scalar.Value, IsLiteral = Literal.IsMatch(scalar.Value) },
-    };
+        long number = 0;
+        foreach (ReadOnlySpan<char> line in text.AsSpan().EnumerateLines())
+        {
+            ReadOnlySpan<char> content = line.TrimStart(" \t");
+            if (++number < from || content is [] or ['#', ..])
+            {
+                continue;
+            }
+
+            if (line[..^content.Length].IndexOf('\t') is >= 0 and var column)
+            {
+                return new SeedPosition(file, number, column + 1)
+                    .Error("The YAML is invalid: this line is indented with a tab. Use spaces.");
+            }
+
+            if (number > to)
+            {
+                break;
+            }
+        }
+
+        return null;
+    }
 
     private void CountExpansion(SeedNode node, int depth)
     {

@@ -57,7 +57,11 @@ internal sealed class GetRecordsOperation(RouterContext context)
         }
 
         ChangesResponse changes = read.Value;
-        context.Capacity.Meters.Find(stream.Value.Table)?.Count(MeteredOperation.GetRecords);
+        if (!input.IsOfTrigger)
+        {
+            context.Capacity.Meters.Find(stream.Value.Table)?.Count(MeteredOperation.GetRecords);
+        }
+
         _lag.Read(stream.Value.TableName, changes.Changes, now);
         string? next = changes.Ended
             ? null
@@ -67,7 +71,11 @@ internal sealed class GetRecordsOperation(RouterContext context)
                 new ChangeOffset(changes.Next.Index, changes.Next.Ordinal),
                 IsHorizon: false,
                 now.ToUnixTimeMilliseconds()).Encode(cluster);
-        return new RecordsPage(stream.Value, iterator.Shard.Group, changes.Changes, next) { Cluster = cluster };
+        return new RecordsPage(stream.Value, iterator.Shard.Group, changes.Changes, next)
+        {
+            Cluster = cluster,
+            HasMore = changes.HasMore,
+        };
     }
 
     private async ValueTask<Outcome<ChangesResponse>> ReadAsync(
@@ -102,4 +110,6 @@ internal sealed record RecordsPage(
 {
     /// <summary>Id of the cluster: part of what makes an event unique.</summary>
     public required string Cluster { get; init; }
+
+    public bool HasMore { get; init; }
 }

@@ -5,7 +5,7 @@ using DynaCluster.Router.Parameters;
 
 namespace DynaCluster.Router.Streams;
 
-internal sealed record GetRecordsWire(string ShardIterator, int Limit)
+internal sealed record GetRecordsWire(string ShardIterator, int Limit, bool IsOfTrigger)
 {
     public static Outcome<GetRecordsWire> Read(RequestBody body)
     {
@@ -34,7 +34,7 @@ internal sealed record GetRecordsWire(string ShardIterator, int Limit)
     }
 
     /// <summary>From the members as they came; null: absent.</summary>
-    public static Outcome<GetRecordsWire> Of(string? iterator, int? limit)
+    public static Outcome<GetRecordsWire> Of(string? iterator, int? limit, bool isOfTrigger = false)
     {
         Constraints constraints = new() { HidesValues = true };
         constraints.Required(iterator is not null, "shardIterator");
@@ -47,6 +47,6 @@ internal sealed record GetRecordsWire(string ShardIterator, int Limit)
         constraints.Range(limit, 1, int.MaxValue, "limit");
         return constraints.Error is { } error ? error
             : limit > Limits.StreamRecordsMax ? ApiErrors.TooManyRecords
-            : new GetRecordsWire(iterator!, limit ?? Limits.StreamRecordsMax); // required above
+            : new GetRecordsWire(iterator!, limit ?? Limits.StreamRecordsMax, isOfTrigger); // required above
     }
 }

@@ -1,4 +1,6 @@
 using System.Net;
+using DynaCluster.Server.Folders;
+using DynaCluster.Server.Options;
 
 namespace DynaCluster.Server.Composition;
 
@@ -11,19 +13,40 @@ internal static class HealthQuestion
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
     /// <returns>The exit code. The answer is printed.</returns>
-    public static async Task<int> AskAsync(IPEndPoint admin)
+    public static async Task<int> AskAsync(HealthTarget target)
     {
-        using HttpClient http = new() { Timeout = s_patience };
+        AdminAddress? own = target.Data is { } data ? AdminAddress.Find(data) : null;
+        (bool? isReady, string text) = own is null && target.IsDataNamed && target.Data is { } named
+            && !Directory.Exists(named)
+            ? (false, $"No server is running in {named}, because that directory does not exist.")
+            : await AskAsync(own?.EndPoint ?? target.Address, own?.Process, target.Data);
+        if (isReady is null && own is not null && target.IsDataGuessed)
+        {
+            (isReady, text) = await AskAsync(target.Address, process: null, data: null);
+        }
+
+        Console.Out.WriteLine(text);
+        return isReady == true ? ExitCodes.Clean : ExitCodes.NotReady;
+    }
+
+    /// <param name="process">The id of the server of the directory; null for whichever server has the port.</param>
+    /// <returns>A null result if that server does not respond.</returns>
+    private static async Task<(bool? IsReady, string Text)> AskAsync(IPEndPoint address, string? process, string? data)
+    {
+        using HttpClient http = new(new SocketsHttpHandler { UseProxy = false }) { Timeout = s_patience };
         try
         {
-            using HttpResponseMessage answer = await http.GetAsync(new Uri($"http://{admin}/readyz"));
-            Console.Out.Write(await answer.Content.ReadAsStringAsync());
-            return answer.IsSuccessStatusCode ? ExitCodes.Clean : ExitCodes.NotReady;
+            using HttpResponseMessage answer = await http.GetAsync(new Uri($"http://{address}/readyz"));
+            return process is null
+                || (answer.Headers.TryGetValues(AdminAddress.HeaderName, out IEnumerable<string>? ids)
+                    && ids.Contains(process))
+                ? (answer.IsSuccessStatusCode, (await answer.Content.ReadAsStringAsync()).TrimEnd())
+                : (null, $"No server is running in {data}. Another process has its port {address.Port}.");
         }
         catch (Exception e) when (e is HttpRequestException or TaskCanceledException)
         {
-            Console.Out.WriteLine($"The server did not respond on port {admin.Port}: {e.Message}");
-            return ExitCodes.NotReady;
+            string server = process is null ? "The server" : $"The server in {data}";
+            return (null, $"{server} did not respond on port {address.Port}: {e.Message}");
         }
     }
 }

@@ -73,7 +73,7 @@ public static class Roles
             RequiresCredentials = options.Auth == Protocol.AuthMode.On,
             Throughput = options.Throughput ?? Protocol.ThroughputMode.Off,
             HoldsLevel = options.HoldsLevel,
-            MapsOnFirstCall = options.IsEphemeral && options.Join.Count == 0,
+            MapsOnFirstCall = (options.IsEphemeral || options.Local is not null) && options.Join.Count == 0,
             Identified = identity =>
             {
                 folder.Complete(identity.DataGroups);
@@ -153,7 +153,7 @@ public static class Roles
         Account = options.Account,
         ErrorStyle = options.ErrorStyle,
         SlowRequestTime = options.SlowRequestTime,
-        KmsKeys = options.Security.KmsKeys ?? (options.IsEphemeral ? ["*"] : []),
+        KmsKeys = options.Security.KmsKeys ?? (options.IsEphemeral || options.Local is not null ? ["*"] : []),
         IsStrict = options.HasStrictValidation,
         Origins = new PageOrigins(options.Origins),
     };

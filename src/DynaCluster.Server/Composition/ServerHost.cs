@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Net;
 using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text;
 using DynaCluster.Capacity.Services;
 using DynaCluster.Consensus;
@@ -48,6 +49,9 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     private readonly Meter _meter = new("DynaCluster.Server");
     private readonly ComponentStack _components = new();
     private readonly List<Func<Task>> _apiDrains = [];
+
+    /// <summary>Null with --console off, which keeps all operator calls off the HTTP port.</summary>
+    private readonly SharedPort? _sharedPort = options.HasConsole ? new(options.HttpRequiresTls) : null;
     private Seed _seed = new();
     private ClusterNode? _node;
     private RegionReplicator? _replicator;
@@ -65,7 +69,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     {
         using PosixSignalRegistration terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         using PosixSignalRegistration interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);
-        if (options.IsEphemeral)
+        if (options.IsChild)
         {
             InputEnd.Watch(() => BeginStop("standard input was closed"));
         }
@@ -174,7 +178,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         await jobs.WaitForFirstReportAsync(token);
         string? endpoint = await OpenApisAsync(operators, secrets, gate, router, services);
         WebApplication listener = GrpcListener.Build(
-            _grpcPort, logging, services, secrets, new CallGate(gate, options.TakesClearText), options.DefersGrpc);
+            _grpcPort, logging, services, secrets, new CallGate(gate, options.TakesClearText), options.DefersGrpc,
+            _sharedPort);
         string grpc = await StartApiAsync(listener, _grpcPort.EndPoint, OptionTable.GrpcPort.Name);
         _replicator?.Start();
         node.History.Start();
@@ -182,7 +187,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         WarnIfNodePortIsOpen(node, gate, secrets);
         if (endpoint is not null)
         {
-            Announce(endpoint, grpc, admin, gate.Mode == AuthMode.On);
+            new Announcement(options, _startupLog, _log).Make(endpoint, grpc, admin, _daxUrl, gate.Mode == AuthMode.On);
         }
         else
         {
@@ -296,11 +301,19 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     {
         _meter.Observe(MetricList.Ready, () => WhyNotReady() is null ? 1 : 0);
         _meter.Observe(MetricList.HeapLimit, static () => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
-        WebApplication admin = AdminListener.Build(options, logging, secrets, WhyNotReady);
+        ReservedPort port = _components.AddDisposable(ReservedPort.Take(
+            options.AdminBind, options.AdminPort, ServerOptions.AdminPortDefault, OptionTable.AdminPort.Name));
+        if (options.AdminPort is null && port.EndPoint.Port != ServerOptions.AdminPortDefault)
+        {
+            _log.AdminPortMoved(ServerOptions.AdminPortDefault, port.EndPoint.Port);
+        }
+
+        AdminAddress address = new(
+            new(Loopback.InPlaceOfAny(options.AdminBind), port.EndPoint.Port), RandomNumberGenerator.GetHexString(16));
+        WebApplication admin = AdminListener.Build(options, port, address.Process, logging, secrets, WhyNotReady);
         _components.OnStop(async () => await HttpHost.StopAsync(admin));
-        return await HttpHost.StartAsync(
-            admin, new IPEndPoint(options.AdminBind, options.AdminPort), OptionTable.AdminPort.Name,
-            OptionTable.AdminBind.Name);
+        address.TryWrite(options.Data);
+        return await HttpHost.StartAsync(admin, port.EndPoint, OptionTable.AdminPort.Name, OptionTable.AdminBind.Name);
     }
 
     /// <param name="services">What the gRPC door is to have.</param>
@@ -330,7 +343,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         services.Add(GrpcListenerService.Of(items));
         GrpcLocation grpc = new(
             _grpcPort!.EndPoint.Port, // reserved before the node started
-            GrpcLocation.FingerprintOf(router.Catalog.Current.Cluster.ClusterId));
+            GrpcLocation.FingerprintOf(router.Catalog.Current.Cluster.ClusterId),
+            IsOnHttpPort: _sharedPort is not null);
         if (options.DaxPort is not null)
         {
             DaxListener dax = _dax = new DaxListener(options, _node!); // it has started
@@ -339,7 +353,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
 
         DatabaseReset? reset = options.IsEphemeral ? new(router, operations, seeder) : null;
-        WebApplication listener = DynamoListener.Build(options, logging, secrets, endpoint, WhyNotReady, grpc, reset);
+        WebApplication listener =
+            DynamoListener.Build(options, logging, secrets, endpoint, WhyNotReady, grpc, _sharedPort, reset);
         string url = await StartApiAsync(listener, new IPEndPoint(options.Bind, options.Port), OptionTable.Port.Name);
 
         // Kestrel does not know about the TLS of a LoopConnection.
@@ -349,7 +364,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
     /// <inheritdoc cref="HttpHost.StartAsync"/>
     private Task<string> StartApiAsync(WebApplication listener, IPEndPoint address, string portOption)
     {
-        _apiDrains.Add(() => HttpHost.StopAsync(listener));
+        _apiDrains.Add(() => HttpHost.DrainAsync(listener));
+        _components.OnStop(listener.DisposeAsync); // the HTTP port's connections may still use the gRPC services
         return HttpHost.StartAsync(listener, address, portOption);
     }
 
@@ -374,39 +390,6 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
     private string? WhyNotReady()
         => _ready && _node is { } node ? node.WhyNotReady() : _node?.Doubt?.Text ?? "starting or stopping";
-
-    private void Announce(string endpoint, string grpc, string admin, bool asksForCredentials)
-    {
-        string firstTable = Banner.FirstTable(endpoint, options, asksForCredentials);
-        if (options.IsEphemeral)
-        {
-            Console.Out.WriteLine(Banner.Addresses(endpoint, grpc, _daxUrl));
-        }
-        else if (Console.IsOutputRedirected)
-        {
-            _startupLog.Listening(endpoint, grpc, admin, options.Data);
-            _startupLog.FirstTable(firstTable);
-        }
-        else
-        {
-            Console.Out.WriteLine(Banner.Terminal(endpoint, grpc, admin, options, firstTable));
-        }
-
-        if (_daxUrl is not null && !options.IsEphemeral)
-        {
-            _startupLog.ListeningToDax(_daxUrl);
-        }
-
-        if (!IPAddress.IsLoopback(options.Bind) && !asksForCredentials)
-        {
-            _log.Insecure(endpoint);
-        }
-
-        if (!IPAddress.IsLoopback(options.AdminBind) && options.Security.MetricsToken is null)
-        {
-            _log.Insecure(admin);
-        }
-    }
 
     /// <summary>A second signal finds that it has begun and takes its default course: the process ends at once. A
     /// signal during a restart makes that a stop.</summary>

@@ -27,12 +27,18 @@ public static class ServerProgram
         {
             if (command.AsksHealth(parsed))
             {
-                return await HealthQuestion.AskAsync(command.BindAdminDoor(parsed));
+                return await HealthQuestion.AskAsync(command.BindHealth(parsed));
             }
 
             ServerOptions options = command.Bind(parsed);
             if (command.PrintsConfig(parsed))
             {
+                if (options.Local is not null)
+                {
+                    throw StartRefusedException.WrongOptions(
+                        "A settings file cannot select local mode. Remove --print-config or DynamoDB Local's flags.");
+                }
+
                 Console.Out.WriteLine(ConfigPrinter.Print(options, DataFolder.FindGroups(options.Data)));
                 return ExitCodes.Clean;
             }
@@ -45,7 +51,7 @@ public static class ServerProgram
             }
 
             using ILoggerFactory logging = ConsoleLogging.Create(
-                isTerminal: !Console.IsOutputRedirected, toStandardError: options.IsEphemeral, level: options.LogLevel);
+                isTerminal: !Console.IsOutputRedirected, toStandardError: options.IsChild, level: options.LogLevel);
             using OtlpExport? export = OtlpExport.Start(
                 options, ConsoleLogging.CreateServerLogger(logging, options.LogLevel));
             while (true)

@@ -38,6 +38,7 @@ public sealed class DataFolder : IDisposable
         FileStream? folderLock = null;
         try
         {
+            LocalFolder.Check(options);
             CreatePrivate(path); // read access to the directory gives administrator access
             bool empty = IsEmpty(path);
             folderLock = Lock(path);
@@ -46,14 +47,15 @@ public sealed class DataFolder : IDisposable
                 CheckGroups(path, options.Groups, Read(path).Groups);
             }
 
+            LocalFolder.Mark(options, empty);
             return new DataFolder(path, folderLock, empty);
         }
         catch (Exception e)
         {
             folderLock?.Dispose();
             throw e is IOException or UnauthorizedAccessException
-                ? StartRefusedException.CannotStart($"Cannot use the data directory {path}: {e.Message}"
-                    + $"{Environment.NewLine}Give this user write access, or choose another directory with --data DIR.")
+                ? StartRefusedException.CannotStart(
+                    $"Cannot use the data directory {path}: {e.Message}{Environment.NewLine}{RemedyFor(e, options)}")
                 : e;
         }
     }
@@ -165,7 +167,25 @@ public sealed class DataFolder : IDisposable
     private static bool IsEmpty(string path) => !Directory.EnumerateFileSystemEntries(path)
         .Select(System.IO.Path.GetFileName)
         .Any(name => name is not (LockName or ArchiveName or "lost+found" or FolderManifest.FileName + ".new"
-            or NodeIdentity.FileName or NodeIdentity.FileName + ".new"));
+            or NodeIdentity.FileName or NodeIdentity.FileName + ".new" or AdminAddress.FileName
+            or LocalFolder.MarkName or LocalFolder.MarkName + ".new"));
+
+    private static string RemedyFor(Exception failure, ServerOptions options)
+    {
+        string option = options.Local?.DbPath is null ? "--data" : LocalFlags.DbPath;
+        string remedy = $"Give this user write access, or choose another directory with {option} DIR.";
+        if (failure is not UnauthorizedAccessException || !LocalOptions.IsInImage)
+        {
+            return remedy;
+        }
+
+        // The container may run as another user than the image's.
+        string owner = string.Join(':', File.ReadLines("/proc/self/status")
+            .Select(static line => line.Split('\t')).Where(static row => row is ["Uid:" or "Gid:", _, _, ..])
+            .Select(static row => row[2]));
+        return $"{remedy} If {options.Local?.DbPath ?? options.Data} is a directory of the host, run this there: "
+            + $"sudo chown -R {owner} DIRECTORY";
+    }
 
     private static FileStream Lock(string path)
     {

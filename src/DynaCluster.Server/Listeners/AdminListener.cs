@@ -4,6 +4,7 @@ using System.Text;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol.Security;
+using DynaCluster.Server.Folders;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
 using DynaCluster.Telemetry.Metrics;
@@ -20,13 +21,16 @@ namespace DynaCluster.Server.Listeners;
 public static class AdminListener
 {
     /// <param name="whyNotReady">Asked at each /readyz; null when it is ready.</param>
+    /// <param name="process">The id in the data directory's <see cref="AdminAddress"/>.</param>
     public static WebApplication Build(
-        ServerOptions options, ILoggerFactory logging, ServerSecrets secrets, Func<string?> whyNotReady)
+        ServerOptions options, ReservedPort port, string process, ILoggerFactory logging, ServerSecrets secrets,
+        Func<string?> whyNotReady)
     {
         AdminHosts hosts = new(options.AdminBind, options.Host);
         WebApplicationBuilder builder = HttpHost.CreateBuilder(
-            new IPEndPoint(options.AdminBind, options.AdminPort), logging,
+            port.EndPoint, logging,
             IPAddress.IsLoopback(options.AdminBind) && secrets.MetricsToken is null ? null : secrets.ForClients);
+        port.GiveTo(builder);
         builder.Services.AddOpenTelemetry().ConfigureResource(process => process.AddService("dynacluster"))
             .WithMetrics(metrics => metrics
                 .AddMeter([.. MetricList.Meters])
@@ -48,11 +52,16 @@ public static class AdminListener
         }
 
         door.UseOpenTelemetryPrometheusScrapingEndpoint("/metrics");
-        door.Run(context => context.Request.Path.Value switch
+        door.Run(context =>
         {
-            "/healthz" => WriteAsync(context, StatusCodes.Status200OK, "ok"),
-            "/readyz" => AnswerReadinessAsync(context, whyNotReady()),
-            _ => WriteAsync(context, StatusCodes.Status404NotFound, "Not found. Use /metrics, /healthz or /readyz."),
+            context.Response.Headers[AdminAddress.HeaderName] = process;
+            return context.Request.Path.Value switch
+            {
+                "/healthz" => WriteAsync(context, StatusCodes.Status200OK, "ok"),
+                "/readyz" => AnswerReadinessAsync(context, whyNotReady()),
+                _ => WriteAsync(
+                    context, StatusCodes.Status404NotFound, "Not found. Use /metrics, /healthz or /readyz."),
+            };
         });
         return door;
     }

@@ -29,14 +29,21 @@ public sealed class CallGate(Gatekeeper gate, bool takesClearText)
         return Task.CompletedTask;
     }
 
+    /// <summary>A proxy's plaintext is not accepted on the HTTP port, because a call's source is its peer.</summary>
     private RpcException? FindRefusal(HttpContext context)
-        => !takesClearText && !TlsListener.IsEncrypted(context) ? ErrorStatus.Of(ApiErrors.TlsRequired)
+        => context.Features.Get<SharedPort>() is var shared
+            && (shared?.RequiresTls ?? !takesClearText) && !TlsListener.IsEncrypted(context)
+            ? ErrorStatus.Of(ApiErrors.TlsRequired)
             : IsStarting && context.Request.Path.Value is not (StatusPath or ConfirmPath)
             ? new RpcException(new Status(
                 StatusCode.Unavailable,
                 "This node is held or waits for a quorum. Run `dyna status`, and start the nodes that are down."))
         : Rights.Find(context.Request.Path.Value ?? "") is not { } permit
                 ? new RpcException(new Status(StatusCode.Unimplemented, "Method is unimplemented."))
-            : gate.AdmitCall(context, permit, TlsListener.IsConfidential(context)) is { } error ? ErrorStatus.Of(error)
+            : shared is not null && permit.IsByCertificate
+                ? new RpcException(new Status(
+                    StatusCode.Unimplemented, "The HTTP port does not serve other regions. Use the node's gRPC port."))
+            : gate.AdmitCall(context, permit, TlsListener.IsConfidential(context), shared is not null) is { } error
+                ? ErrorStatus.Of(error)
             : null;
 }

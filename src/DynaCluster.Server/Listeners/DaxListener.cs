@@ -17,7 +17,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -51,9 +50,8 @@ public sealed class DaxListener(ServerOptions options, ClusterNode node) : IAsyn
         _meter.Observe(MetricList.DaxConnections, () => endpoint.Connections);
         _meter.Observe(MetricList.DaxMalformed, () => endpoint.Malformed);
         WebApplicationBuilder builder = HttpHost.CreateBuilder(
-            port.EndPoint, logging, tls, serve: connection => ServeAsync(endpoint, connection));
-        builder.Services.Configure<SocketTransportOptions>(
-            transport => transport.CreateBoundListenSocket = _ => port.Open());
+            port.EndPoint, logging, tls, extend: listen => listen.Use(_ => one => ServeAsync(endpoint, one)));
+        port.GiveTo(builder);
         await HttpHost.StartAsync(_host = builder.Build(), port.EndPoint, OptionTable.DaxPort.Name);
         node.Dax.OwnAddress = address.ToString();
         return $"{(tls is null ? "dax" : "daxs")}://{address}";

@@ -18,12 +18,16 @@ namespace DynaCluster.Server.Listeners;
 /// </summary>
 public static class DynamoListener
 {
+    /// <summary>DynamoDB Local's response to a request without credentials.</summary>
+    private const string MissingToken = """{"__type":"com.amazonaws.dynamodb.v20120810#MissingAuthenticationToken","""
+        + "\"Message\":\"Request must contain either a valid (registered) AWS access key ID or X.509 certificate.\"}";
+
     public static WebApplication Build(
         ServerOptions options, ILoggerFactory logging, ServerSecrets secrets, DynamoEndpoint endpoint,
-        Func<string?> whyNotReady, GrpcLocation grpc, DatabaseReset? reset)
+        Func<string?> whyNotReady, GrpcLocation grpc, SharedPort? shared, DatabaseReset? reset)
     {
         IPEndPoint address = new(options.Bind, options.Port);
-        WebApplication app = HttpHost.BuildForRequests(address, logging, secrets.ForClients);
+        WebApplication app = HttpHost.BuildForRequests(address, logging, secrets.ForClients, shared);
 
         // Before all guards: a probe has no key, and does not come by the proxies.
         app.Use((context, next) =>
@@ -63,6 +67,11 @@ public static class DynamoListener
                 => ConsoleFiles.Takes(context.Request) ? files.ServeAsync(context) : next(context));
         }
 
+        if (options.Local is not null)
+        {
+            app.Use(ImitateLocalAsync);
+        }
+
         HttpHost.FollowTraces(app);
         app.Run(context => DatabaseReset.IsRequested(context.Request)
             ? ResetAsync(context, reset, endpoint.Gate?.Mode)
@@ -70,15 +79,29 @@ public static class DynamoListener
         return app;
     }
 
+    /// <summary>Test tools and health checks for DynamoDB Local wait for its status 400.</summary>
+    private static Task ImitateLocalAsync(HttpContext context, RequestDelegate next)
+    {
+        if (context.Request is not { Method: "GET" or "HEAD", Path.Value: "/", QueryString.HasValue: false })
+        {
+            return next(context);
+        }
+
+        context.Response.StatusCode = StatusCodes.Status400BadRequest;
+        context.Response.ContentType = "application/x-amz-json-1.0";
+        context.Response.ContentLength = MissingToken.Length;
+        return context.Response.WriteAsync(MissingToken);
+    }
+
     private static async Task ResetAsync(HttpContext context, DatabaseReset? reset, AuthMode? auth)
     {
         (int status, string text) = reset is null
-            ? (StatusCodes.Status404NotFound, "Only a server that was started with --ephemeral can be reset.")
+            ? (StatusCodes.Status404NotFound, "Only a server with --ephemeral or -inMemory can be reset.")
             : auth == AuthMode.On
                 ? (StatusCodes.Status403Forbidden, "A server that requires credentials cannot be reset. Restart it.")
             : context.Request.Headers.Origin.Count > 0
                 ? (StatusCodes.Status403Forbidden, "A web page cannot reset the server. Do it from the test runner.")
-            : await reset.RunAsync();
+            : await reset.RunAsync(context.Request.QueryString.Value);
         await AdminListener.WriteAsync(context, status, text);
     }
 

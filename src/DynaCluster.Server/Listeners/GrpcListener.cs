@@ -3,7 +3,6 @@ using DynaCluster.Model;
 using DynaCluster.Server.Security;
 using Grpc.Reflection;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
-using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace DynaCluster.Server.Listeners;
 
@@ -12,18 +11,17 @@ public static class GrpcListener
 {
     public static WebApplication Build(
         ReservedPort port, ILoggerFactory logging, IReadOnlyList<GrpcListenerService> services, ServerSecrets secrets,
-        CallGate gate, bool mapsOnFirstCall)
+        CallGate gate, bool mapsOnFirstCall, SharedPort? shared = null)
     {
         WebApplicationBuilder builder = HttpHost.CreateBuilder(
-            port.EndPoint, logging, secrets.ForRegions, HttpProtocols.Http2);
+            port.EndPoint, logging, secrets.ForRegions, HttpProtocols.Http2, shared is null ? null : shared.Serve);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.Limits.Http2.MaxStreamsPerConnection = Limits.GrpcStreamsMax;
             kestrel.Limits.Http2.InitialConnectionWindowSize = Limits.GrpcConnectionWindowBytes;
             kestrel.Limits.Http2.InitialStreamWindowSize = Limits.GrpcStreamWindowBytes;
         });
-        builder.Services.Configure<SocketTransportOptions>(
-            transport => transport.CreateBoundListenSocket = _ => port.Open());
+        port.GiveTo(builder);
         builder.Services.AddLogging();
         builder.Services.AddRoutingCore();
         builder.Services.AddGrpc(grpc =>

@@ -22,10 +22,10 @@ public static class HttpHost
     /// <summary>Kestrel with one version of HTTP on one address, with the bounds of <see cref="Limits"/> and nothing
     /// else.</summary>
     /// <param name="tls">Null: clear text only. Else both come in: the door tells those that it does not take.</param>
-    /// <param name="serve">Handles each connection in the place of HTTP; null for HTTP.</param>
+    /// <param name="extend">Adds to the connection pipeline, after TLS.</param>
     public static WebApplicationBuilder CreateBuilder(
         IPEndPoint address, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls,
-        HttpProtocols protocols = HttpProtocols.Http1, ConnectionDelegate? serve = null)
+        HttpProtocols protocols = HttpProtocols.Http1, Action<ListenOptions>? extend = null)
     {
         WebApplicationBuilder builder = CreateKestrel(address, logging, listen =>
         {
@@ -35,11 +35,8 @@ public static class HttpHost
                 TlsListener.Use(listen, tls, passesClearText: true);
             }
 
-            if (serve is not null)
-            {
-                listen.Use(_ => serve);
-            }
-            else if (protocols == HttpProtocols.Http1)
+            extend?.Invoke(listen);
+            if (protocols == HttpProtocols.Http1)
             {
                 listen.Use(next => connection =>
                 {
@@ -67,12 +64,15 @@ public static class HttpHost
     /// <summary>An HTTP/1.1 listener for many small requests, on <see cref="SocketLoop"/>s if the system has them.
     /// </summary>
     /// <inheritdoc cref="CreateBuilder" path="/param[@name='tls']"/>
+    /// <param name="shared">Null if the port serves no gRPC calls.</param>
     public static WebApplication BuildForRequests(
-        IPEndPoint address, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls)
+        IPEndPoint address, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls,
+        SharedPort? shared = null)
     {
+        tls = tls is null || shared is null ? tls : WithHttp2(tls);
         if (!OperatingSystem.IsLinux())
         {
-            return CreateBuilder(address, logging, tls).Build();
+            return CreateBuilder(address, logging, tls, extend: listen => shared?.Divert(listen)).Build();
         }
 
         ILogger log = logging.CreateLogger("DynaCluster.Server");
@@ -88,6 +88,7 @@ public static class HttpHost
                     await next(connection);
                 }
             });
+            shared?.Divert(listen);
         });
         builder.Services.AddSingleton<IConnectionListenerFactory>(new LoopTransport(log));
         WebApplication listener = builder.Build();
@@ -98,14 +99,18 @@ public static class HttpHost
     /// <summary>Lets the requests in progress finish for a while.</summary>
     public static async Task StopAsync(WebApplication? listener)
     {
-        if (listener is null)
+        if (listener is not null)
         {
-            return;
+            await DrainAsync(listener);
+            await listener.DisposeAsync();
         }
+    }
 
+    /// <summary>Like <see cref="StopAsync"/>, but the listener's services stay usable.</summary>
+    public static async Task DrainAsync(WebApplication listener)
+    {
         using CancellationTokenSource drain = new(Limits.StopDrainDuration, TimeProvider.System);
         await listener.StopAsync(drain.Token);
-        await listener.DisposeAsync();
     }
 
     /// <summary>Makes requests a part of their callers' traces. Adds nothing to the door while tracing is off.
@@ -148,6 +153,15 @@ public static class HttpHost
         return door.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.First();
     }
 
+    /// <summary>The server's order decides, so only a client that offers nothing but HTTP/2 gets it.</summary>
+    private static Func<string, SslServerAuthenticationOptions> WithHttp2(
+        Func<string, SslServerAuthenticationOptions> tls) => name =>
+    {
+        SslServerAuthenticationOptions options = tls(name);
+        options.ApplicationProtocols = [SslApplicationProtocol.Http11, SslApplicationProtocol.Http2];
+        return options;
+    };
+
     private static WebApplicationBuilder CreateKestrel(
         IPEndPoint address, ILoggerFactory logging, Action<ListenOptions> configure)
     {
@@ -161,6 +175,7 @@ public static class HttpHost
             kestrel.Limits.MaxConcurrentConnections = connections.Most + Limits.HttpConnectionsClosingMax;
             kestrel.Limits.MaxRequestHeadersTotalSize = Limits.HttpHeadersBytesMax;
             kestrel.Limits.MaxRequestHeaderCount = Limits.HttpHeadersMax;
+            kestrel.Limits.KeepAliveTimeout = Limits.HttpIdleDuration;
             kestrel.Limits.RequestHeadersTimeout = Limits.HttpHeadersDuration;
             // The endpoint bounds the body itself, to answer in DynamoDB's words.
             kestrel.Limits.MaxRequestBodySize = null;

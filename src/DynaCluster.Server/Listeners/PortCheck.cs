@@ -14,34 +14,29 @@ public static class PortCheck
     /// <exception cref="StartRefusedException">A port that this server must have cannot be had.</exception>
     public static void Run(ServerOptions options)
     {
-        List<Binding> doors =
+        // An omitted port other than the HTTP port falls back to a free one.
+        (OptionDefinition Option, IPAddress Address, int? Port)[] wanted =
         [
-            new(OptionTable.GrpcPort, new(options.GrpcBind, options.GrpcPort ?? ServerOptions.GrpcPortDefault),
-                IsNeeded: options.GrpcPort is not null),
-            new(OptionTable.NodePort, new(options.GrpcBind, options.NodePort ?? ServerOptions.NodePortDefault),
-                IsNeeded: options.NodePort is not null),
-            new(OptionTable.AdminPort, new(options.AdminBind, options.AdminPort), IsNeeded: true),
+            (OptionTable.Port, options.Bind, options.IsRouter ? options.Port : null),
+            (OptionTable.GrpcPort, options.GrpcBind, options.GrpcPort),
+            (OptionTable.NodePort, options.GrpcBind, options.NodePort),
+            (OptionTable.AdminPort, options.AdminBind, options.AdminPort),
+            (OptionTable.DaxPort, options.GrpcBind, options.DaxPort),
         ];
-        if (options.IsRouter)
+        (OptionDefinition Option, string Fault)[] taken =
+        [
+            .. from one in wanted
+               where one.Port is not null
+               let address = new IPEndPoint(one.Address, one.Port.GetValueOrDefault())
+               let fault = FindFault(address)
+               where fault is not null
+               select (one.Option, Describe(address, fault)),
+        ];
+        if (taken.Length > 0)
         {
-            doors.Insert(0, new(OptionTable.Port, new(options.Bind, options.Port), IsNeeded: true));
-        }
-
-        if (options.DaxPort is { } dax)
-        {
-            doors.Add(new(OptionTable.DaxPort, new(options.GrpcBind, dax), IsNeeded: true));
-        }
-
-        (Binding Door, SocketException? Fault)[] taken = doors
-            .Select(static door => (Door: door, Fault: FindFault(door.Address)))
-            .Where(static one => one.Fault is not null)
-            .ToArray();
-        if (taken.Any(static one => one.Door.IsNeeded))
-        {
-            string others = string.Join(' ', taken.Where(static one => one.Door.IsNeeded)
-                .Select(static one => $"--{one.Door.Option.Name} N"));
+            string others = string.Join(' ', taken.Select(static one => $"--{one.Option.Name} N"));
             throw StartRefusedException.CannotStart(
-                string.Concat(taken.Select(static one => Describe(one.Door.Address, one.Fault!) + Environment.NewLine))
+                string.Concat(taken.Select(static one => one.Fault + Environment.NewLine))
                 + $"Stop the processes that use these ports, or choose others with {others} (0 selects a free port).");
         }
     }
@@ -64,8 +59,4 @@ public static class PortCheck
         => fault.SocketErrorCode == SocketError.AddressAlreadyInUse
             ? $"Port {address.Port} on {address.Address} is in use."
             : $"Cannot listen on port {address.Port} of {address.Address}: {fault.Message}.";
-
-    /// <param name="IsNeeded">Exactly this port is required. Some ports fall back to a free one if the user did not
-    /// specify them.</param>
-    private sealed record Binding(OptionDefinition Option, IPEndPoint Address, bool IsNeeded);
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using DynaCluster.Consensus.Ports;
+using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 
 namespace DynaCluster.Server.Listeners;
 
@@ -28,7 +29,7 @@ public sealed class ReservedPort : IDisposable
         }
         catch (SocketException) when (wanted is null)
         {
-            return new ReservedPort(HeldPort.Listen(new IPEndPoint(address, 0)));
+            return Take(address, 0, byDefault, option);
         }
         catch (SocketException e)
         {
@@ -38,15 +39,16 @@ public sealed class ReservedPort : IDisposable
         }
     }
 
-    /// <summary>For the door, which closes it.</summary>
-    public Socket Open() => _socket;
+    /// <summary>Makes a listener accept on this port. The listener closes it.</summary>
+    public void GiveTo(WebApplicationBuilder listener) => listener.Services.Configure<SocketTransportOptions>(
+        transport => transport.CreateBoundListenSocket = _ => _socket);
 
     /// <summary>Reserves the port again after its listener has closed it.</summary>
     /// <inheritdoc cref="Take" path="/exception"/>
     public void Renew(string option)
     {
         _socket.Dispose();
-        _socket = Take(EndPoint.Address, EndPoint.Port, 0, option).Open();
+        _socket = Take(EndPoint.Address, EndPoint.Port, 0, option)._socket;
     }
 
     public void Dispose() => _socket.Dispose();

@@ -111,6 +111,31 @@ internal static partial class ServerEvents
         Message = "The connection from {Source} ended before its first request: {Reason}")]
     public static partial void ClientDropped(this ILogger log, EndPoint? source, string reason);
 
+    [LoggerMessage(EventName = "AdminPortMoved", Level = LogLevel.Warning,
+        Message = "Port {Default} is in use, so /metrics, /healthz and /readyz are on port {Port}. To fix the port, "
+            + "set --admin-port")]
+    public static partial void AdminPortMoved(this ILogger log, int @default, int port);
+
+    [LoggerMessage(EventName = "LocalMode", Level = LogLevel.Information,
+        Message = "Running in local mode, in place of DynamoDB Local. There is no authentication, so any credentials "
+            + "and any region are accepted")]
+    public static partial void LocalMode(this ILogger log);
+
+    [LoggerMessage(EventName = "TablesShared", Level = LogLevel.Warning,
+        Message = "All access keys and regions see the same tables, as with -sharedDb. For separate tables, start a "
+            + "server for each")]
+    public static partial void TablesShared(this ILogger log);
+
+    [LoggerMessage(EventName = "FlagWithoutEffect", Level = LogLevel.Warning,
+        Message = "{Flag} has no effect on this server. You can remove it")]
+    public static partial void FlagWithoutEffect(this ILogger log, string flag);
+
+    [LoggerMessage(EventName = "LocalDatabaseFound", Level = LogLevel.Warning,
+        Message = "{File} belongs to DynamoDB Local. It is left unchanged, and its tables are not served. To copy "
+            + "them, start DynamoDB Local with -port 8100 and run: dyna copy --from http://127.0.0.1:8100 --endpoint "
+            + "{Endpoint}")]
+    public static partial void LocalDatabaseFound(this ILogger log, string file, string endpoint);
+
     [LoggerMessage(EventName = "SeedWarning", Level = LogLevel.Warning, Message = "In the seed, {Warning}")]
     public static partial void SeedWarning(this ILogger log, string warning);
 }

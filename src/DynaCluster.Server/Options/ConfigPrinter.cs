@@ -35,7 +35,7 @@ public static class ConfigPrinter
         writer.WriteNumber(OptionTable.Port.Name, options.Port);
         writer.WriteNumber(OptionTable.GrpcPort.Name, options.GrpcPort ?? ServerOptions.GrpcPortDefault);
         writer.WriteNumber(OptionTable.NodePort.Name, options.NodePort ?? ServerOptions.NodePortDefault);
-        writer.WriteNumber(OptionTable.AdminPort.Name, options.AdminPort);
+        writer.WriteNumber(OptionTable.AdminPort.Name, options.AdminPort ?? ServerOptions.AdminPortDefault);
         writer.WriteString(OptionTable.AdminBind.Name, options.AdminBind.ToString());
         if (options.Advertise is { } advertise)
         {

@@ -17,12 +17,12 @@ public static class OptionTable
 
     public static readonly OptionDefinition Seed =
         new("seed", "PATH,...", "Creates tables and loads items at the start. Each PATH is a file or a directory with "
-            + "CreateTable JSON, CloudFormation or SAM templates, NoSQL Workbench models, or items. Tables that "
-            + "already exist are not changed.");
+            + "CreateTable JSON, describe-table output, CloudFormation, SAM or Serverless Framework templates, NoSQL "
+            + "Workbench models, dynamodump directories, or items. Tables that already exist are not changed.");
 
     public static readonly OptionDefinition SeedParameters =
-        new("seed-parameters", "NAME=VALUE,...", "Values for the parameters of the templates in --seed, including "
-            + "AWS::StackName. Default: the templates' defaults, and the stack name local.");
+        new("seed-parameters", "NAME=VALUE,...", "Values for the parameters and variables of the templates in --seed, "
+            + "including AWS::StackName and the stage. Default: the templates' defaults.");
 
     public static readonly OptionDefinition Bind =
         new("bind", "ADDRESS", "The IP address of the HTTP, gRPC and node listeners. An address other than loopback "
@@ -87,7 +87,8 @@ public static class OptionTable
         new("port", "N", "The port of the DynamoDB HTTP API and the console. 0 selects a free port. Default: 8000.");
 
     public static readonly OptionDefinition AdminPort =
-        new("admin-port", "N", "The port of /metrics, /healthz and /readyz. 0 selects a free port. Default: 8003.");
+        new("admin-port", "N", "The port of /metrics, /healthz and /readyz. 0 selects a free port. Default: 8003, or "
+            + "a free port if that is in use.");
 
     public static readonly OptionDefinition AdminBind =
         new("admin-bind", "ADDRESS", "The IP address of the admin listener. An address other than loopback requires "
@@ -95,10 +96,11 @@ public static class OptionTable
 
     public static readonly OptionDefinition Origins =
         new("origins", "ORIGIN,...", "Web origins that may call the HTTP API (CORS) in addition to localhost and "
-            + "loopback addresses, for example https://app.example.com.");
+            + "loopback addresses, for example https://app.example.com, or file:// for desktop applications.");
 
     public static readonly OptionDefinition Console =
-        new("console", "MODE", "Whether the HTTP port serves the web console: on or off. Default: on.");
+        new("console", "MODE", "Whether the HTTP port serves the web console and the calls of dyna: on or off. "
+            + "Default: on.");
 
     public static readonly OptionDefinition Region =
         new("region", "NAME", "The region name in ARNs and signatures. Default: that of the last start, or "
@@ -278,6 +280,16 @@ public static class OptionTable
             + "adds connection and TLS handshake events. The start-up messages appear at every level. Default: "
             + "information.");
 
+    public static OptionSection Security { get; } = new(
+        "Security",
+        [Auth, Audit, Insecure, Certs, PublicCerts, ClearNodePort, Proxies, Origins, FirstKey, Keyring, MetricsToken]);
+
+    public static OptionSection Encryption { get; } =
+        new("Encryption at rest", [MasterKey, KmsKeys, AllowPlainArchive]);
+
+    public static OptionSection Cluster { get; } =
+        new("Cluster", [Zone, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, Site, HoldLevel]);
+
     /// <summary>The settings by subject, as in --help and docs/reference/configuration.md.</summary>
     public static IReadOnlyList<OptionSection> Sections { get; } =
     [
@@ -286,15 +298,10 @@ public static class OptionTable
         new("Backups, exports and imports", [Archive, JournalInterval, Buckets, S3Endpoint, S3Region, S3Credentials]),
         new("Kinesis destinations", [KinesisEndpoint, KinesisRegion, KinesisCredentials, KinesisBacklog]),
         new("Network", [Bind, Advertise, Port, GrpcPort, NodePort, AdminPort, AdminBind, Console]),
-        new(
-            "Security",
-            [
-                Auth, Audit, Insecure, Certs, PublicCerts, ClearNodePort, Proxies, Origins, FirstKey, Keyring,
-                MetricsToken,
-            ]),
+        Security,
         new("Cache and DAX", [Cache, DaxPort, DaxAdvertise]),
-        new("Encryption at rest", [MasterKey, KmsKeys, AllowPlainArchive]),
-        new("Cluster", [Zone, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, Site, HoldLevel]),
+        Encryption,
+        Cluster,
         new("Splits and repairs", [Split, SplitSize, SplitBusy, SplitAfter, ReplaceAfter, CheckInterval]),
         new("Region and account", [Region, Account, RegionBacklog, RouteByRegion]),
         new("Time to live (TTL)", [TtlSweepInterval, TtlChangeInterval]),

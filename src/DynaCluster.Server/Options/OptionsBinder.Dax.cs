@@ -6,7 +6,7 @@ public sealed partial class OptionsBinder
 {
     private ServerOptions WithDax(ServerOptions options)
     {
-        int? port = (int?)Number(OptionTable.DaxPort, 0, ushort.MaxValue);
+        int? port = OptionalPort(OptionTable.DaxPort);
         if (port is not null && !options.IsRouter)
         {
             _faults.Add("--dax-port needs the router role. Add router to --roles, or remove --dax-port.");

@@ -59,7 +59,7 @@ public sealed partial class OptionsBinder
             _faults.Add("--public-certs and --clear-node-port require node certificates. Add --certs DIR.");
         }
 
-        if (options.Insecure)
+        if (options.Insecure || options.Local is not null)
         {
             return;
         }

@@ -15,8 +15,6 @@ public sealed partial class OptionsBinder(OptionValues values)
     private const string RouterRole = "router";
     private const string StorageRole = "storage";
     private const string ReplicatorRole = "replicator";
-    private const int PortDefault = 8000;
-    private const int AdminPortDefault = 8003;
 
     /// <summary>A test does not wait for an item to expire, nor to change its mind.</summary>
     private static readonly TtlTiming s_ephemeralTtl = new()
@@ -44,15 +42,16 @@ public sealed partial class OptionsBinder(OptionValues values)
             IsReplicator = roles.Contains(ReplicatorRole),
             Data = ephemeral ? "" : Path.GetFullPath(NotEmpty(OptionTable.Data, "data"), workingFolder),
             IsEphemeral = ephemeral,
+            IsChild = ephemeral,
             Bind = Address(OptionTable.Bind),
             Insecure = Flag(OptionTable.Insecure),
             Security = Security(workingFolder),
-            Port = Port(OptionTable.Port, ephemeral ? 0 : PortDefault),
-            AdminPort = Port(OptionTable.AdminPort, ephemeral ? 0 : AdminPortDefault),
+            Port = OptionalPort(OptionTable.Port) ?? (ephemeral ? 0 : PortDefault),
+            AdminPort = OptionalPort(OptionTable.AdminPort) ?? (ephemeral ? 0 : null),
             AdminBind = Address(OptionTable.AdminBind),
             Origins = Origins(),
-            NodePort = (int?)Number(OptionTable.NodePort, 0, ushort.MaxValue) ?? (ephemeral ? 0 : null),
-            GrpcPort = (int?)Number(OptionTable.GrpcPort, 0, ushort.MaxValue) ?? (ephemeral ? 0 : null),
+            NodePort = OptionalPort(OptionTable.NodePort) ?? (ephemeral ? 0 : null),
+            GrpcPort = OptionalPort(OptionTable.GrpcPort) ?? (ephemeral ? 0 : null),
             Advertise = values.Find(OptionTable.Advertise),
             Zone = Place(OptionTable.Zone) ?? "zone-1",
             Site = Place(OptionTable.Site) ?? "",
@@ -67,7 +66,7 @@ public sealed partial class OptionsBinder(OptionValues values)
             HasConsole = HasConsole(),
             Groups = (int?)Number(OptionTable.Groups, 1, Limits.DataGroupsMax) ?? (ephemeral ? 1 : null),
             DiskReserveBytes = Size(OptionTable.DiskReserve) ?? (ephemeral ? 0 : null),
-            Ttl = Ttl(ephemeral ? s_ephemeralTtl : new TtlTiming()),
+            Ttl = Ttl(TtlDefaults(ephemeral)),
             ClockOffsetMax = Time(
                 OptionTable.ClockOffsetMax, Limits.ClockOffsetMax, Limits.ClockOffsetLeast, Limits.ClockOffsetMost),
             RegionBacklogBytes = Size(OptionTable.RegionBacklog) ?? Limits.RegionBacklogBytesMax,
@@ -76,13 +75,7 @@ public sealed partial class OptionsBinder(OptionValues values)
             HoldsLevel = Flag(OptionTable.HoldLevel),
             LogLevel = Level(),
         };
-        options = WithSeeds(WithDax(options), workingFolder);
-        CheckPorts(
-            (OptionTable.DaxPort, options.DaxPort ?? 0),
-            (OptionTable.Port, options.Port),
-            (OptionTable.GrpcPort, options.GrpcPort ?? ServerOptions.GrpcPortDefault),
-            (OptionTable.NodePort, options.NodePort ?? ServerOptions.NodePortDefault),
-            (OptionTable.AdminPort, options.AdminPort));
+        options = WithDistinctPorts(WithSeeds(WithDax(WithLocalMode(options, workingFolder)), workingFolder));
         if (options.Advertise is { } host && Uri.CheckHostName(host) == UriHostNameType.Unknown)
         {
             Fault(OptionTable.Advertise, "must be a host name or an IP address");
@@ -97,21 +90,6 @@ public sealed partial class OptionsBinder(OptionValues values)
 
         RefuseFaults();
         return options;
-    }
-
-    /// <summary>Where a server that runs already is asked for its health; one that listens on every address, on
-    /// loopback.</summary>
-    public IPEndPoint BindAdminDoor()
-    {
-        IPAddress address = Address(OptionTable.AdminBind);
-        int port = Port(OptionTable.AdminPort, AdminPortDefault);
-        if (port == 0)
-        {
-            Fault(OptionTable.AdminPort, "must be the port on which the running server listens");
-        }
-
-        RefuseFaults();
-        return new IPEndPoint(Loopback.InPlaceOfAny(address), port);
     }
 
     private void RefuseFaults()
@@ -165,11 +143,6 @@ public sealed partial class OptionsBinder(OptionValues values)
         }
     }
 
-    private int Port(OptionDefinition option, int byDefault)
-    {
-        return (int)(Number(option, 0, ushort.MaxValue) ?? byDefault);
-    }
-
     private string Name(OptionDefinition option, string byDefault)
     {
         string text = (values.Find(option) ?? byDefault).ToLowerInvariant();
@@ -181,16 +154,6 @@ public sealed partial class OptionsBinder(OptionValues values)
         }
 
         return text;
-    }
-
-    private void CheckPorts(params (OptionDefinition Option, int Port)[] ports)
-    {
-        foreach (IGrouping<int, (OptionDefinition Option, int Port)>? same in ports.Where(one
-            => one.Port != 0).GroupBy(one => one.Port).Where(same => same.Count() > 1))
-        {
-            string names = string.Join(" and ", same.Select(one => one.Option.Name));
-            _faults.Add($"The settings {names} use the same port, {same.Key}. Give each a different port.");
-        }
     }
 
     private string? Place(OptionDefinition option)
@@ -250,7 +213,7 @@ public sealed partial class OptionsBinder(OptionValues values)
         if (origins.Contains(null))
         {
             Fault(OptionTable.Origins, "must be a comma-separated list of SCHEME://HOST[:PORT], e.g. "
-                + "https://app.example.com");
+                + "https://app.example.com, or file://");
         }
 
         return [.. origins.OfType<string>()];

@@ -2,7 +2,6 @@ using System.Collections;
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Parsing;
-using System.Net;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Storage.Folders;
 
@@ -21,9 +20,11 @@ public sealed class ServerCommand
 
     private readonly Option<bool> _health = new("--health")
     {
-        Description = "Checks the running server at --admin-bind and --admin-port. Exits with 0 if it is ready, "
-            + "otherwise with 1.",
+        Description = "Checks the running server that has the given --admin-port, --port or --data. Exits with 0 if it "
+            + "is ready, otherwise with 1.",
     };
+
+    private LocalFlags _local = new([], isInImage: false);
 
     public ServerCommand()
     {
@@ -32,7 +33,8 @@ public sealed class ServerCommand
             + "DYNA_ADMIN_PORT), then from the command line. A later source overrides an earlier one. "
             + "A SIZE is a number of bytes or has a unit (64MB, 2GiB). A TIME is a number of seconds or has a unit "
             + "(500ms, 5m). A setting shown without a value is a switch, which is off by default and also accepts "
-            + "true or false.");
+            + "true or false. DynamoDB Local's flags (-inMemory, -sharedDb, -dbPath DIR, -port N, -cors ORIGINS and "
+            + "-jar FILE) select local mode, which replaces that program and has no authentication.");
         foreach (OptionDefinition definition in OptionTable.All)
         {
             // Only these options may be repeated.
@@ -59,20 +61,28 @@ public sealed class ServerCommand
 
     public RootCommand Root { get; }
 
+    public bool IsInImage { get; init; } = LocalOptions.IsInImage;
+
+    private LocalFlags? Local => _local.SelectsLocalMode ? _local : null;
+
     /// <summary>Takes names of options as people write them.</summary>
-    public ParseResult Parse(IEnumerable<string> words) => Root.Parse([.. words.Select(WithKnownName)]);
+    public ParseResult Parse(IEnumerable<string> words)
+    {
+        _local = new LocalFlags([.. words], IsInImage);
+        return Root.Parse([.. _local.Others.Select(WithKnownName)]);
+    }
 
     public bool PrintsConfig(ParseResult parsed) => IsSet(parsed, _printConfig);
 
     public bool AsksHealth(ParseResult parsed) => IsSet(parsed, _health);
 
     /// <summary>The effective settings of a command line in this process's environment and working folder.</summary>
-    public ServerOptions Bind(ParseResult parsed) => Bind(Values(parsed), FindSite);
+    public ServerOptions Bind(ParseResult parsed) => Bind(Values(parsed), FindSite, Local);
 
     /// <summary>An omitted region, account or zone keeps the value that the data directory has stored.</summary>
-    internal static ServerOptions Bind(OptionValues values, Func<string, NodeSite?> findSite)
+    internal static ServerOptions Bind(OptionValues values, Func<string, NodeSite?> findSite, LocalFlags? local = null)
     {
-        ServerOptions options = new OptionsBinder(values).Bind(Directory.GetCurrentDirectory());
+        ServerOptions options = new OptionsBinder(values) { Local = local }.Bind(Directory.GetCurrentDirectory());
         if (options.IsEphemeral || findSite(options.Data) is not { } site)
         {
             return options;
@@ -81,12 +91,17 @@ public sealed class ServerCommand
         OptionValues stored = new();
         stored.Set(OptionTable.Region, site.Region, "the data directory");
         stored.Set(OptionTable.Account, site.Account, "the data directory");
-        stored.Set(OptionTable.Zone, site.Zone, "the data directory");
-        return new OptionsBinder(stored.OverriddenBy(values)).Bind(Directory.GetCurrentDirectory());
+        if (local is null) // local mode has no zones
+        {
+            stored.Set(OptionTable.Zone, site.Zone, "the data directory");
+        }
+
+        return new OptionsBinder(stored.OverriddenBy(values)) { Local = local }.Bind(Directory.GetCurrentDirectory());
     }
 
-    /// <summary>Of the settings, those that a question for the health needs; the others may be incomplete.</summary>
-    public IPEndPoint BindAdminDoor(ParseResult parsed) => new OptionsBinder(Values(parsed)).BindAdminDoor();
+    /// <inheritdoc cref="OptionsBinder.BindHealth"/>
+    public HealthTarget BindHealth(ParseResult parsed)
+        => new OptionsBinder(Values(parsed)) { Local = Local }.BindHealth(Directory.GetCurrentDirectory());
 
     private static NodeSite? FindSite(string folder)
     {
@@ -115,7 +130,7 @@ public sealed class ServerCommand
     private OptionValues FromCommandLine(ParseResult parsed)
     {
         OptionValues values = new();
-        foreach (string fault in FaultsOf(parsed))
+        foreach (string fault in _local.Faults.Concat(FaultsOf(parsed)))
         {
             values.Fault(fault);
         }
@@ -129,6 +144,16 @@ public sealed class ServerCommand
                     : result.Tokens[^1].Value;
                 values.Set(definition, text, "--" + definition.Name);
             }
+        }
+
+        if (Local?[LocalFlags.Port] is { } port)
+        {
+            if (values.Find(OptionTable.Port) is { } other && other != port)
+            {
+                values.Fault($"{LocalFlags.Port} is {port} and --port is {other}. Remove one of them.");
+            }
+
+            values.Set(OptionTable.Port, port, LocalFlags.Port);
         }
 
         return values;

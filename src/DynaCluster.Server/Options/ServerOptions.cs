@@ -15,6 +15,13 @@ public sealed record ServerOptions
     /// <summary>The data goes with the server, and <see cref="Data"/> is made for it.</summary>
     public required bool IsEphemeral { get; init; }
 
+    /// <summary>A test has started the server. It prints its addresses as JSON, and exits when its input closes.
+    /// </summary>
+    public bool IsChild { get; init; }
+
+    /// <summary>Null unless the server stands in for DynamoDB Local.</summary>
+    public LocalOptions? Local { get; init; }
+
     /// <summary>The gRPC API is probably unused, so preparing it at the start would waste time and memory.</summary>
     public bool DefersGrpc => IsEphemeral || (GrpcPort is null or 0 && Join is [] && IPAddress.IsLoopback(GrpcBind));
 
@@ -31,7 +38,9 @@ public sealed record ServerOptions
 
     /// <summary>What this node asks for, unless its cluster asks for more.</summary>
     public AuthMode Auth => Security.Auth
-        ?? (Insecure || (IPAddress.IsLoopback(Bind) && Security.Proxies.Count == 0) ? AuthMode.Off : AuthMode.On);
+        ?? (Insecure || Local is not null || (IPAddress.IsLoopback(Bind) && Security.Proxies.Count == 0)
+            ? AuthMode.Off
+            : AuthMode.On);
 
     /// <summary>Whether the doors of applications take clear text from everybody who reaches them.</summary>
     public bool TakesClearText => Insecure || Security.ClearNodePort || Security.Certs is null;
@@ -49,8 +58,8 @@ public sealed record ServerOptions
     /// <summary>0: any free one.</summary>
     public required int Port { get; init; }
 
-    /// <summary>0: any free one.</summary>
-    public required int AdminPort { get; init; }
+    /// <inheritdoc cref="NodePort"/>
+    public required int? AdminPort { get; init; }
 
     public required IPAddress AdminBind { get; init; }
 
@@ -75,6 +84,8 @@ public sealed record ServerOptions
     public const int GrpcPortDefault = 8001;
 
     public const int NodePortDefault = 8002;
+
+    public const int AdminPortDefault = 8003;
 
     /// <summary>Null: the address that it listens on.</summary>
     public required string? Advertise { get; init; }

@@ -78,7 +78,7 @@ internal sealed class LoopConnection : DefaultConnectionContext
             (_, hello, _, _) =>
             {
                 SslServerAuthenticationOptions options = optionsFor(hello.ServerName);
-                options.ApplicationProtocols = [SslApplicationProtocol.Http11];
+                options.ApplicationProtocols ??= [SslApplicationProtocol.Http11];
                 return new(options);
             },
             state: null, token);

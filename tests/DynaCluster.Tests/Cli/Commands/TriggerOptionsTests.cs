@@ -7,6 +7,10 @@ public sealed class TriggerOptionsTests
 {
     [Theory]
     [InlineData("--name n", "either --url URL or --exec")]
+    [InlineData("--exec cat --handler a.b", "either --url URL or --exec")]
+    [InlineData("--handler index", "MODULE.FUNCTION")]
+    [InlineData("--handler missing.handler", "There is no module missing")]
+    [InlineData("--wait --exec cat", "does not apply to --wait")]
     [InlineData("--url localhost:80", "must start with http://")]
     [InlineData("--exec cat --header-file f", "requires --url")]
     [InlineData("--exec cat --batch-window 65 --max-record-age 60", "would expire")]

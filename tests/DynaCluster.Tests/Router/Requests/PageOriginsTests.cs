@@ -13,6 +13,15 @@ public sealed class PageOriginsTests
     });
 
     [Theory]
+    [InlineData("file://", "file://", true)]
+    [InlineData("file://", "null", false)]
+    [InlineData("file://", "file:///etc", false)]
+    [InlineData("https://app.example.com", "file://", false)]
+    [InlineData(PageOrigins.Any, "https://page.example", true)]
+    public void Desktop_applications_and_all_pages_are_allowed_only_by_name(string named, string origin, bool isAllowed)
+        => Assert.Equal(isAllowed, new PageOrigins([named]).Allow(origin));
+
+    [Theory]
     [InlineData("http://localhost")]
     [InlineData("http://localhost:3000")]
     [InlineData("https://localhost:8443")]

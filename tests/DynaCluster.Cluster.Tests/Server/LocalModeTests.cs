@@ -1,0 +1,89 @@
+using System.Net;
+using Amazon.DynamoDBv2;
+using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Processes;
+
+namespace DynaCluster.Cluster.Tests.Server;
+
+/// <summary>A server with DynamoDB Local's flags, and servers that share a machine.</summary>
+[Trait("Suite", "local")]
+public sealed class LocalModeTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly string _port = $"{FreePorts.Take()}";
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private string Endpoint => $"http://127.0.0.1:{_port}";
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact(Explicit = true)]
+    public async Task Tables_are_kept_beside_the_files_of_DynamoDB_Local_which_stay_unchanged()
+    {
+        string file = Path.Combine(_folder.Path, "shared-local-instance.db");
+        await File.WriteAllTextAsync(file, "SQLite", Token);
+        using AmazonDynamoDBClient client = Clients.Create(Endpoint);
+        await using (ServerProcess first = await StartAsync("-jar", "DynamoDBLocal.jar", "-dbPath", _folder.Path))
+        {
+            await Clients.CreateTableAsync(client, "things");
+            await Eventually.IsSoAsync(
+                "the server names the file", () => Task.FromResult(first.Output.Contains("dyna copy --from")));
+            Assert.Contains("as with -sharedDb", first.Output);
+        }
+
+        await using ServerProcess second = await StartAsync("-sharedDb", "-dbPath", _folder.Path);
+        Assert.Equal(["things"], (await client.ListTablesAsync(Token)).TableNames);
+        Assert.Equal("SQLite", await File.ReadAllTextAsync(file, Token));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_plain_GET_has_status_400_and_a_browser_gets_the_console()
+    {
+        await using ServerProcess server = await StartAsync("-inMemory");
+        using HttpClient http = new();
+        Assert.Equal(HttpStatusCode.BadRequest, (await http.GetAsync(new Uri(Endpoint), Token)).StatusCode);
+        http.DefaultRequestHeaders.Add("Accept", "text/html,application/xhtml+xml");
+        Assert.Contains("<html", await http.GetStringAsync(new Uri(Endpoint), Token));
+        Assert.Equal(0, (await ServerProcess.RunAsync("--health", "-port", _port)).ExitCode);
+    }
+
+    [Theory(Explicit = true)]
+    [InlineData("-dbPath")]
+    [InlineData("--data")]
+    public async Task A_directory_that_another_server_has_used_is_not_opened(string option)
+    {
+        await (await StartAsync("--data", _folder.Path)).DisposeAsync();
+        await (await ServerProcess.StartAsync(_folder.Path)).DisposeAsync();
+        string[] before = Directory.GetFileSystemEntries(_folder.Path);
+        (int exitCode, string output) = await ServerProcess.RunAsync("-port", _port, option, _folder.Path);
+        Assert.Equal(2, exitCode);
+        Assert.Contains("local mode does not open it", output);
+        Assert.Equal(before, Directory.GetFileSystemEntries(_folder.Path));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task The_health_of_a_stopped_server_is_not_that_of_the_one_that_has_its_port()
+    {
+        (string first, string second) = (Path.Combine(_folder.Path, "a"), Path.Combine(_folder.Path, "b"));
+        await using (await ServerProcess.StartAsync(first, ["--admin-port", _port]))
+        {
+            Assert.Equal(0, (await ServerProcess.RunAsync("--health", "--data", first)).ExitCode);
+            Assert.Equal(1, (await ServerProcess.RunAsync("--health", "--data", second)).ExitCode);
+        }
+
+        await using ServerProcess other = await ServerProcess.StartAsync(second, ["--admin-port", _port]);
+        (int exitCode, string output) = await ServerProcess.RunAsync("--health", "--data", first);
+        Assert.Equal(1, exitCode);
+        Assert.Contains("Another process has its port", output);
+    }
+
+    private async Task<ServerProcess> StartAsync(params string[] flags)
+    {
+        ServerProcess server = ServerProcess.Launch(["-port", _port, .. flags]);
+        await Eventually.IsSoAsync(
+            "the server listens", () => Task.FromResult(server.HasExited || server.Output.Contains("\"LocalMode\"")));
+        Assert.False(server.HasExited, server.Output);
+        return server;
+    }
+}
