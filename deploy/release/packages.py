@@ -87,7 +87,8 @@ def main(programs: Path, out: Path, version: str, glibc: str, platforms: list[st
     source, platform = ROOT / "deploy/npm", platforms[0]
     manifest = json.loads((source / "package.json").read_bytes())
     manifest |= {"version": version, "optionalDependencies": {f"dynacluster-{p}": version for p in sorted(platforms)}}
-    write_npm(out, manifest, read(source, "*.js", "*.ts", "*.md", "bin/*") | read(ROOT, "LICENSE", "NOTICE"))
+    files = read(source, "*.js", "*.ts", "*.md", "bin/*", "preset/*")
+    write_npm(out, manifest, files | read(ROOT, "LICENSE", "NOTICE"))
     native = {
         "name": f"dynacluster-{platform}",
         "version": version,

@@ -25,6 +25,38 @@ def test_each_test_has_the_seed_and_creates_the_same_table(dynacluster, attempt)
     assert os.environ["AWS_ENDPOINT_URL_DYNAMODB"] == dynacluster.endpoint
 
 
+def test_a_reset_can_keep_the_tables():
+    users = {
+        "TableName": "users",
+        "BillingMode": "PAY_PER_REQUEST",
+        "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}],
+        "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "S"}],
+    }
+    with start(tables=[users | {"Items": [{"id": "seeded"}]}]) as database:
+        dynamodb = boto3.resource("dynamodb", **database.client_config)
+        tables = [dynamodb.Table("users"), dynamodb.create_table(**users | {"TableName": "others"})]
+        for table in tables:
+            table.put_item(Item={"id": "added"})
+        database.reset(keep_tables=True)
+        assert [table.scan()["Items"] for table in tables] == [[{"id": "seeded"}], []]
+
+
+def test_a_project_can_define_tables_in_a_fixture(tmp_path):
+    (tmp_path / "test_tables.py").write_text("""
+import boto3, pytest
+
+@pytest.fixture(scope="session")
+def dynacluster_tables():
+    return [{"TableName": "users", "BillingMode": "PAY_PER_REQUEST",
+             "KeySchema": [{"AttributeName": "id", "KeyType": "HASH"}],
+             "AttributeDefinitions": [{"AttributeName": "id", "AttributeType": "S"}]}]
+
+def test_tables(dynacluster):
+    assert boto3.client("dynamodb", **dynacluster.client_config).list_tables()["TableNames"] == ["users"]
+""")
+    subprocess.run(["python3", "-m", "pytest", "-o", "dynacluster_keep_tables=true"], cwd=tmp_path, check=True)
+
+
 def test_a_stopped_database_refuses_connections():
     with start() as database:
         database.reset()

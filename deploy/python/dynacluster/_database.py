@@ -5,9 +5,11 @@ import os
 import signal
 import subprocess
 import sys
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import closing
 from http.client import HTTPConnection
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from threading import Thread
 from typing import IO, TypedDict
 from urllib.parse import urlsplit
@@ -59,10 +61,10 @@ class Database:
             "AWS_SECRET_ACCESS_KEY": "local",
         }
 
-    def reset(self) -> None:
-        """Deletes all tables and backups, and applies the seed again."""
+    def reset(self, *, keep_tables: bool = False) -> None:
+        """Deletes all backups, and all tables or only their items. Applies the seed again."""
         with closing(HTTPConnection(urlsplit(self.endpoint).netloc)) as connection:
-            connection.request("POST", "/reset")
+            connection.request("POST", "/reset?keep=tables" if keep_tables else "/reset")
             response = connection.getresponse()
             text = response.read().decode().strip()
         if response.status != 200:
@@ -86,15 +88,29 @@ class Database:
             sys.stderr.write(line)
 
 
-def start(*, seed: StrPath | Iterable[StrPath] = (), region: str = "us-east-1", args: Sequence[str] = ()) -> Database:
-    """Starts a temporary database on a free port. `args` are further options of the server."""
+def start(
+    *,
+    seed: StrPath | Iterable[StrPath] = (),
+    tables: Sequence[Mapping[str, object]] = (),
+    region: str = "us-east-1",
+    args: Sequence[str] = (),
+) -> Database:
+    """Starts a temporary database on a free port. `tables` are CreateTable requests, and `args` server options."""
     if isinstance(args, str):
         raise TypeError('args must be a list, such as ["--strict-validation"].')
     seeds = [f"--seed={os.fspath(path)}" for path in ([seed] if isinstance(seed, str | os.PathLike) else seed)]
+    if not tables:
+        return _launch([*seeds, *args], region)
+    with TemporaryDirectory() as folder:  # the server reads its seed once, before it prints its addresses
+        Path(folder, "tables.json").write_text(json.dumps(tables, indent=1))
+        return _launch([f"--seed={folder}", *seeds, *args], region)
+
+
+def _launch(args: list[str], region: str) -> Database:
     # The settings of other servers on this machine do not apply.
     env = {name: value for name, value in os.environ.items() if not name.upper().startswith("DYNA_")}
     process = subprocess.Popen(
-        [find_program("dynacluster"), "--ephemeral", "--region", region, *seeds, *args],
+        [find_program("dynacluster"), "--ephemeral", "--region", region, *args],
         env=env | {"DYNA_CONFIG": os.devnull, "DYNA_LOG_LEVEL": "warning"},
         stdin=subprocess.PIPE,  # the server stops when this pipe closes
         stdout=subprocess.PIPE,

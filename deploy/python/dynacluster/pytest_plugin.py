@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping, Sequence
+
 import pytest
 
 from . import Database, start
@@ -14,12 +16,15 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     parser.addini("dynacluster_region", "The region of the DynaCluster server.", default="us-east-1")
     parser.addini("dynacluster_args", "Further options of the DynaCluster server.", type="args")
     parser.addini("dynacluster_early", "Start DynaCluster before the tests are imported.", type="bool", default=False)
+    parser.addini("dynacluster_keep_tables", "Reset only the items before each test.", type="bool", default=False)
 
 
-def _database_of(config: pytest.Config) -> Database:
+def _database_of(config: pytest.Config, tables: Sequence[Mapping[str, object]] = ()) -> Database:
+    if tables and _DATABASE in config.stash:
+        raise pytest.UsageError("dynacluster_early starts the server before fixtures run. Use dynacluster_seed.")
     if _DATABASE not in config.stash:
         seed, region, args = (config.getini(f"dynacluster_{name}") for name in ("seed", "region", "args"))
-        config.stash[_DATABASE] = start(seed=seed, region=region, args=args)
+        config.stash[_DATABASE] = start(seed=seed, tables=tables, region=region, args=args)
         config.add_cleanup(config.stash[_DATABASE].stop)
     return config.stash[_DATABASE]
 
@@ -37,15 +42,21 @@ def pytest_load_initial_conftests(early_config: pytest.Config) -> None:
 
 
 @pytest.fixture(scope="session")
-def dynacluster_server(pytestconfig: pytest.Config) -> Database:
+def dynacluster_tables() -> Sequence[Mapping[str, object]]:
+    """Override this in conftest.py to add tables to the seed, as CreateTable requests."""
+    return ()
+
+
+@pytest.fixture(scope="session")
+def dynacluster_server(pytestconfig: pytest.Config, dynacluster_tables: Sequence[Mapping[str, object]]) -> Database:
     """One database for the whole session."""
-    return _database_of(pytestconfig)
+    return _database_of(pytestconfig, dynacluster_tables)
 
 
 @pytest.fixture
-def dynacluster(dynacluster_server: Database, monkeypatch: pytest.MonkeyPatch) -> Database:
+def dynacluster(dynacluster_server: Database, monkeypatch: pytest.MonkeyPatch, pytestconfig: pytest.Config) -> Database:
     """The session's database after a reset, with the AWS environment variables pointing at it."""
-    dynacluster_server.reset()
+    dynacluster_server.reset(keep_tables=pytestconfig.getini("dynacluster_keep_tables"))
     for name, value in dynacluster_server.env.items():
         monkeypatch.setenv(name, value)
     return dynacluster_server
