@@ -17,7 +17,7 @@ test('a failed start says why', async () => {
   await assert.rejects(start({ seed: 'package.json' }), /package.json:1:1: The file defines no table/)
   await assert.rejects(start({ port: 1 }), /has no option port/)
   await assert.rejects(start({ tables: [{ TableName: 'users' }] }), /tables.json:2:2: /)
-  await assert.rejects(start({ args: ['--version'] }), /exit code 0\)\.\n\d+\.\d+/)
+  await assert.rejects(start({ args: ['--help'] }), /exit code 0\)\.\n.*--ephemeral/s)
   await assert.rejects(start('seed'), /takes an object/)
   await assert.rejects(start({ args: '--strict-validation' }), /must be an array/)
   await assert.rejects(start({ seed: new URL('package.json', import.meta.url) }), /package.json:1:1/)

@@ -90,6 +90,9 @@ public static class DynamoListener
         context.Response.StatusCode = StatusCodes.Status400BadRequest;
         context.Response.ContentType = "application/x-amz-json-1.0";
         context.Response.ContentLength = MissingToken.Length;
+
+        // @shelf/jest-dynamodb never reads the body, and Jest does not exit while that connection is open.
+        context.Response.Headers.Connection = "close";
         return context.Response.WriteAsync(MissingToken);
     }
 

@@ -42,7 +42,9 @@ public sealed class LocalModeTests : IDisposable
     {
         await using ServerProcess server = await StartAsync("-inMemory");
         using HttpClient http = new();
-        Assert.Equal(HttpStatusCode.BadRequest, (await http.GetAsync(new Uri(Endpoint), Token)).StatusCode);
+        using HttpResponseMessage response = await http.GetAsync(new Uri(Endpoint), Token);
+        Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
+        Assert.True(response.Headers.ConnectionClose);
         http.DefaultRequestHeaders.Add("Accept", "text/html,application/xhtml+xml");
         Assert.Contains("<html", await http.GetStringAsync(new Uri(Endpoint), Token));
         Assert.Equal(0, (await ServerProcess.RunAsync("--health", "-port", _port)).ExitCode);
