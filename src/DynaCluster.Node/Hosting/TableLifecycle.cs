@@ -48,7 +48,8 @@ internal sealed class TableLifecycle(
 
                 bool isIdle = working.Count == 0 && view.Current.Tables.Unfinished.Count == 0;
                 Task next = isIdle ? replaced
-                    : Task.WhenAny([replaced, Task.Delay(s_retryPause, parts.Time, Stopping), .. working.Values]);
+                    : Task.WhenAny(
+                        [replaced, Task.Delay(s_retryPause, parts.Time, Stopping).OnContext(), .. working.Values]);
                 await next.WaitAsync(Stopping);
             }
         }

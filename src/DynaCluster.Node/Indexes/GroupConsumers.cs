@@ -103,7 +103,7 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Back
             }
             catch (StoreException failure) when (failure.Fault == StoreFault.Damaged)
             {
-                await Task.WhenAny(Task.Delay(Limits.ReopenDelayMax, core.Time, token));
+                await Task.WhenAny(Task.Delay(Limits.ReopenDelayMax, core.Time, token).OnContext());
             }
         }
     }

@@ -62,7 +62,7 @@ public sealed class EncryptionConverter : BackgroundTask
         }
 
         // Only a change of the encryption state ends the pause early, because other catalog changes are frequent.
-        Task paused = Task.Delay(pause, _editor.State.Time, Stopping);
+        Task paused = Task.Delay(pause, _editor.State.Time, Stopping).OnContext();
         while (state.Equals(_node.Host.Catalog.Current.Cluster.Encryption)
             && await Task.WhenAny(paused, replaced) != paused)
         {

@@ -58,7 +58,7 @@ public sealed partial class KeyringSynchronizer(
         _settled.TrySetResult();
         await (problem is null
             ? replaced.WaitAsync(Stopping)
-            : Task.WhenAny(replaced, Task.Delay(s_pause, editor.State.Time, Stopping)));
+            : Task.WhenAny(replaced, Task.Delay(s_pause, editor.State.Time, Stopping).OnContext()));
     }
 
     [LoggerMessage(EventName = "KeysUnusable", Level = LogLevel.Warning,
