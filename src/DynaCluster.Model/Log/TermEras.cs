@@ -10,7 +10,7 @@ public static class TermEras
     /// </summary>
     private const int TermBits = 20;
 
-    /// <summary>The time stands in for a counter, because a rollback would revert a counter too.</summary>
+    /// <summary>The time replaces a counter, because a rollback would revert a counter too.</summary>
     public static long FirstTermAt(DateTimeOffset time) => time.ToUnixTimeSeconds() << TermBits;
 
     public static long EraOf(long term) => term >> TermBits;

@@ -1,6 +1,6 @@
 namespace DynaCluster.Server.Options;
 
-/// <summary>The settings of a server that stands in for DynamoDB Local.</summary>
+/// <summary>The settings of a server that replaces DynamoDB Local.</summary>
 /// <param name="DbPath">The directory in which DynamoDB Local would keep its files; null if nothing is kept.</param>
 /// <param name="WithoutEffect">The flags that change nothing here.</param>
 public sealed record LocalOptions(string? DbPath, bool IsSharedDb, IReadOnlyList<string> WithoutEffect)

@@ -19,7 +19,7 @@ public sealed record ServerOptions
     /// </summary>
     public bool IsChild { get; init; }
 
-    /// <summary>Null unless the server stands in for DynamoDB Local.</summary>
+    /// <summary>Null unless the server replaces DynamoDB Local.</summary>
     public LocalOptions? Local { get; init; }
 
     /// <summary>The gRPC API is probably unused, so preparing it at the start would waste time and memory.</summary>
