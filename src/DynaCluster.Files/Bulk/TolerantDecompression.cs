@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using DynaCluster.Files.Text;
 using ZstdSharp;
 
@@ -6,18 +5,10 @@ namespace DynaCluster.Files.Bulk;
 
 /// <summary>Decompresses a stream, and ends where it is damaged, so that the records before that point can be read.
 /// </summary>
-internal sealed class TolerantDecompression : ReadOnlyStream
+internal sealed class TolerantDecompression(Stream stored, bool isGzip) : ReadOnlyStream
 {
-    private readonly Source _source;
-    private readonly Stream _text;
-
-    public TolerantDecompression(Stream stored, bool isGzip)
-    {
-        _source = new Source(stored);
-        _text = isGzip
-            ? new GZipStream(_source, CompressionMode.Decompress)
-            : new DecompressionStream(_source, leaveOpen: false);
-    }
+    private readonly Stream _text =
+        isGzip ? new WholeGZipStream(stored) : new DecompressionStream(stored, leaveOpen: false);
 
     /// <summary>Null unless the stream has ended early.</summary>
     public string? Damage { get; private set; }
@@ -26,15 +17,11 @@ internal sealed class TolerantDecompression : ReadOnlyStream
     {
         try
         {
-            // GZipStream stops without an error if a member is followed by anything but another one.
-            int count = Damage is null ? _text.Read(buffer) : 0;
-            return count > 0 || buffer.IsEmpty || Damage is not null || _source.HasEnded
-                ? count
-                : throw new InvalidDataException("Its compressed data is followed by other bytes.");
+            return Damage is null ? _text.Read(buffer) : 0;
         }
         catch (Exception e) when (e is InvalidDataException or ZstdException or EndOfStreamException)
         {
-            Damage = $"The object is not valid {(_text is GZipStream ? "GZIP" : "ZSTD")}: {e.Message}";
+            Damage = $"The object is not valid {(isGzip ? "GZIP" : "ZSTD")}: {e.Message}";
             return 0;
         }
     }
@@ -42,25 +29,6 @@ internal sealed class TolerantDecompression : ReadOnlyStream
     protected override void Dispose(bool disposing)
     {
         _text.Dispose();
-        _source.Dispose();
         base.Dispose(disposing);
-    }
-
-    private sealed class Source(Stream stored) : ReadOnlyStream
-    {
-        public bool HasEnded { get; private set; }
-
-        public override int Read(Span<byte> buffer)
-        {
-            int count = stored.Read(buffer);
-            HasEnded |= count == 0 && !buffer.IsEmpty;
-            return count;
-        }
-
-        protected override void Dispose(bool disposing)
-        {
-            stored.Dispose();
-            base.Dispose(disposing);
-        }
     }
 }

@@ -11,7 +11,7 @@ namespace DynaCluster.Files.Csv;
 /// Writes CSV (RFC 4180) with a column for every attribute. The columns are known only after the last item, so items
 /// are buffered in a temporary file until then.
 /// </summary>
-/// <param name="keys">The first columns.</param>
+/// <param name="keys">The first columns, unless the items are projected without them.</param>
 /// <param name="isForSpreadsheet">Writes a byte-order mark, and ' before text that would run as a formula.</param>
 public sealed class CsvFileWriter(Stream file, IReadOnlyList<string> keys, bool isForSpreadsheet) : IItemFileWriter
 {
@@ -58,7 +58,8 @@ public sealed class CsvFileWriter(Stream file, IReadOnlyList<string> keys, bool 
 
     public IReadOnlyList<string> End(CancellationToken token)
     {
-        string[] names = [.. keys, .. _types.Keys.Except(keys).Order(StringComparer.Ordinal)];
+        IEnumerable<string> first = _types.Count == 0 ? keys : keys.Where(_types.ContainsKey);
+        string[] names = [.. first, .. _types.Keys.Except(keys).Order(StringComparer.Ordinal)];
         using StreamWriter text = new(file, new UTF8Encoding(isForSpreadsheet), leaveOpen: true) { NewLine = "\r\n" };
         using BinaryReader waiting = new(_waiting);
         string header = string.Join(',', names.Select(name => Quoted(Filter(Inert(name)))));

@@ -1,4 +1,3 @@
-using System.IO.Compression;
 using System.Text;
 using System.Text.Unicode;
 using DynaCluster.Model;
@@ -29,7 +28,7 @@ internal sealed class TextWindow : IDisposable
         Stream text = Peek(file, out byte[] head);
         text = head switch
         {
-            [0x1F, 0x8B, ..] => Peek(new GZipStream(text, CompressionMode.Decompress), out head),
+            [0x1F, 0x8B, ..] => Peek(new WholeGZipStream(text), out head),
             [0x28, 0xB5, 0x2F, 0xFD] or [>= 0x50 and <= 0x5F, 0x2A, 0x4D, 0x18]
                 => Peek(new DecompressionStream(text, leaveOpen: false), out head),
             _ => text,

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text;
 using DynaCluster.Files;
+using DynaCluster.Files.Csv;
 
 namespace DynaCluster.Tests.Files.Csv;
 
@@ -35,6 +36,30 @@ public sealed class CsvTests : IDisposable
             Assert.Contains("truncated", _bed.Refusal(GZip(file)[..^10]));
             Assert.Contains("truncated", _bed.Refusal(zstd.Wrap(file)[..^3].ToArray()));
         }
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(512)]
+    [InlineData(100_000)]
+    public void Only_zeros_may_follow_the_last_gzip_member(int count)
+    {
+        byte[] member = GZip(Encoding.UTF8.GetBytes(Clean));
+        byte[] zeros = new byte[count];
+        byte[] text = [.. Enumerable.Repeat((byte)'x', count)];
+        Assert.Equal(s_rows, _bed.Read([.. member, .. zeros]));
+        byte[][] tails = [[.. zeros, .. member], [.. text, .. member], text, [.. text, .. zeros]];
+        Assert.All(tails, tail => Assert.Contains("followed by other bytes", _bed.Refusal([.. member, .. tail])));
+    }
+
+    [Fact]
+    public void A_key_that_a_projection_leaves_out_has_no_column()
+    {
+        using MemoryStream file = new();
+        using CsvFileWriter writer = new(file, ["pk", "sk"], isForSpreadsheet: false);
+        writer.Write(new() { Values = { ["a"] = new() { S = "1" }, ["sk"] = new() { S = "2" } } });
+        writer.End(TestContext.Current.CancellationToken);
+        Assert.Equal("sk,a\r\n2,1\r\n", Encoding.UTF8.GetString(file.ToArray()));
     }
 
     [Fact]
