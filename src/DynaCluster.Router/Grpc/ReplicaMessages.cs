@@ -6,8 +6,15 @@ namespace DynaCluster.Router.Grpc;
 /// <summary>Adapts the gRPC messages of replicas in other regions from and to DynamoDB's shapes.</summary>
 internal static class ReplicaMessages
 {
-    public static ReplicationGroupUpdate InputOf(ReplicaUpdate given)
-        => new() { Create = ActionOf(given.Create), Update = ActionOf(given.Update), Delete = ActionOf(given.Delete) };
+    public static ReplicationGroupUpdate InputOf(ReplicaUpdate given) => new()
+    {
+        Create = ActionOf(given.Create),
+        Update = ActionOf(given.Update),
+        Delete = ActionOf(given.Delete),
+        Disassociate = given.Disassociate is { } leaving
+            ? new() { RegionName = leaving.RegionName, DisassociationMode = "WAIT_FOR_REPLICATION" }
+            : null,
+    };
 
     /// <summary>Lists only the indexes that have overrides.</summary>
     public static ReplicaDescription Describe(ReplicaDetails replica)

@@ -38,6 +38,11 @@ internal static class TableMessages
             input.DeletionProtectionEnabled = request.DeletionProtectionEnabled;
         }
 
+        if (request.HasDisassociationProtectionEnabled)
+        {
+            input.DisassociationProtectionEnabled = request.DisassociationProtectionEnabled;
+        }
+
         return input;
     }
 
@@ -65,6 +70,7 @@ internal static class TableMessages
         OnDemandThroughput = table.OnDemandThroughput,
         Replicas = { table.Replicas.Select(ReplicaMessages.Describe) },
         RestoreSummary = table.RestoreSummary,
+        DisassociationProtectionEnabled = table.DisassociationProtectionEnabled,
     };
 
     private static GlobalIndexDescription Describe(GlobalIndexDetails index)

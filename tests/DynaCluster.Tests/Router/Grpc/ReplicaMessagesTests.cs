@@ -1,4 +1,5 @@
 using DynaCluster.Protocol.Api;
+using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Grpc;
 using DynaCluster.Router.Http;
 using Grpc.Core;
@@ -42,6 +43,22 @@ public sealed class ReplicaMessagesTests
         await UpdateAsync(new ReplicaUpdate { Create = region });
         UpdateTableResponse answer = await UpdateAsync(new ReplicaUpdate { Delete = region });
         Assert.Equal("DELETING", Assert.Single(answer.TableDescription.Replicas).ReplicaStatus);
+    }
+
+    [Fact]
+    public void A_disassociation_and_its_protection_become_the_members_of_UpdateTable()
+    {
+        UpdateTableInput input = TableMessages.InputOf(new UpdateTableRequest
+        {
+            DisassociationProtectionEnabled = false,
+            ReplicaUpdates = { new ReplicaUpdate { Disassociate = new() { RegionName = "eu-west-1" } } },
+        });
+        Assert.Equal((true, false), (input.HasDisassociationProtectionEnabled, input.DisassociationProtectionEnabled));
+        Assert.Equal(
+            new() { RegionName = "eu-west-1", DisassociationMode = "WAIT_FOR_REPLICATION" },
+            Assert.Single(input.ReplicaUpdates).Disassociate);
+        TableDetails table = new() { ProvisionedThroughput = new(), DisassociationProtectionEnabled = true };
+        Assert.True(TableMessages.Describe(table).DisassociationProtectionEnabled);
     }
 
     [Fact]
