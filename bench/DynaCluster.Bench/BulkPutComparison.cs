@@ -34,7 +34,9 @@ internal static class BulkPutComparison
         foreach (int count in (int[])[items, 10 * items])
         {
             File.WriteAllLines(file, Enumerable.Range(0, count).Select(n => Dataset.ImportLine(n % KeysForMemory)));
-            peaks.Add((await LoadAsync(buckets.Path, bulkPut)).PeakBytes);
+
+            // Without a limit, the block cache keeps every block that the writes read until the next compaction.
+            peaks.Add((await LoadAsync(buckets.Path, bulkPut, "--memory", "512MiB")).PeakBytes);
         }
 
         double ratio = ratios.Order().ElementAt(pairs / 2);
@@ -44,10 +46,12 @@ internal static class BulkPutComparison
                 $"the server used {peaks[0] >> 20} MiB, and {peaks[1] >> 20} MiB for ten times the input");
     }
 
-    private static async Task<(TimeSpan Time, long PeakBytes)> LoadAsync(string buckets, string[] command)
+    private static async Task<(TimeSpan Time, long PeakBytes)> LoadAsync(
+        string buckets, string[] command, params string[] options)
     {
         using TemporaryFolder data = new();
-        await using ServerProcess server = await ServerProcess.StartAsync(data.Path, ["--buckets", buckets]);
+        await using ServerProcess server =
+            await ServerProcess.StartAsync(data.Path, ["--buckets", buckets, .. options]);
         await RunDynaAsync(server, ["table", "create", "items", "--key", "pk"]);
         long begun = TimeProvider.System.GetTimestamp();
         await RunDynaAsync(server, command);
