@@ -88,10 +88,7 @@ public sealed partial class RaftGroup
             {
                 CancellationToken lost = await WaitForEngineAsync(engine);
                 GainLeadership(engine, lost);
-                await using (lost.Register(() => LoseLeadership(engine)))
-                {
-                    alive = await WatchAsync(engine, lost);
-                }
+                alive = await LossCallback.RunAsync(() => WatchAsync(engine, lost), () => LoseLeadership(engine), lost);
             }
         }
         catch (Exception)
