@@ -145,7 +145,7 @@ suite_conformance_auth() {
       "Action": "sts:AssumeRole"}}' |
     "$dyna_program" roles create tests --trust - --policy AmazonDynamoDBFullAccess --dir "$folder/lab" &&
     DYNACLUSTER_ROLE=tests DYNACLUSTER_ENDPOINT=https://127.0.0.1:15301 SSL_CERT_FILE=$folder/lab/secrets/ca.crt \
-      DYNA_BROKEN_CALLS=300 \
+      AWS_CA_BUNDLE=$folder/lab/secrets/ca.crt DYNA_BROKEN_CALLS=300 \
       suite_conformance "$@" || status=$?
   "$dyna_program" lab down --delete --dir "$folder/lab"
   [ "$status" -ne 0 ] || suite_conformance "$@" || status=$?

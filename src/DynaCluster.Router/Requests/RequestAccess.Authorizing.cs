@@ -252,7 +252,8 @@ public sealed partial class RequestAccess
     private ApiError? Authorize(Demand demand, CatalogSnapshot catalog, bool isPreliminary)
     {
         AccessDirectory directory = State!.DirectoryOf(catalog); // the callers have checked it
-        if (AccessResource.Find(demand.Resource, catalog, directory) is not { } resource)
+        if (AccessResource.Find(demand.Resource, catalog, directory) is not { } resource
+            || (demand.Action.Service == "dynamodb" && resource.Policy?.Layer == PolicyLayer.Trust))
         {
             // The operation will reject the name.
             return demand.NeedsNoAllow || demand.Action.IsDenyOnly ? null : AuthorizeAnywhere([demand.Action]);

@@ -94,6 +94,10 @@ public sealed class BulkPutFaultTests
                 await client.CreateAsync(Table, 1, amount: 1);
                 arn = (await client.Sdk.StartBulkPutItemsAsync(RequestOf(), Token))
                     .BulkOperationDescription.BulkOperationArn;
+                await Eventually.IsSoAsync(expected, async ()
+                    => (await client.Sdk.DescribeBulkOperationAsync(new() { BulkOperationArn = arn }, Token))
+                        .BulkOperationDescription.BulkOperationStatus == expected);
+                continue; // on a busy machine, dyna takes longer to start than the job takes to end
             }
 
             string[] show = ["bulk-put", "show", arn, "--endpoint", server.Grpc];

@@ -101,8 +101,8 @@ public sealed class CapacityCommandTests(MovingServer server) : IClassFixture<Mo
     public async Task An_import_and_an_export_continue_when_the_table_is_throttled(string tag, string value)
     {
         await CreateAsync(tag, units: 1_000, new Tag { Key = $"dynacluster:{tag}", Value = value });
-        await ImportAsync(tag, rows: 3_000);
-        Assert.Equal(3_000, (await RunAsync($"export {tag}")).Count(static one => one == '\n'));
+        await ImportAsync(tag, rows: 150);
+        Assert.Equal(150, (await RunAsync($"export {tag}")).Count(static one => one == '\n'));
         Assert.NotEqual(
             0, (long)JsonNode.Parse(await RunAsync($"usage --table {tag} --json"))!["total"]!["throttled"]!);
     }
@@ -119,9 +119,12 @@ public sealed class CapacityCommandTests(MovingServer server) : IClassFixture<Mo
         .Select(some
             => server.Client.BatchWriteItemAsync(new BatchWriteItemRequest(new() { [table] = [.. some] }), Token)));
 
+    /// <summary>Each row takes 20 write units, so that a busy machine also exceeds the table's rate.</summary>
     private Task<string> ImportAsync(string table, int rows)
     {
-        server.Write($"{table}.jsonl", Enumerable.Range(0, rows).Select(static at => $$"""{"pk":"k{{at}}"}"""));
+        string text = new('x', 20_000);
+        server.Write(
+            $"{table}.jsonl", Enumerable.Range(0, rows).Select(at => $$"""{"pk":"k{{at}}","v":"{{text}}"}"""));
         return RunAsync($"import {table}.jsonl --table {table}");
     }
 
