@@ -23,6 +23,7 @@ usage: ./dev bench NAME [options]
   trigger   The delay of dyna trigger at one node's peak PutItem rate. Needs wrk.
   backfill  Adding a GSI to 200,000 items while clients write and a leader is killed.
   regions   The cost and lag of a second region, a new replica, and a region that returns. Needs wrk.
+  strong    The latency of a strongly consistent table whose regions are 150 ms apart. Needs root.
   ttl       100,000 items that expire together, and the effect on requests.
   bulk-put  A bulk put of 200,000 items compared with dyna import into an existing table, and its memory.
   import    dyna import of 1,000,000 items compared with filling a replica in another region.

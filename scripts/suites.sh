@@ -28,7 +28,7 @@ Use from outside
   triggers            dyna trigger, also under kills of triggers and nodes, and the Orders sample. Needs node.
   local               DynamoDB Local's flags, --health, and dyna through the HTTP port.
   backups             Backups, restores and exports under kills and archive faults, also with S3. Installs SeaweedFS.
-  terraform           OpenTofu with the AWS provider against two regions. Needs micromamba.
+  terraform           OpenTofu with the AWS provider against three regions. Needs micromamba.
   kinesis             Kinesis destinations against kinesalite, with leader kills and outages. Needs node.
   encryption          Conformance and chaos with a master key, and kill -9 during conversions and rotations. The optional
                       argument is the minutes of chaos (0.5).
@@ -36,6 +36,7 @@ Use from outside
   elasticity          Splits, drains and repairs, and 3 to 6 to 3 nodes under load. Splits by heat need an idle machine.
   faults              Damaged stores, lost log writes, full disks and lost quorums, and the mutant of the health rule.
   disasters           Salvage, clones, snapshots, new addresses, five replicas, and restarts with another region or zone.
+  strong              Strongly consistent tables: the API, regional failures and their runbook, and the simulator's mutants.
   samples             The sample applications against a new server.
   clients             The AWS CLI, SDKs and object mappers of other languages. Needs node, boto3, the AWS CLI
                       and Chromium.
@@ -70,7 +71,7 @@ Faults under load; the optional argument is the number of rounds
   guards              The simulator must detect the removal of each of the router's and controller's guards in
                       scripts/guards. The optional arguments are their names.
 
-With --processes, the suites backups, cache, elasticity and faults leave out their simulations.
+With --processes, the suites backups, cache, elasticity, faults and strong leave out their simulations.
 END
 }
 
@@ -403,6 +404,7 @@ suite_containers() {
     "$exercise"
   done
   "${lab[@]}" --file deploy/compose/compose.cache.yaml down --volumes --timeout 1
+  deploy/compose/exercises/strong.sh
   deploy/compose/exercises/protect.sh
   ./dev test pods
 }
@@ -415,6 +417,11 @@ suite_pods() {
 suite_faults() {
   simulated_tests faults "$@"
   run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=faults
+}
+
+suite_strong() {
+  simulated_tests strong "$@"
+  run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=strong
 }
 
 suite_disasters() {

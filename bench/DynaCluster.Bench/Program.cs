@@ -64,6 +64,11 @@ Option<int> bulkItems = new("--items") { Description = "Number of 1 KB items.", 
 Command bulkPut = new("bulk-put", "Compare a bulk put with dyna import into an existing table.") { bulkItems };
 bulkPut.SetAction(
     async (parsed, _) => Exit(parsed, await BulkPutComparison.RunAsync(parsed.GetValue(bulkItems), pairs: 3)));
+Option<int> pause =
+    new("--idle") { Description = "Idle seconds before the last reads.", DefaultValueFactory = _ => 60 };
+Command strong = new("strong", "Measure the latency of a strongly consistent table.") { seconds, pause };
+strong.SetAction(
+    async (parsed, _) => Exit(parsed, await StrongLatency.RunAsync(parsed.GetValue(seconds), parsed.GetValue(pause))));
 Command idle = new("rest", "Measure the time to the first response, and memory use when idle.") { rest };
 idle.SetAction(async (parsed, _) => Exit(parsed, await Footprint.RestAsync(parsed.GetValue(rest))));
 Option<int> rounds = new("--rounds") { Description = "Number of starts of each server.", DefaultValueFactory = _ => 9 };
@@ -268,7 +273,7 @@ logNode.SetAction((parsed, _) => new LogNode(
 ProductionCommands production = new(pairs, Exit);
 RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared with a baseline or a target.")
 {
-    unjudged, authBench, traceBench, importBench, bulkPut, metering, overload, encryption, cache, split, growth,
+    unjudged, authBench, traceBench, importBench, bulkPut, strong, metering, overload, encryption, cache, split, growth,
     compare, idle, starts, amplify, soak, large, ladder, links, linkNode, logBench, logNode, clusterBench,
     clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog, trigger, checks,
     DiskCommand.Create(pairs, seconds, Exit, GraphFile), production.CreateProduction(seconds), production.CreateScale(),

@@ -45,6 +45,16 @@ Option<bool> transactions = new("--transactions")
 {
     Description = "Run the transaction workloads with several regions too. One region always runs them.",
 };
+Option<bool> strong = new("--strong")
+{
+    Description = "With --regions 3, add a stretch cluster and make the table strongly consistent. With --nemeses "
+        + "none, such a run checks that no election takes place.",
+};
+Option<int> roundTrip = new("--round-trip")
+{
+    Description = "Round-trip time between regions, in milliseconds.",
+    DefaultValueFactory = _ => 80,
+};
 Option<bool> keep = new("--keep") { Description = "Keep the nodes' data and logs after the run." };
 Option<bool> withoutSync = new("--without-sync")
 {
@@ -64,7 +74,7 @@ Option<string> report = new("--report")
 RootCommand root = new("Injects faults into a cluster of real processes and checks the clients' histories.")
 {
     minutes, seed, nemeses, regions, zones, clockOffset, cache, keep, withoutSync, withoutReadBarrier, report,
-    secure, pitr, transactions,
+    secure, pitr, transactions, strong, roundTrip,
 };
 root.SetAction(async (parsed, token) =>
 {
@@ -80,13 +90,15 @@ root.SetAction(async (parsed, token) =>
         ClockOffsetMax = parsed.GetValue(clockOffset),
         HasCache = parsed.GetValue(cache),
         IsSecure = parsed.GetValue(secure),
+        IsStrong = parsed.GetValue(strong),
+        RoundTrip = parsed.GetValue(roundTrip),
         HasPitr = parsed.GetValue(pitr),
         HasTransactions = parsed.GetValue(transactions),
     };
     try
     {
-        Findings findings = options.Regions > 1
-            ? await new RegionRun(options).RunAsync(token)
+        Findings findings = options.IsStrong ? await new StrongRun(options).RunAsync(token)
+            : options.Regions > 1 ? await new RegionRun(options).RunAsync(token)
             : await new ChaosRun(options).RunAsync(token);
         Console.WriteLine(TextReport.Of(findings));
         await File.WriteAllTextAsync(options.Report, HtmlReport.Of(findings), token);

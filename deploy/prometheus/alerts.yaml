@@ -131,6 +131,30 @@ groups:
         annotations:
           summary: 'Replication to region {{ $labels.receiving_region }} is {{ $value | humanizeDuration }} behind.'
           runbook: docs/runbooks/region-lag.md
+      - alert: DynaClusterStrongQuorumLost
+        expr: 'max by (job, stretch) (dynacluster_strong_quorum) == 0'
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'The strongly consistent tables of {{ $labels.stretch }} reject writes.'
+          runbook: docs/runbooks/strong-tables.md
+      - alert: DynaClusterStrongRegionDown
+        expr: 'max by (job, stretch) (dynacluster_strong_regions) == 2'
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.stretch }} has two of three regions. Another failure stops its tables.'
+          runbook: docs/runbooks/strong-tables.md
+      - alert: DynaClusterStrongReplicaLate
+        expr: 'max by (job, receiving_region) (dynacluster_strong_lag_seconds) > 60'
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The replicas in {{ $labels.receiving_region }} are {{ $value | humanizeDuration }} behind.'
+          runbook: docs/runbooks/strong-tables.md
       - alert: DynaClusterClockOff
         expr: 'abs(dynacluster_clock_ahead_seconds) > dynacluster_clock_offset_max_seconds / 2'
         for: 5m

@@ -61,7 +61,7 @@ public sealed partial class RaftGroup
                 await LeadAsync(engine);
                 LoseLeadership(engine);
                 await engine.DisposeAsync();
-                await Task.Delay(EngineTiming.Watch, _node.Time, _stopping.Token);
+                await Task.Delay(_timing.Watch, _node.Time, _stopping.Token);
                 engine = await StartEngineAsync(_stopping.Token);
                 RestartCount++;
             }
@@ -108,7 +108,7 @@ public sealed partial class RaftGroup
         {
             try
             {
-                await Task.Delay(EngineTiming.Watch, _node.Time, ending.Token);
+                await Task.Delay(_timing.Watch, _node.Time, ending.Token);
                 CollectorMode.Restore();
             }
             catch (OperationCanceledException) when (!_stopping.IsCancellationRequested)
@@ -129,7 +129,7 @@ public sealed partial class RaftGroup
             long applied = Log.AppliedIndex;
             try
             {
-                return await leading.WaitAsync(EngineTiming.Patience, _node.Time, _stopping.Token);
+                return await leading.WaitAsync(_timing.Patience, _node.Time, _stopping.Token);
             }
             catch (TimeoutException) when (IsHealthyNonLeader(engine) || Log.AppliedIndex > applied)
             {
@@ -141,7 +141,7 @@ public sealed partial class RaftGroup
     /// <summary>Whether an engine that does not lead is healthy. A single voter's engine should always lead. One that
     /// waits for the disk to store a term is not at fault, and a new engine would wait too.</summary>
     private bool IsHealthyNonLeader(EngineRun engine) => !Log.Members.IsAlone(_identity.Replica)
-        && (engine.Cluster.IsAlive || _node.Log.CommitAge > EngineTiming.Answer);
+        && (engine.Cluster.IsAlive || _node.Log.CommitAge > _timing.Answer);
 
     private void GainLeadership(EngineRun engine, CancellationToken lost)
     {

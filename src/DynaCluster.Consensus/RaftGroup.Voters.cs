@@ -33,7 +33,7 @@ public sealed partial class RaftGroup
         try
         {
             await replicator.WaitForAcknowledgedAsync(replica, Log.LastIndex, ending.Token)
-                .WaitAsync(EngineTiming.Patience, _node.Time, ending.Token);
+                .WaitAsync(_timing.Patience, _node.Time, ending.Token);
             return await HandOverAsync(replicator, replica, ending.Token);
         }
         catch (TimeoutException)
@@ -60,7 +60,7 @@ public sealed partial class RaftGroup
         Log.NoteFirstRun();
         (long term, long begun) = (Log.Start.Term, _node.Time.GetTimestamp());
         ulong[] others = [.. Log.Members.Voters.Where(voter => voter != _identity.Replica)];
-        while (campaigns && Log.Term == term && _node.Time.GetElapsedTime(begun) < EngineTiming.Watch)
+        while (campaigns && Log.Term == term && _node.Time.GetElapsedTime(begun) < _timing.Watch)
         {
             bool[] reached = await Task.WhenAll(others.Select(async voter => await ReachesAsync(voter, token)));
             if (2 * reached.Count(static one => one) >= others.Length && Log.Term == term && _engine is { } engine)
@@ -93,12 +93,12 @@ public sealed partial class RaftGroup
         _barrier!.GiveUpLease(replicator.Term); // set by StartAsync
         LogPosition last = Log.Last;
         await replicator.WaitForAcknowledgedAsync(replica, last.Index, token)
-            .WaitAsync(EngineTiming.Election, _node.Time, token);
-        await Log.WaitForAppliedAsync(last.Index, token).AsTask().WaitAsync(EngineTiming.Election, _node.Time, token);
+            .WaitAsync(_timing.Election, _node.Time, token);
+        await Log.WaitForAppliedAsync(last.Index, token).AsTask().WaitAsync(_timing.Election, _node.Time, token);
         var route = new FrameRoute(Group, _identity.Replica, replica);
         var request = new TimeoutNow(replicator.Term, last);
         using (PeerReply reply = await _node.Links.CallAsync(
-            route, FrameKind.TimeoutNow, request, EngineTiming.Answer, token))
+            route, FrameKind.TimeoutNow, request, _timing.Answer, token))
         {
             if (reply.Outcome != CallOutcome.Answered || TermAnswer.Decode(reply.Body.Span) is not { IsYes: true })
             {
@@ -106,7 +106,7 @@ public sealed partial class RaftGroup
             }
         }
 
-        await hint.Changed.WaitAsync(EngineTiming.Patience, _node.Time, token);
+        await hint.Changed.WaitAsync(_timing.Patience, _node.Time, token);
         return _leader.Replica == replica ? TransferOutcome.Transferred : TransferOutcome.NotLeading;
     }
 

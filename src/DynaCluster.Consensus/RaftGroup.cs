@@ -24,6 +24,7 @@ public sealed partial class RaftGroup : IReplicatedLog
     private readonly CancellationTokenSource _stopping = new();
 
     private readonly ReadFreshness _freshness;
+    private readonly EngineTiming _timing;
 
     private ReadBarrier? _barrier;
     private volatile EngineRun? _engine;
@@ -41,7 +42,8 @@ public sealed partial class RaftGroup : IReplicatedLog
         _founding = founding;
         _state = state;
         _folder = folder;
-        _freshness = new ReadFreshness(node.Time);
+        _freshness = new ReadFreshness(node.Time) { Timing = node.Log.Timing };
+        _timing = new EngineTiming(node.Log.Timing);
     }
 
     public uint Group => _identity.Group;
@@ -183,7 +185,7 @@ public sealed partial class RaftGroup : IReplicatedLog
     private async ValueTask<bool> AskConfirmationAsync(ulong replica, long term, CancellationToken token)
     {
         var route = new FrameRoute(Group, _identity.Replica, replica);
-        using PeerReply reply = await _node.Links.ConfirmAsync(route, term, EngineTiming.Answer, token);
+        using PeerReply reply = await _node.Links.ConfirmAsync(route, term, _timing.Answer, token);
         return reply.Outcome == CallOutcome.Answered;
     }
 }

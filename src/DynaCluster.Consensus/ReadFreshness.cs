@@ -15,6 +15,8 @@ public sealed class ReadFreshness(TimeProvider time)
     private long? _heardAt;
     private (long Index, long HeardAt)? _awaited;
 
+    public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
+
     /// <summary>The value for a heartbeat's response, which the leader returns in its next heartbeat.</summary>
     public long Stamp => time.GetTimestamp();
 
@@ -63,7 +65,7 @@ public sealed class ReadFreshness(TimeProvider time)
     {
         lock (_gate)
         {
-            return _heardAt is { } at && time.GetElapsedTime(at) < Limits.FollowerLagMax;
+            return _heardAt is { } at && time.GetElapsedTime(at) < Timing.Scale(Limits.FollowerLagMax);
         }
     }
 
@@ -72,7 +74,7 @@ public sealed class ReadFreshness(TimeProvider time)
         lock (_gate)
         {
             CheckAwaited(applied);
-            return _freshAt is { } at && time.GetElapsedTime(at) < Limits.FollowerLagMax;
+            return _freshAt is { } at && time.GetElapsedTime(at) < Timing.Scale(Limits.FollowerLagMax);
         }
     }
 

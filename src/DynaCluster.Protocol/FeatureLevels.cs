@@ -27,6 +27,7 @@ public static class FeatureLevels
         (NodeDefinition.ReplicasLevel, "five replicas"),
         (NodeDefinition.HistoryLevel, "the detection of clones and rollbacks"),
         (NodeDefinition.BulkPutLevel, "bulk puts, filtered exports and the disassociation of replicas"),
+        (NodeDefinition.StrongLevel, "strongly consistent global tables"),
     ];
 
     /// <summary>The level that this version supports.</summary>

@@ -49,6 +49,9 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that run bulk puts, filter exports and disassociate replicas.</summary>
     public const uint BulkPutLevel = 16;
 
+    /// <summary>The level of versions that know that a global table can have an owner.</summary>
+    public const uint StrongLevel = 17;
+
     public Evacuation Evacuation => Standing?.Evacuation ?? Evacuation.None;
 
     /// <summary>Whether replicas may be placed on the node.</summary>

@@ -4,7 +4,7 @@ namespace DynaCluster.Replication;
 
 /// <summary>
 /// A channel to the replicators of another region, which may be distant and unreachable for days. It is implemented
-/// over gRPC and over the simulator's network. All calls are idempotent and may be retried.
+/// over gRPC and over the simulator's network. All calls but those of a gateway are idempotent and may be retried.
 /// </summary>
 public interface IRegionChannel
 {
@@ -19,4 +19,8 @@ public interface IRegionChannel
 
     /// <inheritdoc cref="DeliverAsync" path="/exception"/>
     ValueTask<RegionVersionsResponse> ListVersionsAsync(RegionVersionsRequest request, CancellationToken token);
+
+    /// <summary>Sends the call once, to the first endpoint. Without a response, the error says whether the call may
+    /// have arrived.</summary>
+    ValueTask<GatewayResponse> CallGatewayAsync(GatewayRequest request, TimeSpan timeout, CancellationToken token);
 }

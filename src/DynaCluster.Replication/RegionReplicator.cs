@@ -3,6 +3,7 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Replication.Links;
+using DynaCluster.Replication.Owners;
 using DynaCluster.Replication.Receiving;
 using DynaCluster.Replication.Services;
 using DynaCluster.Replication.Shipping;
@@ -30,6 +31,7 @@ public sealed class RegionReplicator : IAsyncDisposable
     private readonly RegionsServiceParts _service;
     private readonly KeyedTasks<RegionLink> _exchanges;
     private readonly KeyedTasks<(LaneKey Lane, RegionLink Link)> _lanes;
+    private readonly KeyedTasks<uint> _handovers;
     private readonly CancellationTokenSource _stop = new();
     private Task _running = Task.CompletedTask;
 
@@ -60,6 +62,12 @@ public sealed class RegionReplicator : IAsyncDisposable
             (key, token) => new ShippingLane(key.Lane, key.Link, shared).RunAsync(token),
             (key, fault) => parts.Log.ReplicationFaulted($"{key.Lane}", fault),
             restart);
+        _handovers = new KeyedTasks<uint>(
+            (table, token) => new Handover(table, new(parts, _links, _survey, _service.Ranges)).RunAsync(token),
+            (table, fault) => parts.Log.ReplicationFaulted($"handover of table {table}", fault),
+            restart);
+        StrongStatus strong = new(parts, _links, _survey, _service.Gossip.Probe);
+        Metrics.ObserveStrongTables(strong.Clusters, strong.Tables);
     }
 
     internal ReplicationMetrics Metrics { get; }
@@ -70,8 +78,11 @@ public sealed class RegionReplicator : IAsyncDisposable
     /// <summary>The service for other regions, to be called directly instead of over gRPC.</summary>
     internal RegionsService Answers => new(_service);
 
-    private RegionAdminParts AdminParts
-        => new(_parts, _links, _survey, _service.Ranges) { Trust = _service.Gossip.Trust };
+    private RegionAdminParts AdminParts => new(_parts, _links, _survey, _service.Ranges)
+    {
+        Trust = _service.Gossip.Trust,
+        Probe = _service.Gossip.Probe,
+    };
 
     /// <summary>Maps the region and operator services that <see cref="AddServices"/> has registered.</summary>
     public static void MapServices(IEndpointRouteBuilder routes)
@@ -91,12 +102,13 @@ public sealed class RegionReplicator : IAsyncDisposable
     public bool AdmitRegion(HttpContext call, uint claimedRegion)
         => new RegionCallers(_parts, _service.Gossip.Trust).Admit(call, claimedRegion);
 
-    public void Start() => _running = Task.WhenAll(SurveyAsync(), FollowCatalogAsync());
+    public void Start() => _running = Task.WhenAll(SurveyAsync(), FollowCatalogAsync(), ProbeAsync());
 
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelOnContextAsync();
         await _running;
+        await _handovers.DisposeAsync();
         await _lanes.DisposeAsync();
         await _exchanges.DisposeAsync();
         _links.Dispose();
@@ -104,13 +116,14 @@ public sealed class RegionReplicator : IAsyncDisposable
         _stop.Dispose();
     }
 
-    /// <summary>Starts and stops exchanges and lanes to match the catalog and the groups' leaders.</summary>
+    /// <summary>Starts and stops exchanges, lanes and handovers to match the catalog and the groups' leaders.</summary>
     private Task FollowCatalogAsync() => RepeatAsync("lanes", async () =>
     {
         CatalogSnapshot catalog = _parts.Catalog.Current;
         _links.Follow(catalog);
         await _exchanges.SetAsync([.. _links.All]);
         await _lanes.SetAsync(_pump.Choose());
+        await _handovers.SetAsync(Handover.Choose(_parts, catalog));
         return catalog.Regions.Count == 0 ? null : Limits.ShippingLook;
     });
 
@@ -123,11 +136,22 @@ public sealed class RegionReplicator : IAsyncDisposable
         }
 
         long startedAt = _parts.Time.GetTimestamp();
-        await _survey.PollAsync(_stop.Token);
+        await _survey.PollAsync(_service.Gossip.HorizonsOfMirrors(), _stop.Token);
         TimeSpan rest = _parts.Time.GetElapsedTime(startedAt) * Limits.SurveyRest;
         await _disassociations.EndAsync(_stop.Token);
         TimeSpan pause = RegionNews.IsAnyCreating(catalog) ? Limits.RegionSyncPauseMin : Limits.RegionSyncPause;
         return rest > pause ? rest : pause;
+    });
+
+    private Task ProbeAsync() => RepeatAsync("probe", async () =>
+    {
+        if (!_parts.Catalog.Current.Cluster.IsStretch())
+        {
+            return null;
+        }
+
+        await _service.Gossip.Probe.RunAsync(_stop.Token);
+        return LeaderProbe.Pause;
     });
 
     /// <summary>Runs an action after each change of the catalog. Failures are logged and retried.</summary>

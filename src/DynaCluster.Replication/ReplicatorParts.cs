@@ -3,6 +3,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Routing.Items;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Replication;
@@ -30,6 +31,16 @@ public sealed record ReplicatorParts
     /// </summary>
     public required Func<RegionDefinition, IRegionChannel> Connect { get; init; }
 
+    /// <summary>The client for the calls that other regions send to this node. It gives up soon, because they can use
+    /// another node.</summary>
+    public PartitionClient GatewayClient { get => field ?? Client; init; }
+
+    /// <summary>The way to the owners and former owners of strongly consistent tables.</summary>
+    public GatewayCall Gateways { get; init; } = GatewayCalls.None;
+
+    /// <summary>Whether another node of this cluster has stopped responding.</summary>
+    public Func<ulong, bool> IsUnreachable { get; init; } = static _ => false;
+
     /// <summary>The node's history, and what it has witnessed; null if it has no data directory.</summary>
     public RunLedger? Runs { get; init; }
 
@@ -42,6 +53,13 @@ public sealed record ReplicatorParts
     public required Random Random { get; init; }
 
     public required ILogger Log { get; init; }
+
+    /// <summary>Whether this node does a group's work: as its leader, or because that is not a replicator.</summary>
+    internal bool IsResponsibleFor(CatalogSnapshot catalog, uint group)
+    {
+        ulong leader = LeaderOf(group);
+        return leader == Node || (leader != 0 && catalog.Nodes.GetValueOrDefault(leader) is not { Replicator: true });
+    }
 
     /// <summary>Creates a random number generator for the exclusive use of one async task.</summary>
     internal Random NewRandom()

@@ -10,7 +10,7 @@ internal static class NotAppliedRetry
 {
     /// <param name="random">Used under a lock.</param>
     /// <param name="isFutile">Whether no retry can succeed soon.</param>
-    internal static ResiliencePipeline Create(TimeProvider time, Random random, Func<bool> isFutile)
+    internal static ResiliencePipeline Create(TimeProvider time, Random random, Func<bool> isFutile, int retriesMax)
     {
         var chance = new Lock();
         return new ResiliencePipelineBuilder { TimeProvider = time }
@@ -18,7 +18,7 @@ internal static class NotAppliedRetry
             {
                 ShouldHandle = attempt => ValueTask.FromResult(
                     attempt.Outcome.Result is IGroupAnswer { Error.Fate: RequestFate.NotApplied } && !isFutile()),
-                MaxRetryAttempts = Limits.RoutingRetriesMax,
+                MaxRetryAttempts = retriesMax,
                 Delay = Limits.RoutingDelayFirst,
                 MaxDelay = Limits.RoutingDelayMax,
                 BackoffType = DelayBackoffType.Exponential,

@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Topology;
@@ -31,17 +32,21 @@ public sealed class PartitionClient
 
     /// <param name="map">The newest map: asked anew for each attempt.</param>
     /// <param name="random">Used under a lock of its own.</param>
-    public PartitionClient(IPartitionChannel channel, Func<PartitionMap?> map, TimeProvider time, Random random)
+    public PartitionClient(
+        IPartitionChannel channel, Func<PartitionMap?> map, TimeProvider time, Random random,
+        int retriesMax = Limits.RoutingRetriesMax)
     {
         _channel = channel;
         _map = map;
         _time = time;
         _lastRequestId = random.NextInt64(); // no other router counts from there
-        _retries = NotAppliedRetry.Create(time, random, () => IsIsolated());
+        _retries = NotAppliedRetry.Create(time, random, () => IsIsolated(), retriesMax);
     }
 
     /// <summary>Null before the cluster is defined.</summary>
     public PartitionMap? Map => _map();
+
+    public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
 
     internal TimeProvider Time => _time;
 
@@ -153,6 +158,16 @@ public sealed class PartitionClient
             : ApiErrors.IsThrottling(error.Type) ? new Throttle(ThrottleCause.Overload)
             : null;
 
+    /// <param name="itemBytes">The size of the item whose condition has failed.</param>
+    internal static ApiError RejectionOf(RequestError error, uint itemBytes)
+        => new(error.Type, ApiErrors.StatusOf(error.Type), error.Message)
+        {
+            Code = ErrorCodes.Of(error.Code, error.Message),
+            Item = error.Item.Memory,
+            ItemBytes = itemBytes,
+            Throttle = ThrottleOf(error),
+        };
+
     private async ValueTask<IGroupAnswer> SendChangeAsync(CatalogRequest request, CancellationToken token)
     {
         IGroupAnswer answer = await _channel.SendAsync(request, token);
@@ -194,13 +209,7 @@ public sealed class PartitionClient
     private ApiError ToApiError(RequestError error, IGroupAnswer answer) => error.Fate switch
     {
         RequestFate.Refused when error.Type == StaleRangeType => ApiErrors.RangeChanged,
-        RequestFate.Refused => new ApiError(error.Type, ApiErrors.StatusOf(error.Type), error.Message)
-        {
-            Code = ErrorCodes.Of(error.Code, error.Message),
-            Item = error.Item.Memory,
-            ItemBytes = answer is WriteResponse write ? write.SizeBefore : 0,
-            Throttle = ThrottleOf(error),
-        },
+        RequestFate.Refused => RejectionOf(error, answer is WriteResponse write ? write.SizeBefore : 0),
         RequestFate.NotApplied when IsIsolated() => ApiErrors.NodeIsolated,
         RequestFate.NotApplied when answer is CatalogResponse => ApiErrors.Unavailable(error.Message),
         RequestFate.NotApplied => ApiErrors.NotApplied,

@@ -224,10 +224,11 @@ public sealed class ClusterWatch(IReadOnlyList<NodeSetup> places, ChannelTls? tl
 
     private static async Task<bool> IsOpenAsync(NodeSetup place, CancellationToken token)
     {
+        int port = place.Options.Contains("--stretch") ? place.GrpcPort : place.Port; // such a node has no HTTP API
         using Socket socket = new(SocketType.Stream, ProtocolType.Tcp);
         try
         {
-            await socket.ConnectAsync(place.Host, place.Port, token);
+            await socket.ConnectAsync(place.Host, port, token);
             return true;
         }
         catch (SocketException)

@@ -233,6 +233,48 @@ tests:
               summary: Replication to region eu is 1m 30s behind.
               runbook: docs/runbooks/region-lag.md
 
+  - name: a stretch cluster counts as reached if any node reaches it
+    interval: 1m
+    input_series:
+      - series: dynacluster_strong_quorum{job="dynacluster", instance="a", stretch="lost"}
+        values: 0x20
+      - series: dynacluster_strong_quorum{job="dynacluster", instance="a", stretch="two"}
+        values: 0x20
+      - series: dynacluster_strong_quorum{job="dynacluster", instance="b", stretch="two"}
+        values: 1x20
+      - series: dynacluster_strong_regions{job="dynacluster", instance="a", stretch="lost"}
+        values: 1x20
+      - series: dynacluster_strong_regions{job="dynacluster", instance="b", stretch="two"}
+        values: 2x20
+      - series: dynacluster_strong_regions{job="dynacluster", instance="b", stretch="whole"}
+        values: 3x20
+      - series: dynacluster_strong_lag_seconds{job="dynacluster", instance="a", table="t", receiving_region="eu"}
+        values: 90x20
+      - series: dynacluster_strong_lag_seconds{job="dynacluster", instance="a", table="t", receiving_region="ap"}
+        values: 1x20
+    alert_rule_test:
+      - alertname: DynaClusterStrongQuorumLost
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical, stretch: lost }
+            exp_annotations:
+              summary: The strongly consistent tables of lost reject writes.
+              runbook: docs/runbooks/strong-tables.md
+      - alertname: DynaClusterStrongRegionDown
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, stretch: two }
+            exp_annotations:
+              summary: two has two of three regions. Another failure stops its tables.
+              runbook: docs/runbooks/strong-tables.md
+      - alertname: DynaClusterStrongReplicaLate
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, receiving_region: eu }
+            exp_annotations:
+              summary: The replicas in eu are 1m 30s behind.
+              runbook: docs/runbooks/strong-tables.md
+
   - name: a clock that is behind also fires the alert
     interval: 1m
     input_series:

@@ -9,7 +9,7 @@ import traceback
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from lab import HOME, OTHER, Lab, start
+from lab import HOME, OTHER, THIRD, Lab, start
 from tofu import Workspace
 
 HERE = Path(__file__).resolve().parent
@@ -59,6 +59,17 @@ def everything(lab: Lab) -> None:
     tofu.destroy()
 
 
+def strong(lab: Lab) -> None:
+    tofu = workspace(lab, "strong", lab.endpoint())
+    tofu.apply()
+    tofu.expect_empty_plan()
+    for table, region in ("three-strong", THIRD), ("witnessed-strong", OTHER):
+        lab.client("dynamodb").put_item(TableName=table, Item={"pk": {"S": "a"}})
+        assert lab.client("dynamodb", region).scan(TableName=table, ConsistentRead=True)["Count"] == 1
+    assert regions_with_recovery(lab, "three-strong") == [OTHER]
+    tofu.destroy()
+
+
 def manual(lab: Lab) -> None:
     """The configuration of the how-to page, without the proxy and moto."""
     blocks = re.findall(r"```hcl\n(.*?)```", (ROOT / "docs/how-to/terraform.md").read_text(), re.DOTALL)
@@ -70,7 +81,7 @@ def manual(lab: Lab) -> None:
 
 
 def nothing_remains(lab: Lab) -> None:
-    for region in HOME, OTHER:
+    for region in HOME, OTHER, THIRD:
         tables = lab.client("dynamodb", region).list_tables()["TableNames"]
         assert not tables, f"{region} still has {tables}"
 
@@ -100,7 +111,7 @@ def first_record(lab: Lab, stream: str) -> bytes:
 
 
 def main(names: list[str]) -> int:
-    cases = {case.__name__: case for case in (everything, today, manual)}
+    cases = {case.__name__: case for case in (everything, today, manual, strong)}
     if not set(names) <= cases.keys():
         sys.exit(f"usage: tests/terraform/run [{' | '.join(cases)}]...")
 

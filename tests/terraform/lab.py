@@ -1,4 +1,4 @@
-"""Two encrypted regions with TLS and authentication, moto, and the proxy, all on loopback."""
+"""Three encrypted regions and a stretch cluster with TLS and authentication, moto, and the proxy, all on loopback."""
 
 import contextlib
 import logging
@@ -14,10 +14,10 @@ from botocore.client import BaseClient
 from moto.server import ThreadedMotoServer
 from proxy import MOTO_SERVICES, Proxy
 
-HOME, OTHER = "us-east-1", "eu-west-1"
+HOME, OTHER, THIRD = "us-east-1", "eu-west-1", "ap-south-1"
 ACCOUNT = "123456789012"  # moto's default
 BASE_PORT = 17300  # below the range from which the system assigns free ports
-PORTS = {HOME: BASE_PORT + 1, OTHER: BASE_PORT + 401}
+PORTS = {HOME: BASE_PORT + 1, OTHER: BASE_PORT + 401, THIRD: BASE_PORT + 801}
 
 
 @dataclass(frozen=True)
@@ -84,7 +84,7 @@ def start(directory: Path) -> Iterator[Lab]:
         ]
         stack.callback(dyna, "lab", "down", "--dir", directory / "lab")
         dyna(
-            *f"lab up --auth --regions 2 --zones 1 --port {BASE_PORT}".split(),
+            *f"lab up --auth --regions 3 --zones 1 --strong --port {BASE_PORT}".split(),
             *("--dir", directory / "lab", "--server", os.environ["DYNACLUSTER_SERVER"]),
             *(word for setting in settings for word in ("--set", setting)),
         )

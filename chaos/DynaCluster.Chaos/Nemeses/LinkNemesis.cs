@@ -8,6 +8,9 @@ internal enum LinkFault
     /// <summary>Nothing passes.</summary>
     Cut,
 
+    /// <summary>Nothing passes between one region and all others.</summary>
+    Isolate,
+
     /// <summary>Nothing passes in one direction.</summary>
     OneWay,
 
@@ -19,6 +22,7 @@ internal enum LinkFault
 internal sealed class LinkNemesis(LinkFault fault) : Nemesis(fault switch
 {
     LinkFault.Cut => Kind + "cut",
+    LinkFault.Isolate => Kind + "isolate",
     LinkFault.OneWay => Kind + "one-way",
     _ => Kind + "loss",
 })
@@ -39,7 +43,9 @@ internal sealed class LinkNemesis(LinkFault fault) : Nemesis(fault switch
         WideNetwork wide = field.Site.Wide!; // checked by LackOf
         int others = wide.Regions.Count - 1;
         string here = wide.Regions[field.Site.Region];
-        string there = wide.Regions[(field.Site.Region + 1 + (strike.Variant % others)) % wide.Regions.Count];
+        string? there = fault == LinkFault.Isolate
+            ? null
+            : wide.Regions[(field.Site.Region + 1 + (strike.Variant % others)) % wide.Regions.Count];
         int percent = LossPercentMin + (strike.Variant % LossPercentChoices);
         LineOrder order = fault == LinkFault.Loss
             ? new LineOrder { LossPercent = percent }
@@ -62,6 +68,7 @@ internal sealed class LinkNemesis(LinkFault fault) : Nemesis(fault switch
         return fault switch
         {
             LinkFault.Cut => $"{here} and {there}",
+            LinkFault.Isolate => here,
             LinkFault.OneWay => $"from {here} to {there}",
             _ => $"{here} and {there}, {percent} % packet loss",
         };

@@ -31,6 +31,16 @@ internal static class NemesisTable
         ],
     ];
 
+    /// <summary>For three regions with a strongly consistent table.</summary>
+    public static IReadOnlyList<Nemesis> OfStrong(NemesisField stretch) =>
+    [
+        .. Enum.GetValues<LinkFault>().Select(
+            fault => new StretchNemesis(new LinkNemesis(fault), stretch, StretchTarget.Links)),
+        new StretchNemesis(new RegionKillNemesis(), stretch, StretchTarget.Site),
+        .. new Nemesis[] { new KillNemesis(hitsLeader: true), new PauseNemesis(), new SplitNemesis() }.Select(
+            fault => new StretchNemesis(fault, stretch, StretchTarget.Cluster)),
+    ];
+
     /// <param name="names">The wanted ones, or "all"; empty for the default set.</param>
     /// <returns>What this machine can of them, and what it cannot, with the reasons.</returns>
     /// <exception cref="InvalidOperationException">There is none of that name.</exception>

@@ -41,7 +41,7 @@ internal sealed class RegionRun(ChaosOptions options)
         }
 
         await using RunFolder folder = await RunFolder.CreateAsync(options.Keeps);
-        ClusterSite[] sites = await BuildSitesAsync(folder);
+        ClusterSite[] sites = await RegionSetup.BuildSitesAsync(folder, options);
         using WideNetwork? wide = sites[0].Wide;
         (Nemesis[] nemeses, string[] skipped) = NemesisTable.Choose(
             NemesisTable.OfRegions(options.Zones), options.Nemeses, sites[0]);
@@ -50,12 +50,13 @@ internal sealed class RegionRun(ChaosOptions options)
         IReadOnlyList<Strike> schedule = Schedule.Plan(
             options.Seed, options.Seconds, [.. nemeses.Select(static n => n.Name)], options.Regions * options.Zones);
         Console.WriteLine(string.Join(Environment.NewLine, schedule));
-        Region[] regions = CreateRegions(folder, sites);
+        Region[] regions = RegionSetup.CreateRegions(folder, sites, _clock, _recorder);
         try
         {
             await Task.WhenAll(
                 regions.Select((region, at) => sites[at].StartAsync(region.Cluster, region.Watch, token)));
-            await RegionSetup.RunAsync(regions, token);
+            await RegionSetup.CreateTableAsync(regions, token);
+            await RegionSetup.AddReplicasAsync(regions, token);
             await Task.WhenAll(
                 options.HasPitr ? regions.Select(r => RestoreWorkload.EnableAsync(r.Clients, token)) : []);
             Console.WriteLine($"the table is ready in {options.Regions} regions after {_clock.Now:0.0} s");
@@ -178,30 +179,4 @@ internal sealed class RegionRun(ChaosOptions options)
     private static bool IsUntimed(SharedWrite write, IReadOnlyList<FaultSpan> spans) => spans.Any(
         span => span.Nemesis == ClockNemesis.Kind && span.Region == write.Region
             && write.Began <= span.Healed && (write.Ended ?? double.PositiveInfinity) >= span.Begin);
-
-    private async Task<ClusterSite[]> BuildSitesAsync(RunFolder folder)
-    {
-        ClusterSite[] sites = new ClusterSite[options.Regions];
-        for (int region = 0; region < sites.Length; region++)
-        {
-            sites[region] = await ClusterSite.BuildAsync(folder, options, region);
-        }
-
-        string lack = await WideNetwork.TryLayAsync(s_names[..sites.Length], sites, options.Zones + 1, options.Seed);
-        Console.WriteLine(
-            lack.Length == 0 ? "80 ms round-trip time between regions" : $"no delay between regions: {lack}");
-        return sites;
-    }
-
-    private Region[] CreateRegions(RunFolder folder, ClusterSite[] sites)
-    {
-        NodeSetup[][] places = [.. sites.Select(static site => site.Places())]; // all before one takes a port
-        return [.. sites.Select((site, at) =>
-        {
-            string[] region = ["--region", s_names[at]];
-            LocalCluster cluster = new(
-                [.. places[at].Select(place => place with { Options = [.. place.Options, .. region] })], folder);
-            return new Region(s_names[at], site, cluster, _clock, _recorder);
-        })];
-    }
 }

@@ -1,6 +1,10 @@
 using System.Text.Json;
 using DynaCluster.Chaos.Clients;
+using DynaCluster.Chaos.Clusters;
+using DynaCluster.Chaos.Runs;
 using DynaCluster.Chaos.Workloads;
+using DynaCluster.Linearizability.Histories;
+using DynaCluster.Processes;
 
 namespace DynaCluster.Chaos.Regions;
 
@@ -9,7 +13,36 @@ internal static class RegionSetup
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(100);
 
-    public static async Task RunAsync(IReadOnlyList<Region> regions, CancellationToken token)
+    public static async Task<ClusterSite[]> BuildSitesAsync(RunFolder folder, ChaosOptions options)
+    {
+        ClusterSite[] sites = new ClusterSite[options.Regions];
+        for (int region = 0; region < sites.Length; region++)
+        {
+            sites[region] = await ClusterSite.BuildAsync(folder, options, region);
+        }
+
+        string lack = await WideNetwork.TryLayAsync(ClusterSite.RegionNames[..sites.Length], sites, options);
+        Console.WriteLine(lack.Length == 0
+            ? $"{options.RoundTrip} ms round-trip time between regions"
+            : $"no delay between regions: {lack}");
+        return sites;
+    }
+
+    public static Region[] CreateRegions(
+        RunFolder folder, ClusterSite[] sites, LoadClock clock, HistoryRecorder recorder)
+    {
+        NodeSetup[][] places = [.. sites.Select(static site => site.Places())]; // all before one takes a port
+        return [.. sites.Select((site, at) =>
+        {
+            string name = ClusterSite.RegionNames[at];
+            LocalCluster cluster = new(
+                [.. places[at].Select(place => place with { Options = [.. place.Options, "--region", name] })], folder);
+            return new Region(name, site, cluster, clock, recorder);
+        })];
+    }
+
+    /// <summary>Connects the regions, and creates the table in the first.</summary>
+    public static async Task CreateTableAsync(IReadOnlyList<Region> regions, CancellationToken token)
     {
         Region first = regions[0];
         foreach (Region other in regions.Skip(1))
@@ -27,6 +60,24 @@ internal static class RegionSetup
                 + """ "StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"}}""",
             token);
         await UntilActiveAsync(first, 0, token);
+    }
+
+    public static async Task ConvertAsync(IReadOnlyList<Region> regions, CancellationToken token)
+    {
+        string members = string.Join(',', regions.Skip(1).Select(
+            static region => "{\"Create\":{\"RegionName\":" + ItemAccess.Quote(region.Name) + "}}"));
+        await MustAsync(
+            regions[0],
+            "UpdateTable",
+            $$"""{"TableName":"{{ClientField.ItemTable}}","MultiRegionConsistency":"STRONG","""
+                + $$""" "ReplicaUpdates":[{{members}}]}""",
+            token);
+        await Task.WhenAll(regions.Select(region => UntilActiveAsync(region, regions.Count - 1, token)));
+    }
+
+    public static async Task AddReplicasAsync(IReadOnlyList<Region> regions, CancellationToken token)
+    {
+        Region first = regions[0];
         for (int at = 1; at < regions.Count; at++)
         {
             await MustAsync(

@@ -38,13 +38,29 @@ internal static class TableCheck
     public static async Task<string?> MissAsync(Region sender, Region receiver, CancellationToken token)
     {
         GlobalTable table = (await receiver.Watch.TableAsync(ClientField.ItemTable, token)).Global;
-        TableReplica member = table.Replicas.First(replica => replica.Region == sender.Name);
         using RegionClient door = new(
             receiver.Cluster.Places.Select(static place => place.GrpcAddress), TimeProvider.System,
             receiver.Faults.Site.Security?.AsNode is { } tls
                 ? tls with { Own = sender.Faults.Site.Security?.AsNode?.Own }
                 : null);
-        RegionVersionsResponse found = await door.ListVersionsAsync(
+        if (await DeleteOneAsync(door, table, sender.Name, sender.Watch.Cluster, token) is { } failure)
+        {
+            return failure;
+        }
+
+        VerifyTableResponse said = await VerifyAsync(sender, receiver, token);
+        return said is { Differing: 1, Keys.Count: 1 } && said.Digest != said.OtherDigest
+            ? null
+            : $"verification did not identify the one item deleted in {receiver.Name}: {said.Differing} items differ";
+    }
+
+    /// <summary>Sends a delivery in the name of another member, whose cluster has the given id.</summary>
+    /// <returns>Null if one item was deleted.</returns>
+    public static async Task<string?> DeleteOneAsync(
+        RegionClient receiver, GlobalTable table, string sender, Guid cluster, CancellationToken token)
+    {
+        TableReplica member = table.Replicas.First(replica => replica.Region == sender);
+        RegionVersionsResponse found = await receiver.ListVersionsAsync(
             new RegionVersionsRequest
             {
                 Region = member.RegionId,
@@ -54,13 +70,13 @@ internal static class TableCheck
             token);
         if (found.Versions?.Versions is not [{ } victim])
         {
-            return $"{receiver.Name} lists no item to delete: {found.Refusal}";
+            return $"the region lists no item to delete: {found.Refusal}";
         }
 
         // A delivery must carry histories that agree with those that the receiver has witnessed.
-        RegionDefinition caller = new() { Id = member.RegionId, ClusterId = sender.Watch.Cluster.ToString() };
-        SyncResponse known = await door.SyncAsync(new SyncRequest { Region = caller }, token);
-        DeliveryResponse taken = await door.DeliverAsync(
+        RegionDefinition caller = new() { Id = member.RegionId, ClusterId = cluster.ToString() };
+        SyncResponse known = await receiver.SyncAsync(new SyncRequest { Region = caller }, token);
+        DeliveryResponse taken = await receiver.DeliverAsync(
             new DeliveryRequest
             {
                 Region = member.RegionId,
@@ -72,13 +88,10 @@ internal static class TableCheck
             token);
         if (taken.Verdict != DeliveryVerdict.Taken)
         {
-            return $"{receiver.Name} did not accept a replicated change: {taken.Reason}";
+            return $"the region did not accept a replicated change: {taken.Reason}";
         }
 
-        VerifyTableResponse said = await VerifyAsync(sender, receiver, token);
-        return said is { Differing: 1, Keys.Count: 1 } && said.Digest != said.OtherDigest
-            ? null
-            : $"verification did not identify the one item deleted in {receiver.Name}: {said.Differing} items differ";
+        return null;
     }
 
     private static async Task<VerifyTableResponse> VerifyAsync(Region one, Region other, CancellationToken token)

@@ -28,7 +28,8 @@ internal static class TextReport
 
     public static string CleanText(Findings findings)
         => "Every response is linearizable, no acknowledged write was lost, and all replicas are equal"
-            + (findings.Options.Regions > 1 ? " in all regions. The last writer won every conflict" : "")
+            + (findings.Options.Regions > 1 ? " in all regions" : "")
+            + (findings.Options is { Regions: > 1, IsStrong: false } ? ". The last writer won every conflict" : "")
             + ".";
 
     public static IEnumerable<(string Kind, int Count)> Errors(IEnumerable<Sample> samples) => samples

@@ -16,6 +16,12 @@ internal sealed record ChaosOptions(
     /// all the time. 0: as they do by themselves, with clocks that are right.</summary>
     public int ClockOffsetMax { get; init; }
 
+    /// <summary>Between regions, in milliseconds.</summary>
+    public int RoundTrip { get; init; } = 80;
+
+    /// <summary>Three regions share a strongly consistent table.</summary>
+    public bool IsStrong { get; init; }
+
     public bool HasCache { get; init; }
 
     /// <summary>TLS, signed requests under a policy, and encryption at rest.</summary>

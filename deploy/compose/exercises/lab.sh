@@ -18,6 +18,7 @@ db() {
   case $1 in
     us-*) region=us-east-1 port=810 ;;
     eu-?) region=eu-west-1 port=820 ;;
+    ap-?) region=ap-south-1 port=830 ;;
   esac
   case $1 in
     *-a) port+=1 ;;

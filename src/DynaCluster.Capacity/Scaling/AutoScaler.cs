@@ -64,7 +64,9 @@ internal sealed partial class AutoScaler(Coordinators coordinators, CapacityCont
     private async Task RunRoundAsync(CancellationToken token)
     {
         CapacityCoordinator[] led = [.. coordinators.All];
-        if (!context.Catalog.Current.SupportsCapacity)
+
+        // A stretch cluster admits no requests, so it knows nothing about the use of its tables.
+        if (!context.Catalog.Current.SupportsCapacity || context.Catalog.Current.Cluster.IsStretch())
         {
             return;
         }
@@ -205,7 +207,7 @@ internal sealed partial class AutoScaler(Coordinators coordinators, CapacityCont
     {
         long[] proposals =
         [
-            .. resource.Table.Global.Others().Where(static other => other.IsDestination())
+            .. resource.Table.Global.VisibleOthers().Where(static other => other.IsDestination())
                 .Select(other => ReplicaScaling.ProposalOf(resource, other.RegionId, context.UnixMs).Units),
         ];
         long units = resource.Units(isWrite: true);

@@ -67,12 +67,17 @@ internal static class LabCommands
             Description = "Require TLS and authentication. dyna creates the certificates and an access key in the "
                 + "lab's directory.",
         };
+        Option<bool> strong = new("--strong")
+        {
+            Description = "Also start the stretch cluster that strongly consistent global tables need. It is named "
+                + $"{Lab.LabState.StretchName}, and has one node in each of the first three regions.",
+        };
         Option<string[]> settings = SettingsOption();
         LabOptions lab = new();
         Command command = new(
             "up", "Create a lab, or start the nodes of an existing lab that are not running. Wait until all are ready.")
         {
-            zones, nodes, port, regions, delay, patience, auth, settings,
+            zones, nodes, port, regions, delay, patience, auth, strong, settings,
         };
         command.Validators.Add(result =>
         {
@@ -86,6 +91,7 @@ internal static class LabCommands
             new LabShape(parsed.GetValue(zones), parsed.GetValue(nodes), parsed.GetValue(port))
             {
                 Auth = parsed.GetValue(auth),
+                Strong = parsed.GetValue(strong),
                 Settings = parsed.GetValue(settings) ?? [],
                 Regions = parsed.GetValue(regions),
                 Delay = (int?)parsed.GetValue(delay)?.TotalMilliseconds,
@@ -233,6 +239,8 @@ internal sealed record LabLocation(string? Folder, string? Server, string? Regio
 internal sealed record LabShape(int? Zones, int? Nodes, int? BasePort)
 {
     public bool Auth { get; init; }
+
+    public bool Strong { get; init; }
 
     public int? Regions { get; init; }
 

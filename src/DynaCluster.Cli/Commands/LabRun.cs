@@ -2,6 +2,7 @@ using System.Globalization;
 using DynaCluster.Cli.Lab;
 using DynaCluster.Cli.Views;
 using DynaCluster.Client.Admin;
+using DynaCluster.Model;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Safety;
 
@@ -18,9 +19,15 @@ internal sealed class LabRun(CliContext context, LabLocation place)
     public async Task<int> UpAsync(LabShape shape, TimeSpan patience, CancellationToken token)
     {
         LabServer server = LabServer.Find(place.Server);
-        using LabRegions lab = LabRegions.Make(place.Folder, shape.Regions);
-        LabState[] states =
-            [.. lab.Folders.Select((region, at) => Shape(region, at, shape).WithSettings(shape.Settings))];
+        using LabRegions lab = LabRegions.Make(place.Folder, shape.Regions, shape.Strong);
+        List<LabState> states = [];
+        foreach (LabFolder region in lab.Folders)
+        {
+            bool isStretch = states.Count > 0 && Path.GetFileName(region.Path) == LabState.StretchName;
+            states.Add((isStretch ? ShapeStretch(region, states) : Shape(region, states.Count, shape))
+                .WithSettings(shape.Settings));
+        }
+
         LabPortCheck.Check(states.SelectMany(static state => state.Nodes)
             .Where(static node => ProcessStamp.Of(node) is null));
         foreach ((LabFolder region, LabState state) in lab.Folders.Zip(states))
@@ -164,6 +171,30 @@ internal sealed class LabRun(CliContext context, LabLocation place)
         return state;
     }
 
+    /// <summary>A new stretch cluster spans the first three regions, and is secured and networked like them.</summary>
+    private static LabState ShapeStretch(LabFolder folder, List<LabState> regions)
+    {
+        if (folder.HasLab)
+        {
+            return folder.State;
+        }
+
+        int basePort = regions[^1].BasePort + LabPorts.RegionStep;
+        if (basePort > LabPorts.BaseMax)
+        {
+            throw new CliException($"No ports are left for {LabState.StretchName}. Choose a lower --port BASE.");
+        }
+
+        LabState first = regions[0];
+        LabState made = LabState.CreateStretch(
+            [.. regions.Take(Limits.StretchZones).Select(static region => region.Region)], basePort) with
+        {
+            Settings = first.Settings,
+        };
+        made = first.Auth ? made.WithAuth() : made;
+        return first.Lines is { } lines ? made.Behind(lines) : made;
+    }
+
     /// <summary>The first region introduces all others to each other, too.</summary>
     private async Task IntroduceAsync(IReadOnlyList<LabFolder> regions, CancellationToken token)
     {
@@ -247,7 +278,7 @@ internal sealed class LabRun(CliContext context, LabLocation place)
             $"{(changed == 0 ? "The lab is already running" : $"Ready after {elapsed.TotalSeconds:F1} s")}: "
             + $"{status.Groups.Count} groups, {GroupCopies.WantedIn(status)} replicas each. Try:"));
         context.WriteLine("");
-        foreach (LabFolder region in regions)
+        foreach (LabFolder region in regions.Where(static region => region.State.Stretch is null))
         {
             context.WriteLine("  " + LabView.AwsLine(region.Path, region.State));
         }

@@ -71,8 +71,10 @@ internal static class RegionCommands
                     token)
                 : await client.AddRegionAsync(parsed.GetRequiredValue(name), said, token);
             context.WriteLine(
-                $"This region is now connected to {response.Region.Name}. Use UpdateTable to add a replica of a table "
-                + "there.");
+                $"This region is now connected to {response.Region.Name}. Use UpdateTable to "
+                + (response.Region.StretchZones.Count > 0
+                    ? "make a table strongly consistent."
+                    : "add a replica of a table there."));
             return ListRemaining(context, response.Notes);
         });
         return command;

@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using DynaCluster.Cli.Views;
 using DynaCluster.Client;
+using DynaCluster.Client.Admin;
 using DynaCluster.Client.Errors;
 using DynaCluster.Protocol.Api;
 using Google.Protobuf;
@@ -9,15 +10,15 @@ using Spectre.Console;
 
 namespace DynaCluster.Cli.Commands;
 
-/// <summary>dyna table list, describe, create and delete.</summary>
+/// <summary>dyna table list, describe, create, delete, promote and discard.</summary>
 internal sealed class TableCommands(CliContext context)
 {
     private readonly Argument<string> _name = new("TABLE") { Description = "The name of the table." };
     private readonly Option<bool> _json = Arguments.Flag("--json", "Print the result as JSON.");
 
-    public Command Create() => new("table", "List, describe, create and delete tables.")
+    public Command Create() => new("table", "List, describe, create, delete and promote tables.")
     {
-        List(), Describe(), CreateTable(), Delete(),
+        List(), Describe(), CreateTable(), Delete(), Promote(), Discard(),
     };
 
     private static (string Name, string Type)[] KeysOf(string option)
@@ -46,6 +47,53 @@ internal sealed class TableCommands(CliContext context)
             {
                 throw new CliException($"{e.Message}. `dyna table list` shows the tables at {connector.Server}.", e);
             }
+        });
+        return command;
+    }
+
+    private Command Promote() => CreateLossyCommand(
+        new("promote", "Make this region's replica of a strongly consistent table an independent table, after its "
+            + "stretch cluster was removed as lost. This cannot be undone."),
+        static name => $"This region's {name} may lack the last acknowledged writes, and would be separated from the "
+            + "other replicas for good.",
+        static async (client, name, token) =>
+        {
+            await client.PromoteTableAsync(name, token);
+            return $"{name} is now an independent table. Its writes reach no other region, so send all clients here, "
+                + "and do not promote another replica.";
+        });
+
+    private Command Discard() => CreateLossyCommand(
+        new("discard", "Delete a stretch cluster's copy of a table that no region has any more. Give a node of that "
+            + "cluster as --endpoint. This cannot be undone."),
+        static name => $"The stretch cluster may have the last copy of {name}.",
+        static async (client, name, token) =>
+        {
+            await client.DiscardTableAsync(name, token);
+            return $"The stretch cluster is deleting its copy of {name}.";
+        });
+
+    /// <param name="act">Returns the text to print.</param>
+    private Command CreateLossyCommand(
+        Command command, Func<string, string> risk, Func<AdminClient, string, CancellationToken, Task<string>> act)
+    {
+        Option<bool> accept =
+            Arguments.Flag("--accept-loss", "Confirm that acknowledged writes may be lost. Required.");
+        ClusterConnector connector = new(context);
+        command.Add(_name);
+        command.Add(accept);
+        connector.AddTo(command);
+        command.SetAction(async (parsed, token) =>
+        {
+            string name = parsed.GetRequiredValue(_name);
+            if (!parsed.GetValue(accept))
+            {
+                throw new CliException($"{risk(name)} To continue anyway, add --accept-loss.");
+            }
+
+            using AdminClient client = await connector.OpenReplicatorAsync(parsed, token);
+            context.WriteLine(await act(client, name, token));
+            return CliExitCodes.Done;
         });
         return command;
     }

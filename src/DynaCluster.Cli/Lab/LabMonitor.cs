@@ -19,9 +19,12 @@ internal sealed class LabMonitor(string folder) : IDisposable
     public async Task<LabSnapshot> LookAsync(LabState state, CancellationToken token)
     {
         Task<ClusterStatusResponse?> asking = StatusAsync(state, token);
-        LabNodeSnapshot[] nodes = await Task.WhenAll(state.Nodes.Select(node => LookAsync(node, token)));
+        LabNodeSnapshot[] nodes = await Task.WhenAll(state.Nodes.Select(node => LookAsync(state, node, token)));
         ClusterStatusResponse? status = await asking;
-        return new LabSnapshot(state.Region, [.. nodes.Select(node => AsMember(node, status))], status);
+        return new LabSnapshot(state.Region, [.. nodes.Select(node => AsMember(node, status))], status)
+        {
+            HasRouters = state.Stretch is null,
+        };
     }
 
     public void Dispose()
@@ -48,7 +51,7 @@ internal sealed class LabMonitor(string folder) : IDisposable
             ? look with { Stage = LabNodeStage.Removed }
             : look;
 
-    private async Task<LabNodeSnapshot> LookAsync(LabNode node, CancellationToken token)
+    private async Task<LabNodeSnapshot> LookAsync(LabState state, LabNode node, CancellationToken token)
     {
         ulong? id = LabNodeFolder.FindId(folder, node);
         LabNodeStage stage = ProcessStamp.Of(node) switch
@@ -56,6 +59,9 @@ internal sealed class LabMonitor(string folder) : IDisposable
             null => LabNodeStage.Stopped,
             { IsPaused: true } => LabNodeStage.Paused,
             _ when id is null => LabNodeStage.Starting,
+
+            // Only its gRPC port can be reached from here, so the cluster's status decides.
+            _ when state.Stretch is not null && node.HasNetwork => LabNodeStage.Ready,
             _ => await IsReadyAsync(node, token) ? LabNodeStage.Ready : LabNodeStage.Joined,
         };
         return new LabNodeSnapshot(node, stage, id);

@@ -19,10 +19,10 @@ internal static class LabNetwork
 
     /// <summary>Starts a process in a node's network, as itself.</summary>
     public static IReadOnlyList<string> PrefixOf(LabState region, LabNode node)
-        => region.Lines is { } lines ? ["nsenter", $"--net={SpacesFolder}{lines.SpaceOf(node.Number)}"] : [];
+        => region.LinesOf(node) is { } lines ? ["nsenter", $"--net={SpacesFolder}{lines.SpaceOf(node.Number)}"] : [];
 
     public static bool Exists(LabState region, LabNode node)
-        => region.Lines is not { } lines || File.Exists(SpacesFolder + lines.SpaceOf(node.Number));
+        => region.LinesOf(node) is not { } lines || File.Exists(SpacesFolder + lines.SpaceOf(node.Number));
 
     /// <summary>Builds it unless it is there.</summary>
     /// <param name="regions">All of the lab.</param>
@@ -30,8 +30,19 @@ internal static class LabNetwork
     /// <exception cref="CliException">This machine cannot do it.</exception>
     public static async Task BuildAsync(IReadOnlyList<LabFolder> regions, Func<string> findWan)
     {
-        if (regions[0].State.Lines is not { } first || File.Exists(SpacesFolder + first.Router))
+        if (regions[0].State.Lines is not { } first)
         {
+            return;
+        }
+
+        if (File.Exists(SpacesFolder + first.Router))
+        {
+            LabState last = regions[^1].State; // a stretch cluster can be added to a running lab
+            foreach (LabNode node in last.Nodes.Where(node => !Exists(last, node)))
+            {
+                await AddAsync(last, node);
+            }
+
             return;
         }
 
@@ -46,14 +57,15 @@ internal static class LabNetwork
         StringBuilder script = new(RouterScript(outside));
         foreach (LabState region in states)
         {
-            script.Append(RegionScript(region, outside));
+            script.Append(region.Stretch is null ? RegionScript(region, outside) : "");
             foreach (LabNode node in region.Nodes)
             {
                 script.Append(HostScript(region, node));
             }
         }
 
-        string networks = string.Join(' ', states.Select(static region => $"{region.Region}={region.Lines!.Network}"));
+        string networks = string.Join(' ', states.Where(static region => region.Stretch is null)
+            .Select(static region => $"{region.Region}={region.Lines!.Network}"));
         script.Append(CultureInfo.InvariantCulture, $"""
             setsid nsenter --net={SpacesFolder}{first.Router} "$1" run {networks} \
               --delay {first.DelayMilliseconds} --socket "$2" >"$3" 2>&1 </dev/null &
@@ -84,7 +96,7 @@ internal static class LabNetwork
         }
 
         IEnumerable<string> spaces = regions.Select(static region => region.State).SelectMany(
-            static region => region.Nodes.Select(node => region.Lines!.SpaceOf(node.Number)));
+            static region => region.Nodes.Select(node => region.LinesOf(node)!.SpaceOf(node.Number)));
         await RunAsync($"""
             kill $(ip netns pids {first.Router} 2>/dev/null) 2>/dev/null
             for space in {first.Router} {string.Join(' ', spaces)}; do ip netns del $space 2>/dev/null; done
@@ -151,7 +163,7 @@ internal static class LabNetwork
 
     private static string HostScript(LabState region, LabNode node)
     {
-        LabWanLinks lines = region.Lines!; // the caller has looked
+        LabWanLinks lines = region.LinesOf(node)!; // the caller has looked
         string space = lines.SpaceOf(node.Number);
         return $"""
             ip netns add {space}

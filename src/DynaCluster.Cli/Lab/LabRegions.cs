@@ -1,3 +1,5 @@
+using DynaCluster.Model;
+
 namespace DynaCluster.Cli.Lab;
 
 /// <summary>
@@ -33,22 +35,26 @@ internal sealed class LabRegions : IDisposable
     /// <summary>The lab as it is, or the folders of a new one.</summary>
     /// <param name="asked">Its folder; null: where a lab usually is.</param>
     /// <param name="regions">Null: as many as there are, and one in a new lab.</param>
+    /// <param name="strong">Adds a stretch cluster after the regions, unless the lab has one.</param>
     /// <exception cref="CliException">It has another number of them, or another command works with it.</exception>
-    public static LabRegions Make(string? asked, int? regions)
+    public static LabRegions Make(string? asked, int? regions, bool strong = false)
     {
         string root = LabFolder.Find(asked);
-        string[] found = FindFolders(root);
+        string stretch = Path.Combine(root, LabState.StretchName);
+        string[] all = FindFolders(root);
+        string[] found = [.. all.Where(folder => folder != stretch)];
         if (found.Length > 0 && regions is { } wanted && wanted != found.Length)
         {
             throw new CliException($"The existing lab has {found.Length} regions. Run `dyna lab up` without options to "
                 + "start it unchanged, or use --dir DIR to create another lab.");
         }
 
-        return new LabRegions(
-            found.Length > 0 ? found
-                : regions is null or 1 ? [root]
-                : Names.Take(regions.Value).Select(name => Path.Combine(root, name)),
-            makes: true);
+        string[] folders = found.Length > 0 ? found
+            : regions is null or 1 ? [root]
+            : [.. Names.Take(regions.Value).Select(name => Path.Combine(root, name))];
+        return strong && folders.Length < Limits.StretchZones
+            ? throw new CliException("--strong requires three regions. Create a lab with --regions 3.")
+            : new LabRegions(strong || all.Length > found.Length ? [.. folders, stretch] : folders, makes: true);
     }
 
     /// <summary>All regions, or the one that is named.</summary>
@@ -90,7 +96,8 @@ internal sealed class LabRegions : IDisposable
         {
             region.Delete();
             string root = Path.GetDirectoryName(region.Path)!; // it has a name
-            if (!Directory.Exists(region.Path) && Names.Contains(Path.GetFileName(region.Path))
+            if (!Directory.Exists(region.Path)
+                && Names.Append(LabState.StretchName).Contains(Path.GetFileName(region.Path))
                 && !Directory.EnumerateFileSystemEntries(root).Any())
             {
                 Directory.Delete(root);

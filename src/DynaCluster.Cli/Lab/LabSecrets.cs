@@ -27,7 +27,8 @@ internal static class LabSecrets
         }
 
         IEnumerable<string> hosts = Enumerable.Range(1, LabPorts.NodesMax)
-            .Select(number => state.NewNode(number, "").Host).Append("localhost").Distinct();
+            .SelectMany(number => (state.Stretch ?? [""]).Select(zone => state.NewNode(number, zone).Host))
+            .Append("localhost").Distinct();
         new CertificateFolder(FolderOf(lab), time).Create(
             state.Region, hosts, CertificateFolder.DaysDefault, lab == first ? null : new(FolderOf(first), time));
         AccessCredentials key = lab == first ? AccessCredentials.Create() : KeyOf(first);

@@ -14,6 +14,9 @@ internal sealed class LabServer(string path)
 
     private static readonly TimeSpan s_helpPatience = TimeSpan.FromMinutes(1);
 
+    /// <summary>A stretch node has no router role, and would reject these.</summary>
+    private static readonly string[] s_routerSettings = ["cache", "dax-port", "dax-advertise", "route-by-region"];
+
     private bool? _supportsArchive;
 
     /// <summary>The portable .NET tool has no executable.</summary>
@@ -40,7 +43,9 @@ internal sealed class LabServer(string path)
             "--data", Path.Combine(lab.Path, node.Folder),
             "--region", lab.State.Region,
             "--zone", node.Zone,
-            "--port", Text(node.Ports.Http),
+            .. lab.State.Stretch is { } regions
+                ? (string[])["--stretch", string.Join(',', regions)]
+                : ["--port", Text(node.Ports.Http)],
             "--grpc-port", Text(node.Ports.Grpc),
             "--node-port", Text(node.Ports.Node),
             "--admin-port", Text(node.Ports.Admin),
@@ -65,7 +70,9 @@ internal sealed class LabServer(string path)
             options.AddRange(["--groups", Groups]);
         }
 
-        options.AddRange((lab.State.Settings ?? []).Select(static setting => "--" + setting));
+        options.AddRange((lab.State.Settings ?? [])
+            .Where(setting => lab.State.Stretch is null || !s_routerSettings.Contains(setting.Split('=')[0]))
+            .Select(static setting => "--" + setting));
         return options;
     }
 

@@ -7,6 +7,9 @@ namespace DynaCluster.Cli.Lab;
 /// <param name="Status">The status that its cluster reports, or null if no node responds yet.</param>
 internal sealed record LabSnapshot(string Region, IReadOnlyList<LabNodeSnapshot> Nodes, ClusterStatusResponse? Status)
 {
+    /// <summary>False for a stretch cluster, whose nodes do not serve the DynamoDB API.</summary>
+    public bool HasRouters { get; init; } = true;
+
     /// <summary>Every group has a leader, and all its copies where they belong.</summary>
     /// <param name="nodes">So many must be members by now: the cluster may not have heard of one
     /// that is about to join.</param>

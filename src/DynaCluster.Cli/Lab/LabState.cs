@@ -11,6 +11,8 @@ internal sealed record LabState
 
     public const string RegionDefault = "us-east-1";
 
+    public const string StretchName = "stretch-1";
+
     private const int FormatNow = 1;
 
     public int Format { get; init; } = FormatNow;
@@ -32,7 +34,19 @@ internal sealed record LabState
     /// <summary>Further server settings for every node, each NAME or NAME=VALUE; null for none.</summary>
     public IReadOnlyList<string>? Settings { get; init; }
 
+    /// <summary>The regions that the nodes run in, if this is a stretch cluster; otherwise null.</summary>
+    public IReadOnlyList<string>? Stretch { get; init; }
+
     public required IReadOnlyList<LabNode> Nodes { get; init; }
+
+    /// <summary>A stretch cluster that does not run yet, with one node in each region.</summary>
+    public static LabState CreateStretch(IReadOnlyList<string> regions, int basePort) => new()
+    {
+        Region = StretchName,
+        BasePort = basePort,
+        Stretch = regions,
+        Nodes = [.. regions.Select((region, at) => LabNode.Create(at + 1, region, basePort))],
+    };
 
     /// <summary>A lab that does not run yet: nodes in turn in zone-1, zone-2, and so on.</summary>
     public static LabState Create(int zones, int nodes, int basePort) => new()
@@ -43,8 +57,17 @@ internal sealed record LabState
     };
 
     /// <summary>The same with each node in a network of its own.</summary>
+    /// <param name="lines">For a stretch cluster, those of its first region.</param>
     public LabState Behind(LabWanLinks lines)
-        => this with { Lines = lines, Nodes = [.. Nodes.Select(node => Place(node, lines))] };
+    {
+        LabState linked = this with { Lines = lines with { HostOffset = Stretch is null ? 0 : LabPorts.NodesMax + 1 } };
+        return linked with { Nodes = [.. Nodes.Select(linked.Place)] };
+    }
+
+    /// <summary>The network that a node is in, or null if all nodes use this machine's address.</summary>
+    public LabWanLinks? LinesOf(LabNode node) => Lines is null || Stretch is null
+        ? Lines
+        : Lines with { Subnet = Lines.Subnet + Stretch.TakeWhile(region => region != node.Zone).Count() };
 
     /// <summary>The same with TLS and credentials.</summary>
     public LabState WithAuth() => this with { Nodes = [.. Nodes.Select(static node => node with { Tls = true })] };
@@ -58,8 +81,10 @@ internal sealed record LabState
                 "The lab is running with other server settings. Run `dyna lab down`, then repeat this command.");
 
     /// <summary>A node that it does not have yet.</summary>
-    public LabNode NewNode(int number, string zone)
-        => Place(LabNode.Create(number, zone, BasePort) with { Tls = Auth }, Lines);
+    /// <exception cref="CliException">A stretch cluster has no such zone.</exception>
+    public LabNode NewNode(int number, string zone) => Stretch is null || Stretch.Contains(zone)
+        ? Place(LabNode.Create(number, zone, BasePort) with { Tls = Auth })
+        : throw new CliException($"The zones of {Region} are its regions. Use --zone {string.Join(" or ", Stretch)}.");
 
     /// <returns>Null: the folder has no lab.</returns>
     /// <exception cref="CliException">The file cannot be read.</exception>
@@ -103,8 +128,8 @@ internal sealed record LabState
         File.Move(next, file, overwrite: true);
     }
 
-    private static LabNode Place(LabNode node, LabWanLinks? lines)
-        => lines is null ? node : node with { Host = lines.AddressOf(node.Number) };
+    private LabNode Place(LabNode node)
+        => LinesOf(node) is { } lines ? node with { Host = lines.AddressOf(node.Number) } : node;
 
     private static CliException Damaged(string file, Exception? cause) => new(
         $"{file} is damaged or was written by another version of dyna. Stop the lab's processes manually and delete "

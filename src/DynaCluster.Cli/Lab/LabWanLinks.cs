@@ -18,6 +18,9 @@ internal sealed record LabWanLinks(string Router, int Subnet, int DelayMilliseco
     private const int SubnetsOfLab = 8;
     private const int LabsMax = 31;
 
+    /// <summary>Added to a node's number. The nodes of a stretch cluster share the networks of the regions.</summary>
+    public int HostOffset { get; init; }
+
     [JsonIgnore]
     public string Network => Of(0) + "/24";
 
@@ -34,10 +37,11 @@ internal sealed record LabWanLinks(string Router, int Subnet, int DelayMilliseco
     /// <param name="region">From 0 on.</param>
     public LabWanLinks Inside(int region) => this with { Subnet = Subnet + 1 + region };
 
-    public string AddressOf(int node) => Of(node);
+    public string AddressOf(int node) => Of(HostOffset + node);
 
     /// <summary>The node's namespace, and the device that leads there.</summary>
-    public string SpaceOf(int node) => string.Create(CultureInfo.InvariantCulture, $"{Router}s{Subnet}n{node}");
+    public string SpaceOf(int node)
+        => string.Create(CultureInfo.InvariantCulture, $"{Router}s{Subnet}n{HostOffset + node}");
 
     private string Of(int host) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{Subnet}.{host}");
 }

@@ -59,9 +59,21 @@ internal sealed class OmittedSettings(ClusterStatusResponse own)
     public IEnumerable<LeftOut> Of(LostTable lost)
     {
         (TableDefinition table, string name) = (lost.Table, lost.Table.Name);
-        foreach (string region in (table.Global?.Replicas ?? [])
+        Ownership? ownership = table.Global?.Ownership;
+        string[] regions = [.. (table.Global?.Replicas ?? [])
             .Where(one => one.Status <= TableReplicaStatus.Active && one.RegionId != table.Global?.OwnRegion)
-            .Select(static replica => replica.Region).Except([own.Region]))
+            .Where(one => one.RegionId != ownership?.Stretch)
+            .Select(static replica => replica.Region).Except([own.Region])];
+        if (ownership is not null)
+        {
+            yield return new(
+                LeftOutKind.Inactive, name,
+                $"{name}: it was strongly consistent, and is restored as an ordinary table. If its stretch cluster "
+                    + "still runs, delete this table and follow docs/runbooks/strong-tables.md. Otherwise convert it.",
+                Aws("update-table", name, ConversionOf(regions, ownership.Witness)));
+        }
+
+        foreach (string region in ownership is null ? regions : [])
         {
             yield return new(
                 LeftOutKind.Inactive, name, $"{name}: its replica in {region} is not restored.",
@@ -94,6 +106,13 @@ internal sealed class OmittedSettings(ClusterStatusResponse own)
                 LeftOutKind.Inactive, name, reason, Aws("update-table", name, "--stream-specification", stream));
         }
     }
+
+    private static string[] ConversionOf(string[] regions, string witness) =>
+    [
+        "--multi-region-consistency", "STRONG",
+        "--replica-updates", .. regions.Select(static region => $"Create={{RegionName={region}}}"),
+        .. witness.Length > 0 ? ["--global-table-witness-updates", $"Create={{RegionName={witness}}}"] : (string[])[],
+    ];
 
     private string Aws(string operation, string table, params string[] options)
         => $"aws dynamodb {operation} --table-name {string.Join(' ', options.Prepend(table).Select(JoinView.Quote))} "

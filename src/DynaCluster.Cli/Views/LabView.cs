@@ -43,7 +43,7 @@ internal static class LabView
         foreach ((LabNode node, ulong? id) in look.Nodes.Select(static one => (one.Node, one.Id)))
         {
             table.AddRow(
-                node.Name, Id(id), node.Zone.EscapeMarkup(), node.Endpoint,
+                node.Name, Id(id), node.Zone.EscapeMarkup(), look.HasRouters ? node.Endpoint : "-",
                 node.AdminListener + (node.HasNetwork ? " (in its namespace)" : ""), node.AdminEndpoint,
                 node.Pid?.ToString(CultureInfo.InvariantCulture) ?? "-", node.Log.EscapeMarkup());
         }
@@ -77,7 +77,7 @@ internal static class LabView
         foreach (LabNodeSnapshot node in look.Nodes)
         {
             table.AddRow(
-                node.Node.Name, Id(node.Id), node.Node.Zone.EscapeMarkup(), node.Node.Endpoint,
+                node.Node.Name, Id(node.Id), node.Node.Zone.EscapeMarkup(), look.HasRouters ? node.Node.Endpoint : "-",
                 $"[{Colour(node.Stage)}]{Word(node.Stage)}[/]");
         }
 

@@ -31,6 +31,11 @@ internal static class RegionView
             }
         }
 
+        if (report.StrongTables.Count > 0)
+        {
+            rows.AddRange([new Markup("Strongly consistent tables"), StrongTables(report.StrongTables)]);
+        }
+
         if (report.Regions.Count == 0)
         {
             rows.Add(new Markup(
@@ -97,6 +102,24 @@ internal static class RegionView
         }
 
         return table;
+    }
+
+    private static Table StrongTables(IEnumerable<StrongTablePart> tables)
+    {
+        Table view = new Table().RoundedBorder().AddColumns("Table", "State", "Owner", "Quorum", "Leader", "Lag");
+        foreach (StrongTablePart table in tables)
+        {
+            int reached = table.ReachedRegions.Count;
+            string color = !table.HasQuorum ? "red" : reached < Model.Limits.StretchZones ? "yellow" : "green";
+            view.AddRow(
+                table.Table.EscapeMarkup(), table.State, table.Owner.EscapeMarkup(),
+                $"[{color}]{(table.HasQuorum ? "yes" : "no")}, {reached} of {Model.Limits.StretchZones} regions[/]",
+                table.LeaderRegion.EscapeMarkup(),
+                string.Join('\n', table.Mirrors.Select(static one
+                    => $"{one.Region.EscapeMarkup()}: {(one.State == "following" ? Time(one.LagMs) : one.State)}")));
+        }
+
+        return view;
     }
 
     private static string State(IEnumerable<LinkPart> links)

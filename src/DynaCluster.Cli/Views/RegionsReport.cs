@@ -11,10 +11,13 @@ internal sealed record RegionsReport(string Region, IReadOnlyList<OtherRegionPar
     /// <summary>The region that has seen a later state of this one; null if none has.</summary>
     public string? RolledBackWitness { get; init; }
 
+    public IReadOnlyList<StrongTablePart> StrongTables { get; init; } = [];
+
     public static RegionsReport Of(RegionStatusResponse status)
         => new(status.Own.Name, [.. status.Regions.Select(region => OfRegion(region, status))])
         {
             RolledBackWitness = status.RolledBackWitness.Length > 0 ? status.RolledBackWitness : null,
+            StrongTables = [.. status.StrongTables.Select(StrongTablePart.Of)],
         };
 
     public string ToJson() => JsonSerializer.Serialize(this, RegionsJson.Default.RegionsReport);

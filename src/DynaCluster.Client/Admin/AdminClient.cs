@@ -152,6 +152,31 @@ public sealed partial class AdminClient : IDisposable
         return response.Refusal.Length == 0 ? response : throw new AdminException(response.Refusal);
     }
 
+    /// <summary>Makes this region's replica of a strongly consistent table independent, after its owner was lost. It
+    /// may lack the last writes.</summary>
+    /// <exception cref="AdminException">The node did not respond, or the table cannot be promoted.</exception>
+    public async Task PromoteTableAsync(string table, CancellationToken token)
+    {
+        PromoteTableResponse response = await AskAsync(
+            _regions.PromoteTableAsync, new PromoteTableRequest { Table = table }, s_regionsDuration, token);
+        if (response.Refusal.Length > 0)
+        {
+            throw new AdminException(response.Refusal);
+        }
+    }
+
+    /// <summary>Deletes a stretch cluster's copy of a table that no region has any more.</summary>
+    /// <exception cref="AdminException">The node did not respond, or the table is still in use.</exception>
+    public async Task DiscardTableAsync(string table, CancellationToken token)
+    {
+        DiscardTableResponse response = await AskAsync(
+            _regions.DiscardTableAsync, new DiscardTableRequest { Table = table }, s_regionsDuration, token);
+        if (response.Refusal.Length > 0)
+        {
+            throw new AdminException(response.Refusal);
+        }
+    }
+
     /// <summary>Returns the other regions and the progress of replication to them.</summary>
     /// <exception cref="AdminException">The node did not respond.</exception>
     public Task<RegionStatusResponse> RegionStatusAsync(CancellationToken token)

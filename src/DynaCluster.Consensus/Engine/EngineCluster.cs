@@ -12,7 +12,7 @@ namespace DynaCluster.Consensus.Engine;
 /// The Raft engine (DotNext) for one replica of one group: runs elections and detects the loss of a quorum. Its member
 /// list follows the latest membership in the log; a <see cref="VoteRound"/> decides each election.
 /// </summary>
-internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMember>(new EngineTiming())
+internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMember>(parts.Timing)
 {
     private readonly Lock _gate = new();
     private readonly List<VoteRound> _rounds = [];
@@ -57,7 +57,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             }
 
             return !parts.Log.Members.Voters.Contains(parts.Replica)
-                || parts.Time.GetElapsedTime(Volatile.Read(ref _lastActivityAt)) < EngineTiming.Patience;
+                || parts.Time.GetElapsedTime(Volatile.Read(ref _lastActivityAt)) < parts.Timing.Patience;
         }
     }
 
@@ -154,7 +154,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         }
 
         TimeSpan withoutLeader = parts.Time.GetElapsedTime(Volatile.Read(ref _leaderSeenAt));
-        if (parts.MustStepDown() || (!parts.MayLead() && withoutLeader < EngineTiming.Deference))
+        if (parts.MustStepDown() || (!parts.MayLead() && withoutLeader < parts.Timing.Deference))
         {
             return false;
         }
@@ -167,7 +167,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
             }
 
             ClearElectionRequest();
-            if (withoutLeader < EngineTiming.PauseMax && !LeaderDisconnected.IsCompleted)
+            if (withoutLeader < parts.Timing.PauseMax && !LeaderDisconnected.IsCompleted)
             {
                 return false; // the leader may only be paused
             }
@@ -204,7 +204,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         Heartbeat heartbeat = new(term, committed, log.Start, log.CommonIndex) { Echo = echo };
         TermAnswer? answer = await HeartbeatCall.SendAsync(
             timeout => parts.Links.CallAsync(parts.RouteTo(member), FrameKind.Heartbeat, heartbeat, timeout, token),
-            parts.Time, token);
+            parts.Timing, parts.Time, token);
         _roundEnded.Change(EngineTiming.RoundEnd, Timeout.InfiniteTimeSpan);
         if (answer is { IsYes: true } alive)
         {
@@ -233,7 +233,7 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
 
             _requestedTerm = term + 1;
             _requestExpiresAt = parts.Time.GetTimestamp()
-                + (long)(EngineTiming.Answer.TotalSeconds * parts.Time.TimestampFrequency);
+                + (long)(parts.Timing.Answer.TotalSeconds * parts.Time.TimestampFrequency);
             EngineFields.ElectionTimeout(this) = 1;
         }
 

@@ -13,6 +13,8 @@ internal sealed class EngineParts
 
     public required TimeProvider Time { get; init; }
 
+    public EngineTiming Timing => field ??= new(Log.Timing);
+
     public required ILogger Events { get; init; }
 
     /// <inheritdoc cref="RaftNode.MayLead"/>

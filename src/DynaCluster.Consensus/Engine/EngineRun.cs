@@ -78,7 +78,7 @@ internal sealed class EngineRun : IAsyncDisposable
     {
         try
         {
-            await _cluster.ForceReplicationAsync().AsTask().WaitAsync(EngineTiming.TwoRounds, _parts.Time);
+            await _cluster.ForceReplicationAsync().AsTask().WaitAsync(_parts.Timing.TwoRounds, _parts.Time);
             return Replicator is { Running.IsCompleted: false };
         }
         catch (Exception)
@@ -107,7 +107,7 @@ internal sealed class EngineRun : IAsyncDisposable
         await StopReplicatorsAsync();
         try
         {
-            await _cluster.StopAsync(CancellationToken.None).WaitAsync(EngineTiming.Patience, _parts.Time);
+            await _cluster.StopAsync(CancellationToken.None).WaitAsync(_parts.Timing.Patience, _parts.Time);
             _cluster.Dispose();
         }
         catch (TimeoutException)
@@ -187,7 +187,7 @@ internal sealed class EngineRun : IAsyncDisposable
         ulong replica, EntriesRequest request, CancellationToken token)
     {
         using PeerReply reply = await _parts.Links.CallAsync(
-            _parts.RouteTo(replica), FrameKind.AppendEntries, request, EngineTiming.EntriesAnswer, token);
+            _parts.RouteTo(replica), FrameKind.AppendEntries, request, _parts.Timing.EntriesAnswer, token);
         return reply.Outcome == CallOutcome.Answered ? EntriesAnswer.Decode(reply.Body.Span) : null;
     }
 }

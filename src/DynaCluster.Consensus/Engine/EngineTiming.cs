@@ -1,57 +1,58 @@
 using DotNext.Net.Cluster.Consensus.Raft;
+using DynaCluster.Model;
 
 namespace DynaCluster.Consensus.Engine;
 
 /// <summary>The Raft engine's heartbeat and election timing, and the timeouts for detecting a stalled engine.</summary>
-internal sealed class EngineTiming : IClusterMemberConfiguration
+internal sealed class EngineTiming(ClusterTiming cluster) : IClusterMemberConfiguration
 {
-    private const int ElectionMillisecondsMin = 300;
-    private const int ElectionMillisecondsMax = 600;
+    /// <summary>The engine is assumed to have finished its heartbeat round this long after the last response.</summary>
+    public static readonly TimeSpan RoundEnd = TimeSpan.FromMilliseconds(20);
+
+    private static readonly TimeSpan s_collectionMax = TimeSpan.FromMilliseconds(900);
+
+    /// <summary>The timeout for a request about a vote or a term, and the shortest election timeout.</summary>
+    public TimeSpan Answer { get; } = cluster.Scale(TimeSpan.FromMilliseconds(300));
 
     /// <summary>
     /// The longest election timeout. A voter stands for election after a time without heartbeats that is between
-    /// <see cref="ElectionMillisecondsMin"/> and this value, or after <see cref="PauseMax"/>.
+    /// <see cref="Answer"/> and this value, or after <see cref="PauseMax"/>.
     /// </summary>
-    public static readonly TimeSpan Election = TimeSpan.FromMilliseconds(ElectionMillisecondsMax);
+    public TimeSpan Election => 2 * Answer;
 
     /// <summary>
     /// After this long without a leader, a node that declines leadership stands for election anyway. By then, the other
     /// voters have had time for several elections.
     /// </summary>
-    public static readonly TimeSpan Deference = 5 * Election;
+    public TimeSpan Deference => 5 * Election;
 
     /// <summary>
     /// How long a node that is still connected may be unreachable before it counts as failed. On overloaded processors,
     /// a garbage collection can take longer than an election timeout. A process that ends closes its connections.
     /// </summary>
-    public static readonly TimeSpan PauseMax = 3 * TimeSpan.FromMilliseconds(ElectionMillisecondsMin);
-
-    /// <summary>The timeout for a request about a vote or a term.</summary>
-    public static readonly TimeSpan Answer = TimeSpan.FromMilliseconds(ElectionMillisecondsMin);
+    public TimeSpan PauseMax => Answer > s_collectionMax ? Answer : s_collectionMax;
 
     /// <summary>A heartbeat without a response is sent again after this long.</summary>
-    public static readonly TimeSpan HeartbeatRetry = Answer / 3;
+    public TimeSpan HeartbeatRetry => Answer / 3;
 
     /// <summary>The time for a round of heartbeats that has just begun and for the next one.</summary>
-    public static readonly TimeSpan TwoRounds = (2 * (PauseMax + HeartbeatRetry)) + Answer;
-
-    /// <summary>The engine is assumed to have finished its heartbeat round this long after the last response.</summary>
-    public static readonly TimeSpan RoundEnd = TimeSpan.FromMilliseconds(20);
+    public TimeSpan TwoRounds => (2 * (PauseMax + HeartbeatRetry)) + Answer;
 
     /// <summary>The timeout for an AppendEntries request, which waits for the follower's disk.</summary>
-    public static readonly TimeSpan EntriesAnswer = TimeSpan.FromSeconds(2);
+    public TimeSpan EntriesAnswer => cluster.Scale(TimeSpan.FromSeconds(2));
 
     /// <summary>
     /// The interval between health checks of the engine. <see cref="Patience"/> is how long the engine may show no
     /// progress. That is longer than two election timeouts, so that a busy machine is not mistaken for a broken engine.
     /// </summary>
-    public static readonly TimeSpan Watch = TimeSpan.FromSeconds(1);
-    public static readonly TimeSpan Patience = 2 * Watch;
+    public TimeSpan Watch => cluster.Scale(TimeSpan.FromSeconds(1));
+
+    public TimeSpan Patience => 2 * Watch;
 
     public double HeartbeatThreshold => 0.5;
 
     public ElectionTimeout ElectionTimeout
-        => new() { LowerValue = ElectionMillisecondsMin, UpperValue = ElectionMillisecondsMax };
+        => new() { LowerValue = (int)Answer.TotalMilliseconds, UpperValue = (int)Election.TotalMilliseconds };
 
     public bool Standby => false;
 

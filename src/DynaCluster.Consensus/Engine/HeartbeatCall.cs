@@ -13,14 +13,14 @@ internal static class HeartbeatCall
     /// <param name="attempt">Sends the heartbeat once, with the given timeout.</param>
     /// <returns>Null if no response arrived in time.</returns>
     public static async ValueTask<TermAnswer?> SendAsync(
-        Func<TimeSpan, ValueTask<PeerReply>> attempt, TimeProvider time, CancellationToken token)
+        Func<TimeSpan, ValueTask<PeerReply>> attempt, EngineTiming timing, TimeProvider time, CancellationToken token)
     {
         TaskCompletionSource<TermAnswer?> response = new();
         long begin = time.GetTimestamp();
         do
         {
-            _ = AttemptAsync(attempt, response);
-            Task waiting = response.Task.WaitAsync(EngineTiming.HeartbeatRetry, time, token);
+            _ = AttemptAsync(attempt, timing.PauseMax, response);
+            Task waiting = response.Task.WaitAsync(timing.HeartbeatRetry, time, token);
             await waiting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (response.Task.IsCompleted)
             {
@@ -29,18 +29,18 @@ internal static class HeartbeatCall
 
             token.ThrowIfCancellationRequested();
         }
-        while (time.GetElapsedTime(begin) < EngineTiming.PauseMax);
+        while (time.GetElapsedTime(begin) < timing.PauseMax);
 
         return null;
     }
 
     /// <summary>Never faults.</summary>
     private static async Task AttemptAsync(
-        Func<TimeSpan, ValueTask<PeerReply>> attempt, TaskCompletionSource<TermAnswer?> response)
+        Func<TimeSpan, ValueTask<PeerReply>> attempt, TimeSpan timeout, TaskCompletionSource<TermAnswer?> response)
     {
         try
         {
-            using PeerReply reply = await attempt(EngineTiming.PauseMax);
+            using PeerReply reply = await attempt(timeout);
             if (reply.Outcome == CallOutcome.Answered)
             {
                 response.TrySetResult(TermAnswer.Decode(reply.Body.Span));

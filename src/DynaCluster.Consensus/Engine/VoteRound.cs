@@ -66,7 +66,7 @@ internal sealed class VoteRound
         try
         {
             using PeerReply reply = await _parts.Links.CallAsync(
-                _parts.RouteTo(voter), _kind, _request, EngineTiming.Answer, token);
+                _parts.RouteTo(voter), _kind, _request, _parts.Timing.Answer, token);
             if (reply.Outcome == CallOutcome.Answered && TermAnswer.Decode(reply.Body.Span) is { } answer)
             {
                 isGranted = answer.IsYes;

@@ -92,5 +92,6 @@ public sealed partial class GroupLog
     }
 
     private long PromiseEnd()
-        => Time.GetTimestamp() + (long)(Limits.VotePromiseDuration.TotalSeconds * Time.TimestampFrequency);
+        => Time.GetTimestamp()
+            + (long)(Timing.Scale(Limits.VotePromiseDuration).TotalSeconds * Time.TimestampFrequency);
 }

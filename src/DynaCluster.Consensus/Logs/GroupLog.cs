@@ -39,6 +39,8 @@ public sealed partial class GroupLog : IAsyncDisposable
     /// <inheritdoc cref="NodeLog.Time"/>
     public TimeProvider Time => _node.Time;
 
+    public ClusterTiming Timing => _node.Timing;
+
     /// <summary>The position before the first entry that is still in the log.</summary>
     public LogPosition Start => Read(() => _start.Position);
 

@@ -37,6 +37,8 @@ public sealed class NodeLog
     /// <summary>The clock that times the voters' promises not to vote.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
+    public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
+
     /// <summary>Runs the reads of entries that are no longer in memory.</summary>
     public ReadScheduler DiskReads { get; init; } = ReadScheduler.Inline;
 

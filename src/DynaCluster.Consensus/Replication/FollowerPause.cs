@@ -27,7 +27,7 @@ internal sealed class FollowerPause(GroupLog log, SendEntries send, Func<ulong, 
         while (Withholds(replica))
         {
             long last = log.LastIndex;
-            await Task.Delay(s_commitTimeout, time, token);
+            await Task.Delay(log.Timing.Extend(s_commitTimeout, roundTrips: 1), time, token);
             if (log.CommitIndex < last)
             {
                 Volatile.Write(ref _resumedUntil, time.GetTimestamp() + (ResumedSeconds * time.TimestampFrequency));

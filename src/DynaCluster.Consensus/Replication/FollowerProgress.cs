@@ -57,7 +57,7 @@ internal sealed class FollowerProgress(ulong replica, long next)
         lock (_gate)
         {
             _needsStored = false;
-            if (_isPaused || _inFlight >= (_isProbing ? 1 : Limits.EntriesRequestsInFlightMax))
+            if (_isPaused || _inFlight >= (_isProbing ? 1 : log.Timing.EntriesRequestsInFlightMax))
             {
                 return null;
             }

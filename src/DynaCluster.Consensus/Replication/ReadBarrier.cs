@@ -22,6 +22,7 @@ public sealed class ReadBarrier : IAsyncDisposable
     private int _nextRoundReaders;
     private volatile ReadLease? _lease;
     private Task _running = Task.CompletedTask;
+    private ITimer? _renewal;
     private Task<long>? _readerBatch;
     private long _unleasedTerm;
 
@@ -31,13 +32,21 @@ public sealed class ReadBarrier : IAsyncDisposable
         _requestConfirmation = ask;
     }
 
-    /// <summary>How long a round's confirmation is valid, measured from the start of the round.</summary>
+    /// <summary>How long a round's confirmation is valid, measured from the start of the round, before
+    /// <see cref="ClusterTiming.Scale"/>.</summary>
     public TimeSpan LeaseDuration { get; init; } = Limits.ReadLeaseDuration;
 
     /// <summary>The number of rounds started.</summary>
     public long RoundCount { get; private set; }
 
-    public void Start() => _running = RunAsync();
+    public void Start()
+    {
+        // Between regions, a reader must not wait for a round after an idle time.
+        _renewal = _log.Timing.IsStretched
+            ? _log.Time.CreateTimer(_ => RenewIfLeading(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan)
+            : null;
+        _running = RunAsync();
+    }
 
     /// <summary>
     /// Whether this replica, the leader of the term, holds a valid lease, so that no later leader can have been
@@ -106,6 +115,7 @@ public sealed class ReadBarrier : IAsyncDisposable
         await _stopping.CancelOnContextAsync();
         _work.Set();
         await _running;
+        _renewal?.Dispose();
         _nextRound.TrySetResult(0);
     }
 
@@ -172,11 +182,26 @@ public sealed class ReadBarrier : IAsyncDisposable
 
     private void RecordLease(long term, Membership members, long begun)
     {
-        long duration = (long)(LeaseDuration.TotalSeconds * _log.Time.TimestampFrequency);
+        long duration = (long)(_log.Timing.Scale(LeaseDuration).TotalSeconds * _log.Time.TimestampFrequency);
         lock (_gate)
         {
             _lease = term == _unleasedTerm ? null
                 : new ReadLease(term, members, begun + (duration / 2), begun + duration);
+        }
+
+        if (_renewal is not null)
+        {
+            TimeSpan due = (_log.Timing.Scale(LeaseDuration) / 3) - _log.Time.GetElapsedTime(begun);
+            _renewal.Change(due > TimeSpan.Zero ? due : TimeSpan.Zero, Timeout.InfiniteTimeSpan);
+        }
+    }
+
+    /// <summary>A former leader must stop, because the promises of the voters would prevent an election.</summary>
+    private void RenewIfLeading()
+    {
+        if (_log.IsLeading && _lease?.TryRenew() == true)
+        {
+            _work.Set();
         }
     }
 

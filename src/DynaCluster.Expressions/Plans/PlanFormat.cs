@@ -1,3 +1,5 @@
+using DynaCluster.Model.Items;
+
 namespace DynaCluster.Expressions.Plans;
 
 /// <summary>
@@ -26,7 +28,7 @@ namespace DynaCluster.Expressions.Plans;
 /// </summary>
 internal static class PlanFormat
 {
-    public const byte Version = 1;
+    public const byte Version = PlanHeader.Version;
 
     public const byte StepName = 0;
     public const byte StepIndex = 1;

@@ -12,6 +12,7 @@ using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Routing;
+using DynaCluster.Routing.Items;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Jobs.Driving;
@@ -24,6 +25,9 @@ public sealed record JobContext
     public required CatalogView Catalog { get; init; }
 
     public required PartitionClient Partitions { get; init; }
+
+    /// <summary>The way to the owners of strongly consistent tables.</summary>
+    public GatewayCall Gateways { get; init; } = GatewayCalls.None;
 
     /// <summary>Whether this node leads a group. Group 0 is the catalog.</summary>
     public required Func<uint, bool> Leads { get; init; }
@@ -126,8 +130,11 @@ public sealed record JobContext
     /// <summary>Waits for a task, but not longer than the duration.</summary>
     public async Task WaitAsync(Task task, TimeSpan duration, CancellationToken token)
     {
-        using CancellationTokenSource timer = CancellationTokenSource.CreateLinkedTokenSource(token);
-        await Task.WhenAny(task, Task.Delay(duration, Time, timer.Token));
+        // A cancelled delay continues on the thread pool, where the simulator cannot see it.
+        TaskCompletionSource cancelled = new();
+        using CancellationTokenSource timer = new();
+        using CancellationTokenRegistration registration = token.Register(cancelled.SetResult);
+        await Task.WhenAny(task, Task.Delay(duration, Time, timer.Token), cancelled.Task);
         timer.Cancel();
         token.ThrowIfCancellationRequested();
     }

@@ -6,6 +6,7 @@ using DynaCluster.Model.Time;
 using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Routing.Items;
 
 namespace DynaCluster.Jobs.Running;
 
@@ -49,6 +50,7 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
 
     private async Task StartLiveAsync(Job job, PartitionMap map, CancellationToken token)
     {
+        await WaitForOwnerAsync(job, token);
         await _clocks.SettleAsync(map, token);
         JournalResponse[] first = await FixTimeAsync(job, map, token);
         if (first.Any(response => response.State.Inexact.Any(interval => interval.High > job.Time)))
@@ -65,6 +67,25 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
         job.BaseCopy?.JournalBytes = first.SelectMany(static response => response.State.ArchivedBytes)
             .Where(total => total.Table == job.Table.Id).Sum(static total => total.Bytes);
         job.ExpectedBytes = await EstimateAsync(job, token);
+    }
+
+    /// <summary>A backup of a mirror must have every acknowledged write (hazard G11). A mirror that nothing can reach
+    /// any more is backed up as it is.</summary>
+    private async Task WaitForOwnerAsync(Job job, CancellationToken token)
+    {
+        CatalogSnapshot catalog = context.Catalog.Current;
+        if (job.Backup is null || catalog.IsRolledBack
+            || catalog.Find(job.Table.Id) is not { Schema.RemoteOwner: not 0 and var owner, Definition: var mirror }
+            || mirror.Global.IsOwnerless(catalog.Regions))
+        {
+            return;
+        }
+
+        GatewayRequest request = new() { CatchUp = new(), Tables = { GatewayCalls.Describe(mirror) } };
+        if (GatewayCalls.ErrorOf(await context.Gateways(owner, request, token)) is { } error)
+        {
+            throw new ApiException(error.Code == ErrorCode.NotOwner ? ApiErrors.OwnerChanging : error);
+        }
     }
 
     private async Task StartPointInTimeAsync(Job job, PartitionMap map, CancellationToken token)

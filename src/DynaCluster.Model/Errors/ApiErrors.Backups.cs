@@ -4,7 +4,8 @@ namespace DynaCluster.Model.Errors;
 public static partial class ApiErrors
 {
     /// <summary>Why a backup failed whose time was not fixed soon enough.</summary>
-    public const string BackupStartTooSlow = "Not all partition groups responded in time. Check `dyna status`.";
+    public const string BackupStartTooSlow = "Not all partition groups responded in time. Check `dyna status`, and "
+        + "for a strongly consistent global table `dyna region status`.";
 
     public static ApiError BackupArnInvalid { get; } = Validation("Invalid Backup ARN");
 

@@ -68,4 +68,7 @@ public enum ErrorCode : uint
     UpdateUnfit = 22,
 
     InvalidTableArn = 23,
+
+    /// <summary>The table is sealed or a mirror here. Nothing was changed. The router looks for its owner.</summary>
+    NotOwner = 24,
 }

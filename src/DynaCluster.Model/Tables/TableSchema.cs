@@ -38,6 +38,24 @@ public sealed class TableSchema
     /// <summary>Null: the table is in this region only.</summary>
     public ReplicationSchema? Replication { get; init; }
 
+    /// <summary>The epoch of a strongly consistent table's ownership; 0 for any other table.</summary>
+    public ulong OwnerEpoch { get; init; }
+
+    /// <summary>The id of the cluster that owns the table, if this is a mirror; otherwise 0.</summary>
+    public uint RemoteOwner { get; init; }
+
+    /// <summary>The table is sealed, a mirror or read-only: it rejects clients' writes and strong reads.</summary>
+    public bool IsClosed { get; init; }
+
+    /// <summary>A stretch cluster uses the GSIs only to validate writes and to count their units.</summary>
+    public bool OmitsIndexEntries { get; init; }
+
+    /// <summary>Whether changes are delivered to GSIs.</summary>
+    public bool HasIndexEntries => GlobalIndexes.Count > 0 && !OmitsIndexEntries;
+
+    /// <summary>How long changes gather for a shipment to another region.</summary>
+    public TimeSpan ShipmentGather => OwnerEpoch == 0 ? Limits.ShipmentGather : Limits.MirrorShipmentGather;
+
     /// <summary>Rows of an import are taken. Under any later version they would undo what was written.</summary>
     public bool IsLoading { get; init; }
 

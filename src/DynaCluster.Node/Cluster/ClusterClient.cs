@@ -36,11 +36,16 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
 
     public string Address { get; }
 
+    public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
+
+    /// <summary>The first call also waits for the handshakes of TCP, TLS and HTTP/2.</summary>
+    private TimeSpan AnswerDuration => Timing.Extend(Limits.ClusterAnswerDuration, roundTrips: 4);
+
     /// <summary>Encodes a cluster's id for requests.</summary>
     public static ByteString NameOf(Guid cluster) => ByteString.CopyFrom(cluster.ToByteArray(bigEndian: true));
 
     public Task<HelloResponse> HelloAsync(CancellationToken token)
-        => CallAsync(_node.HelloAsync, new HelloRequest(), Limits.ClusterAnswerDuration, token);
+        => CallAsync(_node.HelloAsync, new HelloRequest(), AnswerDuration, token);
 
     public Task<HelloResponse> IdentifyAsync(CancellationToken token) => CallAsync(
         (request, options) => _node.HelloAsync(request, options.WithHeaders([new(RunHeader.Name, "0")])),
@@ -55,17 +60,17 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token) => CallAsync(
-        _node.StatusAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, Limits.ClusterAnswerDuration,
+        _node.StatusAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, AnswerDuration,
         token);
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<NodeHistory> HistoryAsync(Guid cluster, CancellationToken token) => CallAsync(
-        _node.HistoryAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, Limits.ClusterAnswerDuration,
+        _node.HistoryAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, AnswerDuration,
         token);
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<NodeEncryption> EncryptionAsync(Guid cluster, CancellationToken token) => CallAsync(
-        _node.EncryptionAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, Limits.ClusterAnswerDuration,
+        _node.EncryptionAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, AnswerDuration,
         token);
 
     public Task<TransferResponse> TransferLeadershipAsync(

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DynaCluster.Model;
 using DynaCluster.Protocol.Channels;
 
 namespace DynaCluster.Node.Cluster;
@@ -9,8 +10,10 @@ public sealed class ClusterClients(TimeProvider time, ChannelTls? tls = null, ul
 {
     private readonly ConcurrentDictionary<string, ClusterClient> _clients = new(StringComparer.Ordinal);
 
-    public ClusterClient To(string address)
-        => _clients.GetOrAdd(address, static (at, of) => new(at, of.time, of.tls, of.run), (time, tls, run));
+    public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
+
+    public ClusterClient To(string address) => _clients.GetOrAdd(
+        address, static (at, of) => new(at, of.time, of.tls, of.run) { Timing = of.Timing }, (time, tls, run, Timing));
 
     public void Dispose()
     {

@@ -71,7 +71,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Memory = MemoryBudget.OfProcess(settings.Memory.HeapBytes, settings.Time);
         _events = logging.CreateLogger("DynaCluster.Node");
         Runs = OpenLedger(settings, _events);
-        _clients = components.AddDisposable(new ClusterClients(settings.Time, settings.Tls, Runs.Run));
+        _clients = components.AddDisposable(settings.OpenClients(Runs.Run));
         _guard = CreateGuard();
         _links = components.Add(new NodeLinks(
             Identity.Cluster, Identity.Node, settings.Time, logging.CreateLogger("DynaCluster.Routing"), settings.Tls)
@@ -111,6 +111,8 @@ public sealed partial class ClusterNode : IAsyncDisposable
     }
 
     public NodeIdentity Identity { get; }
+
+    public ClusterTiming Timing => _settings.Groups.Timing;
 
     /// <summary>The replicas on this node.</summary>
     public NodeHost Host => _disk.Host;
@@ -331,7 +333,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
     private async ValueTask HandOverAsync()
     {
         BeginStop();
-        using CancellationTokenSource timeout = new(Limits.HandOverDuration, _settings.Time);
+        using CancellationTokenSource timeout = new(_settings.Groups.HandOverDuration, _settings.Time);
         bool[] first = await Host.HandOverAsync(timeout.Token);
         if (first.Contains(false))
         {

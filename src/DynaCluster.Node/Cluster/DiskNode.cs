@@ -59,7 +59,7 @@ public sealed class DiskNode : IAsyncDisposable
         _resources = RocksResources.For(settings.Memory, shares, settings.Keys);
         _store = SegmentLogStore.Open(
             Path.Combine(folder, "raftlog"), sync: true, shares.LogSegmentBytes, settings.Keys);
-        var log = new NodeLog(_store, fatal) { Time = settings.Time, DiskReads = _reads };
+        NodeLog log = new(_store, fatal) { Time = settings.Time, Timing = settings.Groups.Timing, DiskReads = _reads };
         _logThread = new NodeLogThread(log);
         var replicas = new ReplicaFolders(Path.Combine(folder, "groups"), log, _resources, settings.Time)
         {

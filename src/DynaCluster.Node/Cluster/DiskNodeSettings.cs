@@ -31,6 +31,9 @@ public sealed record DiskNodeSettings
     /// <summary>The failure domain that the node is in.</summary>
     public string Zone { get; init; } = "zone-1";
 
+    /// <summary>The value of --stretch. The timing of <see cref="Groups"/> must match it.</summary>
+    public IReadOnlyList<string> StretchZones { get; init; } = [];
+
     /// <summary>
     /// Keeps the cluster at its feature level, so that a rollback to an older version stays possible.
     /// </summary>
@@ -106,4 +109,6 @@ public sealed record DiskNodeSettings
     public long? ReserveBytes { get; init; }
 
     public bool HasBallast { get; init; } = true;
+
+    internal ClusterClients OpenClients(ulong run) => new(Time, Tls, run) { Timing = Groups.Timing };
 }

@@ -22,10 +22,11 @@ internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Defi
     public static async Task<NodeMembership> JoinAsync(
         DiskNodeSettings settings, ILoggerFactory logging, CancellationToken token)
     {
-        using ClusterClients clients = new(settings.Time, settings.Tls);
+        using ClusterClients clients = settings.OpenClients(run: 0);
         NodeDefinition definition = new()
         {
             Zone = settings.Zone,
+            StretchZones = { settings.StretchZones },
             // Joining and announcing replace a held level with that of the cluster, if there is one.
             Level = settings.HoldsLevel ? FeatureLevels.Lowest : FeatureLevels.Supported,
             Tls = settings.Certificates is not null,

@@ -57,7 +57,7 @@ internal sealed class PlacementDriver(
         await SettleAsync(catalog, statuses);
         await RenewAsync(new ClusterLoad(view.Current, statuses));
         await PlaceAsync(statuses);
-        if (IsSettled(catalog) && LeaderPlan.Next(LedGroups(catalog, statuses)) is { } move)
+        if (IsSettled(catalog) && NextTransfer(catalog, statuses) is { } move)
         {
             await TransferAsync(catalog, statuses, move);
         }
@@ -155,6 +155,14 @@ internal sealed class PlacementDriver(
                 });
             }
         }
+    }
+
+    private LeaderMove? NextTransfer(CatalogSnapshot catalog, NodeStatus[] statuses)
+    {
+        List<LedGroup> groups = LedGroups(catalog, statuses);
+        return catalog.Cluster.StretchZones.Count == 0
+            ? LeaderPlan.Next(groups)
+            : LeaderPlan.NextPreferred(groups, node => catalog.RankAsLeader(statuses.First(one => one.Node == node)));
     }
 
     /// <summary>Lists each group's leader and the nodes that could lead instead. A group whose leader was moved

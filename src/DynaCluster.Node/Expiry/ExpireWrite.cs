@@ -50,9 +50,10 @@ internal sealed class ExpireWrite(TableVersion table, byte[] entry) : GroupWrite
 
     private ExpiryVerdict Evaluate(Evaluation evaluation, ItemVersion item)
     {
-        if (evaluation.Locks.IsHeld(_key))
+        // A transaction that holds the lock has priority, and a mirror may lack a later time (hazard G8).
+        if (evaluation.Locks.IsHeld(_key) || evaluation.Schema.IsClosed)
         {
-            return ExpiryVerdict.Pending; // the transaction that holds the lock has priority
+            return ExpiryVerdict.Pending;
         }
 
         TableSchema schema = evaluation.Schema;

@@ -65,7 +65,8 @@ internal sealed class ExpirySweeper : BackgroundTask
         long end = Now() + 1;
         foreach (TableEntry entry in _catalog.Current.Tables)
         {
-            if (entry.Schema.Ttl is not null && _core.Schemas.Find(entry.Schema.Id) is { Ttl: { } ttl } schema)
+            if (entry.Schema.Ttl is not null
+                && _core.Schemas.Find(entry.Schema.Id) is { Ttl: { } ttl, IsClosed: false } schema)
             {
                 long begin = Math.Max(_floors.Begin(schema.Id, ttl.Generation, end), end - 1 - Limits.TtlAgeMaxSeconds);
                 walks.Enqueue(new TableWalk(schema, ttl, begin, end));

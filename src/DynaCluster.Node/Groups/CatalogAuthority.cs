@@ -107,6 +107,14 @@ internal sealed class CatalogAuthority(
         {
             Events.DisassociationFailed(failed.Table, failed.Region);
         }
+        else if (notice is CatalogNotice.HandoverCancelled cancelled)
+        {
+            Events.HandoverCancelled(cancelled.Table, cancelled.Reason);
+        }
+        else if (notice is CatalogNotice.MirrorKept mirror)
+        {
+            Events.MirrorKept(mirror.Table, mirror.Reason);
+        }
         else if (notice is CatalogNotice.SettingDiscarded discarded)
         {
             Events.SettingDiscarded(discarded.Table, discarded.Setting, discarded.Reason);
@@ -207,6 +215,9 @@ internal sealed class CatalogAuthority(
             => OfTable(RegionRules.MergeTable(edit, request.MergeTable, now, random)),
         CatalogRequest.ChangeOneofCase.EndDisassociation => (edit, _, _)
             => RegionRules.EndDisassociation(edit, request.EndDisassociation),
+        CatalogRequest.ChangeOneofCase.Handover => (edit, now, _) => RegionRules.HandOver(edit, request.Handover, now),
+        CatalogRequest.ChangeOneofCase.PromoteTable => (edit, _, _)
+            => OfTable(RegionRules.PromoteTable(edit, request.PromoteTable)),
         CatalogRequest.ChangeOneofCase.AddRegion => (edit, now, _)
             => OfRegion(RegionRules.AddRegion(edit, request.AddRegion, now)),
         CatalogRequest.ChangeOneofCase.RemoveRegion => (edit, _, _)

@@ -20,7 +20,7 @@ namespace DynaCluster.Node.Groups;
 /// <summary>A group's replica on this node: its log, state, sequencer and read path.</summary>
 internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 {
-    private readonly ReadHolds _holds = new(core.Time);
+    private readonly ReadHolds _holds = new(core.Time, core.Timing);
 
     /// <summary>The timestamp until which the last confirmation of this leader allows eventually consistent reads.
     /// </summary>
@@ -220,7 +220,8 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
             return new BackfillResponse { Finished = isDelivered };
         }
 
-        return Consumers?.Report(request.Table, request.Index) ?? new BackfillResponse();
+        return Consumers?.Report(request.Table, request.Index)
+            ?? new BackfillResponse { Finished = core.Schemas.Find(request.Table) is { OmitsIndexEntries: true } };
     }
 
     private async ValueTask<IGroupAnswer> GetAsync(GetRequest request, CancellationToken token)
@@ -352,6 +353,12 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
             {
                 return RequestErrors.NotApplied();
             }
+
+            // After the barrier, this replica knows of every seal. A read ignores the schema's version (hazard G1).
+            if (core.Schemas.Find(target.Table) is { IsClosed: true })
+            {
+                return RequestErrors.Refused(ApiErrors.NotOwner);
+            }
         }
         else if (!await IsFreshAsync(minIndex, token))
         {
@@ -372,7 +379,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     private async ValueTask<bool> RenewFreshnessAsync(CancellationToken token)
     {
         long until = core.Time.GetTimestamp()
-            + (long)(Limits.FollowerLagMax.TotalSeconds * core.Time.TimestampFrequency);
+            + (long)(core.Timing.Scale(Limits.FollowerLagMax).TotalSeconds * core.Time.TimestampFrequency);
         if (!await ConfirmAsync(token))
         {
             return false;

@@ -11,6 +11,11 @@ namespace DynaCluster.Node.Groups;
 /// <summary>Settings shared by all groups of a node.</summary>
 public sealed record GroupSettings
 {
+    public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
+
+    /// <inheritdoc cref="Limits.HandOverDuration"/>
+    public TimeSpan HandOverDuration => Timing.Extend(Limits.HandOverDuration, roundTrips: 5);
+
     public TtlTiming Ttl { get; init; } = new();
 
     public StreamTimes Streams { get; init; } = new();

@@ -58,7 +58,7 @@ internal static class IndexCatchUp
 
         try
         {
-            if (source.FindSchema(table) is not { GlobalIndexes.Count: > 0 })
+            if (source.FindSchema(table) is not { HasIndexEntries: true })
             {
                 return null;
             }

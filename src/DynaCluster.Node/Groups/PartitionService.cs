@@ -53,6 +53,12 @@ internal sealed class PartitionService(
                 return request.Refused(RequestErrors.Refused(ApiErrors.DiskNearlyFull()));
             }
 
+            if (request is WriteRequest or TransactRequest or LocksRequest { NeedsZones: true }
+                && view.Current.Cluster.IsStretch() && !view.Current.SpansZones(replica.Log.Members.Voters))
+            {
+                return request.Refused(RequestErrors.NotApplied());
+            }
+
             if (request is RangeRequest { Index: >= GlobalIndexSchema.FirstId, ContinuesPage: false } range
                 && replica.IsAlone)
             {

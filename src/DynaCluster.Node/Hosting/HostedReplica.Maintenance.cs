@@ -95,7 +95,8 @@ internal sealed partial class HostedReplica
     {
         bool isSilent = replica.Log is { HearsLeader: false } && !replica.IsServing;
         _silentSince = isSilent ? _silentSince ?? Parts.Time.GetTimestamp() : null;
-        if (_silentSince is not { } since || Parts.Time.GetElapsedTime(since) < Limits.VoterSilenceMax)
+        if (_silentSince is not { } since
+            || Parts.Time.GetElapsedTime(since) < Parts.Groups.Timing.Scale(Limits.VoterSilenceMax))
         {
             return false;
         }

@@ -51,7 +51,7 @@ internal sealed partial class HostedReplica
         {
             if (old.IsServing)
             {
-                using CancellationTokenSource timeout = new(Limits.HandOverDuration, Parts.Time);
+                using CancellationTokenSource timeout = new(Parts.Groups.HandOverDuration, Parts.Time);
                 await old.HandOverAsync(timeout.Token);
             }
 

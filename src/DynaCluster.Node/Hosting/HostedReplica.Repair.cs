@@ -86,7 +86,7 @@ internal sealed partial class HostedReplica
     {
         if (replica.Log.LeaderReplica == Identity.Replica)
         {
-            using CancellationTokenSource timeout = new(Limits.HandOverDuration, Parts.Time);
+            using CancellationTokenSource timeout = new(Parts.Groups.HandOverDuration, Parts.Time);
             await replica.HandOverAsync(timeout.Token);
         }
 

@@ -52,7 +52,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
                 IsServing = open is { IsServing: true },
                 IsFresh = NoteFreshness(),
                 IsStalled = Volatile.Read(ref _freshAt) is var at
-                    && (at == 0 || Parts.Time.GetElapsedTime(at) > Limits.StallDuration),
+                    && (at == 0 || Parts.Time.GetElapsedTime(at) > Parts.Groups.Timing.Scale(Limits.StallDuration)),
                 Checks = Condition.Checks,
                 ForgetfulVoters = open?.Log.ForgetfulVoters ?? [],
                 AppliedIndex = applied,

@@ -140,6 +140,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             ClockOffsetMax = parts.Groups.ClockOffsetMax,
             GatheredOperations = parts.Groups.GatheredOperations,
             Sizes = parts.Groups.EntrySizes,
+            Timing = parts.Groups.Timing,
             Time = clock,
             Clock = clock,
             AllowsClockReset = () => catalog.Current.Reaches(NodeDefinition.RepairLevel),
@@ -319,7 +320,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     /// The offset before which all GSI destinations have a table's changes; null if the table has no GSI.
     /// </summary>
     private static ChangeOffset? ConfirmedByIndexes(GroupReplica? replica, GroupSchemas schemas, uint table)
-        => schemas.Find(table) is { GlobalIndexes.Count: > 0 }
+        => schemas.Find(table) is { HasIndexEntries: true }
             ? replica?.Consumers?.ConfirmedOf(table)?.Next ?? default(ChangeOffset)
             : null;
 

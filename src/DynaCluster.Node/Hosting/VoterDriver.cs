@@ -60,7 +60,8 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
     private async Task<MembershipRefusal?> RemoveBlockingVoterAsync(GroupReplica replica, IReadOnlySet<ulong> wanted)
     {
         long since = _blockedSince.GetOrAdd(replica.Group, parts.Time.GetTimestamp());
-        if (parts.Time.GetElapsedTime(since) < Limits.VoterSilenceMax || replica.Log.Members.Voters.Count <= 2)
+        if (parts.Time.GetElapsedTime(since) < parts.Groups.Timing.Scale(Limits.VoterSilenceMax)
+            || replica.Log.Members.Voters.Count <= 2)
         {
             return null;
         }
@@ -115,7 +116,8 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
     /// for its rejection. Null after a leadership transfer, or if the step failed without being rejected.</returns>
     private async Task<MembershipRefusal?> ExecuteStepAsync(GroupReplica replica, MembershipStep step)
     {
-        using var timeout = new CancellationTokenSource(Limits.VoterChangeDuration, parts.Time);
+        using var timeout = new CancellationTokenSource(
+            parts.Groups.Timing.Scale(Limits.VoterChangeDuration), parts.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, Stopping);
         (IReplicatedLog? log, CancellationToken token) = (replica.Log, linked.Token);
         try

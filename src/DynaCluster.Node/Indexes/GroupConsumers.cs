@@ -30,7 +30,7 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Back
 
     /// <summary>Whether the table's GSIs have all of the group's changes up to a log index.</summary>
     public bool HasDelivered(uint table, long index) => core.State.AppliedIndex >= index
-        && (core.Schemas.Find(table) is not { GlobalIndexes.Count: > 0 } || ShippingOf(table)?.ConfirmedIndex >= index);
+        && (core.Schemas.Find(table) is not { HasIndexEntries: true } || ShippingOf(table)?.ConfirmedIndex >= index);
 
     /// <summary>The lag of each table whose changes this replica ships to GSIs.</summary>
     public IEnumerable<(uint Table, ChangeLag Lag)> Lags => _shipping.Select(one => (one.Key, one.Value.Lag));
@@ -75,7 +75,7 @@ internal sealed class GroupConsumers(GroupCore core, ConsumerParts parts) : Back
     /// </summary>
     private async Task UpdateAsync(KeyedTasks<uint> tasks, uint[] changed)
     {
-        SortedSet<uint> wanted = [.. changed.Where(table => core.Schemas.Find(table) is { GlobalIndexes.Count: > 0 })];
+        SortedSet<uint> wanted = [.. changed.Where(table => core.Schemas.Find(table) is { HasIndexEntries: true })];
         SortedSet<uint> unwanted = [.. changed.Except(wanted).Where(_shipping.ContainsKey)];
         await tasks.StopAsync(unwanted.Contains);
         foreach (uint table in unwanted)

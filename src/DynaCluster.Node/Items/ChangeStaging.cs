@@ -27,7 +27,7 @@ internal static class ChangeStaging
 
         bool isSame = images.Before.Span.SequenceEqual(images.After.Span);
         bool isReplicated = schema.Replication is not null && ChangeRecord.IsForRegions(cause);
-        bool isIndexed = schema.GlobalIndexes.Count > 0 && !isSame;
+        bool isIndexed = schema.HasIndexEntries && !isSame;
         StreamImages? streamImages = isSame ? null : StreamImagesOf(schema);
         bool isRecorded = schema.Recording != 0 && !isSame;
         if (!isReplicated && !isIndexed && !isRecorded && streamImages is null)

@@ -13,6 +13,13 @@ internal readonly record struct ForeignVersion(byte[] Key, VersionStamp Stamp, B
 {
     public int Bytes => Key.Length + Item.Length;
 
+    /// <summary>Whether the table's owner has deleted the item by TTL.</summary>
+    public bool IsExpiry { get; init; }
+
+    /// <summary>Returns all versions of a delivery, in the order in which the owner has written them.</summary>
+    public static IReadOnlyList<ForeignVersion> AllOf(ReplicatedBatchRequest request)
+        => [.. request.Changes.Select(change => Of(request.Target.Table, change))];
+
     /// <summary>
     /// Returns the latest version of each key in a delivery. The others have already lost by last-writer-wins.
     /// </summary>
@@ -22,10 +29,8 @@ internal readonly record struct ForeignVersion(byte[] Key, VersionStamp Stamp, B
         var indexByKey = new Dictionary<byte[], int>(request.Changes.Count, ByteKeyComparer.Instance);
         foreach (VersionedItem change in request.Changes)
         {
-            byte[] key = new byte[sizeof(uint) + change.Key.Length];
-            BinaryPrimitives.WriteUInt32BigEndian(key, request.Target.Table);
-            change.Key.Span.CopyTo(key.AsSpan(sizeof(uint)));
-            var version = new ForeignVersion(key, new VersionStamp(change.Time, change.Region), change.Item);
+            ForeignVersion version = Of(request.Target.Table, change);
+            byte[] key = version.Key;
             if (indexByKey.TryAdd(key, versions.Count))
             {
                 versions.Add(version);
@@ -37,5 +42,13 @@ internal readonly record struct ForeignVersion(byte[] Key, VersionStamp Stamp, B
         }
 
         return versions;
+    }
+
+    private static ForeignVersion Of(uint table, VersionedItem change)
+    {
+        byte[] key = new byte[sizeof(uint) + change.Key.Length];
+        BinaryPrimitives.WriteUInt32BigEndian(key, table);
+        change.Key.Span.CopyTo(key.AsSpan(sizeof(uint)));
+        return new(key, new VersionStamp(change.Time, change.Region), change.Item) { IsExpiry = change.Expired };
     }
 }

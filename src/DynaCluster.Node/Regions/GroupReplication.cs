@@ -69,8 +69,9 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
             ReplicationRequest.AskOneofCase.Shipment => await shipping.ShipAsync(request.Shipment, token),
             ReplicationRequest.AskOneofCase.Status => new ReplicationResponse
             {
-                Status = await core.Reads.RunOnDiskAsync(0, shipping.Report),
+                Status = await core.Reads.RunOnDiskAsync(0, () => shipping.Report(request.Status)),
             },
+            ReplicationRequest.AskOneofCase.Detach => await shipping.DetachAsync(request.Detach, token),
             ReplicationRequest.AskOneofCase.Digest => new ReplicationResponse
             {
                 Digest = await core.Reads.RunOnDiskAsync(
@@ -97,7 +98,8 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
 
     private async Task<ReplicationResponse> ApplyBatchAsync(ReplicatedBatchRequest batch, CancellationToken token)
     {
-        IReadOnlyList<ForeignVersion> versions = ForeignVersion.LatestOf(batch);
+        IReadOnlyList<ForeignVersion> versions =
+            batch.IsComplete ? ForeignVersion.AllOf(batch) : ForeignVersion.LatestOf(batch);
         ReplicatedBatchResponse response = new();
         for (int done = 0; done < versions.Count;)
         {

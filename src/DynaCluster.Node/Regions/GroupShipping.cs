@@ -57,8 +57,13 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
     }
 
     /// <summary>Reports the progress of all destination regions, ordered by table and region.</summary>
-    public ShippingStatusResponse Report()
+    public ShippingStatusResponse Report(ShippingStatusRequest request)
     {
+        foreach ((uint mirror, ulong horizon) in request.PurgeHorizons)
+        {
+            Tombstones.Raise(mirror, horizon);
+        }
+
         ShippingStatusResponse response = new();
         foreach ((TableSchema schema, DestinationSchema destination, ShippingRecord stored) in Destinations())
         {
@@ -111,6 +116,19 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
                     new TableVersion(schema.Id, schema.Version), destination.Region, place.Begun)).WaitAsync(token);
             }
         }
+    }
+
+    /// <summary>Resets the checkpoint of one region.</summary>
+    public async Task<ReplicationResponse> DetachAsync(DetachRequest request, CancellationToken token)
+    {
+        if (core.Schemas.Find(request.Table) is not { } schema
+            || await ReadPositionAsync(schema.Id, request.Region) is not { } stored)
+        {
+            return new ReplicationResponse { Error = RequestErrors.NotApplied() };
+        }
+
+        DetachWrite write = new(new TableVersion(schema.Id, schema.Version), request.Region, stored.Place.Begun);
+        return new ReplicationResponse { Error = (await core.Sequencer.SubmitAsync(write).WaitAsync(token)).Error };
     }
 
     /// <summary>Lists the destinations in the applied state, ordered by table and region.</summary>
@@ -181,7 +199,7 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
             {
                 if (response.Next.PassedBytes > from.PassedBytes)
                 {
-                    await Task.Delay(Limits.ShipmentGather, core.Time, token); // more such changes are likely to follow
+                    await Task.Delay(route.Schema.ShipmentGather, core.Time, token); // more such changes will follow
                 }
 
                 await WaitAsync(changed, left, token);

@@ -18,7 +18,7 @@ namespace DynaCluster.Node.Regions;
 /// local item or tombstone. They have the same effects as any write, but are not rejected, because the other region has
 /// already accepted them. Processes as many as fit in one log entry; the caller submits the rest.
 /// </summary>
-/// <param name="versions">One version per key.</param>
+/// <param name="versions">The versions of one key must be in ascending order.</param>
 /// <param name="from">Index of the first version to process.</param>
 internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignVersion> versions, int from)
     : GroupWrite<ReplicatedBatchAnswer>
@@ -137,7 +137,8 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
             evaluation.PutItem(version.Key, new ItemHeader(version.Stamp, (int)sizes.SizeAfter), images.After);
         }
 
-        ChangeStaging.Stage(evaluation, images, version.Stamp, ChangeFlags.Replicated);
+        ChangeFlags cause = version.IsExpiry ? ChangeFlags.Expired : ChangeFlags.None;
+        ChangeStaging.Stage(evaluation, images, version.Stamp, ChangeFlags.Replicated | cause);
     }
 
     private void AddUnits(uint index, double units) => _units[index] = _units.GetValueOrDefault(index) + (long)units;

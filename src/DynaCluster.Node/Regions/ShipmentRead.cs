@@ -94,6 +94,13 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
         }
 
         ByteString key = UnsafeByteOperations.UnsafeWrap(storageKey.AsMemory(sizeof(uint)));
+        if (schema.OwnerEpoch != 0)
+        {
+            // The stream of a mirror has every version (hazard G6).
+            Add(key, record.Stamp, record.NewImage.Encoded).Expired = (record.Flags & ChangeFlags.Expired) != 0;
+            return;
+        }
+
         if (_changed.TryGetValue(key, out VersionedItem? earlier))
         {
             _bytes += record.NewImage.Encoded.Length - earlier.Item.Length;

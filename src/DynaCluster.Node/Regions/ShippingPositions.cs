@@ -126,7 +126,7 @@ internal static class ShippingPositions
             {
                 writer.Put(ColumnFamily.Meta, key, Begin(destination, epoch, after.Id, index).ToByteArray());
             }
-            else if (hasLeft)
+            else if (hasLeft && after.OwnerEpoch == 0) // a mirror has no writes of its own (hazard G20)
             {
                 ShippingRecord begun = GiveUp(stored, index, epoch.TotalsOf(after.Id), epoch.Clock.Advance());
                 writer.Put(ColumnFamily.Meta, key, begun.ToByteArray());

@@ -2,6 +2,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Log;
+using DynaCluster.Node.Cluster;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
@@ -99,6 +100,7 @@ internal sealed class ReplayedReplica : IDisposable
     public void Replay(IDictionary<uint, ReplayedReplica> groups, CancellationToken token)
     {
         // A leader has only so many entries in flight, so all earlier ones are committed.
+        int inFlight = NodeSite.TimingOf(Origin.NodeFolder).EntriesInFlightMax;
         Queue<ulong> uncertain = new();
         List<LogEntry> entries = [];
         while (Log is { } log && State.AppliedIndex < log.Contents.Last)
@@ -117,7 +119,7 @@ internal sealed class ReplayedReplica : IDisposable
                 if (entry is { Kind: LogEntryKind.Application, Payload.Span: [(byte)EntryKind.Effects, ..] })
                 {
                     uncertain.Enqueue(LatestStamp);
-                    CommittedStamp = uncertain.Count > Limits.EntriesInFlightMax ? uncertain.Dequeue() : CommittedStamp;
+                    CommittedStamp = uncertain.Count > inFlight ? uncertain.Dequeue() : CommittedStamp;
                     CommittedStamp = Math.Min(CommittedStamp, LatestStamp); // the clock may have been set back
                 }
             }

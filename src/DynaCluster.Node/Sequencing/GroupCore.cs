@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Model;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Storage.Partitions;
@@ -34,6 +35,8 @@ internal sealed record GroupCore
 
     /// <inheritdoc cref="SequencerParts.Clock"/>
     public GroupClock Clock => Sequencer.Clock;
+
+    public ClusterTiming Timing => Sequencer.Timing;
 
     public required NodeMetrics Metrics { get; init; }
 

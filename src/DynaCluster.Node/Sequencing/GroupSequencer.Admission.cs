@@ -47,7 +47,7 @@ internal sealed partial class GroupSequencer
         uint known = _parts.State.FindTable(table)?.Version ?? 0;
         if (known == write.Table.Version && known != 0)
         {
-            return write.AddsChanges && _parts.Backlog.IsFull(table) ? Throttle(write, table) : AdmitOtherTables(write);
+            return AdmitTo(write, table) ?? AdmitOtherTables(write);
         }
 
         TableDefinition? definition =
@@ -93,13 +93,25 @@ internal sealed partial class GroupSequencer
                 return Admission.Ended;
             }
 
-            if (write.AddsChanges && _parts.Backlog.IsFull(other.Table))
+            if (AdmitTo(write, other.Table) is { } rejected)
             {
-                return Throttle(write, other.Table);
+                return rejected;
             }
         }
 
         return Admission.Evaluate;
+    }
+
+    /// <returns>Null if the table accepts the write.</returns>
+    private Admission? AdmitTo(GroupWrite write, uint table)
+    {
+        if (write.IsFromClient && _parts.Schemas.Find(table) is { IsClosed: true })
+        {
+            write.Refuse(ApiErrors.NotOwner);
+            return Admission.Rejected;
+        }
+
+        return write.AddsChanges && _parts.Backlog.IsFull(table) ? Throttle(write, table) : null;
     }
 
     /// <summary>Throttles a write because the table's GSIs are too far behind.</summary>

@@ -15,9 +15,6 @@ namespace DynaCluster.Node.Sequencing;
 /// <summary>Evaluation: turns queued writes into log entries.</summary>
 internal sealed partial class GroupSequencer
 {
-    /// <summary>The maximum number of batches without effects that wait for a leadership confirmation.</summary>
-    private const int ConfirmationsMax = Limits.EntriesInFlightMax;
-
     private static readonly TimeSpan s_confirmationDuration =
         TimeSpan.FromMilliseconds(Limits.WriteDeadlineMilliseconds);
 
@@ -38,8 +35,8 @@ internal sealed partial class GroupSequencer
     /// <returns>False if there is nothing to do until the next signal.</returns>
     private bool Step(LeaderEpoch epoch)
     {
-        if (epoch.InFlight >= Limits.EntriesInFlightMax || epoch.InFlightBytes >= Limits.BytesInFlightMax
-            || ConfirmationsRunning() >= ConfirmationsMax || WaitsForMoreWrites(epoch) || _pacer.IsPaused())
+        if (epoch.InFlight >= Timing.EntriesInFlightMax || epoch.InFlightBytes >= Limits.BytesInFlightMax
+            || ConfirmationsRunning() >= Timing.EntriesInFlightMax || WaitsForMoreWrites(epoch) || _pacer.IsPaused())
         {
             return false;
         }
@@ -68,7 +65,7 @@ internal sealed partial class GroupSequencer
     /// </summary>
     private bool WaitsForMoreWrites(LeaderEpoch epoch)
     {
-        if (epoch.InFlight == 0 || !Open().IsEmpty)
+        if (epoch.InFlight == 0 || !Open().IsEmpty || (Timing.IsStretched && !IsGathering()))
         {
             return false;
         }
@@ -77,6 +74,19 @@ internal sealed partial class GroupSequencer
         {
             return _queues.Count < _parts.GatheredOperations && _queues.Bytes < Limits.EntryGatheredBytes;
         }
+    }
+
+    /// <summary>Between regions, waiting for the previous entry would add up to a round trip (hazard G5).</summary>
+    private bool IsGathering()
+    {
+        TimeSpan left = Limits.StretchedGatherDuration - _parts.Time.GetElapsedTime(_appendedAt);
+        if (left < TimeSpan.FromMilliseconds(1)) // a timer cannot wait for less
+        {
+            return false;
+        }
+
+        _gathering ??= _parts.Time.CreateTimer(_ => _signal.Set(), null, left, Timeout.InfiniteTimeSpan);
+        return _gathering.Change(left, Timeout.InfiniteTimeSpan);
     }
 
     private OpenEntry Open() => _open ?? throw new InvariantBrokenException("an epoch has an open entry");
@@ -295,7 +305,7 @@ internal sealed partial class GroupSequencer
     {
         foreach ((uint table, long bytes) in batch.ChangeBytes ?? [])
         {
-            if (_parts.Schemas.Find(table) is { GlobalIndexes.Count: > 0 })
+            if (_parts.Schemas.Find(table) is { HasIndexEntries: true })
             {
                 _parts.Backlog.Add(table, batch.Position.Index, bytes);
             }
@@ -319,7 +329,7 @@ internal sealed partial class GroupSequencer
             return true;
         }
 
-        bool canAppend = epoch.InFlight < Limits.EntriesInFlightMax && epoch.InFlightBytes < Limits.BytesInFlightMax;
+        bool canAppend = epoch.InFlight < Timing.EntriesInFlightMax && epoch.InFlightBytes < Limits.BytesInFlightMax;
         if (canAppend)
         {
             AppendOpen(epoch);
@@ -341,6 +351,7 @@ internal sealed partial class GroupSequencer
         }
 
         epoch.Appended(open.Batch);
+        _appendedAt = Timing.IsStretched ? _parts.Time.GetTimestamp() : 0;
         AddToIndexBacklog(open.Batch);
         Interlocked.Add(ref _recordedBytes, open.Batch.RecordedBytes);
         _parts.Metrics.EntryAppended(_parts.Log.Group, open.Batch.Writes.Count, entry.Length);

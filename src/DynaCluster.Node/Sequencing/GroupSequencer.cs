@@ -28,6 +28,8 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     private readonly WritePacer _pacer;
     private readonly long _deadlineTicks;
     private ITimer? _timer;
+    private ITimer? _gathering;
+    private long _appendedAt;
     private Task _running = Task.CompletedTask;
     private readonly TaskCompletionSource _caughtUp = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile LeaderEpoch? _serving;
@@ -62,6 +64,8 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
     public StateReads Reads => _parts.Reads;
 
     public GroupClock Clock => _parts.Clock;
+
+    public ClusterTiming Timing => _parts.Timing;
 
     /// <summary>Whether the applied commit clock is in the future, and a marker would set it back.</summary>
     public bool IsClockResetDue => MayResetClock
@@ -134,6 +138,7 @@ internal sealed partial class GroupSequencer : IAsyncDisposable
             await _timer.DisposeAsync();
         }
 
+        _gathering?.Dispose();
         _pacer.Dispose();
         _writer.Dispose();
         _evaluation.Dispose();

@@ -28,7 +28,7 @@ internal sealed class LeaderEpoch
         Clock = new HybridClock(
             parts.Time, parts.Region, parts.ClockOffsetMax, meta.HighestStamp, meta.HighestCommittedAt);
         RecentChanges = new RecentChanges(index, Limits.RecentChangesMax);
-        Locks = new LockTable(parts.State, parts.Time);
+        Locks = new LockTable(parts.State, parts.Time) { Timing = parts.Timing };
         Ledger = new TransactionLedger(parts.State, index);
     }
 

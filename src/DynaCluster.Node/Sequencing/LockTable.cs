@@ -48,6 +48,8 @@ internal sealed class LockTable
         }
     }
 
+    public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
+
     public ICollection<PreparedAttempt> Tries => _attempts.Values;
 
     /// <summary>The age of the oldest lock by the wall clock; zero if there is no lock.</summary>
@@ -206,5 +208,5 @@ internal sealed class LockTable
             ? value
             : default;
 
-    private bool IsRecent(long since) => _time.GetElapsedTime(since) < Limits.WantedItemWait;
+    private bool IsRecent(long since) => _time.GetElapsedTime(since) < Timing.Scale(Limits.WantedItemWait);
 }

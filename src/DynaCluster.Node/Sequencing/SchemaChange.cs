@@ -41,6 +41,11 @@ internal sealed record SchemaChange
             writer.NeedReaderOfLoads();
         }
 
+        if (definition.Global?.Ownership is not null || definition.IsReadOnly)
+        {
+            writer.NeedReaderOfOwners();
+        }
+
         if (definition.Recording is not null)
         {
             writer.NeedReader(RecordKind.Recording.ReaderNeeded()); // an older leader would record nothing

@@ -47,6 +47,8 @@ internal sealed record SequencerParts
     /// </summary>
     public required int GatheredOperations { get; init; }
 
+    public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
+
     public EntrySizes Sizes { get; init; } = EntrySizes.Default;
 
     public required TimeProvider Time { get; init; }

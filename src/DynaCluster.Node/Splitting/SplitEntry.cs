@@ -93,7 +93,7 @@ internal sealed class SplitEntry(GroupCore core, GroupSplit split, EntryHeader h
             });
         }
 
-        foreach (TableSchema table in Tables().Where(static one => one.GlobalIndexes.Count > 0))
+        foreach (TableSchema table in Tables().Where(static one => one.HasIndexEntries))
         {
             writer.Put(ColumnFamily.Meta, ChangeKeys.Handover(table.Id), []);
         }

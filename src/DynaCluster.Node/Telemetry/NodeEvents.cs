@@ -220,4 +220,14 @@ internal static partial class NodeEvents
         Message = "A change of the setting {Setting} of the global table {Table} was discarded, because {Reason}. "
             + "Check the table's settings, and repeat the change if you still need it")]
     public static partial void SettingDiscarded(this ILogger logger, string table, string setting, string reason);
+
+    [LoggerMessage(EventName = "HandoverCancelled", Level = LogLevel.Warning,
+        Message = "Table {Table} keeps its consistency mode, because {Reason}. Remove the cause, and repeat the "
+            + "UpdateTable request")]
+    public static partial void HandoverCancelled(this ILogger logger, string table, string reason);
+
+    [LoggerMessage(EventName = "MirrorKept", Level = LogLevel.Warning,
+        Message = "Table {Table} is no longer a replica of its strongly consistent table, and is kept read-only, "
+            + "because {Reason}. Delete it, or open it for writes with `dyna table promote`")]
+    public static partial void MirrorKept(this ILogger logger, string table, string reason);
 }

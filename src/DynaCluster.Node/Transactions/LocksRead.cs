@@ -5,14 +5,14 @@ using DynaCluster.Storage.Entries;
 namespace DynaCluster.Node.Transactions;
 
 /// <summary>
-/// Reports whether this group may still query the outcome of old transaction attempts, or lists its prepared attempts.
+/// Reports whether this group has prepared parts of old transaction attempts or of a table, or lists all of them.
 /// Responds only once the state that it read is applied, because a lock returns if its removal is not committed.
 /// </summary>
 internal sealed class LocksRead(LocksRequest request) : GroupWrite<LocksResponse>
 {
     private const int ListedMax = 100;
 
-    public override TableVersion Table => default;
+    public override TableVersion Table => new(request.Table, request.SchemaVersion);
 
     public override int Bytes => sizeof(ulong);
 
@@ -31,12 +31,16 @@ internal sealed class LocksRead(LocksRequest request) : GroupWrite<LocksResponse
             }
             : new LocksResponse
             {
-                Any = attempts.Any(one => one.Record.Since < request.BegunBefore
-                    && one.Record.DecidingHash >= request.LowHash && one.Record.DecidingHash <= request.HighHash),
+                Any = attempts.Any(one => IsSought(one.Record)),
             });
     }
 
     protected override LocksResponse Failure(RequestError error) => new() { Error = error };
+
+    private bool IsSought(PreparedTransaction prepared) => request.Table != 0
+        ? prepared.Items.Any(item => item.Table == request.Table)
+        : prepared.Since < request.BegunBefore
+            && prepared.DecidingHash >= request.LowHash && prepared.DecidingHash <= request.HighHash;
 
     private static PreparedTransaction WithoutImages(PreparedAttempt one) => new()
     {

@@ -15,6 +15,12 @@ internal sealed class OutcomeWrite(OutcomeRequest request) : GroupWrite<OutcomeR
 
     public override void Evaluate(Evaluation evaluation)
     {
+        if (request.OnlyFinds)
+        {
+            Decide(new OutcomeResponse { Found = evaluation.Ledger.Find(evaluation, request.Token) });
+            return;
+        }
+
         DecidedTransaction? decided = evaluation.Ledger.Settle(evaluation, request.Token, request.TryId);
         Decide(new OutcomeResponse
         {

@@ -11,7 +11,7 @@ namespace DynaCluster.Node.Transactions;
 /// and losing one is harmless. Readers that come later join a hold without extending it, so a write waits for
 /// <see cref="Limits.ReadHoldDuration"/> at most. Thread-safe.
 /// </summary>
-internal sealed class ReadHolds(TimeProvider time)
+internal sealed class ReadHolds(TimeProvider time, ClusterTiming timing)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<ByteString, Hold> _holds = [];
@@ -77,7 +77,7 @@ internal sealed class ReadHolds(TimeProvider time)
         }
     }
 
-    private TimeSpan TimeLeft(Hold hold) => Limits.ReadHoldDuration - time.GetElapsedTime(hold.Began);
+    private TimeSpan TimeLeft(Hold hold) => timing.Scale(Limits.ReadHoldDuration) - time.GetElapsedTime(hold.Began);
 
     private void RemoveEnded()
     {

@@ -19,6 +19,7 @@ namespace DynaCluster.Node.Transactions;
 internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<TransactReadResponse>
 {
     private readonly List<Prefetched> _prefetched = [];
+    private GroupSchemas? _schemas;
     private int _prefetchedBytes;
 
     public override TableVersion Table => new(request.Target.Table, request.Target.SchemaVersion);
@@ -34,6 +35,7 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
 
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
     {
+        _schemas = schemas;
         _prefetched.Clear();
         long tag = state.AppliedIndex;
         int bytes = 0;
@@ -75,7 +77,11 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
             found.Value?.Dispose(); // the response holds copies
         }
 
-        if (bytes > Limits.TransactionBytesMax)
+        if (request.Items.Any(item => _schemas?.Find(item.Target.Table) is { IsClosed: true }))
+        {
+            Refuse(ApiErrors.NotOwner);
+        }
+        else if (bytes > Limits.TransactionBytesMax)
         {
             Refuse(ApiErrors.TransactionReadsTooMuch);
         }

@@ -26,7 +26,8 @@ internal sealed class TransactionResolver(GroupCore core, IPartitionChannel clus
         }
 
         await Task.WhenAll(locks.Tries
-            .Where(one => one.Since is not { } since || core.Time.GetElapsedTime(since) > Limits.TransactionPatience)
+            .Where(one => one.Since is not { } since
+                || core.Time.GetElapsedTime(since) > core.Timing.Scale(Limits.TransactionPatience))
             .Select(one => SettleAsync(one.Record, known.OwnerOf(one.Record.DecidingHash))));
     }
 

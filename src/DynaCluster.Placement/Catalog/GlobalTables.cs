@@ -60,7 +60,7 @@ public static class GlobalTables
     /// <summary>Whether this region's replica is incomplete, and no complete one is left to copy from.</summary>
     /// <param name="without">A region to disregard.</param>
     public static bool IsStranded(this GlobalTable global, uint without = 0)
-        => global.Own() is { Status: TableReplicaStatus.Creating }
+        => global.Ownership is null && global.Own() is { Status: TableReplicaStatus.Creating }
             && !global.Others().Any(other => other.Status == TableReplicaStatus.Active && other.RegionId != without);
 
     /// <summary>Whether the sender of a definition was declared lost, or has an outdated membership. It must not
@@ -84,9 +84,14 @@ public static class GlobalTables
         global.Replicas.Insert(at, added);
     }
 
-    /// <summary>Takes over what another region knows better of who has a replica.</summary>
+    /// <summary>Adopts what another region knows better about the members and the owner.</summary>
     internal static void MergeReplicas(GlobalTable mine, GlobalTable theirs)
     {
+        if (theirs.Ownership?.Epoch > (mine.Ownership?.Epoch ?? 0))
+        {
+            mine.Ownership = theirs.Ownership.Clone();
+        }
+
         foreach (TableReplica said in theirs.Replicas)
         {
             if (mine.Find(said.RegionId) is not { } known)

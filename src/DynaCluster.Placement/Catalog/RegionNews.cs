@@ -36,7 +36,9 @@ public static class RegionNews
             is { Status: not (TableReplicaStatus.Removed or TableReplicaStatus.CreationFailed) };
     }
 
-    /// <summary>Whether a replica is being made anywhere, which waits for what regions tell each other.</summary>
+    /// <summary>Whether any table is getting a replica or a new owner, which waits for the regions' exchanges.
+    /// </summary>
     public static bool IsAnyCreating(CatalogSnapshot catalog) => catalog.GlobalTables.Values.Any(static table
-        => table.Definition.Global.Replicas.Any(static replica => replica.Status == TableReplicaStatus.Creating));
+        => table.Definition.Global.Ownership is { Successor: not 0 }
+            || table.Definition.Global.Replicas.Any(static replica => replica.Status == TableReplicaStatus.Creating));
 }

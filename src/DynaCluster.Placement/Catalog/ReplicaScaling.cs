@@ -22,8 +22,8 @@ public static class ReplicaScaling
     /// <summary>Only one region lowers the shared write units, so that regions do not undo each other's changes.
     /// </summary>
     public static bool LowersHere(TableDefinition table)
-        => table.Global?.Others().All(other => !other.IsDestination() || other.RegionId > table.Global.OwnRegion)
-            ?? true;
+        => table.Global?.VisibleOthers()
+            .All(other => !other.IsDestination() || other.RegionId > table.Global.OwnRegion) ?? true;
 
     /// <returns>The write units that a region has lately found to be enough, and when; 0 if it has not.</returns>
     public static (long Units, long AtMs) ProposalOf(CapacityResource resource, uint region, long nowMs)

@@ -31,20 +31,34 @@ public static class TableSchemas
             ? new KinesisSchema(kinesis.SinceVersion, kinesis.StreamArn, kinesis.Precision == KinesisFacts.Microseconds)
             : null,
         Replication = Replication(definition),
+        OwnerEpoch = OwnerEpoch(definition),
+        RemoteOwner = definition.Global?.IsMirror() == true ? definition.Global.Ownership.Owner : 0,
+        IsClosed = definition.IsReadOnly || definition.Global?.IsMirror() == true
+            || definition.Global?.Ownership is { Sealed: true },
+        OmitsIndexEntries =
+            definition.Global is { Ownership.Stretch: var stretch } global && stretch == global.OwnRegion,
     };
 
     /// <summary>Whether groups have to do the same for other regions under both.</summary>
     public static bool HaveSameReplication(TableDefinition one, TableDefinition other)
-        => (Replication(one), Replication(other)) switch
+        => (OwnerEpoch(one), one.IsReadOnly) == (OwnerEpoch(other), other.IsReadOnly)
+        && (Replication(one), Replication(other)) switch
         {
             (null, null) => true,
             ({ } x, { } y) => x.Destinations.SequenceEqual(y.Destinations),
             _ => false,
         };
 
+    private static ulong OwnerEpoch(TableDefinition table) => table.Global?.Ownership?.Epoch ?? 0;
+
     /// <summary>Null: no other region has the table, or has it any more.</summary>
     private static ReplicationSchema? Replication(TableDefinition table)
     {
+        if (table.Global?.IsMirror() == true)
+        {
+            return new ReplicationSchema(table.Global.OwnRegion, []); // it keeps tombstones, but ships nothing
+        }
+
         if (table.Global is not { } global || !global.Others().Any(GlobalTables.IsDestination))
         {
             return null;
@@ -59,12 +73,12 @@ public static class TableSchemas
                     replica.RegionId,
                     replica.Region,
                     replica.Version,
-                    source is null ? CopiedItems.None : Copied(replica, source)))]);
+                    source is null ? CopiedItems.None : Copied(global, replica, source)))]);
     }
 
-    private static CopiedItems Copied(TableReplica replica, string own)
+    private static CopiedItems Copied(GlobalTable global, TableReplica replica, string own)
         => replica.Status != TableReplicaStatus.Creating ? CopiedItems.None
-            : replica.Seed == own ? CopiedItems.All
+            : replica.Seed == own || global.IsOwner() ? CopiedItems.All
             : CopiedItems.WrittenHere;
 
     private static GlobalIndexSchema GlobalIndex(GlobalIndexDefinition index) => new()

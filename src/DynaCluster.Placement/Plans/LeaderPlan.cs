@@ -36,6 +36,19 @@ public static class LeaderPlan
         return FindDirect(ordered) ?? FindChained([.. ordered.Where(static one => one.Group != 0)]);
     }
 
+    /// <summary>Moves leaders to the candidates with the lowest rank, and balances them only among those.</summary>
+    public static LeaderMove? NextPreferred(IReadOnlyList<LedGroup> groups, Func<ulong, int> rankOf)
+    {
+        LedGroup[] narrowed = [.. groups.OrderBy(static one => one.Group).Select(group => group with
+        {
+            Candidates = [.. group.Candidates.Order().GroupBy(rankOf).MinBy(static same => same.Key)?.ToArray() ?? []],
+        })];
+        return Array.Find(narrowed, one => one.Candidates is [var best, ..] && rankOf(best) < rankOf(one.Leader))
+            is { } misplaced
+            ? new LeaderMove(misplaced.Group, misplaced.Leader, misplaced.Candidates[0])
+            : Next(narrowed);
+    }
+
     private static Dictionary<ulong, double> LoadOf(LedGroup[] groups)
     {
         Dictionary<ulong, double> load = [];

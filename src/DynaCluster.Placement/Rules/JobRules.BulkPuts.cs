@@ -33,6 +33,7 @@ public sealed partial class JobRules
         }
 
         ApiError? error = table.IsGlobal() ? ApiErrors.BulkPutOfGlobalTable
+            : table.IsReadOnly ? ApiErrors.TableWithoutOwner(table.Name)
             : table.GlobalIndexes.Any(static index => index.Status == IndexStatus.Creating)
                 ? ApiErrors.BulkPutDuringIndexBuild(table.Name)
             : CheckNoBulkPut(edit, table)

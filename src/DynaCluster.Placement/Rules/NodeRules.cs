@@ -22,6 +22,7 @@ public static partial class NodeRules
 
         // The first replicas took the ids 1 to groups + 1; the counter issues all later ones.
         cluster.Encryption = EncryptionRules.OfNewCluster(first, cluster.CreatedAtMs);
+        cluster.StretchZones.Add(first?.StretchZones ?? []);
         edit.Define(cluster);
         edit.Store(new CatalogCounters
         {
@@ -54,7 +55,7 @@ public static partial class NodeRules
     public static Outcome<NodeDefinition> RegisterNode(CatalogEdit edit, RegisterNodeChange change, DateTimeOffset now)
     {
         NodeDefinition node = change.Node.Clone();
-        if ((Check(node) ?? EncryptionRules.CheckNode(edit, node)) is { } error)
+        if ((Check(node) ?? CheckStretch(edit, node) ?? EncryptionRules.CheckNode(edit, node)) is { } error)
         {
             return error;
         }
@@ -208,6 +209,7 @@ public static partial class NodeRules
             => ApiErrors.NodeKeepsNoHistory,
         < NodeDefinition.BulkPutLevel when edit.ReadRecovery().OpenJobs.Any(
             id => edit.FindJob(id) is { NeedsBulkPutLevel: true }) => ApiErrors.NodeLacksBulkPuts,
+        < NodeDefinition.StrongLevel when edit.ReadCounters().HasUsedStrongTables => ApiErrors.NodeLacksStrongTables,
         _ => null,
     };
 

@@ -37,6 +37,7 @@ public static partial class RegionRules
 
     private static ApiError? CheckDisassociation(TableDefinition table, string region, bool isOwn, bool isSeed)
         => !table.IsGlobal() ? ApiErrors.DisassociationWithoutReplicas(table.Name)
+            : table.Global.Ownership is not null ? ApiErrors.StrongDisassociation
             : !isOwn ? ApiErrors.DisassociationOfOtherRegion(region)
             : !table.AllowsDisassociation ? ApiErrors.DisassociationProtected(table.Name)
             : table.Global.Others().FirstOrDefault(static one => one.Status != TableReplicaStatus.Active) is { } busy

@@ -43,7 +43,14 @@ public static partial class RegionRules
         TableDefinition before = table.Clone();
         SettingConfirmations.Confirm(table, change);
         GlobalTables.MergeReplicas(table.Global, change.Theirs.Global);
-        if (table.Global.Replicas.SequenceEqual(before.Global.Replicas))
+        if (table.Global.Ownership?.Epoch > before.Global.Ownership?.Epoch)
+        {
+            table.FormerOwners.Clear();
+            table.FormerOwners.Add(change.Theirs.FormerOwners);
+        }
+
+        if (table.Global.Replicas.SequenceEqual(before.Global.Replicas) && !table.Global.IsMirror()
+            && table.Global.Ownership is not { Successor: not 0 })
         {
             CompleteReplicas(table.Global, change.Copied); // a change of the members may need more copying
         }
@@ -62,6 +69,8 @@ public static partial class RegionRules
                 {
                     EnsureStream(edit, table, now);
                 }
+
+                FollowOwnership(edit, before, table);
             }
             else
             {
@@ -196,8 +205,12 @@ public static partial class RegionRules
             return;
         }
 
+        // A mirror must not become a second writer (hazard G12).
+        table.IsReadOnly = table.Global.Ownership is not null;
         MakeIndependent(edit, before, table);
-        edit.Notices.Add(new CatalogNotice.ReplicaKept(table.Name, reason));
+        edit.Notices.Add(table.IsReadOnly
+            ? new CatalogNotice.MirrorKept(table.Name, reason)
+            : new CatalogNotice.ReplicaKept(table.Name, reason));
     }
 
     /// <summary>The table keeps the settings that it had in this region.</summary>
@@ -221,6 +234,7 @@ public static partial class RegionRules
         bool isRequested = own.DeletedVersion == held.Version
             || (own.Status == TableReplicaStatus.Deleting && own.Version == held.Version);
         return held.Status == TableReplicaStatus.Creating ? null
+            : merged.IsHidden(own) && merged.IsMirror() ? null // the new owner has all of its writes
             : !isRequested ? "another region has removed this replica as lost, or while this region was rolled back"
             : before.DeletionProtection ? "it has deletion protection, although another region deleted this replica"
             : before.DisassociatingSinceMs != 0 ? "it was being disassociated when another region deleted this replica"
@@ -274,6 +288,7 @@ public static partial class RegionRules
         draft.Global = global;
         ReplicaScaling.Adopt(draft);
         draft.Ttl = null;
+        draft.Stream = global.Ownership is null ? draft.Stream : null;
         draft.DeletionProtection = false;
         draft.AppliedVersion = 0;
         draft.LastStreamLabel = "";
@@ -285,7 +300,9 @@ public static partial class RegionRules
         }
 
         SettingConfirmations.Follow(new TableDefinition(), draft);
-        Outcome<TableDefinition> made = TableRules.CreateTable(edit, new() { Draft = draft }, now, random);
+        Outcome<TableDefinition> made = CheckMembership(edit, global) is { } unfit
+            ? unfit
+            : TableRules.CreateTable(edit, new() { Draft = draft }, now, random);
         if (made.Error is { } error)
         {
             return NoteAbsence(edit, theirs.Name, global, TableReplicaStatus.CreationFailed, error.Message);
@@ -293,6 +310,11 @@ public static partial class RegionRules
 
         edit.StoreAbsent(edit.ReadAbsentTables().Where(absent => !absent.Global.Id.Equals(global.Id)));
         RestoreOwnSettings(edit, made.Value, now, random);
+        if (global.Ownership is not null)
+        {
+            NoteStrongTable(edit);
+        }
+
         return made;
     }
 

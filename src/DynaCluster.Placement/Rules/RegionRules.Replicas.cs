@@ -20,6 +20,22 @@ public static partial class RegionRules
             return ApiErrors.DisassociationWithoutReplicas(table.Name);
         }
 
+        bool changesMembers = change.Replicas is [{ Action: ReplicaAction.Create or ReplicaAction.Delete }, ..];
+        if (changesMembers && (table.IsReadOnly || change.Consistency == StrongTables.Strong))
+        {
+            return table.IsReadOnly ? ApiErrors.TableWithoutOwner(table.Name) : CheckConversion(edit, table, change);
+        }
+
+        if (changesMembers && table.Global?.Ownership is not null)
+        {
+            return CheckMembers(edit, table, change);
+        }
+
+        if (change.DeleteWitness.Length > 0)
+        {
+            return ApiErrors.WitnessNotFound(change.DeleteWitness);
+        }
+
         foreach (ReplicaChange replica in change.Replicas)
         {
             bool isOwn = replica.Replica.Region == edit.Region;
@@ -39,7 +55,7 @@ public static partial class RegionRules
 
     private static ApiError? CheckNewReplica(CatalogEdit edit, TableDefinition table, TableReplica asked)
     {
-        List<RegionDefinition> regions = edit.ReadRegions();
+        List<RegionDefinition> regions = edit.ReadRegions().FindAll(static region => !region.IsStretch());
         return !regions.Exists(region => region.Name == asked.Region)
                 ? ApiErrors.RegionNotSupported(asked.Region, string.Join(", ", regions.Select(region => region.Name)))
             : FindReplica(table, asked.Region) is not null ? ApiErrors.ReplicaExists(table.Name)
@@ -78,11 +94,12 @@ public static partial class RegionRules
 
     /// <summary>Null: the region has none, or none any more.</summary>
     private static TableReplica? FindReplica(TableDefinition table, string region) => table.Global?.Replicas
-        .FirstOrDefault(replica => replica.Region == region && replica.Status != TableReplicaStatus.Removed);
+        .FirstOrDefault(replica => replica.Region == region && replica.Status != TableReplicaStatus.Removed
+            && !table.Global.IsHidden(replica));
 
     /// <summary>Whether another replica was recently copied from the region's current one.</summary>
     internal static bool IsSeed(TableDefinition table, string region, DateTimeOffset now, TimeSpan seedHold)
-        => table.Global is { } global && global.Replicas.Any(replica => replica.Seed == region
+        => table.Global is { Ownership: null } global && global.Replicas.Any(replica => replica.Seed == region
             && replica.IsDestination() && FindReplica(table, region)?.Version <= replica.Version
             && now.ToUnixTimeMilliseconds() - HybridTime.Milliseconds(replica.Version)
                 < (long)seedHold.TotalMilliseconds);
@@ -90,6 +107,19 @@ public static partial class RegionRules
     internal static bool ChangeReplicas(
         CatalogEdit edit, TableDefinition table, UpdateTableChange change, DateTimeOffset now, Random random)
     {
+        if (change.Consistency == StrongTables.Strong)
+        {
+            Convert(edit, table, change, now, random);
+            return true;
+        }
+
+        if (table.IsStrong() && change.Replicas is [{ Action: ReplicaAction.Delete }, ..]
+            && !DeletesOnlyFailed(table, change))
+        {
+            Dissolve(edit, table, change);
+            return true;
+        }
+
         foreach (ReplicaChange replica in change.Replicas)
         {
             switch (replica.Action)
@@ -114,10 +144,10 @@ public static partial class RegionRules
         return change.Replicas.Count > 0;
     }
 
-    /// <summary>Every replica has a stream: a table without one gets it.</summary>
+    /// <summary>Every replica has a stream, unless the table has an owner.</summary>
     private static void EnsureStream(CatalogEdit edit, TableDefinition table, DateTimeOffset now)
     {
-        if (table.Stream is null)
+        if (table.Stream is null && table.Global?.Ownership is null)
         {
             CatalogCounters counters = edit.ReadCounters();
             TableRules.BeginStream(edit, table, StreamView.NewAndOldImages, counters, now);
@@ -130,11 +160,7 @@ public static partial class RegionRules
         CatalogEdit edit, TableDefinition table, TableReplica asked, DateTimeOffset now, Random random)
     {
         EnsureStream(edit, table, now);
-        table.Global ??= new GlobalTable
-        {
-            Id = ByteString.CopyFrom(RandomIds.Guid(random).ToByteArray(bigEndian: true)),
-            OwnRegion = RegionId.Of(edit.Region),
-        };
+        table.Global ??= NewGlobalTable(edit, random);
         ulong version = GlobalTables.NextVersion(table.Global, now);
         if (table.Global.Own() is null)
         {
@@ -150,6 +176,12 @@ public static partial class RegionRules
         Override(table, made, asked);
         ReplicaScaling.Inherit(table, made.RegionId, now);
     }
+
+    private static GlobalTable NewGlobalTable(CatalogEdit edit, Random random) => new()
+    {
+        Id = ByteString.CopyFrom(RandomIds.Guid(random).ToByteArray(bigEndian: true)),
+        OwnRegion = RegionId.Of(edit.Region),
+    };
 
     private static TableReplica AddReplica(GlobalTable global, string region, ulong version)
     {

@@ -92,6 +92,11 @@ public static partial class RegionRules
                 return ApiErrors.RegionInUse(region.Name, name);
             }
 
+            if (global.IsMirror())
+            {
+                continue; // only the owner changes the members (hazard G12)
+            }
+
             TableDefinition before = table.Clone();
             if (change.Lost)
             {
@@ -109,6 +114,7 @@ public static partial class RegionRules
                 global.Own()!.Status = TableReplicaStatus.Active; // a stranded replica exists
             }
 
+            FollowOwnership(edit, before, table);
             TableRules.TellGroups(before, table);
             left.Add(table);
         }

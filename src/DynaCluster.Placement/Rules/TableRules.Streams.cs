@@ -25,7 +25,7 @@ public static partial class TableRules
 
     private static ApiError? CheckStream(TableDefinition table, UpdateTableChange change)
         => change.Stream is not { } stream ? null
-            : !stream.Enabled && table.IsGlobal() ? ApiErrors.StreamOfReplica
+            : !stream.Enabled && table.IsGlobal() && table.Global.Ownership is null ? ApiErrors.StreamOfReplica
             : stream.Enabled == table.Stream is null ? null
             : stream.Enabled ? ApiErrors.StreamEnabledAlready(table.Name)
             : ApiErrors.StreamDisabledAlready(table.Name);

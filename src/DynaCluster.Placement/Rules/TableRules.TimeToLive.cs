@@ -24,6 +24,11 @@ public static partial class TableRules
             return ApiErrors.TableInUse(change.Table, StatusWord(table.Status));
         }
 
+        if (table.Global?.IsMirror() == true)
+        {
+            return ApiErrors.NotOwner;
+        }
+
         if (CheckTimeToLive(table.Ttl ?? new TableTtl(), change, now, interval) is { } error)
         {
             return error;

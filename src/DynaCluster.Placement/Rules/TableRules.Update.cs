@@ -26,7 +26,8 @@ public static partial class TableRules
                 change.Name, StatusWord(table.Status == TableStatus.Active ? TableStatus.Updating : table.Status));
         }
 
-        ApiError? error = IndexRules.CheckAttributeDefinitions(table, change) ?? CheckThroughput(table.AsHere(), change)
+        ApiError? error = RegionRules.CheckOwner(table, change)
+            ?? IndexRules.CheckAttributeDefinitions(table, change) ?? CheckThroughput(table.AsHere(), change)
             ?? IndexRules.CheckGlobalIndexes(table, change) ?? CheckStream(table, change)
             ?? RegionRules.CheckReplicas(edit, table, change, now, seedHold)
             ?? EncryptionRules.CheckTable(edit, table, change)
@@ -64,6 +65,7 @@ public static partial class TableRules
         UnitChanges.KeepWarm(before, table);
         SharedSettings.Stamp(before, table, now);
         ReplicaScaling.Publish(table, now);
+        RegionRules.FollowOwnership(edit, before, table);
         TellGroups(before, table);
         edit.Store(table);
         return WithUnitsOf(before, table.Clone());

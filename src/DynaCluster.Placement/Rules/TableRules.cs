@@ -99,7 +99,8 @@ public static partial class TableRules
                 return table;
             case TableStatus.Creating when table.ImportJob != 0:
                 return CancelImport(edit, table, now);
-            case TableStatus.Creating when table.Global?.IsStranded() == true:
+            case TableStatus.Creating when table.Global is { } global
+                && (global.IsStranded() || global.IsOwnerless(edit.ReadRegions())):
                 break; // it would never become ACTIVE
             case TableStatus.Updating when table.GlobalIndexes.Any(static one => one.Status != IndexStatus.Active):
                 return ApiErrors.IndexesInUse;
@@ -109,9 +110,10 @@ public static partial class TableRules
                 return ApiErrors.TableInUse(change.Name, StatusWord(table.Status));
         }
 
-        if (table.DeletionProtection)
+        if ((table.DeletionProtection ? ApiErrors.TableProtected() : RegionRules.CheckOwnedDeletion(edit, table))
+            is { } error)
         {
-            return ApiErrors.TableProtected();
+            return error;
         }
 
         if (table.GlobalIndexes.Any(index => index.Status != IndexStatus.Active))

@@ -59,6 +59,7 @@ public sealed class PolicyAction
         ("dynacluster", "ConfirmNode RejoinRegion RetireCluster", 15),
         ("dynamodb", "BulkPutItems CancelBulkOperation DescribeBulkOperation ListBulkOperations", 16),
         ("dynamodb", "DisassociateTableReplica StartBulkOperation", 16),
+        ("dynacluster", "PromoteTable DiscardTable", 17),
         ("iam", IamNames, 0), ("kinesis", "DescribeStream DescribeStreamSummary PutRecord PutRecords", 0),
         ("dax", "BatchGetItem BatchWriteItem ConditionCheckItem DeleteItem GetItem PutItem Query Scan UpdateItem", 0),
     }.SelectMany(static service => service.All.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)

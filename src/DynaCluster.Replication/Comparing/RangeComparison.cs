@@ -13,6 +13,7 @@ internal delegate Task<RangeDigestResponse> DigestRange(RangeDigestRequest reque
 internal sealed class RangeComparison(DigestRange own, DigestRange other)
 {
     private const int FirstSlices = 64;
+    private const int RecheckedAtOnce = 64;
 
     /// <summary>Tombstones later than this time are compared too. If null, only items are compared.</summary>
     public ulong? TombstonesAbove { get; init; }
@@ -42,6 +43,22 @@ internal sealed class RangeComparison(DigestRange own, DigestRange other)
             width = (ulong)Math.Clamp(
                 width * ((double)Limits.ComparedVersionsWanted / Math.Max(versions, 1)), 1, long.MaxValue);
         }
+    }
+
+    /// <summary>Compares ranges that have differed again, many at a time, and returns the parts that still differ.
+    /// </summary>
+    public async Task<List<HashRange>> RecheckAsync(List<HashRange> ranges, CancellationToken token)
+    {
+        List<HashRange> differing = [];
+        foreach (HashRange[] some in ranges.Chunk(RecheckedAtOnce))
+        {
+            List<HashRange>[] found = [.. some.Select(static _ => new List<HashRange>())];
+            await Task.WhenAll(some.Zip(
+                found, (range, parts) => new RangeComparison(own, other).CompareAsync(range, parts, token)));
+            differing.AddRange(found.SelectMany(static parts => parts));
+        }
+
+        return differing;
     }
 
     /// <returns>The number of versions in the slice, on the side that has more.</returns>

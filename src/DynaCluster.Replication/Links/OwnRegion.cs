@@ -21,6 +21,8 @@ internal static class OwnRegion
             ClusterId = catalog.Cluster.ClusterId,
             Account = catalog.Cluster.Account,
             Encrypts = catalog.CanEncrypt(),
+            Level = FeatureLevels.Held(catalog.Nodes.Values),
+            StretchZones = { catalog.Cluster.StretchZones },
             Authorities = { trust?.OwnAuthorities ?? [] },
         };
         own.Endpoints.Add(catalog.Nodes.Values

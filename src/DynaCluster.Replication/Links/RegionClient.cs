@@ -60,6 +60,23 @@ public sealed class RegionClient : IRegionChannel, IDisposable
             static (region, message, options) => region.VersionsAsync(message, options), request,
             Limits.RegionReadDuration, token);
 
+    public async ValueTask<GatewayResponse> CallGatewayAsync(
+        GatewayRequest request, TimeSpan timeout, CancellationToken token)
+    {
+        using CancellationTokenSource deadline = new(timeout, _time);
+        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, token);
+        try
+        {
+            return await _clients[0].CallGatewayAsync(
+                request, new CallOptions(s_headers, null, linked.Token, MessageCompression.Of(request)));
+        }
+        catch (Exception e) when (e is RpcException or ObjectDisposedException)
+        {
+            token.ThrowIfCancellationRequested();
+            return new() { Error = new() { Fate = WasNotServed(e) ? RequestFate.NotApplied : RequestFate.Unknown } };
+        }
+    }
+
     /// <returns>The policy and tags of the region's replica; null if it has none, or does not respond.</returns>
     public async Task<AccessRecord?> FindReplicaPolicyAsync(ReplicaPolicyRequest request, CancellationToken token)
     {
@@ -83,6 +100,19 @@ public sealed class RegionClient : IRegionChannel, IDisposable
         }
     }
 
+    /// <summary>Only a failure to connect, or a rejection of the caller, proves that (hazard G2).</summary>
+    private static bool WasNotServed(Exception failure) => failure
+        is RpcException { StatusCode: StatusCode.PermissionDenied or StatusCode.Unimplemented }
+        or RpcException { Status: { StatusCode: StatusCode.Unavailable, Detail: "Error connecting to subchannel." } }
+        or RpcException
+        {
+            Status.DebugException: HttpRequestException
+            {
+                HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
+                    or HttpRequestError.SecureConnectionError,
+            },
+        };
+
     private static GrpcChannel Open(string endpoint, ChannelTls? tls) => GrpcChannels.Open(
         endpoint,
         new ChannelSettings
@@ -93,6 +123,7 @@ public sealed class RegionClient : IRegionChannel, IDisposable
             WindowBytes = Limits.LinkWindowBytes,
             ReceiveBytesMax = Limits.GrpcMessageBytesMax,
             SendBytesMax = Limits.GrpcMessageBytesMax,
+            HasManyCalls = true,
             Tls = tls,
         });
 

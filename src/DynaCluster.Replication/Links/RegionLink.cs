@@ -29,6 +29,9 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
 
     public LinkHealth Health => _health;
 
+    /// <summary>What a stretch cluster last said about itself; null while it is unreachable.</summary>
+    public StretchHealth? Stretch { get => Health.IsReachable ? field : null; set; }
+
     /// <summary>The region's latest report on each of its tables, by global table id.</summary>
     public ImmutableDictionary<ByteString, GlobalTableNews> News => _news;
 

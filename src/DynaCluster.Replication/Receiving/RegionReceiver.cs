@@ -65,6 +65,11 @@ internal sealed class RegionReceiver(ReplicatorParts parts)
             };
         }
 
+        if (table.Definition.Global.Ownership is { } ownership && ownership.Owner != delivery.Region)
+        {
+            return Later("this region does not know the sender as the owner of the table");
+        }
+
         // Reject writes from before the sender was removed from the table: they may be older than purged tombstones.
         return table.Definition.Global.Find(delivery.Region) is { } sender && sender.IsDestination()
             && sender.Version == delivery.Membership
@@ -111,7 +116,7 @@ internal sealed class RegionReceiver(ReplicatorParts parts)
         ReplicationRequest batch = new()
         {
             Group = changes.Key,
-            Batch = new ReplicatedBatchRequest { Target = target },
+            Batch = new ReplicatedBatchRequest { Target = target, IsComplete = table.Schema.OwnerEpoch != 0 },
         };
         batch.Batch.Changes.Add(changes);
         return batch;

@@ -3,6 +3,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Replication.Comparing;
 using DynaCluster.Replication.Links;
+using DynaCluster.Replication.Owners;
 using DynaCluster.Replication.Receiving;
 using DynaCluster.Replication.Sync;
 using Google.Protobuf;
@@ -30,6 +31,33 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
     public override Task<RejoinRegionResponse> RejoinRegion(RejoinRegionRequest request, ServerCallContext context)
         => new RegionRejoin(parts.Role, parts.Links).RunAsync(request, context.CancellationToken);
 
+    public override async Task<DiscardTableResponse> DiscardTable(
+        DiscardTableRequest request, ServerCallContext context)
+    {
+        if (!parts.Role.Catalog.Current.Cluster.IsStretch())
+        {
+            return new() { Refusal = "This is not a stretch cluster. Give one of its nodes as --endpoint." };
+        }
+
+        Outcome<TableDefinition> deleted = await parts.Role.Client.ChangeTableAsync(
+            request.Table, new() { DeleteTable = new() { Name = request.Table } }, context.CancellationToken);
+        return new() { Refusal = deleted.Error?.Message ?? "" };
+    }
+
+    public override async Task<PromoteTableResponse> PromoteTable(
+        PromoteTableRequest request, ServerCallContext context)
+    {
+        if (!parts.Role.Catalog.Current.Reaches(NodeDefinition.StrongLevel))
+        {
+            return new() { Refusal = ApiErrors.NoMirror(request.Table).Message }; // an older leader lacks the change
+        }
+
+        CatalogRequest change = new() { PromoteTable = new() { Table = request.Table } };
+        Outcome<TableDefinition> promoted =
+            await parts.Role.Client.ChangeCatalogAsync(change, context.CancellationToken);
+        return new() { Refusal = promoted.Error?.Message ?? "" };
+    }
+
     public override Task<RegionStatusResponse> RegionStatus(RegionStatusRequest request, ServerCallContext context)
         => Task.FromResult(Status());
 
@@ -41,6 +69,7 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
             Own = OwnRegion.Of(catalog),
             RolledBackWitness = catalog.Cluster.RegionStanding?.Witness ?? "",
             StoppedTables = { RegionRejoin.StoppedTables(catalog).Select(static table => table.Name) },
+            StrongTables = { new StrongStatus(parts.Role, parts.Links, parts.Survey, parts.Probe).Tables() },
         };
         response.Regions.Add(parts.Links.All.Select(link => ReportOf(catalog, link))
             .Concat(UnregisteredRegions(catalog))
@@ -137,4 +166,6 @@ internal sealed record RegionAdminParts(
     ReplicatorParts Role, RegionLinks Links, GroupSurvey Survey, RegionRanges Ranges)
 {
     public RegionTrust Trust { get; init; } = RegionTrust.None;
+
+    public LeaderProbe Probe { get; init; } = new(Role);
 }

@@ -65,6 +65,7 @@ internal sealed class RegionRejoin(ReplicatorParts parts, RegionLinks links)
         .. links.All.Where(IsIntact).OrderByDescending(link => link.Definition.Name == preferred)
             .SelectMany(static link => link.News.Values.Select(static news => news.Definition))
             .Where(table => table.Global.Own() is { Status: TableReplicaStatus.Active }
+                && !table.Global.IsMirror() // it ships nothing
                 && table.Global.Find(RegionId.Of(catalog.Cluster.Region))?.IsDestination() == true)
             .DistinctBy(static table => table.Global.Id).OrderBy(static table => table.Name, StringComparer.Ordinal),
     ];
@@ -75,6 +76,12 @@ internal sealed class RegionRejoin(ReplicatorParts parts, RegionLinks links)
         if (!catalog.IsRolledBack)
         {
             return $"{own} is not rolled back. Run the command in the region that `dyna region status` names.";
+        }
+
+        if (catalog.Cluster.IsStretch())
+        {
+            return "A stretch cluster cannot rejoin. Promote a replica of each of its tables, and create a new stretch "
+                + "cluster; see docs/runbooks/strong-tables.md.";
         }
 
         if (links.All.FirstOrDefault(static link => link.Health.Problem == LinkHealth.OwnClone) is { } witness)

@@ -51,6 +51,12 @@ internal sealed class RegionsEndpoint(RegionsServiceParts parts) : Regions.Regio
         return RespondAsync(_service.PolicyAsync(request, context.CancellationToken), context);
     }
 
+    public override Task<GatewayResponse> CallGateway(GatewayRequest request, ServerCallContext context)
+    {
+        _callers.Admit(context.GetHttpContext(), request.Region);
+        return RespondAsync(_service.CallGatewayAsync(request, context.CancellationToken), context);
+    }
+
     private static async Task<TResponse> RespondAsync<TResponse>(Task<TResponse> pending, ServerCallContext context)
         where TResponse : IMessage
     {

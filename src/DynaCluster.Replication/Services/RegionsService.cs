@@ -3,6 +3,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Replication.Links;
+using DynaCluster.Replication.Owners;
 using DynaCluster.Replication.Receiving;
 using DynaCluster.Replication.Sync;
 using Google.Protobuf;
@@ -80,7 +81,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         RegionLink link = Find(request.Region.Id, request.Region.ClusterId);
         if (MayExchange(link, request.Runs))
         {
-            parts.Gossip.Hear(link, request.Tables);
+            parts.Gossip.Hear(link, request.Tables.Concat(request.OwnedTables));
             await parts.Gossip.LearnAsync(link, request.Region, token); // its endpoints may have changed
             await parts.Gossip.MergeAsync(link.News.Values, token);
         }
@@ -91,8 +92,9 @@ internal sealed class RegionsService(RegionsServiceParts parts)
             Runs = Witness.Present(),
             Witnessed = Witness.WitnessedOf(link.Definition),
             ReachesIntact = link.Health.IsReachable,
+            Stretch = StrongStatus.OwnHealth(parts.Role, parts.Gossip.Probe),
         };
-        response.Tables.Add(parts.Gossip.ComposeFor(link));
+        parts.Gossip.ComposeFor(link, response.Tables, response.OwnedTables);
         response.ClockMs = parts.Role.Time.GetUtcNow().ToUnixTimeMilliseconds();
         return response;
     }
@@ -128,6 +130,12 @@ internal sealed class RegionsService(RegionsServiceParts parts)
 
         AccessRecord? policy = catalog.Access.Find(AccessKind.TablePolicy, AccessRecords.NameOf(table.Id));
         return new() { Replica = AccessRules.RulesOf(table, parts.Gossip.Trust.AsksForCredentials() ? policy : null) };
+    }
+
+    public Task<GatewayResponse> CallGatewayAsync(GatewayRequest request, CancellationToken token)
+    {
+        Find(request.Region, request.ClusterId);
+        return parts.Gateway.AnswerAsync(request, token);
     }
 
     /// <summary>A clone must neither deliver writes nor attract shipments to its endpoints (hazard X5).</summary>
@@ -173,4 +181,6 @@ internal sealed record RegionsServiceParts(ReplicatorParts Role, RegionLinks Lin
     public required RegionReceiver Receiver { get; init; }
 
     public required RegionRanges Ranges { get; init; }
+
+    public Gateway Gateway { get; } = new(Role);
 }

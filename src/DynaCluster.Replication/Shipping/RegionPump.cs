@@ -31,7 +31,7 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
 
         CatalogSnapshot catalog = parts.Catalog.Current;
         HashSet<uint> ownGroups = [.. catalog.Cluster.Groups.Select(static range => range.Group)
-            .Where(group => IsResponsibleFor(catalog, group))];
+            .Where(group => parts.IsResponsibleFor(catalog, group))];
         List<(LaneKey Lane, RegionLink Link)> chosen = [];
         foreach (TableEntry table in catalog.GlobalTables.Values.OrderBy(static table => table.Schema.Id))
         {
@@ -69,16 +69,9 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
     /// id if the leader's node is not a replicator.
     /// </summary>
     private bool IsReporter(CatalogSnapshot catalog, uint group)
-        => IsResponsibleFor(catalog, group) && (parts.LeaderOf(group) == parts.Node
+        => parts.IsResponsibleFor(catalog, group) && (parts.LeaderOf(group) == parts.Node
             || catalog.Nodes.Values.Where(static node => node is { State: NodeState.Active, Replicator: true })
                 .Min(static node => node.Id) == parts.Node);
-
-    private bool IsResponsibleFor(CatalogSnapshot catalog, uint group)
-    {
-        ulong leader = parts.LeaderOf(group);
-        return leader == parts.Node
-            || (leader != 0 && catalog.Nodes.GetValueOrDefault(leader) is not { Replicator: true });
-    }
 
     /// <summary>
     /// Whether this node takes over a lane that no node is shipping. The responsible node may be cut off from the other

@@ -52,7 +52,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             _backoff.Reset();
             if (step == LaneStep.Shipped)
             {
-                await Task.Delay(Limits.ShipmentGather, parts.Role.Time, token);
+                await Task.Delay(FindTable()?.Schema.ShipmentGather ?? Limits.ShipmentGather, parts.Role.Time, token);
             }
         }
     }

@@ -28,12 +28,14 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     /// Polls every group. If a group does not respond, its previous report is kept, which is safe because progress only
     /// increases.
     /// </summary>
-    public async Task PollAsync(CancellationToken token)
+    /// <param name="horizons">The purge horizons of mirrors, which have no lanes that could carry them.</param>
+    public async Task PollAsync(Dictionary<uint, ulong> horizons, CancellationToken token)
     {
+        ShippingStatusRequest request = new() { PurgeHorizons = { horizons } };
         CatalogSnapshot catalog = parts.Catalog.Current;
         (uint Group, ulong Epoch)[] groups = [.. catalog.Map?.Owners ?? []];
         ShippingStatusResponse?[] responses =
-            await Task.WhenAll(groups.Select(one => FetchStatusAsync(one.Group, one.Epoch, token)));
+            await Task.WhenAll(groups.Select(one => FetchStatusAsync(one.Group, one.Epoch, request, token)));
         ImmutableDictionary<uint, ILookup<uint, ShippingState>> before = _groups;
         _groups = groups.Select(static one => one.Group).Zip(responses)
             .Where(one => one.Second is not null || before.ContainsKey(one.First))
@@ -87,6 +89,7 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
                    Membership = destination.Membership,
                    Copied = !isBehind && shipped.All(static state => state!.Place.Copied), // none is null
                    Floor = isBehind ? 0 : shipped.Min(static state => state!.Floor),
+                   LagMs = table.Schema.OwnerEpoch == 0 ? 0 : shipped.Max(state => LagOf(state!)),
                };
     }
 
@@ -155,14 +158,15 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
         _lags.Note(parts.Time.GetTimestamp() / parts.Time.TimestampFrequency, lags);
     }
 
-    private async Task<ShippingStatusResponse?> FetchStatusAsync(uint group, ulong epoch, CancellationToken token)
+    private async Task<ShippingStatusResponse?> FetchStatusAsync(
+        uint group, ulong epoch, ShippingStatusRequest request, CancellationToken token)
     {
         using CancellationTokenSource timeout = new(Limits.RegionAnswerDuration, parts.Time);
         using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         try
         {
             ReplicationResponse response = await parts.Partitions.AskAsync(
-                new ReplicationRequest { Group = group, RangeEpoch = epoch, Status = new() }, linked.Token);
+                new ReplicationRequest { Group = group, RangeEpoch = epoch, Status = request }, linked.Token);
             return response.Error is null ? response.Status : null;
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)

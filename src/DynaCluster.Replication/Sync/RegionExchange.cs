@@ -28,7 +28,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
                 Runs = gossip.Witness.Present(),
                 ClockMs = parts.Time.GetUtcNow().ToUnixTimeMilliseconds(),
             };
-            request.Tables.Add(gossip.ComposeFor(link));
+            gossip.ComposeFor(link, request.Tables, request.OwnedTables);
             await ExchangeAsync(request, token);
 
             // Pause briefly, so that changes that occur close together are sent in one exchange.
@@ -73,7 +73,8 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
 
         TimeSpan roundTrip = parts.Time.GetElapsedTime(startedAt);
         long respondedAt = (parts.Time.GetUtcNow() - (roundTrip / 2)).ToUnixTimeMilliseconds();
-        gossip.Hear(link, response.Tables);
+        gossip.Hear(link, response.Tables.Concat(response.OwnedTables));
+        link.Stretch = response.Stretch;
         if (link.Reach(roundTrip, response.ClockMs - respondedAt))
         {
             parts.Log.RegionReached(link.Definition.Name, roundTrip.TotalMilliseconds);
@@ -124,7 +125,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
 
         if (isAccused || parts.Catalog.Current.IsRolledBack)
         {
-            gossip.Hear(link, response.Tables); // a rejoin copies from these definitions
+            gossip.Hear(link, response.Tables.Concat(response.OwnedTables)); // a rejoin copies from these
             link.Lose(response.ReachesIntact ? LinkHealth.OwnClone : LinkHealth.OwnRollback);
             return false;
         }

@@ -14,6 +14,8 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
 {
     public RegionTrust Trust { get; init; } = RegionTrust.None;
 
+    public LeaderProbe Probe { get; } = new(parts);
+
     public RegionWitness Witness { get; } = new(parts);
 
     /// <summary>
@@ -45,13 +47,22 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
                 || MayTouch(link.Id, own))));
 
     /// <summary>Builds the reports on all tables that the region has, or may believe it has.</summary>
-    public IEnumerable<GlobalTableNews> ComposeFor(RegionLink link)
+    /// <param name="owned">Receives those with an owner, which an earlier version must not see (hazard G7).</param>
+    public void ComposeFor(RegionLink link, ICollection<GlobalTableNews> tables, ICollection<GlobalTableNews> owned)
     {
         CatalogSnapshot catalog = parts.Catalog.Current;
-        return catalog.GlobalTables.Values
+        foreach (GlobalTableNews news in catalog.GlobalTables.Values
             .Where(table => Trust.Own is null || table.Definition.Global.Find(link.Id) is not null).Select(Compose)
-            .Concat(catalog.AbsentTables.Select(static absent => new GlobalTableNews { Definition = absent }));
+            .Concat(catalog.AbsentTables.Select(static absent => new GlobalTableNews { Definition = absent })))
+        {
+            (news.Definition.Global.Ownership is null ? tables : owned).Add(news);
+        }
     }
+
+    /// <summary>The purge horizons of this region's mirrors, by table id.</summary>
+    public Dictionary<uint, ulong> HorizonsOfMirrors() => parts.Catalog.Current.GlobalTables.Values
+        .Where(static table => table.Schema.RemoteOwner != 0)
+        .ToDictionary(static table => table.Schema.Id, table => MergeOf(table).PurgeHorizon());
 
     /// <summary>Combines this region's report on a table with the latest reports of the others.</summary>
     public TableMerge MergeOf(TableEntry table)
@@ -78,6 +89,11 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
         foreach (GlobalTableNews news in tables)
         {
             CatalogSnapshot catalog = parts.Catalog.Current;
+            if (news.Definition.Global.Ownership is not null && !catalog.Reaches(NodeDefinition.StrongLevel))
+            {
+                continue; // an older leader of the catalog would create a replica that accepts writes
+            }
+
             MergeTableChange change = new() { Theirs = news.Definition, EnforcesPolicies = Trust.AsksForCredentials() };
             if (catalog.GlobalTables.TryGetValue(news.Definition.Global.Id, out TableEntry? own))
             {
@@ -109,13 +125,13 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
         RegionDefinition known = link.Definition, renewed = known.Clone();
         RegionRules.SetEndpoints(renewed, [.. received?.Endpoints ?? [], .. known.Endpoints]);
         if (received is null || (renewed.Endpoints.All(known.Endpoints.Contains)
-            && received.Encrypts == known.Encrypts
+            && (received.Encrypts, received.Level) == (known.Encrypts, known.Level)
             && (received.Authorities.Count == 0 || received.Authorities.Equals(known.Authorities))))
         {
             return;
         }
 
-        renewed.Encrypts = received.Encrypts;
+        (renewed.Encrypts, renewed.Level) = (received.Encrypts, received.Level);
         renewed.Authorities.Clear();
         renewed.Authorities.Add(received.Authorities);
         Outcome<TableDefinition> outcome = await parts.Client.ChangeCatalogAsync(
@@ -133,6 +149,8 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
             Definition = SharedSettings.WithoutLocalFields(table.Definition),
             MaySendExpiries = survey.MaySendExpiries(table.Definition),
             HasPlaintext = table.Definition.Encryption is not null && !parts.Catalog.Current.IsEncrypted(),
+            LacksZones =
+                parts.Catalog.Current.Cluster.IsStretch() && !(Probe.IsServing && parts.Catalog.Current.SpansZones()),
         };
         news.Destinations.Add(survey.DestinationsOf(table));
         return news;

@@ -20,7 +20,8 @@ internal sealed class TableMerge(GlobalTable own, IReadOnlyDictionary<uint, Glob
     /// </summary>
     public ulong PurgeHorizon()
     {
-        if (_members.Any(static member => member.Status == TableReplicaStatus.Creating)
+        if (own.Ownership is { Successor: not 0 } // the successor must write above every tombstone (hazard G22)
+            || _members.Any(static member => member.Status == TableReplicaStatus.Creating)
             || !Pairs().All(pair => Find(pair.Source, pair.Destination) is { Copied: true })
             || !_members.All(member => reports.TryGetValue(member.RegionId, out GlobalTableNews? news)
                 && _members.Select(IdentityOf).SequenceEqual(
@@ -47,6 +48,7 @@ internal sealed class TableMerge(GlobalTable own, IReadOnlyDictionary<uint, Glob
     /// </summary>
     public IEnumerable<CopiedReplica> Copied()
         => _members.Where(member => member.Status == TableReplicaStatus.Creating
+                && !own.IsMirror() && own.Ownership is not { Successor: not 0 }
                 && _members.Any(static source => source.Status == TableReplicaStatus.Active)
                 && Pairs().Where(pair => pair.Destination == member)
                     .All(pair => Find(pair.Source, member) is { Copied: true } && KnowsSameMembers(pair.Source)))
@@ -77,7 +79,7 @@ internal sealed class TableMerge(GlobalTable own, IReadOnlyDictionary<uint, Glob
     private IEnumerable<(TableReplica Source, TableReplica Destination)> Pairs()
         => from source in _members
            from destination in _members
-           where source != destination
+           where source != destination && (own.Ownership?.Owner ?? source.RegionId) == source.RegionId
            select (source, destination);
 
     /// <summary>

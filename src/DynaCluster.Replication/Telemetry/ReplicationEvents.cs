@@ -33,4 +33,14 @@ internal static partial class ReplicationEvents
         Message = "A replication task failed and is restarted: {Part}. If this repeats, report it as a bug with this "
             + "exception")]
     public static partial void ReplicationFaulted(this ILogger log, string part, Exception fault);
+
+    [LoggerMessage(EventName = "TableHandedOver", Level = LogLevel.Information,
+        Message = "Table {Table} is now owned by {Successor}; it was sealed for {Milliseconds:F0} ms")]
+    public static partial void TableHandedOver(
+        this ILogger logger, string table, string successor, double milliseconds);
+
+    [LoggerMessage(EventName = "HandoverDelayed", Level = LogLevel.Warning,
+        Message = "Table {Table} has not changed its consistency mode yet, because {Reason}. It serves requests again, "
+            + "and the change is retried. See `dyna region status`")]
+    public static partial void HandoverDelayed(this ILogger logger, string table, string reason);
 }

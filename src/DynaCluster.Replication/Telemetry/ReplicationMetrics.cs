@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Metrics;
 
 namespace DynaCluster.Replication.Telemetry;
@@ -31,6 +32,21 @@ internal sealed class ReplicationMetrics : IDisposable
         {
             _latency.Record(milliseconds, Tags(table, region));
         }
+    }
+
+    /// <param name="clusters">The stretch clusters; one that is unreachable has no health.</param>
+    public void ObserveStrongTables(
+        Func<IEnumerable<(string Name, StretchHealth? Health)>> clusters, Func<IEnumerable<StrongTableReport>> tables)
+    {
+        _meter.Observe(StrongMetricList.StrongQuorum, () => clusters()
+            .Select(static one => Instruments.Of(one.Health?.HasQuorum == true, one.Name)));
+        _meter.Observe(StrongMetricList.StrongRegions, () => clusters()
+            .Select(static one => Instruments.Of(one.Health?.ReachedZones.Count ?? 0, one.Name)));
+        _meter.Observe(StrongMetricList.StrongLag, () =>
+            from table in tables()
+            from mirror in table.Mirrors
+            where mirror.State != "unknown"
+            select Instruments.Of(mirror.LagMs / 1000.0, table.Table, mirror.Region));
     }
 
     public void Dispose() => _meter.Dispose();

@@ -45,7 +45,7 @@ internal sealed class DescribeTableReplicaAutoScalingOperation(RouterContext con
 
         TableAutoScalingDescription description =
             new() { TableName = table.Name, TableStatus = TableWords.Of(table.Status) };
-        description.Replicas.Add(table.Global.Replicas.Where(static one => one.Status != TableReplicaStatus.Removed)
+        description.Replicas.Add(table.Global.Visible()
             .Select(replica => new ReplicaAutoScalingDescription
             {
                 RegionName = replica.Region,

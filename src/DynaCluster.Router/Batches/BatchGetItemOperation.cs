@@ -99,7 +99,7 @@ internal sealed class BatchGetItemOperation(ItemContext context)
                 ItemKey key = table.Keys[i];
                 reads[next++] = table.Throttled[i] is { } throttled
                     ? Task.FromResult<Outcome<GetResponse>>(throttled)
-                    : Context.Router.Partitions.AskAsync(key.Hash, table.Requests[i], token).AsTask();
+                    : Context.Items.GetAsync(key.Hash, table.Requests[i], token).AsTask();
             }
         }
 

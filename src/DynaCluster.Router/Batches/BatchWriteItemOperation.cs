@@ -87,7 +87,7 @@ internal sealed class BatchWriteItemOperation(ItemContext context)
                 }
 
                 bytes += request.Item.Length;
-                writes[next++] = Context.Router.Partitions.AskAsync(key.Hash, request, token).AsTask();
+                writes[next++] = Context.Items.WriteAsync(key.Hash, request, token).AsTask();
             }
         }
 
@@ -104,6 +104,7 @@ internal sealed class BatchWriteItemOperation(ItemContext context)
         {
             TableCharges charges = Context.Router.Charges(access, call.Tables[i].Schema);
             answers[i] = new WriteResponse?[call.Tables[i].Writes.Length];
+            ConsumedUnits charged = default;
             for (int w = 0; w < answers[i].Length; w++)
             {
                 Outcome<WriteResponse> outcome = outcomes[next++];
@@ -111,7 +112,9 @@ internal sealed class BatchWriteItemOperation(ItemContext context)
                 {
                     processed++;
                     answers[i][w] = outcome.Value;
-                    units[i].Add(WriteUnits.Of(outcome.Value));
+                    ConsumedUnits consumed = WriteUnits.Of(outcome.Value);
+                    units[i].Add(consumed);
+                    charged.Add(outcome.Value.IsMirrored ? default : consumed);
                     continue;
                 }
 
@@ -120,7 +123,7 @@ internal sealed class BatchWriteItemOperation(ItemContext context)
                 failure ??= BatchOutcome.IsUnprocessed(error) ? null : error;
             }
 
-            charges.Charge(units[i], isWrite: true); // what has been written is charged even if the request fails
+            charges.Charge(charged, isWrite: true); // what has been written is charged even if the request fails
         }
 
         return failure is not null ? failure

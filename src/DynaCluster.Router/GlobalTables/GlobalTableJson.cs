@@ -12,8 +12,7 @@ namespace DynaCluster.Router.GlobalTables;
 internal static class GlobalTableJson
 {
     /// <summary>By region name; those that were removed are not among them.</summary>
-    public static IEnumerable<TableReplica> ReplicasOf(TableDefinition table)
-        => table.Global.Replicas.Where(replica => replica.Status != TableReplicaStatus.Removed);
+    public static IEnumerable<TableReplica> ReplicasOf(TableDefinition table) => table.Global.Visible();
 
     public static void WriteDescription(Utf8JsonWriter json, TableDefinition table, RouterOptions options)
     {

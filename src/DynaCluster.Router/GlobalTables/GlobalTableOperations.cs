@@ -43,6 +43,6 @@ public static class GlobalTableOperations
             ? table
             : null;
 
-    internal static bool HasReplica(this TableDefinition table, string? region) => table.Global.Replicas.Any(
-        replica => replica.Region == region && replica.Status != TableReplicaStatus.Removed);
+    internal static bool HasReplica(this TableDefinition table, string? region)
+        => table.Global.Visible().Any(replica => replica.Region == region);
 }

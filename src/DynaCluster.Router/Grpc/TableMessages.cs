@@ -17,6 +17,7 @@ internal static class TableMessages
             StreamSpecification = request.StreamSpecification,
             GlobalSecondaryIndexUpdates = { request.GlobalSecondaryIndexUpdates.Select(ActionsOf) },
             ReplicaUpdates = { request.ReplicaUpdates.Select(ReplicaMessages.InputOf) },
+            GlobalTableWitnessUpdates = { request.GlobalTableWitnessUpdates },
         };
         if (request.HasTableName)
         {
@@ -41,6 +42,11 @@ internal static class TableMessages
         if (request.HasDisassociationProtectionEnabled)
         {
             input.DisassociationProtectionEnabled = request.DisassociationProtectionEnabled;
+        }
+
+        if (request.HasMultiRegionConsistency)
+        {
+            input.MultiRegionConsistency = request.MultiRegionConsistency;
         }
 
         return input;
@@ -71,6 +77,8 @@ internal static class TableMessages
         Replicas = { table.Replicas.Select(ReplicaMessages.Describe) },
         RestoreSummary = table.RestoreSummary,
         DisassociationProtectionEnabled = table.DisassociationProtectionEnabled,
+        MultiRegionConsistency = table.MultiRegionConsistency,
+        GlobalTableWitnesses = { table.GlobalTableWitnesses },
     };
 
     private static GlobalIndexDescription Describe(GlobalIndexDetails index)

@@ -201,6 +201,8 @@ public static class Rights
         Bridged("RegionAdmin/AddRegion", s_clusterChange, WholeRequest),
         Bridged("RegionAdmin/RemoveRegion", s_clusterChange, WholeRequest),
         Operator("RegionAdmin/RejoinRegion", s_clusterChange, WholeRequest),
+        Operator("RegionAdmin/PromoteTable", s_clusterChange, WholeRequest),
+        Operator("RegionAdmin/DiscardTable", s_clusterChange, WholeRequest),
         Operator("RegionAdmin/InviteRegion", s_secretChange, WholeRequest),
         Operator("RegionAdmin/AcceptInvitation", s_secretChange, Part<AcceptInvitationRequest>(one => one.Region)),
         Bridged("Backups/ArchiveStatus", s_clusterRead, Resources),
@@ -227,6 +229,7 @@ public static class Rights
         Operator("Regions/Digest", s_open with { IsByCertificate = true }, Resources),
         Operator("Regions/Versions", s_open with { IsByCertificate = true }, Resources),
         Operator("Regions/ReplicaPolicy", s_open with { IsByCertificate = true }, Resources),
+        Operator("Regions/CallGateway", s_open with { IsByCertificate = true }, Resources),
         Operator("Regions/Forward", s_open with { IsByCertificate = true }, Resources),
         Row("dynacluster:CheckPermission", s_open, WholeRequest, OperatorPrefix),
         Row(

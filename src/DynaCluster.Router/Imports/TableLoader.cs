@@ -194,7 +194,8 @@ public sealed class TableLoader(RouterContext context)
         foreach (Checked[] some in LastOfEachKey(rows).Chunk(WritesAtOnce))
         {
             Outcome<WriteResponse>[] answers = await SendAsync(schema, some, admitted, token);
-            foreach (Outcome<WriteResponse> answer in answers.Where(static one => one.Error is null))
+            foreach (Outcome<WriteResponse> answer in answers
+                .Where(static one => one is { Error: null, Value.IsMirrored: false }))
             {
                 charges.Charge(WriteUnits.Of(answer.Value), isWrite: true);
             }
@@ -213,14 +214,14 @@ public sealed class TableLoader(RouterContext context)
 
     private Task<Outcome<WriteResponse>[]> SendAsync(
         TableSchema schema, IEnumerable<Checked> rows, WriteRequest admitted, CancellationToken token)
-        => Task.WhenAll(rows.Select(row => context.Partitions.AskAsync(
+        => Task.WhenAll(rows.Select(row => context.Items.WriteAsync(
             KeyCodec.HashOf(row.Key),
             new WriteRequest(admitted)
             {
                 Target = new Target { Table = schema.Id, SchemaVersion = schema.Version },
                 Kind = row.Deletes ? WriteKind.Delete : WriteKind.Put,
                 Key = UnsafeByteOperations.UnsafeWrap(row.Key),
-                Item = row.Deletes ? ByteString.Empty : row.Item,
+                Item = row.Item,
             },
             token).AsTask()));
 

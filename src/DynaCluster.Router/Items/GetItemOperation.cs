@@ -45,7 +45,7 @@ internal sealed class GetItemOperation(ItemContext context)
         GetItemCall call, AnswerWriter<TTarget, GetItemDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
-        Outcome<GetResponse> outcome = await Context.Router.Partitions.AskAsync(call.Hash, call.Request, token);
+        Outcome<GetResponse> outcome = await Context.Items.GetAsync(call.Hash, call.Request, token);
         TableCharges charges = Context.Router.Charges(access, call.Table);
         if (outcome.Error is { } error)
         {

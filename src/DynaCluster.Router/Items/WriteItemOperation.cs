@@ -77,10 +77,10 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
             await Task.Yield(); // the leader evaluates a costly condition on the caller's thread
         }
 
-        Outcome<WriteResponse> outcome = await Context.Router.Partitions.AskAsync(call.Hash, call.Request, token);
+        Outcome<WriteResponse> outcome = await Context.Items.WriteAsync(call.Hash, call.Request, token);
         if (outcome.Error?.Type == "TransactionConflictException")
         {
-            outcome = await Context.Transactions.WriteAgainAsync(call.Hash, call.Request, token);
+            outcome = await Context.Items.WriteAgainAsync(call.Hash, call.Request, token);
         }
 
         TableCharges charges = Context.Router.Charges(access, call.Table);
@@ -100,7 +100,7 @@ internal abstract partial class WriteItemOperation(string name, ItemContext cont
         }
 
         ConsumedUnits units = WriteUnits.Of(outcome.Value);
-        charges.Charge(units, isWrite: true);
+        charges.Charge(outcome.Value.IsMirrored ? default : units, isWrite: true);
         write(target, new WriteItemDone(call, outcome.Value, units));
         return null;
     }

@@ -27,8 +27,7 @@ internal static class UnsupportedMembers
             case "GlobalTableSourceArn" when isTable:
                 first ??= name; // not even an empty one means the default
                 break;
-            case "ResourcePolicy" or "VectorIndexes" or "VectorIndexUpdates" or "GlobalTableWitnessUpdates"
-                when isTable:
+            case "ResourcePolicy" or "VectorIndexes" or "VectorIndexUpdates" when isTable:
             case "VectorIndexOverride" when isRestore:
                 json.RefuseUnlessEmpty(ref first);
                 break;

@@ -85,19 +85,17 @@ internal sealed class RangeReadCall
         => Keys is { } keys && !Source.IsIndex
             && keys.EndsAt(Source, ItemKey.Of(Table, new MapView(lastKey.Span)).StorageKey, Reverse);
 
-    /// <summary>The part of this that one group has to answer.</summary>
-    /// <param name="part">The group's own hashes of <see cref="Hashes"/>.</param>
+    /// <summary>The request for the rest of a page.</summary>
+    /// <param name="part">The part of <see cref="Hashes"/> that has not been read.</param>
     /// <param name="page">What the groups before it have answered.</param>
-    public RangeRequest RequestTo(uint group, HashInterval part, RangePage page)
+    public RangeRequest RequestTo(HashInterval part, RangePage page)
     {
         (byte[] low, byte[] high) = Keys is { } keys
             ? (keys.Low, keys.High)
             : (Source.Edge(part.Low), part.High == ulong.MaxValue ? Source.End() : Source.Edge(part.High + 1));
-        Target target = ItemKey.TargetOf(Table);
-        target.Group = group;
         return new RangeRequest
         {
-            Target = target,
+            Target = ItemKey.TargetOf(Table),
             Index = Source.IndexId,
             Low = UnsafeByteOperations.UnsafeWrap(low),
             High = UnsafeByteOperations.UnsafeWrap(high),

@@ -5,6 +5,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
 using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
+using DynaCluster.Routing.Items;
 
 namespace DynaCluster.Router.Ranges;
 
@@ -74,41 +75,29 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
             await Task.Yield(); // a filter can take long on large items
         }
 
-        if (Context.Router.Partitions.Map is not { } map)
-        {
-            return ApiErrors.NotApplied;
-        }
-
         TableCharges charges = Context.Router.Charges(access, call.Table);
         var page = new RangePage();
         for (ulong from = call.Hashes.Low; from <= call.Hashes.High;)
         {
-            (uint group, _, ulong high) = map.At(map.PositionOf(from));
-            RangeRequest request = call.RequestTo(group, call.Hashes.Intersect(from, high), page);
-            request.Target.RangeEpoch = map.EpochOf(group); // of the map that cut the request (hazard E3)
-            if (call.Throttle is { } limit && !Context.Router.IsFree(limit, from, request))
+            RangeRequest request = call.RequestTo(call.Hashes.Intersect(from, ulong.MaxValue), page);
+            if (call.Throttle is { } limit
+                && (Context.Items.Local.Narrow(from, request) is null || !Context.Router.IsFree(limit, from, request)))
             {
                 return Throttled(call, charges, limit);
             }
 
-            Outcome<RangeResponse> outcome = await Context.Router.Partitions.AskAsync(request, token);
-            if (outcome.Error?.Code == ErrorCode.RangeChanged)
-            {
-                map = Context.Router.Partitions.Map;
-                continue;
-            }
-
+            Outcome<RangePart> outcome = await Context.Items.ReadRangeAsync(from, request, token);
             if (outcome.Error is { } error)
             {
                 return error.Throttle is { } throttle ? Throttled(call, charges, throttle) : error;
             }
 
-            if (page.Add(call, outcome.Value) || high == ulong.MaxValue)
+            if (page.Add(call, outcome.Value.Page) || outcome.Value.LastHash == ulong.MaxValue)
             {
                 break;
             }
 
-            from = high + 1;
+            from = outcome.Value.LastHash + 1;
         }
 
         bool isFree = call.IsFreeIfEmpty && page.Scanned == 0;

@@ -26,7 +26,8 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
     private readonly TableDefinition _table = context.Catalog.Current.Find(name)?.Definition ?? new() { Name = name };
 
     private IEnumerable<string> OtherRegions
-        => _table.Global?.Others().Where(static one => one.IsDestination()).Select(static one => one.Region) ?? [];
+        => _table.Global?.VisibleOthers().Where(static one => one.IsDestination()).Select(static one => one.Region)
+            ?? [];
 
     /// <summary>Also names the caller in the deletion of a replica, whose region decides again on receipt.</summary>
     public async Task<ApiError?> AuthorizeAsync(CatalogRequest change, CancellationToken token)
@@ -55,6 +56,7 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
     private static bool IsShared(CatalogRequest change)
     {
         UpdateTableChange rest = new(change.UpdateTable ?? new()) { Name = "", Stream = null };
+        (rest.Consistency, rest.CreateWitness, rest.DeleteWitness) = ("", "", "");
         rest.Replicas.Clear();
         rest.AttributeDefinitions.Clear();
         rest.ClearDeletionProtection();

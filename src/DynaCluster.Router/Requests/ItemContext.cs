@@ -4,7 +4,7 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Policies.Vocabulary;
-using DynaCluster.Routing.Transactions;
+using DynaCluster.Router.Owners;
 using Microsoft.Extensions.ObjectPool;
 
 namespace DynaCluster.Router.Requests;
@@ -14,8 +14,7 @@ internal sealed class ItemContext(RouterContext router)
 {
     public RouterContext Router { get; } = router;
 
-    public TransactionClient Transactions { get; } =
-        new(router.Partitions, new Random(router.Random.Next()));
+    public TableOwners Items { get; } = router.Items;
 
     /// <summary>Writers for the encoded maps of a request; a request holds one while it is read and checked.</summary>
     public ObjectPool<ItemWriter> Scratch { get; } =

@@ -7,8 +7,10 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Router.Owners;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Caching;
+using DynaCluster.Routing.Items;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 
@@ -59,6 +61,12 @@ public sealed class RouterContext
     /// <summary>Set before the first request; null if this node cannot call other regions.</summary>
     public ReplicaPolicySource? ReplicaPolicies { get; set; }
 
+    /// <summary>The way to the owners of strongly consistent tables.</summary>
+    public GatewayCall Gateways { get; init; } = GatewayCalls.None;
+
+    /// <summary>The way to the items of all tables. It is created while composing, with the first operation.</summary>
+    internal TableOwners Items => field ??= new(Catalog, Partitions, Gateways, Time, new Random(Random.Next()));
+
     /// <summary>Null unless this is an ephemeral server that has been reset.</summary>
     internal ResetMark? LastReset { get; set; }
 
@@ -82,7 +90,16 @@ public sealed class RouterContext
     {
         (change.Guard, change.Origin) = (change.CreateTable is null ? access.GuardOf(name) : null, access.Origin);
         ApiError? error = await new ChangeAuthorizer(this, access, name).AuthorizeAsync(change, token);
-        return error ?? CheckSupport(change) ?? await Partitions.ChangeTableAsync(name, change, token);
+
+        uint id = Catalog.Current.Find(name)?.Schema.Id ?? 0;
+
+        // These shared settings have a part that belongs to this region, but an isolated region must not change them.
+        error ??= CheckSupport(change) ?? (change.UpdateTable is { HasEncrypted: true }
+            || change.Capacity?.Scaling?.Edits.Any(static edit => edit.IsWrite) == true
+            ? await Items.CheckOwnerAsync(id, token)
+            : null);
+        Outcome<TableDefinition> changed = error ?? await Partitions.ChangeTableAsync(name, change, token);
+        return changed.Error?.Code == ErrorCode.NotOwner ? await Items.ChangeAtOwnerAsync(id, change, token) : changed;
     }
 
     /// <summary>Rejects the settings that an older leader of the catalog would store without applying them.</summary>
@@ -140,6 +157,12 @@ public sealed class RouterContext
 
         return Cache.Holds(read);
     }
+
+    /// <summary>With --strict-validation, rejects a transaction that uses a strongly consistent table.</summary>
+    internal ApiError? CheckTransaction(IEnumerable<TableSchema> tables)
+        => Options.IsStrict && tables.Any(table => Catalog.Current.Find(table.Id)?.Definition.IsStrong() == true)
+            ? ApiErrors.StrongLacks("Transactions are")
+            : null;
 
     /// <summary>While a restore creates a table, DynamoDB hides it from UpdateTable and from tag and TTL operations.
     /// </summary>

@@ -27,14 +27,14 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
     public TableDetails Describe(TableDefinition table, TableCounts counts)
     {
         table = table.AsHere();
-        TableReplica[] replicas = [.. table.Global?.Others() ?? []];
+        TableReplica[] replicas = [.. table.Global?.VisibleOthers() ?? []];
         bool wasOnDemand = table.BillingMode == BillingMode.PayPerRequest || table.PayPerRequestSinceMs != 0;
         TableDetails details = new()
         {
             AttributeDefinitions = { DefinitionsOf(table) },
             KeySchema = { KeySchemaOf(table.PartitionKey, table.SortKey) },
             TableName = table.Name,
-            TableStatus = TableWords.Of(table.DisassociatingSinceMs == 0 ? table.Status : TableStatus.Updating),
+            TableStatus = TableWords.Of(StatusOf(table)),
             CreationDateTimeMs = table.CreatedAtMs,
             ProvisionedThroughput = new ProvisionedThroughputDescription
             {
@@ -76,6 +76,7 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
             details.DisassociationProtectionEnabled = !table.AllowsDisassociation;
         }
 
+        DescribeOwnership(table, details);
         return details;
     }
 
@@ -98,6 +99,35 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
         (false, true) => new OnDemandThroughput { MaxWriteRequestUnits = write },
         _ => null,
     };
+
+    /// <summary>The catalog considers a table ACTIVE while it waits for other regions.</summary>
+    private static TableStatus StatusOf(TableDefinition table)
+        => table.DisassociatingSinceMs != 0 || (table is { Status: TableStatus.Active, Global.Ownership: { } ownership }
+            && (ownership.Successor != 0 || table.Global.Others().Any(static one
+                => one.Status is TableReplicaStatus.Creating or TableReplicaStatus.Deleting)))
+            ? TableStatus.Updating
+            : table.Status;
+
+    private static void DescribeOwnership(TableDefinition table, TableDetails details)
+    {
+        if (table.Global?.Ownership is not { } ownership
+            || table.Global.Find(ownership.Stretch) is not { Status: not TableReplicaStatus.Removed } stretch)
+        {
+            return;
+        }
+
+        details.MultiRegionConsistency = StrongTables.Strong;
+        if (ownership.Witness.Length > 0)
+        {
+            details.GlobalTableWitnesses.Add(new GlobalTableWitnessDescription
+            {
+                RegionName = ownership.Witness,
+                WitnessStatus = !table.IsStrong() || table.Global.IsDeparting(stretch) ? "DELETING"
+                    : ownership.Successor != 0 ? "CREATING"
+                    : "ACTIVE",
+            });
+        }
+    }
 
     private LocalIndexDescription Describe(TableDefinition table, LocalIndexDefinition index, TableCounts counts)
         => new()
@@ -164,7 +194,7 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
     private ReplicaDetails Describe(TableDefinition table, TableReplica replica) => new()
     {
         RegionName = replica.Region,
-        ReplicaStatus = TableWords.Of(replica.Status),
+        ReplicaStatus = TableWords.Of(table.Global.IsDeparting(replica) ? TableReplicaStatus.Deleting : replica.Status),
         ReplicaStatusDescription = replica.Problem,
         KmsMasterKeyId = table.Encryption is null ? "" : replica.KmsKey,
         ProvisionedThroughputOverride =

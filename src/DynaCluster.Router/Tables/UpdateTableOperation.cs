@@ -19,21 +19,22 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
             request.ReplicaUpdates.Any(static one => one.Delete is not null))
             .Concat(request.ReplicaUpdates.Any(static one => one.Disassociate is not null)
                 ? [new Demand("DisassociateTableReplica", request.TableName)]
-                : []);
+                : [])
+            .Concat(StrongChanges.DemandsOf(request.TableName, request.GlobalTableWitnessUpdates));
 
     protected override async ValueTask<Outcome<UpdateTableOutput>> ActAsync(
         UpdateTableInput request, RequestAccess access, CancellationToken token)
     {
         Outcome<UpdateTableWire> wire = UpdateTableWire.Of(request, context.Options);
-        if (wire.Error is not null || wire.Value.MultiRegionConsistency == "STRONG")
+        if (wire.Error is not null)
         {
-            return wire.Error ?? ApiErrors.MemberNotSupported("MultiRegionConsistency STRONG");
+            return wire.Error;
         }
 
         TableDefinition? known = context.FindTable(access, wire.Value.Name)?.Definition;
         Outcome<UpdateTableChange> change = ToChange(wire.Value, known);
         ApiError? error = change.Error ?? (context.Options.IsStrict ? StrictTableRules.Check(wire.Value, known) : null)
-            ?? CheckDisassociation(change.Value);
+            ?? CheckDisassociation(change.Value) ?? StrongChanges.CheckSupport(context, change.Value, known);
         if (error is not null || context.IsBeingRestored(wire.Value.Name))
         {
             return error ?? ApiErrors.TableNotFound(wire.Value.Name);
@@ -108,7 +109,9 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
 
         ApiError? error = CheckDefinitions(wire, context.Options.IsStrict) ?? CheckProtectionAlone(wire)
             ?? AddCapacity(wire, change) ?? AddStream(wire, change) ?? IndexChanges.Add(wire, change)
-            ?? ReplicaChanges.Add(wire, change);
+            ?? (StrongChanges.Applies(wire, known)
+                ? StrongChanges.Add(wire, change)
+                : ReplicaChanges.Add(wire, change));
         return error is null ? change : error;
     }
 

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
+using DynaCluster.Protocol.Api;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
@@ -39,8 +40,10 @@ public sealed class UpdateTableWire
     /// <summary>Null for the AWS owned key.</summary>
     public TableEncryption? Encryption { get; init; }
 
-    /// <summary>EVENTUAL, STRONG or null. STRONG is not supported.</summary>
+    /// <summary>EVENTUAL, STRONG or null.</summary>
     public string? MultiRegionConsistency { get; init; }
+
+    public List<GlobalTableWitnessUpdate>? WitnessUpdates { get; init; }
 
     /// <summary>Whether it changes anything besides the replicas and their disassociation protection.</summary>
     internal bool ChangesSettings => BillingMode is not null || Throughput is not null || OnDemand is not null
@@ -77,6 +80,8 @@ public sealed class UpdateTableWire
                 request.HasDisassociationProtectionEnabled ? request.DisassociationProtectionEnabled : null,
             Stream = TableMembers.Of(request.StreamSpecification),
             MultiRegionConsistency = request.HasMultiRegionConsistency ? request.MultiRegionConsistency : null,
+            WitnessUpdates = TableMembers.ListOf(
+                request.GlobalTableWitnessUpdates, request.GlobalTableWitnessUpdatesIsEmpty, static one => one),
         };
         return (wire.Check() ?? key.Error ?? wire.ResolveReplicaKeys(options)) is { } error ? error : wire;
     }
@@ -111,6 +116,7 @@ public sealed class UpdateTableWire
         TableConstraints.CheckStream(Stream, ref constraints);
         ReplicaConstraints.Check(ReplicaUpdates, ref constraints);
         constraints.OneOf(MultiRegionConsistency, "multiRegionConsistency", "EVENTUAL", "STRONG");
+        StrongChanges.Check(WitnessUpdates, ref constraints);
         return constraints.Error ?? TableConstraints.CheckTableClass(TableClass);
     }
 }

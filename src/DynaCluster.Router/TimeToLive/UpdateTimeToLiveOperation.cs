@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Parameters;
@@ -29,6 +30,12 @@ internal sealed class UpdateTimeToLiveOperation(RouterContext context)
         }
 
         TimeToLiveSpecification wanted = request.TimeToLiveSpecification;
+        if (context.Options.IsStrict && wanted.Enabled
+            && context.FindTable(access, name.Value)?.Definition.IsStrong() == true)
+        {
+            return ApiErrors.StrongLacks("Time to live is");
+        }
+
         UpdateTimeToLiveChange change = new()
         {
             Table = name.Value,

@@ -40,7 +40,12 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
         TransactGetCall call, AnswerWriter<TTarget, TransactGetDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
-        Outcome<IReadOnlyList<GetResponse>> outcome = await Context.Transactions.ReadAsync(
+        if (Context.Router.CheckTransaction(call.Items.Select(static item => item.Table)) is { } unsupported)
+        {
+            return unsupported;
+        }
+
+        Outcome<IReadOnlyList<GetResponse>> outcome = await Context.Items.TransactReadAsync(
             [.. call.Items.Select(static item => item.Request)], [.. call.Items.Select(static item => item.Hash)],
             token);
         if (outcome.Error is not null)

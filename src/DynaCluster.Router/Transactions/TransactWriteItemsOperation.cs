@@ -47,12 +47,13 @@ internal sealed class TransactWriteItemsOperation(ItemContext context)
         TransactWriteCall call, AnswerWriter<TTarget, TransactWriteDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
-        if (_answered.IsTaken(call.Request.Token, call.Request.Digest))
+        if ((Context.Router.CheckTransaction(call.Actions.Select(static action => action.Table))
+            ?? (_answered.IsTaken(call.Request.Token, call.Request.Digest) ? ApiErrors.TokenMismatch : null)) is { } no)
         {
-            return ApiErrors.TokenMismatch;
+            return no;
         }
 
-        Outcome<TransactResponse> outcome = await Context.Transactions.WriteAsync(
+        Outcome<TransactResponse> outcome = await Context.Items.TransactAsync(
             call.Request, [.. call.Actions.Select(static action => action.Hash)], token);
         if (outcome.Error is not null)
         {
@@ -133,7 +134,15 @@ internal sealed class TransactWriteItemsOperation(ItemContext context)
             }
 
             TableUnits.Add(all, call.Actions[i].TableName, call.Actions[i].Table, units);
-            Context.Router.Charges(access, call.Actions[i].Table).Charge(units, isWrite: !isRepeated);
+            TableCharges charges = Context.Router.Charges(access, call.Actions[i].Table);
+            if (action.IsMirrored)
+            {
+                charges.Charge(WriteUnits.Of(action).Table, isWrite: true); // the rest is charged on arrival
+            }
+            else
+            {
+                charges.Charge(units, isWrite: !isRepeated);
+            }
         }
 
         return all;

@@ -6,6 +6,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Router.Batches;
 using DynaCluster.Router.Parameters;
 using DynaCluster.Router.Requests;
+using DynaCluster.Routing.Transactions;
 using Google.Protobuf;
 
 namespace DynaCluster.Router.Transactions;
@@ -82,11 +83,10 @@ internal sealed class TransactionSlots(RouterContext context)
                 : null;
     }
 
-    /// <summary>For a request without one: so it may be sent twice on its way to its group. No client's token begins
-    /// with a zero byte and has this length.</summary>
+    /// <summary>For a request without one: so it may be sent twice on its way to its group.</summary>
     public ByteString NewToken()
     {
-        byte[] token = new byte[1 + (2 * sizeof(long))];
+        byte[] token = new byte[TransactionClient.GeneratedTokenBytes];
         BinaryPrimitives.WriteInt64BigEndian(token.AsSpan(1), _router);
         BinaryPrimitives.WriteInt64BigEndian(token.AsSpan(1 + sizeof(long)), Interlocked.Increment(ref _tokens));
         return UnsafeByteOperations.UnsafeWrap(token);

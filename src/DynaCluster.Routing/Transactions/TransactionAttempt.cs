@@ -186,15 +186,7 @@ internal sealed class TransactionAttempt(
             await FinishAsync(answer.DecidedTry, answer.Time, answer.DecidedAt, token);
         }
 
-        // What was decided has the actions group by group.
-        int[] places = [.. parts.SelectMany(static part => part.Places)];
-        WriteResponse[] actions = new WriteResponse[places.Length];
-        for (int i = 0; i < places.Length; i++)
-        {
-            actions[places[i]] = i < answer.Actions.Count ? answer.Actions[i] : new WriteResponse();
-        }
-
-        return new TransactResponse { Verdict = answer.Verdict, Actions = { actions } };
+        return TransactionPart.Repeat(parts, answer.Verdict, answer.Actions);
     }
 
     private async Task<Outcome<TransactResponse>> AskDecidingAsync(TransactRequest request, CancellationToken token)
@@ -222,7 +214,7 @@ internal sealed class TransactionAttempt(
         while ((error = (await partitions.AskAsync(request, token)).Error) is not null
             && error.Code != ErrorCode.RangeChanged && outcome.Committed)
         {
-            await Task.Delay(Limits.TransactionPause, partitions.Time, token);
+            await Task.Delay(partitions.Timing.Scale(Limits.TransactionPause), partitions.Time, token);
         }
 
         if (error?.Code == ErrorCode.RangeChanged)

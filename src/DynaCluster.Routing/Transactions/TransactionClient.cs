@@ -14,6 +14,9 @@ namespace DynaCluster.Routing.Transactions;
 /// </summary>
 public sealed class TransactionClient(PartitionClient partitions, Random random)
 {
+    /// <summary>No client's token begins with a zero byte and has this length.</summary>
+    public const int GeneratedTokenBytes = 1 + (2 * sizeof(long));
+
     private const int TryIdBytes = 16;
 
     /// <summary>A conflict is told when it was met so often: others are done within moments.</summary>
@@ -26,6 +29,12 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
 
     private readonly ConcurrentDictionary<uint, long> _heard = new();
     private readonly Lock _chance = new();
+
+    /// <summary>For how long a transaction is retried while it cannot be prepared in all of its groups.</summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.MaxValue;
+
+    /// <summary>Whether a router has made the token, so that no client can send it again.</summary>
+    public static bool IsGenerated(ByteString token) => token.Span is [0, ..] and { Length: GeneratedTokenBytes };
 
     /// <param name="hashes">KeyCodec.Hash of each action's partition key.</param>
     public async ValueTask<Outcome<TransactResponse>> WriteAsync(
@@ -60,6 +69,11 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
                 continue; // it came too late, by what was known of the group that decides
             }
 
+            if (done is null && !mayBeDecided && partitions.Time.GetElapsedTime(began) > Patience)
+            {
+                return ApiErrors.NotApplied;
+            }
+
             if (done is { Error: null, Value.Verdict: TransactVerdict.InProgress })
             {
                 if (partitions.Time.GetElapsedTime(began) > 2 * Limits.TransactionPatience)
@@ -78,17 +92,44 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
 
     /// <summary>For a write of one item that a transaction held: it is done with it within moments.</summary>
     public async ValueTask<Outcome<WriteResponse>> WriteAgainAsync(
-        ulong hash, WriteRequest request, CancellationToken token)
+        Func<ValueTask<Outcome<WriteResponse>>> write, CancellationToken token)
     {
         for (int conflicts = 2; ; conflicts++)
         {
             await PauseAsync(token);
-            Outcome<WriteResponse> outcome = await partitions.AskAsync(hash, request, token);
+            Outcome<WriteResponse> outcome = await write();
             if (outcome.Error?.Type != ConflictType || conflicts >= ConflictsMax)
             {
                 return outcome;
             }
         }
+    }
+
+    /// <summary>Finds the transaction that was committed under a token, without evaluating or aborting anything.
+    /// </summary>
+    /// <returns>The verdict Repeated or Mismatch, or Unspecified if the token is unknown.</returns>
+    public async ValueTask<Outcome<TransactResponse>> FindAsync(TokenLookup lookup, CancellationToken token)
+    {
+        while (partitions.Map is { } map) // each repetition has a map with more groups
+        {
+            TransactionPart[] parts = TransactionPart.Cut(map, lookup.Hashes);
+            OutcomeRequest request =
+                new() { Group = parts[0].Group, RangeEpoch = parts[0].Epoch, Token = lookup.Token, OnlyFinds = true };
+            Outcome<OutcomeResponse> outcome = await partitions.AskAsync(request, token);
+            if (outcome.Error?.Code == ErrorCode.RangeChanged)
+            {
+                continue;
+            }
+
+            return outcome.Error is { } error ? error
+                : outcome.Value.Found is not { } decided ? new TransactResponse()
+                : TransactionPart.Repeat(
+                    parts, decided.Digest == lookup.Digest ? TransactVerdict.Repeated : TransactVerdict.Mismatch,
+                    [.. decided.ItemBytes.Select(
+                        static size => new WriteResponse { SizeBefore = size, SizeAfter = size })]);
+        }
+
+        return ApiErrors.NotApplied;
     }
 
     /// <summary>Items as they are at one moment, in order.</summary>
@@ -223,7 +264,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
             share = 0.5 + random.NextDouble();
         }
 
-        return Task.Delay(share * Limits.TransactionPause, partitions.Time, token);
+        return Task.Delay(share * partitions.Timing.Scale(Limits.TransactionPause), partitions.Time, token);
     }
 
     private TransactionAttempt Begin(PartitionMap map, TransactRequest request, IReadOnlyList<ulong> hashes)

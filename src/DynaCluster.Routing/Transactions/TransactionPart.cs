@@ -32,4 +32,19 @@ internal sealed record TransactionPart(uint Group, ulong Epoch, ulong[] Hashes, 
     /// <summary>DynamoDB bytes of the items, as a repetition is charged.</summary>
     public static IEnumerable<uint> BytesOf(IEnumerable<WriteResponse> actions)
         => actions.Select(static action => Math.Max(action.SizeBefore, action.SizeAfter));
+
+    /// <summary>Builds the response to a token that was used before.</summary>
+    /// <param name="decided">The stored results, which are ordered by group.</param>
+    public static TransactResponse Repeat(
+        TransactionPart[] parts, TransactVerdict verdict, IReadOnlyList<WriteResponse> decided)
+    {
+        int[] places = [.. parts.SelectMany(static part => part.Places)];
+        WriteResponse[] actions = new WriteResponse[places.Length];
+        for (int i = 0; i < places.Length; i++)
+        {
+            actions[places[i]] = i < decided.Count ? decided[i] : new WriteResponse();
+        }
+
+        return new TransactResponse { Verdict = verdict, Actions = { actions } };
+    }
 }

@@ -61,6 +61,7 @@ internal sealed class JobRole : IAsyncDisposable
             S3 = options.Backups.S3,
             IsArchiveNamed = options.Backups.Archive is not null,
             Runs = node.Runs,
+            Gateways = router.Gateways,
             ClusterUptime = () => node.ClusterUptime,
             FindClusterAsync = node.FindClusterAsync,
             SortSpace = new SortSpace(setup.Folder.OpenScratch)

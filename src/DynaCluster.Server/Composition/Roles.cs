@@ -22,11 +22,13 @@ using DynaCluster.Protocol.Channels;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Replication;
 using DynaCluster.Replication.Links;
+using DynaCluster.Replication.Owners;
 using DynaCluster.Router.Forwarding;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Requests;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Caching;
+using DynaCluster.Routing.Items;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
@@ -61,6 +63,7 @@ public static class Roles
             Entry = new ClusterEntrySettings(
                 options.Join, options.Bootstrap, options.Groups ?? ServerOptions.GroupsDefault),
             Zone = options.Zone,
+            StretchZones = options.Stretch,
             Site = options.Site,
             Restart = restart,
             KeepingHistory = () => folder.RequireReader(FolderManifest.HistoryReader),
@@ -77,6 +80,7 @@ public static class Roles
             Identified = identity =>
             {
                 folder.Complete(identity.DataGroups);
+                folder.RequireReader(options.Stretch.Count > 0 ? FolderManifest.StrongReader : 0);
                 site.NoteIdentified(folder.IsNew);
                 StartupKeys.Attach(secrets.Keys, folder, options, identity.Node == DiskNode.FounderId);
             },
@@ -159,8 +163,8 @@ public static class Roles
     };
 
     internal static RouterContext CreateRouter(
-        ServerOptions options, ClusterNode node, ArchiveStores stores, CachingChannel? cache, ILoggerFactory logging,
-        Random random)
+        ServerOptions options, ClusterNode node, ArchiveStores stores, CachingChannel? cache, GatewayCall gateways,
+        ILoggerFactory logging, Random random)
         => new()
         {
             Options = RouterOptionsOf(options),
@@ -168,6 +172,7 @@ public static class Roles
             Catalog = node.Host.Catalog,
             Partitions = CreateClient(node, random, cache),
             Cache = cache,
+            Gateways = gateways,
             Expressions = new ExpressionCompiler(),
             LeaderOf = node.LeaderOf,
             Memory = node.Memory,
@@ -222,13 +227,16 @@ public static class Roles
     }
 
     public static RegionReplicator CreateReplicator(
-        ClusterNode node, RegionTrust trust, ILoggerFactory logging, Random random)
+        ClusterNode node, RegionTrust trust, GatewayCall gateways, ILoggerFactory logging, Random random)
         => new(new ReplicatorParts
         {
             Node = node.Identity.Node,
             Catalog = node.Host.Catalog,
             Partitions = node.Partitions,
             Client = CreateClient(node, random),
+            GatewayClient = CreateClient(node, random, retriesMax: Limits.GatewayRetriesMax),
+            Gateways = gateways,
+            IsUnreachable = other => node.IsUnreachable(other, TimeSpan.FromSeconds(5)),
             Meters = node.Host.Capacity.Meters,
             Runs = node.Runs,
             LeaderOf = node.LeaderOf,
@@ -238,6 +246,10 @@ public static class Roles
             Random = new Random(random.Next()),
             Log = logging.CreateLogger("DynaCluster.Replication"),
         }, trust);
+
+    internal static GatewayClient CreateGateways(ClusterNode node, RegionTrust trust) => new(
+        node.Host.Catalog, region => new RegionClient(region.Endpoints, TimeProvider.System, trust.TlsTo(region)),
+        TimeProvider.System);
 
     internal static RegionForwarder CreateForwarder(RouterContext router, Gatekeeper gate, RegionTrust trust) => new(
         router, gate, region => new RegionRoute(region, EndpointOrder.Of(region, router.Node), trust.TlsTo(region)));
@@ -250,10 +262,13 @@ public static class Roles
                 new() { Region = RegionId.Of(router.Options.Region), Table = table }, token);
         };
 
-    public static PartitionClient CreateClient(ClusterNode node, Random random, IPartitionChannel? through = null)
+    public static PartitionClient CreateClient(
+        ClusterNode node, Random random, IPartitionChannel? through = null, int retriesMax = Limits.RoutingRetriesMax)
         => new(
-        through ?? node.Partitions, () => node.Host.Catalog.Current.Map, TimeProvider.System, new Random(random.Next()))
+        through ?? node.Partitions, () => node.Host.Catalog.Current.Map, TimeProvider.System,
+            new Random(random.Next()), retriesMax)
         {
+            Timing = node.Timing,
             Follow = node.Host.Catalog.WaitForAsync,
             SchemaVersion = table => node.Host.Catalog.Current.Find(table)?.Schema.Version ?? 0,
             IsIsolated = () => node.IsIsolated,
@@ -262,6 +277,7 @@ public static class Roles
 
     private static GroupSettings GroupSettingsOf(ServerOptions options, IKinesisEndpoint? kinesis) => new()
     {
+        Timing = ClusterTiming.Of(options.Stretch),
         Ttl = options.Ttl,
         ClockOffsetMax = options.ClockOffsetMax,
         DeletionDelayMax = options.IsEphemeral ? TimeSpan.Zero : Limits.DeletionDelayMax,

@@ -23,6 +23,7 @@ using DynaCluster.Router.Identity;
 using DynaCluster.Router.Requests;
 using DynaCluster.Router.Seeding;
 using DynaCluster.Routing.Caching;
+using DynaCluster.Routing.Items;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Listeners;
 using DynaCluster.Server.Logging;
@@ -151,23 +152,25 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         Task starting = Roles.StartNodeAsync(node, keys, folder, site, token);
         await ReportWhileWaitingAsync(node, starting, keys, secrets, stores, audit);
         ComponentStack keyTasks = _components.Reserve(); // they follow the catalog for as long as jobs can change it
-        RouterContext router = Roles.CreateRouter(options, node, stores, StartCache(node, random), logging, random);
+        Gatekeeper gate = new(keys.State, Roles.RouterOptionsOf(options)) { Audit = audit };
+        RegionTrust trust =
+            new(secrets.Node, options.TakesClearText) { AsksForCredentials = () => gate.Mode == AuthMode.On };
+        GatewayCall gateways = _components.AddDisposable(Roles.CreateGateways(node, trust)).CallAsync;
+        RouterContext router =
+            Roles.CreateRouter(options, node, stores, StartCache(node, random), gateways, logging, random);
         CapacityTasks capacity = StartCapacity(node, random);
         JobSetup setup = new(folder, stores, capacity, logging, random) { Keys = secrets.Keys, Identities = keys };
         JobRole jobs = _components.Add(new JobRole(options, node, router, setup, Fail));
         jobs.Start();
         await StartKeyTasksAsync(keyTasks, node, folder, keys, secrets).WaitAsync(token);
         WriteOperatorFile(keys.State.Operator, _grpcPort.EndPoint);
-        Gatekeeper gate = new(keys.State, Roles.RouterOptionsOf(options)) { Audit = audit };
         List<GrpcListenerService> services = OperatorServicesOf(node, keys, jobs, capacity, router);
-        RegionTrust trust =
-            new(secrets.Node, options.TakesClearText) { AsksForCredentials = () => gate.Mode == AuthMode.On };
         router.ReplicaPolicies = Roles.ReplicaPoliciesOf(router, trust);
         _forwarder = _components.AddDisposable(
             options.RoutesByRegion ? Roles.CreateForwarder(router, gate, trust) : null);
         if (options.IsReplicator)
         {
-            _replicator = _components.Add(Roles.CreateReplicator(node, trust, logging, random));
+            _replicator = _components.Add(Roles.CreateReplicator(node, trust, gateways, logging, random));
             services.Add(new(
                 () => [Regions.Descriptor, RegionAdmin.Descriptor], _replicator.AddServices,
                 RegionReplicator.MapServices));
@@ -218,7 +221,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             return;
         }
 
-        RouterContext router = Roles.CreateRouter(options, node, stores, cache: null, logging, new Random());
+        RouterContext router =
+            Roles.CreateRouter(options, node, stores, cache: null, GatewayCalls.None, logging, new Random());
         Gatekeeper gate = new(keys.State, router.Options) { Audit = audit };
         GrpcListenerService[] services =
         [
@@ -327,7 +331,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         DynamoEndpoint endpoint = new(router, operations) { Gate = gate, Forwarder = _forwarder };
         Seeder seeder = new(router, operations, Interlocked.Exchange(ref _seed, new())); // only a reset keeps the items
         await seeder.ApplyAsync(router.Log, _starting.Token);
-        if (_replicator is not null)
+        if (_replicator is not null && options.Stretch.Count == 0)
         {
             // Other regions know only the replicators, so these serve forwarded requests even if they are no routers.
             services.Add(GrpcListenerService.Of(

@@ -12,13 +12,23 @@ namespace DynaCluster.Server.Composition;
 /// catalog checks a change of the zone.</summary>
 internal sealed class SiteGuard(ServerOptions options, ILogger log)
 {
-    private readonly NodeSite _wanted = new(options.Region, options.Account, options.Zone);
+    private readonly NodeSite _wanted =
+        new(options.Region, options.Account, options.Zone) { Stretch = string.Join(',', options.Stretch) };
+
     private NodeSite? _stored = NodeSite.Find(options.Data);
 
     /// <summary>Call this with the directory locked, before any replica runs with the new values.</summary>
     /// <exception cref="StartRefusedException">Something depends on the stored region or account.</exception>
     public void Check(MasterKeys master, CancellationToken token)
     {
+        if ((_stored?.Stretch ?? "") is var stretch && stretch != _wanted.Stretch
+            && NodeIdentity.Find(options.Data) is not null)
+        {
+            throw StartRefusedException.CannotStart(
+                $"This node was created {(stretch.Length > 0 ? $"with --stretch {stretch}" : "without --stretch")}, "
+                + $"and that cannot change.{Environment.NewLine}Remove --stretch, or use an empty data directory.");
+        }
+
         if (_stored is not { } stored || (stored.Region, stored.Account) == (_wanted.Region, _wanted.Account)
             || ReadCatalog(master, token) is not { } catalog)
         {

@@ -14,7 +14,7 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
     public const string FileName = "dynacluster.folder";
 
     /// <summary>What this program writes and the newest that it reads.</summary>
-    public const int FormatNow = 6;
+    public const int FormatNow = 7;
 
     /// <summary>The oldest format whose programs understand what this one writes: the way back to an older build stays
     /// open.</summary>
@@ -34,6 +34,10 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
 
     /// <summary>Of a node that keeps a history. Other nodes would take an earlier version for an older copy.</summary>
     public const int HistoryReader = 6;
+
+    /// <summary>Of a stretch node, and of a node whose cluster has had a strongly consistent table. An earlier version
+    /// would use shorter leases, and write to a mirror.</summary>
+    public const int StrongReader = 7;
 
     public byte[] ToJson()
     {

@@ -70,6 +70,11 @@ public static class ConfigPrinter
     private static void WriteMembership(Utf8JsonWriter writer, ServerOptions options)
     {
         writer.WriteString(OptionTable.Zone.Name, options.Zone);
+        if (options.Stretch.Count > 0)
+        {
+            writer.WriteString(OptionTable.Stretch.Name, string.Join(',', options.Stretch));
+        }
+
         if (options.Site.Length > 0)
         {
             writer.WriteString(OptionTable.Site.Name, options.Site);

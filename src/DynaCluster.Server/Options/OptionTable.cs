@@ -172,6 +172,11 @@ public static class OptionTable
         new("zone", "NAME", "The node's availability zone. The replicas of a group are placed in different zones. "
             + "Default: that of the last start, or zone-1.");
 
+    public static readonly OptionDefinition Stretch =
+        new("stretch", "REGION,...", "Makes the node part of a stretch cluster, which strongly consistent global "
+            + "tables need. Lists its three regions in the preferred order of leadership; --zone must be one of them. "
+            + "The node has no router role. The list cannot change. Default: that of the last start.");
+
     public static readonly OptionDefinition Roles =
         new("roles", "ROLE,...", "The node's roles: storage holds replicas, router serves the DynamoDB API, and "
             + "replicator exchanges changes with other regions. Default: all three.");
@@ -288,7 +293,7 @@ public static class OptionTable
         new("Encryption at rest", [MasterKey, KmsKeys, AllowPlainArchive]);
 
     public static OptionSection Cluster { get; } =
-        new("Cluster", [Zone, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, Site, HoldLevel]);
+        new("Cluster", [Zone, Stretch, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, Site, HoldLevel]);
 
     /// <summary>The settings by subject, as in --help and docs/reference/configuration.md.</summary>
     public static IReadOnlyList<OptionSection> Sections { get; } =

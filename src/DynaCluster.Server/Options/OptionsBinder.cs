@@ -81,7 +81,7 @@ public sealed partial class OptionsBinder(OptionValues values)
             Fault(OptionTable.Advertise, "must be a host name or an IP address");
         }
 
-        options = WithKinesis(WithResources(WithBackups(options, workingFolder)));
+        options = WithStretch(WithKinesis(WithResources(WithBackups(options, workingFolder))));
         CheckDoors(options);
         if (!options.IsStorage && options.Join.Count == 0)
         {
@@ -91,6 +91,9 @@ public sealed partial class OptionsBinder(OptionValues values)
         RefuseFaults();
         return options;
     }
+
+    private static bool IsRegionName(string text) => text.Length is >= 1 and <= 64
+        && text.All(static c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-');
 
     private void RefuseFaults()
     {
@@ -146,9 +149,7 @@ public sealed partial class OptionsBinder(OptionValues values)
     private string Name(OptionDefinition option, string byDefault)
     {
         string text = (values.Find(option) ?? byDefault).ToLowerInvariant();
-        bool valid = text.Length is >= 1 and <= 64
-            && text.All(c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-');
-        if (!valid)
+        if (!IsRegionName(text))
         {
             Fault(option, "must be 1 to 64 letters, digits and hyphens, e.g. us-east-1");
         }
@@ -170,7 +171,8 @@ public sealed partial class OptionsBinder(OptionValues values)
 
     private string[] Roles()
     {
-        string[] roles = (values.Find(OptionTable.Roles) ?? $"{StorageRole},{RouterRole},{ReplicatorRole}")
+        string router = values.Find(OptionTable.Stretch) is null ? RouterRole : "";
+        string[] roles = (values.Find(OptionTable.Roles) ?? $"{StorageRole},{router},{ReplicatorRole}")
             .ToLowerInvariant().Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         if (roles.Length == 0 || !roles.All(static role => role is StorageRole or RouterRole or ReplicatorRole))
         {

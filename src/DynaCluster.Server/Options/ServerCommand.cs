@@ -96,6 +96,11 @@ public sealed class ServerCommand
             stored.Set(OptionTable.Zone, site.Zone, "the data directory");
         }
 
+        if (site.Stretch.Length > 0)
+        {
+            stored.Set(OptionTable.Stretch, site.Stretch, "the data directory");
+        }
+
         return new OptionsBinder(stored.OverriddenBy(values)) { Local = local }.Bind(Directory.GetCurrentDirectory());
     }
 

@@ -96,6 +96,9 @@ public sealed record ServerOptions
 
     public required string Zone { get; init; }
 
+    /// <summary>Empty unless the node belongs to a stretch cluster.</summary>
+    public IReadOnlyList<string> Stretch { get; init; } = [];
+
     /// <summary>Empty if it was omitted.</summary>
     public string Site { get; init; } = "";
 

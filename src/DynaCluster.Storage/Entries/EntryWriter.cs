@@ -92,6 +92,9 @@ public sealed class EntryWriter : IDisposable
     /// <summary>Sets the minimum reader for the schema of a table with a bulk import in progress.</summary>
     public void NeedReaderOfLoads() => NeedReader(EntryFormat.LoadingReader);
 
+    /// <inheritdoc cref="EntryFormat.OwnedReader"/>
+    public void NeedReaderOfOwners() => NeedReader(EntryFormat.OwnedReader);
+
     public void Put(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
         => Put(family, key, default, value);
 

@@ -1,5 +1,6 @@
 using DynaCluster.Telemetry.Metrics;
 using static DynaCluster.Telemetry.Metrics.MetricList;
+using static DynaCluster.Telemetry.Metrics.StrongMetricList;
 
 namespace DynaCluster.Telemetry.Alerts;
 
@@ -128,6 +129,26 @@ public static class AlertList
             Condition = $"max by (job, receiving_region) ({RegionLag}) > 60",
             Minutes = 1,
             Summary = "Replication to region {{ $labels.receiving_region }} is {{ $value | humanizeDuration }} behind.",
+        },
+        new("StrongQuorumLost", "A region cannot reach a quorum of a stretch cluster.", "runbooks/strong-tables.md")
+        {
+            Condition = $"max by (job, stretch) ({StrongQuorum}) == 0",
+            Minutes = 1,
+            Summary = "The strongly consistent tables of {{ $labels.stretch }} reject writes.",
+            IsCritical = true,
+        },
+        new("StrongRegionDown", "A stretch cluster has lost one of its three regions.", "runbooks/strong-tables.md")
+        {
+            Condition = $"max by (job, stretch) ({StrongRegions}) == 2",
+            Minutes = 5,
+            Summary = "{{ $labels.stretch }} has two of three regions. Another failure stops its tables.",
+        },
+        new("StrongReplicaLate", "A replica of a strongly consistent table is more than a minute behind.",
+            "runbooks/strong-tables.md")
+        {
+            Condition = $"max by (job, receiving_region) ({StrongLag}) > 60",
+            Minutes = 1,
+            Summary = "The replicas in {{ $labels.receiving_region }} are {{ $value | humanizeDuration }} behind.",
         },
         new("ClockOff", "A node's clock offset is more than half of `--clock-offset-max`.",
             "runbooks/clock-offset.md")

@@ -125,6 +125,23 @@ public sealed class ManifestTests
     }
 
     [Fact(Explicit = true)]
+    public async Task The_stretch_node_has_valid_settings_and_is_reached_before_it_is_ready()
+    {
+        Manifests node = await Manifests.RenderAsync("addons/stretch");
+        V1ServiceSpec balancer =
+            node.Objects.OfType<V1Service>().Single(static one => one.Spec.Type == "LoadBalancer").Spec;
+        Assert.Equal([8001, 8002], balancer.Ports.Select(port => node.PortOf(port.TargetPort.Value)).Order());
+        Assert.True(balancer.PublishNotReadyAddresses);
+        Assert.DoesNotContain("DYNA_INSECURE", node.Text);
+
+        string settings = string.Join(' ', node.Container.Env.Where(static one => one.Value?.StartsWith('/') == false)
+            .Select(static one => $"{one.Name}={one.Value}"));
+        string printed = await Shell.MustAsync(
+            $"{settings} {ServerBinary.Path} {string.Join(' ', node.Container.Args)} --insecure --print-config");
+        Assert.Contains("us-east-1,eu-west-1,ap-south-1", printed);
+    }
+
+    [Fact(Explicit = true)]
     public async Task A_misspelt_field_is_found()
     {
         string text = (await Manifests.RenderAsync("base")).Text.Replace("minReadySeconds", "minReadySecond");

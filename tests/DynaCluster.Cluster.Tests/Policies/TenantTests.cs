@@ -30,7 +30,7 @@ public sealed class TenantTests(PolicyServer server)
     /// </summary>
     private const string Open = """
         DescribePartitions GetCallerIdentity GetSessionToken Hello Deliver Sync Digest Versions Forward DescribeKey
-        ReplicaPolicy Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
+        ReplicaPolicy CallGateway Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
         """;
 
     /// <summary>They read no items. ConsoleOperationTests covers their permissions.</summary>
@@ -54,7 +54,7 @@ public sealed class TenantTests(PolicyServer server)
         UpdateTableReplicaAutoScaling CapacityStatus SetThroughputMode Usage HotKeys HeatMap RegisterScalableTarget
         DeregisterScalableTarget DescribeScalableTargets PutScalingPolicy DeleteScalingPolicy DescribeScalingPolicies
         PutScheduledAction DeleteScheduledAction DescribeScheduledActions DescribeScalingActivities ListTagsForResource
-        AssumeRole ServerReflectionInfo ConfirmNode RejoinRegion RetireCluster
+        AssumeRole ServerReflectionInfo ConfirmNode RejoinRegion RetireCluster PromoteTable DiscardTable
         DescribeKinesisStreamingDestination DisableKinesisStreamingDestination EnableKinesisStreamingDestination
         UpdateKinesisStreamingDestination StartBulkPutItems DescribeBulkOperation ListBulkOperations CancelBulkOperation
         """;

@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using Amazon.DynamoDBv2;
 using DynaCluster.Client;
+using DynaCluster.Client.Admin;
 using DynaCluster.Cluster.Tests.Cli.Lab;
 using DynaCluster.Cluster.Tests.Disasters;
 using DynaCluster.Cluster.Tests.Elasticity;
@@ -121,6 +122,23 @@ public sealed class FolderTests
         await table.CheckAsync();
         await table.WriteRoundAsync();
         await table.CheckAsync();
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_folder_of_format_7_keeps_its_mirror_closed_until_it_is_promoted()
+    {
+        string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-7.zip");
+        using TemporaryFolder folder = new();
+        await ZipFile.ExtractToDirectoryAsync(archive, folder.Path, Token);
+        await using ServerProcess server = await ServerProcess.StartAsync(folder.Path, ["--disk-reserve", "0"]);
+        using AmazonDynamoDBClient client = Clients.Create(server.Endpoint);
+        using AdminClient admin = new(new Uri(server.Grpc).Authority);
+
+        Assert.Equal("kept", (await client.GetItemAsync(RegionPair.Table, RegionPair.Key("a"), Token)).Item["v"].S);
+        await Assert.ThrowsAnyAsync<AmazonDynamoDBException>(() => RegionPair.ReadAsync(client, "a"));
+        await admin.RemoveRegionAsync("stretch-1", isLost: true, Token);
+        await admin.PromoteTableAsync(RegionPair.Table, Token);
+        Assert.Equal("kept", await RegionPair.ReadAsync(client, "a"));
     }
 
     /// <summary>The folder stays as an archive beside the former build.</summary>

@@ -25,6 +25,9 @@ internal sealed class MixedLoad(AmazonDynamoDBClient client, string table, int c
 
     public ConcurrentQueue<string> Failures { get; } = new();
 
+    /// <summary>The beginning of its partition keys.</summary>
+    public string Owner { get; init; } = "c";
+
     public int Requests => _requests;
 
     public async Task CreateTableAsync()
@@ -58,7 +61,7 @@ internal sealed class MixedLoad(AmazonDynamoDBClient client, string table, int c
 
     public Task RunAsync(CancellationToken token)
         => Task.WhenAll(Enumerable.Range(0, callers).Select(caller => CallAsync(
-            string.Create(CultureInfo.InvariantCulture, $"c{caller}"), token)));
+            string.Create(CultureInfo.InvariantCulture, $"{Owner}{caller}"), token)));
 
     /// <summary>Nothing is missing and nothing is there that nobody wrote: in the table now, in the global index
     /// soon.</summary>

@@ -121,7 +121,7 @@ public sealed class RollingUpgradeTests
         }
     }
 
-    private static async Task RestartAllAsync(ServerTrio trio, string server)
+    internal static async Task RestartAllAsync(ServerTrio trio, string server)
     {
         foreach (int node in Enumerable.Range(0, ServerTrio.Count))
         {

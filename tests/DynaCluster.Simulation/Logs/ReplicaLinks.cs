@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Simulation.Networks;
 using DynaCluster.Simulation.Worlds;
@@ -31,6 +32,8 @@ public sealed class ReplicaLinks
         _port = network.Attach(node, process, message => Receive((RaftFrame)message));
     }
 
+    public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
+
     public SimulatedProcess Process { get; }
 
     public ulong Run { get; init; }
@@ -59,7 +62,7 @@ public sealed class ReplicaLinks
         TaskCompletionSource<RaftMessage?> answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
         _calls.Add(call, answered);
         using ITimer patience = Process.Time.CreateTimer(
-            _ => answered.TrySetResult(null), null, RaftTiming.Answer, Timeout.InfiniteTimeSpan);
+            _ => answered.TrySetResult(null), null, new RaftTiming(Timing).Answer, Timeout.InfiniteTimeSpan);
         Send(from, to, call, message);
         try
         {

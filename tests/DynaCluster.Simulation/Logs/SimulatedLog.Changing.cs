@@ -67,9 +67,9 @@ public sealed partial class SimulatedLog
     /// <exception cref="TimeoutException">It took too long: the other one may still win.</exception>
     private async Task<TransferOutcome> HandOverAsync(Replicator replicator, ulong replica, CancellationToken token)
     {
-        long due = Now + RaftTiming.Transfer.Ticks;
+        long due = Now + Timing.Transfer.Ticks;
         await replicator.WaitForAcknowledgedAsync(replica, Log.LastIndex, token)
-            .WaitAsync(RaftTiming.Transfer, Network.Process.Time, token);
+            .WaitAsync(Timing.Transfer, Network.Process.Time, token);
         _barrier?.GiveUpLease(replicator.Term);
         while (Now < due && !_closed)
         {
@@ -83,7 +83,7 @@ public sealed partial class SimulatedLog
                 Network.Send(_identity, replica, new ElectionBidden(Log.Term, Log.Last));
             }
 
-            await Task.Delay(RaftTiming.Heartbeat, Network.Process.Time, token);
+            await Task.Delay(Timing.Heartbeat, Network.Process.Time, token);
         }
 
         return TransferOutcome.Failed;

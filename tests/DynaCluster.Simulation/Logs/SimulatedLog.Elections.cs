@@ -34,7 +34,7 @@ public sealed partial class SimulatedLog
     }
 
     private void PostponeElection()
-        => _electionDue = Now + Network.NextTicks(RaftTiming.Election.Ticks, 2 * RaftTiming.Election.Ticks);
+        => _electionDue = Now + Network.NextTicks(Timing.Election.Ticks, 2 * Timing.Election.Ticks);
 
     private void ArmTimer(long due)
         => _timer?.Change(TimeSpan.FromTicks(Math.Max(1, due - Now)), Timeout.InfiniteTimeSpan);
@@ -49,7 +49,7 @@ public sealed partial class SimulatedLog
         if (_replicator is not null)
         {
             Beat();
-            ArmTimer(Now + RaftTiming.Heartbeat.Ticks);
+            ArmTimer(Now + Timing.Heartbeat.Ticks);
             return;
         }
 
@@ -70,7 +70,7 @@ public sealed partial class SimulatedLog
             return;
         }
 
-        if (isTrial && (MustStepDown(Log.Members) || (!IsFit && Now - _heardAt < RaftTiming.Deference.Ticks)))
+        if (isTrial && (MustStepDown(Log.Members) || (!IsFit && Now - _heardAt < Timing.Deference.Ticks)))
         {
             return;
         }
@@ -128,7 +128,7 @@ public sealed partial class SimulatedLog
 
     private async Task AnswerVoteAsync(ulong from, VoteAsked asked, Action<RaftMessage> answer)
     {
-        bool hearsLeader = _replicator is not null || (!IsFickle && Now - _heardAt < RaftTiming.Election.Ticks);
+        bool hearsLeader = _replicator is not null || (!IsFickle && Now - _heardAt < Timing.Election.Ticks);
         bool isGiven = false;
         if (asked.IsRequested)
         {

@@ -40,7 +40,7 @@ public sealed partial class SimulatedLog
                 _heardFrom[voter] = Now;
             }
 
-            ArmTimer(Now + RaftTiming.Heartbeat.Ticks);
+            ArmTimer(Now + Timing.Heartbeat.Ticks);
         }
     }
 

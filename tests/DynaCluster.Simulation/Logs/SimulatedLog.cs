@@ -47,7 +47,7 @@ public sealed partial class SimulatedLog : IReplicatedLog
     public bool IsFickle { get; init; }
 
     /// <summary>A leader that heard of no majority for so long leads no more.</summary>
-    public TimeSpan QuorumPatience { get; init; } = 2 * RaftTiming.Election;
+    public TimeSpan QuorumPatience { get; init; } = 2 * new RaftTiming(ClusterTiming.Local).Election;
 
     /// <summary>For how long a leader reads after a majority confirmed it.</summary>
     public TimeSpan LeaseDuration { get; init; } = Limits.ReadLeaseDuration;
@@ -101,6 +101,8 @@ public sealed partial class SimulatedLog : IReplicatedLog
 
     public GroupLog Log => _log ?? throw new InvalidOperationException("The group is not started.");
 
+    private RaftTiming Timing => new(Log.Timing);
+
     private bool IsAlone => Log.Members.IsAlone(_identity.Replica);
 
     public async Task StartAsync(CancellationToken token)
@@ -113,7 +115,7 @@ public sealed partial class SimulatedLog : IReplicatedLog
         {
             _barrier = new ReadBarrier(_log, AskConfirmationAsync) { LeaseDuration = LeaseDuration };
             _barrier.Start();
-            _freshness = new ReadFreshness(Network.Process.Time);
+            _freshness = new ReadFreshness(Network.Process.Time) { Timing = _log.Timing };
             BeginElections();
         }
 

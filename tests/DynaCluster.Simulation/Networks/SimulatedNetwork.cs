@@ -14,6 +14,9 @@ public sealed class SimulatedNetwork(SimulatedWorld world)
 
     public NetworkFaults Faults { get; set; } = NetworkFaults.Calm;
 
+    /// <summary>What every message takes in addition, because of the distance between the nodes.</summary>
+    public TimeSpan DelayMin { get; set; }
+
     public Random Random => world.Random;
 
     /// <summary>Pairs of nodes that cannot reach each other, whatever <see cref="Heal"/> does.</summary>
@@ -58,7 +61,7 @@ public sealed class SimulatedNetwork(SimulatedWorld world)
     internal TimeSpan NextDelay()
     {
         TimeSpan max = Chance(Faults.LateOfThousand) ? Faults.LateMax : Faults.DelayMax;
-        return TimeSpan.FromTicks(world.Random.NextInt64(1, max.Ticks + 1));
+        return DelayMin + TimeSpan.FromTicks(world.Random.NextInt64(1, max.Ticks + 1));
     }
 
     internal void Send(NetworkPort from, int to, object message)

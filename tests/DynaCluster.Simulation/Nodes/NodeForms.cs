@@ -44,6 +44,11 @@ public sealed record NodeForms
     /// <summary>Its region's name.</summary>
     public string Region { get; init; } = "us-east-1";
 
+    /// <summary>Empty unless it is a stretch cluster.</summary>
+    public IReadOnlyList<string> StretchZones { get; init; } = [];
+
+    public ClusterTiming Timing => ClusterTiming.Of(StretchZones);
+
     /// <summary>What its groups keep for other regions.</summary>
     public RegionBounds Regions { get; init; } = new();
 

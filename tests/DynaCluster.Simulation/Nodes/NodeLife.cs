@@ -1,11 +1,13 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Jobs.Services;
+using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Replication;
 using DynaCluster.Routing;
+using DynaCluster.Routing.Items;
 using DynaCluster.Simulation.Logs;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
@@ -44,6 +46,9 @@ public sealed class NodeLife(SimulatedProcess process, int node)
         set;
     }
 
+    /// <summary>The process's way to the owners of strongly consistent tables.</summary>
+    internal GatewayCall Gateways { get; set; } = GatewayCalls.None;
+
     /// <summary>Created by the first request.</summary>
     internal SimulatedRouter? Router { get; set; }
 
@@ -77,11 +82,13 @@ public sealed class NodeLife(SimulatedProcess process, int node)
     }
 
     /// <summary>A client that knows this process's copy of the catalog.</summary>
-    internal PartitionClient CreateClient(IPartitionChannel channel, Random random)
+    internal PartitionClient CreateClient(
+        IPartitionChannel channel, Random random, int retriesMax = Limits.RoutingRetriesMax)
     {
         CatalogView catalog = Host?.Catalog ?? throw new SimulationException($"{process.Name} is not composed yet.");
-        return new PartitionClient(channel, () => catalog.Current.Map, process.Time, new Random(random.Next()))
+        return new(channel, () => catalog.Current.Map, process.Time, new Random(random.Next()), retriesMax)
         {
+            Timing = Log?.Timing ?? ClusterTiming.Local,
             Follow = catalog.WaitForAsync,
             IsIsolated = () => Control?.Fitness.Reach.IsIsolated == true,
             SchemaVersion = table => catalog.Current.Find(table)?.Schema.Version ?? 0,

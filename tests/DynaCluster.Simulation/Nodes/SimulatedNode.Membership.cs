@@ -73,7 +73,10 @@ public sealed partial class SimulatedNode
         _world.Random.NextBytes(incarnation);
         return new NodeDefinition
         {
-            Zone = $"zone-{(IsCopy ? Number - _cluster.Forms.Nodes : Number) % _cluster.ZoneCount}",
+            Zone = _cluster.Forms.StretchZones is { Count: > 0 } regions
+                ? regions[Number % regions.Count]
+                : $"zone-{(IsCopy ? Number - _cluster.Forms.Nodes : Number) % _cluster.ZoneCount}",
+            StretchZones = { _cluster.Forms.StretchZones },
             NodeAddress = NodeCalls.AddressOf(Number),
             Incarnation = ByteString.CopyFrom(incarnation),
             State = NodeState.Active,

@@ -171,6 +171,7 @@ public sealed partial class SimulatedNode
             NodeLog log = new(store, (message, cause) => Stop(life, message, cause))
             {
                 Time = life.Process.Time,
+                Timing = _cluster.Forms.Timing,
                 DiskReads = _cluster.Forms.HasSlowReads
                     ? new SlowReads(life.Process.Time, new Random(_world.Random.Next()))
                     : ReadScheduler.Inline,
@@ -206,6 +207,7 @@ public sealed partial class SimulatedNode
             _cluster.Network, Number, process,
             control is null ? _cluster.Directory.Find : (_, replica) => control.FindNodeOf(replica))
         {
+            Timing = forms.Timing,
             Run = control?.Runs.Ledger.Run ?? 0,
             Accepts = run => control?.Runs.Accepts(run) != false,
         };
@@ -265,6 +267,7 @@ public sealed partial class SimulatedNode
                 SweepInterval = TimeSpan.FromMilliseconds(forms.Expires ? 100 : 3000),
                 ChangeInterval = TimeSpan.Zero,
             },
+            Timing = forms.Timing,
             Streams = forms.Streams,
             CheckInterval = TimeSpan.FromSeconds(forms.HasFaultyNodes ? 4 : 0),
             Journal = forms.Backups?.Journal ?? new(),
@@ -303,7 +306,7 @@ public sealed partial class SimulatedNode
         {
             LeadsEarly = true,
             IsFickle = (Number + group) % 2 == 0,
-            QuorumPatience = _cluster.QuorumPatience,
+            QuorumPatience = log.Timing.Scale(_cluster.QuorumPatience),
             LeaseDuration = _cluster.Forms.LeaseDuration,
             Founding = founding ?? new Membership(),
             Snapshots = life.Control?.Snapshots,

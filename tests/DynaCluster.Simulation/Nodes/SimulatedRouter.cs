@@ -7,6 +7,7 @@ using DynaCluster.Node.Hosting;
 using DynaCluster.Router.Http;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Json;
+using DynaCluster.Router.Owners;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Simulation.Nodes;
@@ -35,13 +36,17 @@ internal sealed class SimulatedRouter
             Expressions = new ExpressionCompiler(),
             Memory = MemoryBudget.OfProcess(long.MaxValue, _time),
             Capacity = host.Capacity,
+            Gateways = life.Gateways,
             Time = _time,
             Random = random,
             Log = new NodeEvents(cluster, life.Node),
         };
         _operations = new OperationTable(ItemOperations.All(context));
         _pipeline = new RequestPipeline(context);
+        Items = context.Items;
     }
+
+    public TableOwners Items { get; }
 
     /// <summary>Must run in the node's process.</summary>
     public async ValueTask<RouterResponse> CallAsync(string operation, string json, TimeSpan deadline)

@@ -45,28 +45,25 @@ public sealed record RegionMutant
     internal Func<IPartitionChannel, SimulatedCluster, IPartitionChannel> Groups { get; init; } =
         static (groups, _) => groups;
 
+    /// <summary>The way of a replicator's client, which hands tables over, to the groups of its cluster.</summary>
+    internal Func<IPartitionChannel, SimulatedCluster, IPartitionChannel> Handovers { get; init; } =
+        static (groups, _) => groups;
+
+    /// <summary>Whether strongly consistent reads are served by the mirror of their region.</summary>
+    internal bool ReadsMirrors { get; init; }
+
     /// <inheritdoc cref="LateChildren"/>
     public static RegionMutant WithLateChildren(bool areOmitted)
         => new() { Groups = (groups, cluster) => new LateChildren(groups, cluster, areOmitted) };
 
     /// <summary>Says of some deliveries that they were taken, and does not make them.</summary>
-    private sealed class ForgetfulRoad(IRegionChannel road, Random random) : IRegionChannel
+    private sealed class ForgetfulRoad(IRegionChannel road, Random random) : RoadDouble(road)
     {
         private const int ForgottenOneOf = 10;
 
-        public ValueTask<DeliveryResponse> DeliverAsync(DeliveryRequest request, CancellationToken token)
+        public override ValueTask<DeliveryResponse> DeliverAsync(DeliveryRequest request, CancellationToken token)
             => random.Next(ForgottenOneOf) == 0
                 ? new(new DeliveryResponse { Verdict = DeliveryVerdict.Taken })
-                : road.DeliverAsync(request, token);
-
-        public ValueTask<SyncResponse> SyncAsync(SyncRequest request, CancellationToken token)
-            => road.SyncAsync(request, token);
-
-        public ValueTask<RegionDigestResponse> DigestAsync(RegionDigestRequest request, CancellationToken token)
-            => road.DigestAsync(request, token);
-
-        public ValueTask<RegionVersionsResponse> ListVersionsAsync(
-            RegionVersionsRequest request, CancellationToken token)
-            => road.ListVersionsAsync(request, token);
+                : base.DeliverAsync(request, token);
     }
 }

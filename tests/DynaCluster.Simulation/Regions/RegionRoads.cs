@@ -1,3 +1,4 @@
+using DynaCluster.Simulation.Networks;
 using DynaCluster.Simulation.Worlds;
 
 namespace DynaCluster.Simulation.Regions;
@@ -16,10 +17,23 @@ public sealed class RegionRoads(SimulatedWorld world)
     /// <summary>Questions that come twice, the second time after a while.</summary>
     public int DoubledOfThousand { get; set; }
 
-    /// <summary>From now on nothing gets through in this direction.</summary>
-    public void Close(int from, int to) => _closed.Add((from, to));
+    /// <summary>The network of a stretch cluster, whose node N is in region N; null if there is none.</summary>
+    public SimulatedNetwork? StretchNetwork { get; set; }
 
-    public void Open() => _closed.Clear();
+    /// <summary>From now on nothing gets through in this direction.</summary>
+    public void Close(int from, int to)
+    {
+        _closed.Add((from, to));
+        StretchNetwork?.FailedLinks.Add((from, to));
+    }
+
+    public void Open()
+    {
+        _closed.Clear();
+        StretchNetwork?.FailedLinks.Clear();
+    }
+
+    internal bool IsOpen(int from, int to) => !_closed.Contains((from, to));
 
     internal bool Passes(int from, int to)
         => !_closed.Contains((from, to)) && world.Random.Next(1000) >= LostOfThousand;

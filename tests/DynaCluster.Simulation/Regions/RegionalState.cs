@@ -14,11 +14,14 @@ namespace DynaCluster.Simulation.Regions;
 /// <summary>Compares what regions have of a table with each other, and with all that was ever written to it.</summary>
 internal sealed class RegionalState(SimulatedRegions regions, string name)
 {
+    /// <summary>The first so many regions have the table.</summary>
+    public int Replicas { get; init; } = regions.Clusters.Count;
+
     /// <summary>How the regions differ, or what is unfinished in one; null: all have the same.</summary>
     public async Task<string?> CompareAsync(Func<int, Connection> connect)
     {
         SortedDictionary<string, string>? first = null;
-        for (int region = 0; region < regions.Clusters.Count; region++)
+        for (int region = 0; region < Replicas; region++)
         {
             CatalogSnapshot catalog = await connect(region).CatalogAsync(revisionMin: 0);
             if (catalog.Find(name) is not { } table || TableFacts.IsUnfinished(table.Definition))

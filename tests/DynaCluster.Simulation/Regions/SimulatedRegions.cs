@@ -1,6 +1,9 @@
+using DynaCluster.Model;
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 using DynaCluster.Replication;
+using DynaCluster.Replication.Owners;
+using DynaCluster.Routing;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
@@ -11,7 +14,7 @@ namespace DynaCluster.Simulation.Regions;
 /// <summary>Several regions in one world: each a cluster of its own, with the real replicator on every node.</summary>
 public sealed class SimulatedRegions
 {
-    private static readonly string[] s_names = ["us-east-1", "eu-west-1", "ap-south-1"];
+    private static readonly string[] s_names = ["us-east-1", "eu-west-1", "ap-south-1", "stretch"];
 
     /// <param name="forms">Of each region.</param>
     /// <param name="found">Hears what checkers and nodes find.</param>
@@ -40,30 +43,62 @@ public sealed class SimulatedRegions
     /// <summary>The regions. Each has a group more than the one before: their ranges do not match.</summary>
     public IReadOnlyList<SimulatedCluster> Clusters { get; }
 
+    /// <summary>Null until <see cref="AddStretchCluster"/> is called.</summary>
+    public SimulatedCluster? Stretch { get; private set; }
+
+    /// <summary>The three regions, followed by the stretch cluster if there is one.</summary>
+    public IReadOnlyList<SimulatedCluster> All => Stretch is null ? Clusters : [.. Clusters, Stretch];
+
+    /// <summary>Adds a cluster with one node in each of the three regions.</summary>
+    public void AddStretchCluster(NodeForms forms, Action<Checker, string> found)
+    {
+        forms = forms with { Region = s_names[^1], StretchZones = s_names[..^1] };
+        Stretch = new(World, forms, (checker, text) => found(checker, $"{forms.Region}: {text}"));
+        Stretch.Replicates = life => Compose(Clusters.Count, life);
+        Stretch.Network.DelayMin = Roads.DelayMax / 2;
+        Roads.StretchNetwork = Stretch.Network;
+    }
+
     /// <summary>A region as it is introduced to the others.</summary>
     public RegionDefinition Define(int region) => new()
     {
         Name = s_names[region],
         Id = RegionId.Of(s_names[region]),
-        ClusterId = Clusters[region].Id.ToString(),
+        ClusterId = All[region].Id.ToString(),
         Account = "000000000000",
-        Endpoints = { $"region-{region}:8001" },
+        Endpoints = { All[region].Forms.StretchZones.Select(static zone => $"{zone}:1").DefaultIfEmpty("region:1") },
+        Level = FeatureLevels.Supported,
+        StretchZones = { All[region].Forms.StretchZones },
     };
+
+    /// <summary>The number of the stretch cluster's node at an endpoint.</summary>
+    internal static int NodeAt(string endpoint) => Array.IndexOf(s_names, endpoint.Split(':')[0]);
+
+    internal int NumberOf(string region) => All.Select(static one => one.Forms.Region).ToList().IndexOf(region);
 
     private RegionReplicator Compose(int region, NodeLife life)
     {
-        SimulatedCluster cluster = Clusters[region];
+        SimulatedCluster cluster = All[region];
         Node.Hosting.NodeHost host = life.Host ?? throw new SimulationException("A replicator needs a node.");
+        int site = cluster == Stretch ? life.Node : region;
+        IRegionChannel Connect(RegionDefinition other)
+            => Mutant.Road(new RoadChannel(this, site, other, life.Process.Time), World.Random);
+
+        life.Gateways = new GatewayClient(host.Catalog, Connect, life.Process.Time).CallAsync;
+        PartitionClient client = life.CreateClient(Mutant.Handovers(life.Partitions, cluster), World.Random);
         return new RegionReplicator(new ReplicatorParts
         {
             Node = life.Id,
             Catalog = host.Catalog,
             Runs = life.Control?.Runs.Ledger,
             Partitions = Mutant.Groups(life.Partitions, cluster),
-            Client = life.CreateClient(life.Partitions, World.Random),
+            Client = client,
+            GatewayClient = cluster == Stretch
+                ? life.CreateClient(life.Partitions, World.Random, Limits.GatewayRetriesMax)
+                : client,
+            Gateways = life.Gateways,
             LeaderOf = group => cluster.LeaderFor(life, group),
-            Connect = other => Mutant.Road(
-                new RoadChannel(this, region, Array.IndexOf(s_names, other.Name), life.Process.Time), World.Random),
+            Connect = Connect,
             Time = life.Process.Time,
             Random = new Random(World.Random.Next()),
             Log = NullLogger.Instance,

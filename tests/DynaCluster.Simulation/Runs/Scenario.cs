@@ -21,7 +21,11 @@ public sealed record Scenario(int Seed)
     /// <summary>It is a <see cref="CloneRun"/>, which has no features.</summary>
     public bool HasClones { get; init; }
 
-    /// <summary>A key of <see cref="Mutant.All"/> or <see cref="RegionMutant.All"/>, or empty.</summary>
+    /// <summary>It is a <see cref="StrongRun"/>.</summary>
+    public bool IsStrong { get; init; }
+
+    /// <summary>A key of <see cref="Mutant.All"/>, <see cref="RegionMutant.All"/> or <see cref="StrongMutants.All"/>,
+    /// or empty.</summary>
     public string MutantName { get; init; } = "";
 
     /// <summary>The checker that must detect the mutant.</summary>
@@ -34,12 +38,15 @@ public sealed record Scenario(int Seed)
             NodeForms forms = Features.Aggregate(NodeForms.Of(Nodes), static (sum, feature) => feature.AddTo(sum));
 
             // The test doubles of mutants hook into the scripted cluster.
-            forms = Features.Contains(Feature.Scripted) || MutantName.Length > 0 ? forms : forms.WithController();
+            forms = Features.Contains(Feature.Scripted) || (MutantName.Length > 0 && !IsStrong)
+                ? forms
+                : forms.WithController();
             return Mutant.All.GetValueOrDefault(MutantName)?.Apply(forms) ?? RegionMutant.Prepare(forms);
         }
     }
 
-    private RegionMutant RegionMutant => RegionMutant.All.GetValueOrDefault(MutantName) ?? RegionMutant.None;
+    private RegionMutant RegionMutant => RegionMutant.All.GetValueOrDefault(MutantName)
+        ?? StrongMutants.All.GetValueOrDefault(MutantName) ?? RegionMutant.None;
 
     /// <summary>Chooses the nodes, regions and features from the seed.</summary>
     public static Scenario Explore(int seed)
@@ -64,15 +71,17 @@ public sealed record Scenario(int Seed)
     }
 
     /// <param name="trace">Receives every event of the run.</param>
-    public RunReport Run(Action<string>? trace = null) => Regions > 1
-        ? RegionsRun.Run(Seed, new RegionForms(Regions, Forms) { Mutant = RegionMutant }, Operations, trace)
+    public RunReport Run(Action<string>? trace = null)
+        => IsStrong ? StrongRun.Run(Seed, new RegionForms(3, Forms) { Mutant = RegionMutant }, Operations, trace)
+        : Regions > 1
+            ? RegionsRun.Run(Seed, new RegionForms(Regions, Forms) { Mutant = RegionMutant }, Operations, trace)
         : HasClones ? CloneRun.Run(Seed, Forms, trace)
         : SimulationRun.Run(Seed, Forms, Operations, trace);
 
     public override string ToString()
         => $"--seed {Seed} --nodes {Nodes} --operations {Operations}"
             + (Regions > 1 ? $" --regions {Regions}" : "")
-            + (HasClones ? " --clones" : "")
+            + (HasClones ? " --clones" : "") + (IsStrong ? " --strong" : "")
             + string.Concat(Features.Select(static feature => $" {feature.Option}"))
             + (MutantName.Length > 0 ? $" --mutant {MutantName}" : "");
 }

@@ -31,6 +31,11 @@ public sealed class SimulationCommand
     {
         Description = "Instead of the usual workloads and faults, clone, move and revert the disks of 3 or 5 nodes.",
     };
+    private readonly Option<bool> _strong = new("--strong")
+    {
+        Description = "Three regions and a stretch cluster make a table strongly consistent, and ordinary again.",
+    };
+
     private readonly Option<int> _operations = new("--operations")
     {
         Description = $"Number of operations per client. Default: {SimulationRun.OperationsDefault}.",
@@ -59,10 +64,10 @@ public sealed class SimulationCommand
         Array.ForEach(options, _root.Add);
     }
 
-    private static string[] MutantNames => [.. Mutant.All.Keys, .. RegionMutant.All.Keys];
+    private static string[] MutantNames => [.. Mutant.All.Keys, .. RegionMutant.All.Keys, .. StrongMutants.All.Keys];
 
     /// <summary>The options that --explore and --failed set for each seed.</summary>
-    private Option[] Shape => [_nodes, _regions, _clones, .. _features.Values];
+    private Option[] Shape => [_nodes, _regions, _clones, _strong, .. _features.Values];
 
     /// <returns>The exit code: 1 if a run had a finding, and 2 if the arguments are invalid.</returns>
     public int Run(string[] arguments, TextWriter output, TextWriter errors)
@@ -103,6 +108,7 @@ public sealed class SimulationCommand
         Exclude(parsed, _explore, [_mutant, .. Shape]);
         Exclude(parsed, _seed, [_from]);
         Exclude(parsed, _clones, [_regions, _mutant, .. _features.Values]);
+        Exclude(parsed, _strong, [_regions, _clones, .. _features.Values]);
         bool explores = parsed.GetValue(_explore);
         int count = Number(parsed, _seeds, 1, SeedsMax) ?? (IsGiven(parsed, _seed) ? 1 : SeedsDefault);
         int first = Number(parsed, IsGiven(parsed, _seed) ? _seed : _from, int.MinValue, int.MaxValue - count + 1)
@@ -114,6 +120,7 @@ public sealed class SimulationCommand
             Nodes = Find(parsed, _nodes) ?? 3,
             Regions = Find(parsed, _regions) ?? 1,
             HasClones = parsed.GetValue(_clones),
+            IsStrong = parsed.GetValue(_strong) || StrongMutants.All.ContainsKey(mutant),
             Features = [.. Feature.All.Where(feature => parsed.GetValue(_features[feature]))],
         };
         IEnumerable<Scenario> scenarios = parsed.GetValue(_failed)
@@ -136,7 +143,7 @@ public sealed class SimulationCommand
         string? option = Mutant.All.ContainsKey(scenario.MutantName)
             ? $"--mutant {scenario.MutantName}"
             : scenario.Features.FirstOrDefault(static feature => !feature.WorksWithRegions)?.Option;
-        return scenario.Regions > 1 && option is not null
+        return (scenario.Regions > 1 || scenario.IsStrong) && option is not null
             ? throw new FormatException($"{option} works only with one region.")
             : scenario is { HasClones: true, Nodes: 1 } ? throw new FormatException("--clones needs several nodes.")
             : scenario;

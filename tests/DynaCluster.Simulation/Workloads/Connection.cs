@@ -6,6 +6,7 @@ using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Routing.Items;
 using DynaCluster.Routing.Transactions;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
@@ -29,6 +30,10 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
     public TimeSpan Patience { get; init; } =
         TimeSpan.FromMilliseconds(world.Random.Next(2) == 0 ? world.Random.Next(80, 400) : 12_000);
 
+    /// <summary>Serves <see cref="WriteAsync"/>, <see cref="GetAsync"/> and <see cref="Items"/> in place of the
+    /// cluster's own groups, if it is set.</summary>
+    public IItemStore? Store { get; init; }
+
     /// <summary>The process that the client is connected to. If no node serves, it is the last one that did.</summary>
     public NodeLife? Life
     {
@@ -48,7 +53,7 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
             Learn = splits => Life?.Host?.Catalog.Learn(splits),
         };
 
-    private PartitionClient Client => field ??= CreateClient(Channel);
+    private LocalItems Local => field ??= CreateItems(CreateClient(Channel));
 
     /// <summary>As long as a client thinks before its next request.</summary>
     public Task PauseAsync() => PauseAsync(cluster.Pace);
@@ -59,7 +64,8 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
     /// <returns>Null if the outcome is unknown.</returns>
     public async Task<WriteResponse?> WriteAsync(WriteRequest request)
     {
-        Outcome<WriteResponse> outcome = await AskOwnerAsync(request.Key, request);
+        Outcome<WriteResponse> outcome = await AskOwnerAsync(
+            request, store => store.WriteAsync(KeyCodec.HashOf(request.Key.Span), request, default));
         if (outcome.Error is not { } error)
         {
             return outcome.Value;
@@ -80,9 +86,13 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
     /// <summary>Reads until there is a response.</summary>
     public async Task<GetResponse> GetAsync(GetRequest request)
     {
-        Outcome<GetResponse> outcome = await AskOwnerAsync(request.Key, request);
+        Outcome<GetResponse> outcome = await AskOwnerAsync(
+            request, store => store.GetAsync(KeyCodec.HashOf(request.Key.Span), request, default));
         return outcome.Error is { } error ? throw Rejected(error) : outcome.Value;
     }
+
+    public IItemStore Items()
+        => Store ?? CreateItems(CreateClient(cluster.Forms.TransactsThrough(Channel)), world.Random.Next());
 
     /// <summary>Drives transactions as a router does.</summary>
     /// <param name="through">Wraps the channel to the groups.</param>
@@ -146,6 +156,9 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
     private static SimulationException Rejected(ApiError error)
         => new($"A read was rejected: {error.Type}: {error.Message}");
 
+    private static LocalItems CreateItems(PartitionClient client, int seed = 0)
+        => new(client, new TransactionClient(client, new Random(seed)));
+
     private PartitionClient CreateClient(IPartitionChannel channel)
         => new(channel, () => Map, world.Time, new Random(world.Random.Next()))
         {
@@ -180,12 +193,12 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
         }
     }
 
-    private async ValueTask<Outcome<TAnswer>> AskOwnerAsync<TAnswer>(ByteString key, IGroupRequest<TAnswer> request)
-        where TAnswer : class, IGroupAnswer, new()
+    private async ValueTask<Outcome<TAnswer>> AskOwnerAsync<TAnswer>(
+        IGroupRequest request, Func<IItemStore, ValueTask<Outcome<TAnswer>>> send)
     {
         while (true)
         {
-            Outcome<TAnswer> outcome = await Client.AskAsync(KeyCodec.HashOf(key.Span), request, default);
+            Outcome<TAnswer> outcome = await send(Store ?? Local);
             if (outcome.Error?.Code != ErrorCode.NotApplied && !(request.IsRead && outcome.Error?.Status >= 500))
             {
                 return outcome;

@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
-using DynaCluster.Routing.Transactions;
+using DynaCluster.Routing.Items;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
@@ -28,7 +28,7 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
 
     public async Task WorkAsync(Connection connection, int operations)
     {
-        TransactionClient client = connection.Transactions();
+        IItemStore client = connection.Items();
         for (int at = 0; at < operations; at++)
         {
             await connection.PauseAsync();
@@ -47,7 +47,7 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
 
     public async Task CheckAllAsync(Connection connection)
     {
-        TransactionClient client = connection.Transactions();
+        IItemStore client = connection.Items();
         long[]? balances;
         while ((balances = await ReadAsync(connection, client)) is null)
         {
@@ -67,7 +67,7 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
 
     private static RowKey KeyOf(int row) => new($"balance-{(char)('a' + row)}", 0);
 
-    private async Task MoveAsync(Connection connection, TransactionClient client)
+    private async Task MoveAsync(Connection connection, IItemStore client)
     {
         int from = world.Random.Next(RowCount);
         int to = (from + world.Random.Next(1, RowCount)) % RowCount;
@@ -80,9 +80,9 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
         await CheckThrottledAsync(client, request, [s_hashes[from], s_hashes[to]], TransactVerdict.Refused);
         while (true)
         {
-            Outcome<TransactResponse> outcome = await client.WriteAsync(
+            Outcome<TransactResponse> outcome = await client.TransactAsync(
                 request, [s_hashes[from], s_hashes[to]], CancellationToken.None);
-            if (outcome.Error is { Status: < 500 } error && error != ApiErrors.TransactionInProgress)
+            if (outcome.Error is { Status: < 500 } error && error.Type != ApiErrors.TransactionInProgress.Type)
             {
                 report.Find(Checker.None, $"transfers: one was refused: {error.Type} {error.Message}");
                 return;
@@ -106,7 +106,7 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
 
     /// <summary>A throttled transaction changes nothing, and is cancelled only if it has not been committed.</summary>
     private async Task CheckThrottledAsync(
-        TransactionClient client, TransactRequest request, ulong[] hashes, TransactVerdict expected)
+        IItemStore client, TransactRequest request, ulong[] hashes, TransactVerdict expected)
     {
         if (!forms.ThrottlesTransfers)
         {
@@ -115,12 +115,12 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
 
         TransactRequest throttled = new() { Token = request.Token };
         throttled.Actions.Add(request.Actions.Select(static one => new WriteRequest(one) { IsThrottled = true }));
-        Outcome<TransactResponse> outcome = await client.WriteAsync(throttled, hashes, CancellationToken.None);
+        Outcome<TransactResponse> outcome = await client.TransactAsync(throttled, hashes, CancellationToken.None);
         Check(outcome.Error is not null || outcome.Value.Verdict == expected, $"a throttled one is not {expected}");
     }
 
     /// <returns>Null: transactions were in the way all the time.</returns>
-    private async Task<long[]?> ReadAsync(Connection connection, TransactionClient client)
+    private async Task<long[]?> ReadAsync(Connection connection, IItemStore client)
     {
         GetRequest[] rows = [.. Enumerable.Range(0, RowCount).Select(row => table.Get(KeyOf(row)))];
         List<GetResponse> found = [];
@@ -133,7 +133,8 @@ public sealed class Transfers(SimulatedWorld world, RowTable table, NodeForms fo
         }
         else
         {
-            Outcome<IReadOnlyList<GetResponse>> answer = await client.ReadAsync(rows, s_hashes, CancellationToken.None);
+            Outcome<IReadOnlyList<GetResponse>> answer =
+                await client.TransactReadAsync(rows, s_hashes, CancellationToken.None);
             if (answer.Error is not null)
             {
                 return null;

@@ -26,7 +26,7 @@ public sealed class FolderTests
         ["DynaCluster.Consensus"] =
             ["Faults", "Links", "Frames", "Logs", "Replication", "Snapshots", "Engine", "Ports", Root],
         ["DynaCluster.Storage"] = ["Folders", "Disks", "Engines", "Records", "Entries", "Partitions", Root],
-        ["DynaCluster.Routing"] = ["Links", Root, "Caching", "Transactions"],
+        ["DynaCluster.Routing"] = ["Links", Root, "Caching", "Transactions", "Items"],
         ["DynaCluster.Client"] = ["Errors", "Admin", "Routing", "Objects", "Telemetry", Root, "Streams"],
         ["DynaCluster.Files"] = ["Text", "Json", "Csv", "Ion", "Sources", "Bulk", Root],
         ["DynaCluster.Testing"] = [Root],
@@ -40,13 +40,14 @@ public sealed class FolderTests
         ],
         ["DynaCluster.Router"] =
         [
-            "Metering", "Messages", "Json", "Parameters", "Requests", "Items", "Ranges", "Batches", "Transactions",
-            "Codecs", "PartiQl", "Tags", "ResourcePolicies", "Tables", "TimeToLive", "GlobalTables", "Streams",
+            "Metering", "Messages", "Json", "Parameters", "Owners", "Requests", "Items", "Ranges", "Batches",
+            "Transactions", "Codecs", "PartiQl", "Tags", "ResourcePolicies", "Tables", "TimeToLive", "GlobalTables",
+            "Streams",
             "Imports", "Recovery", "AutoScaling", "Insights", "Kinesis", "Identity", "BulkPuts", "Forwarding", "Http",
             "Grpc", "Dax", "Seeding", Root,
         ],
         ["DynaCluster.Replication"] =
-            ["Telemetry", "Links", "Receiving", "Comparing", "Sync", "Shipping", "Services", Root],
+            ["Telemetry", "Links", "Receiving", "Comparing", "Sync", "Owners", "Shipping", "Services", Root],
         ["DynaCluster.Jobs"] =
         [
             "Driving", "Timelines", "Journals", "Running", "Backups", "Exports", "Imports", "BulkPuts", "Maintenance",

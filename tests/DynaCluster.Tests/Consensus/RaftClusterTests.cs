@@ -3,6 +3,7 @@ using DynaCluster.Consensus.Engine;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
+using DynaCluster.Model;
 using DynaCluster.Model.Log;
 using DynaCluster.Tests.Consensus.Logs;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -12,6 +13,8 @@ namespace DynaCluster.Tests.Consensus;
 
 public sealed class RaftClusterTests
 {
+    private static readonly EngineTiming s_timing = new(ClusterTiming.Local);
+
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
@@ -160,7 +163,7 @@ public sealed class RaftClusterTests
         await bed.KillAsync(leader);
         ulong next = (await bed.LeaderAsync()).Replica;
         Assert.True(
-            next != barred || TimeProvider.System.GetElapsedTime(begin) >= EngineTiming.Deference / 2,
+            next != barred || TimeProvider.System.GetElapsedTime(begin) >= s_timing.Deference / 2,
             "it was elected at once");
     }
 
@@ -187,7 +190,7 @@ public sealed class RaftClusterTests
         bed.Clocks[2] = clock;
         await bed.PrepareAsync(2, term: 5, entries: 3); // so the third replica cannot win
         await bed.StartAsync(2);
-        clock.Advance(EngineTiming.Election); // ends the promise of a restarted voter
+        clock.Advance(s_timing.Election); // ends the promise of a restarted voter
         await using PeerLinks leader = ConnectAsFirstReplica(bed);
         using (PeerReply reply = await AskAsync(leader, FrameKind.Heartbeat, new Heartbeat(6, default, default, 0)))
         {
@@ -195,7 +198,7 @@ public sealed class RaftClusterTests
         }
 
         await bed.StartAsync(3);
-        await Task.Delay(2 * EngineTiming.Election, TimeProvider.System, Token); // shows that no election happens
+        await Task.Delay(2 * s_timing.Election, TimeProvider.System, Token); // shows that no election happens
         Assert.Equal(6, bed.Group(2).Log.Term);
         if (disconnects)
         {
@@ -203,7 +206,7 @@ public sealed class RaftClusterTests
         }
         else
         {
-            clock.Advance(EngineTiming.PauseMax);
+            clock.Advance(s_timing.PauseMax);
         }
 
         Assert.Equal(2UL, (await bed.LeaderAsync()).Replica);

@@ -27,4 +27,11 @@ internal sealed class ScriptedRegion : IRegionChannel
 
     public ValueTask<RegionVersionsResponse> ListVersionsAsync(RegionVersionsRequest request, CancellationToken token)
         => new(OnList(request));
+
+    public Func<GatewayRequest, GatewayResponse> OnGateway { get; set; }
+        = static _ => throw new NotSupportedException("The region owns no table.");
+
+    public ValueTask<GatewayResponse> CallGatewayAsync(
+        GatewayRequest request, TimeSpan timeout, CancellationToken token)
+        => new(OnGateway(request));
 }

@@ -18,6 +18,7 @@ public sealed class TutorialTests
         ["docs/tutorial/getting-started.md"] = [@"(?:^.*Nina Simone.*\n){3}"],
         ["docs/tutorial/first-cluster.md"] = ["zone-3", "1 of 3 nodes", @"\b5 equal"],
         ["docs/tutorial/two-regions.md"] = [@"^eu\neu$", "eu-west-1"],
+        ["docs/tutorial/three-regions.md"] = ["stretch-1", "of 3 regions"],
         ["docs/tutorial/testing-your-application.md"] = [@"^\{""endpoint"":""http://127\.0\.0\.1:\d+"""],
     };
 

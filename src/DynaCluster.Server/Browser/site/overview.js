@@ -11,12 +11,15 @@ import { clock, count, size } from './text.js'
 
 const BEHIND_MS = 10_000
 
+/** @param {number} ms */
+const seconds = (ms) => `${(ms / 1000).toFixed(1)} s`
+
 /** @param {RegionReport} region */
 function regionOf({ definition, reachable, problem, links }) {
   const lagMs = links.reduce((most, link) => Math.max(most, Number(link.lagMs)), 0)
   const isDetached = links.some((link) => link.state?.detached)
-  const lag = links.length === 0 ? 'no shared tables'
-    : isDetached ? 'a table must be resynchronized' : `lag ${(lagMs / 1000).toFixed(1)} s`
+  const lag = links.length === 0 ? (definition.stretchZones?.length ? 'stretch cluster' : 'nothing to send')
+    : isDetached ? 'a table must be resynchronized' : `lag ${seconds(lagMs)}`
   return {
     name: definition.name,
     problem,
@@ -26,18 +29,29 @@ function regionOf({ definition, reachable, problem, links }) {
   }
 }
 
+/** @param {StrongTableReport} report */
+function strongRowOf({ table, state, stretch, mirrors }) {
+  const reached = stretch?.reachedZones.length ?? 0
+  const tone = !stretch?.hasQuorum ? 'bad' : reached < 3 ? 'warn' : 'good'
+  return [
+    table, state, html`<span class=${tone}>${stretch?.hasQuorum ? 'yes' : 'no'}, ${reached} of 3 regions</span>`,
+    stretch?.hasQuorum && stretch.leaderZone,
+    mirrors.map((one) => `${one.region}: ${one.state === 'following' ? seconds(Number(one.lagMs)) : one.state}`).join(', '),
+  ]
+}
+
 async function survey() {
   const status = await readStatus()
   const nodes = nodesOf(status)
   const seesRegions = nodes.some((node) => node.id === status.answeredBy && node.replicator)
-  const regions = seesRegions ? (await cluster('RegionStatus')).regions.map(regionOf) : []
-  return { status, nodes, regions, seesRegions, at: Date.now() }
+  const { regions, strongTables = [] } = seesRegions ? await cluster('RegionStatus') : { regions: [] }
+  return { status, nodes, regions: regions.map(regionOf), strongTables, seesRegions, at: Date.now() }
 }
 
 export function Overview() {
   const answer = useAnswer(survey, [], 2000)
   if (!answer.value) return html`<${Pending} answer=${answer} />`
-  const { status, nodes, regions, seesRegions, at } = answer.value
+  const { status, nodes, regions, strongTables, seesRegions, at } = answer.value
   /** @param {string} address */
   const link = (address) => address && html`<a href="//${address}/console/#/overview">${address}</a>`
   const groups = () => html`<${Grid} label="Groups" head=${['Group', ...nodes.map((node) => `Node ${node.id}`)]}
@@ -60,6 +74,8 @@ export function Overview() {
       empty=${!seesRegions && 'To see other regions, open this page on a node that has the replicator role.'}
       rows=${regions.map(({ name, state, problem, pending }) =>
         [name, problem ? `${state}: ${problem}` : state, count(pending)])} />
+    ${strongTables.length > 0 && html`<${Grid} label="Strongly consistent tables"
+      head=${['Strongly consistent table', 'State', 'Quorum', 'Leader', 'Lag']} rows=${strongTables.map(strongRowOf)} />`}
     <${Folded} summary="Groups as a table" content=${groups} />
     <${Tasks} tasks=${status.tasks} />
     <${Ring} groups=${status.groups} />

@@ -25,6 +25,8 @@ export function Table({ path: [name, tab = 'items'], query }) {
   const facts = [
     table.TableStatus, describeKeys(keysOf(table)), countOf(table.ItemCount, 'item'), size(table.TableSizeBytes),
     ...(table.Replicas ?? []).map((replica) => `replica in ${replica.RegionName}`),
+    ...(table.GlobalTableWitnesses ?? []).map((witness) => `witness in ${witness.RegionName}`),
+    ...(table.MultiRegionConsistency === 'STRONG' ? ['strongly consistent'] : []),
   ]
   return html`<h1>${name}</h1><${Pending} answer=${answer} />
     <div class="quiet">${facts.join(' · ')}</div>

@@ -30,8 +30,13 @@ type ClusterStatus = {
   groups: GroupReport[], tasks: TaskReport[], indexes: { table: string, index: string, backfilledItems: Int64 }[],
 }
 type RegionReport = {
-  definition: { name: string }, reachable: boolean, problem: string,
+  definition: { name: string, stretchZones?: string[] }, reachable: boolean, problem: string,
   links: { lagMs: Int64, state?: { detached: boolean, pendingRecords: Int64 } }[],
+}
+type StrongTableReport = {
+  table: string, state: string, witness: string,
+  stretch?: { hasQuorum: boolean, reachedZones: string[], leaderZone: string },
+  mirrors: { region: string, state: string, lagMs: Int64 }[],
 }
 type MetricSeries = { title: string, unit: string, metric: string, section: string, values: (number | 'NaN')[] }
 type NodeHistory = { node: Int64, silence: string, timesMs: Int64[], series: MetricSeries[] }
@@ -91,5 +96,5 @@ type ClusterResponses = Record<AccessMethod, AccessChangeResponse> & {
   ListAccess: { records: AccessRecord[] },
   ListKeys: { keys: KeyReport[] },
   MetricHistory: { nowMs: Int64, nodes: NodeHistory[] },
-  RegionStatus: { regions: RegionReport[] },
+  RegionStatus: { regions: RegionReport[], strongTables?: StrongTableReport[] },
 }

@@ -18,6 +18,7 @@ type TableDescription = Keyed & {
   AttributeDefinitions: { AttributeName: string, AttributeType: KeyAttributeType }[],
   GlobalSecondaryIndexes?: IndexDescription[], LocalSecondaryIndexes?: IndexDescription[],
   ProvisionedThroughput?: Throughput, Replicas?: { RegionName: string }[],
+  MultiRegionConsistency?: string, GlobalTableWitnesses?: { RegionName: string }[],
   StreamSpecification?: { StreamEnabled: boolean, StreamViewType: string }, LatestStreamArn?: string,
 }
 type ItemPage = {

@@ -43,4 +43,19 @@ public sealed class RestoreReportTests
             commands);
         Assert.True(report.Succeeded);
     }
+
+    [Fact]
+    public void The_command_for_a_strongly_consistent_table_keeps_its_mode_and_its_witness()
+    {
+        OmittedSettings omitted = new(new ClusterStatusResponse { Region = "us" });
+        GlobalTable global = new() { Ownership = new() { Stretch = 2, Witness = "ap" } };
+        global.Replicas.Add([new() { Region = "eu", RegionId = 1 }, new() { Region = "stretch", RegionId = 2 }]);
+        List<string> lines = [];
+        new RestoreReport(allowsMissing: false, lines.Add)
+            .Add(omitted.Of(new LostTable { Table = new() { Name = "t", Global = global } }));
+        Assert.Contains(
+            "--multi-region-consistency STRONG --replica-updates 'Create={RegionName=eu}' "
+                + "--global-table-witness-updates 'Create={RegionName=ap}'",
+            Assert.Single(lines));
+    }
 }

@@ -1,12 +1,15 @@
 using DynaCluster.Consensus.Engine;
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Links;
+using DynaCluster.Model;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Consensus.Engine;
 
 public sealed class HeartbeatCallTests : IDisposable
 {
+    private static readonly EngineTiming s_timing = new(ClusterTiming.Local);
+
     private static readonly TermAnswer s_answer = new(IsYes: true, Term: 7, Applied: 9);
 
     private readonly FakeTimeProvider _time = new();
@@ -20,7 +23,7 @@ public sealed class HeartbeatCallTests : IDisposable
     [InlineData(4)]
     public Task A_response_to_any_attempt_is_accepted_after_a_pause(int answered) => RunAsync(async call =>
     {
-        Pass(EngineTiming.PauseMax - TimeSpan.FromMilliseconds(1));
+        Pass(s_timing.PauseMax - TimeSpan.FromMilliseconds(1));
         _attempts[1].SetResult(PeerReply.Unavailable);
         byte[] body = new byte[s_answer.Bytes];
         s_answer.Write(body);
@@ -31,9 +34,9 @@ public sealed class HeartbeatCallTests : IDisposable
     [Fact]
     public Task Without_a_response_the_heartbeat_is_repeated_for_the_longest_pause() => RunAsync(async call =>
     {
-        Pass(EngineTiming.PauseMax);
+        Pass(s_timing.PauseMax);
         Assert.Null(await call);
-        Assert.Equal(EngineTiming.PauseMax / EngineTiming.HeartbeatRetry, _attempts.Count);
+        Assert.Equal(s_timing.PauseMax / s_timing.HeartbeatRetry, _attempts.Count);
     });
 
     [Fact]
@@ -45,7 +48,7 @@ public sealed class HeartbeatCallTests : IDisposable
 
     /// <summary>Without the test's synchronization context, the call continues within each step of the clock.</summary>
     private Task RunAsync(Func<Task<TermAnswer?>, Task> test) => Task.Factory.StartNew(
-        () => test(HeartbeatCall.SendAsync(Attempt, _time, _stop.Token).AsTask()), CancellationToken.None,
+        () => test(HeartbeatCall.SendAsync(Attempt, s_timing, _time, _stop.Token).AsTask()), CancellationToken.None,
         TaskCreationOptions.None, TaskScheduler.Default).Unwrap().WaitAsync(TimeSpan.FromMinutes(1));
 
     private ValueTask<PeerReply> Attempt(TimeSpan timeout)

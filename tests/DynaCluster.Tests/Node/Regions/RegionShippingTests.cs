@@ -158,6 +158,18 @@ public sealed class RegionShippingTests
         });
 
     [Fact]
+    public void HazardG20_a_mirror_that_leaves_does_not_reset_the_lanes_of_the_others() => RegionsBed.Run(
+        3,
+        async bed =>
+        {
+            await bed[1].PutAsync(NodeItems.Item("a", 1));
+            await bed.LeaveAsync(2);
+            ShipmentResponse shipment = await bed.ShipAsync(1, 3);
+            Assert.Equal((false, "a=1"), (shipment.Detached, TextOf(shipment)));
+        },
+        static table => table.Global.Ownership = new() { Owner = 1, Epoch = 1 });
+
+    [Fact]
     public void Another_leader_goes_on_from_what_is_stored() => RegionsBed.Run(2, async bed =>
     {
         await bed[1].PutAsync(NodeItems.Item("a", 1));

@@ -32,7 +32,8 @@ internal sealed class SequencerBed : IDisposable
     private readonly NodeMetrics _metrics = new();
 
     private SequencerBed(
-        SimulatedWorld world, TimeProvider time, TableDefinition table, int gathered, uint region = 7)
+        SimulatedWorld world, TimeProvider time, TableDefinition table, (int Gathered, ClusterTiming Timing) pace,
+        uint region = 7)
     {
         _world = world;
         Time = time;
@@ -52,7 +53,8 @@ internal sealed class SequencerBed : IDisposable
             SchemaEffects = [ExpiryGenerations.Change, ShippingPositions.Change, StreamShards.Change],
             Region = region,
             ClockOffsetMax = Limits.ClockOffsetMax,
-            GatheredOperations = gathered,
+            GatheredOperations = pace.Gathered,
+            Timing = pace.Timing,
             Time = new SpentTime(this, time),
             Random = new Random(1),
             Metrics = _metrics,
@@ -142,12 +144,15 @@ internal sealed class SequencerBed : IDisposable
 
     /// <summary>Runs a scenario; the sequencer is started, and leads nothing.</summary>
     /// <param name="gathered">By default nothing gathers while entries are in flight.</param>
-    public static void Run(Func<SequencerBed, Task> scenario, TableDefinition? table = null, int gathered = 1)
+    public static void Run(
+        Func<SequencerBed, Task> scenario, TableDefinition? table = null, int gathered = 1, ClusterTiming? timing =
+            null)
     {
         var world = new SimulatedWorld(1);
         world.Run(async () =>
         {
-            using var bed = new SequencerBed(world, world.Time, table ?? Table(), gathered);
+            using var bed =
+                new SequencerBed(world, world.Time, table ?? Table(), (gathered, timing ?? ClusterTiming.Local));
             bed.Sequencer.Start();
             await scenario(bed);
             await bed.Sequencer.DisposeAsync();
@@ -163,7 +168,7 @@ internal sealed class SequencerBed : IDisposable
     {
         SimulatedTime time = world.NewProcess($"region {region}").Time;
         time.Skew = ahead;
-        var bed = new SequencerBed(world, time, table, gathered: 1, region);
+        var bed = new SequencerBed(world, time, table, (1, ClusterTiming.Local), region);
         bed.Sequencer.Start();
         bed.Log.CommitsAtOnce = true;
         await bed.LeadAsync();

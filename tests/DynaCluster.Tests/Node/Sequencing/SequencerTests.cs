@@ -199,6 +199,23 @@ public sealed class SequencerTests
         gathered: Limits.EntryGatheredOperations);
 
     [Fact]
+    public void HazardG05_between_regions_a_write_does_not_wait_for_the_entry_on_its_way() => SequencerBed.Run(
+        async bed =>
+        {
+            await bed.LeadAsync();
+            await bed.LearnTableAsync();
+            for (int i = 0; i < 6; i++)
+            {
+                _ = bed.PutAsync(NodeItems.Item($"k{i}", i));
+                await bed.IdleAsync();
+            }
+
+            Assert.Equal(6, bed.CountOf(EntryKind.Effects));
+        },
+        gathered: Limits.EntryGatheredOperations,
+        timing: ClusterTiming.Stretch);
+
+    [Fact]
     public void What_has_gathered_does_not_wait_for_the_entry_on_its_way() => SequencerBed.RunLeading(
         async bed =>
         {

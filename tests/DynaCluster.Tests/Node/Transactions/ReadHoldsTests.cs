@@ -13,7 +13,7 @@ public sealed class ReadHoldsTests
     private readonly FakeTimeProvider _time = new();
     private readonly ReadHolds _holds;
 
-    public ReadHoldsTests() => _holds = new ReadHolds(_time);
+    public ReadHoldsTests() => _holds = new ReadHolds(_time, ClusterTiming.Local);
 
     [Fact(Timeout = 60_000)]
     public async Task A_write_waits_until_every_reader_of_its_item_has_released_it()

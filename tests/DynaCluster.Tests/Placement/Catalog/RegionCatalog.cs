@@ -82,6 +82,8 @@ internal sealed class RegionCatalog
             Id = RegionId.Of(name),
             ClusterId = cluster.ClusterId,
             Account = cluster.Account,
+            Level = FeatureLevels.Supported,
+            StretchZones = { cluster.StretchZones },
         };
         region.Endpoints.Add("10.0.0.1:8001");
         return region;
@@ -188,6 +190,20 @@ internal sealed class RegionCatalog
         });
     });
 
+    /// <param name="epoch">The one under which the step was decided; null for the current one.</param>
+    /// <returns>Whether the step was taken.</returns>
+    public bool HandOver(HandoverStep step, ulong? epoch = null)
+    {
+        HandoverChange change =
+            new() { Table = "tab", TableId = Table!.Id, Epoch = epoch ?? Table.Global.Ownership.Epoch, Step = step };
+        return Apply(edit => (Outcome<CatalogResponse>)RegionRules.HandOver(edit, change, Now)).Value.Table is not null;
+    }
+
+    public Outcome<NodeDefinition> Register(NodeDefinition node)
+        => Apply(edit => NodeRules.RegisterNode(edit, new() { Node = node }, Now));
+
+    public Outcome<TableDefinition> Promote() => Apply(edit => RegionRules.PromoteTable(edit, new() { Table = "tab" }));
+
     public void Merge(MergeTableChange change)
         => Assert.Null(Apply(edit => RegionRules.MergeTable(edit, change, Now, _random)).Error);
 
@@ -251,7 +267,9 @@ internal sealed class RegionCatalog
     private static ClusterDefinition ClusterOf(string region)
     {
         Guid id = new(Encoding.UTF8.GetBytes(region.PadLeft(16)));
-        return ClusterDefinitions.Create(id, region, "000000000000", 4, DateTimeOffset.UnixEpoch);
+        ClusterDefinition cluster = ClusterDefinitions.Create(id, region, "000000000000", 4, DateTimeOffset.UnixEpoch);
+        cluster.StretchZones.Add(region == "stretch" ? ["us", "eu", "ap"] : []);
+        return cluster;
     }
 
     private CatalogEdit Edit() => new(key => _state.TryGetValue(Convert.ToHexString(key), out byte[]? value)

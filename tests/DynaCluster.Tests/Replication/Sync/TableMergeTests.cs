@@ -26,6 +26,15 @@ public sealed class TableMergeTests
     }
 
     [Fact]
+    public void HazardG22_no_tombstone_is_purged_during_a_handover()
+    {
+        _own.Ownership = new Ownership { Owner = RegionId.Of("a") };
+        Assert.NotEqual(0UL, Accord.PurgeHorizon());
+        _own.Ownership.Successor = RegionId.Of("b");
+        Assert.Equal(0UL, Accord.PurgeHorizon());
+    }
+
+    [Fact]
     public void It_is_not_known_while_a_region_says_nothing()
     {
         _said.Remove(RegionId.Of("b"));

@@ -143,12 +143,12 @@ public sealed class ReplicaUpdatesTests
     }
 
     [Theory]
-    [InlineData("\"MultiRegionConsistency\":\"STRONG\"", "MultiRegionConsistency STRONG is not supported")]
+    [InlineData("\"MultiRegionConsistency\":\"STRONG\"", "Unsupported replica count")]
     [InlineData("\"MultiRegionConsistency\":\"WEAK\"", "enum value set: [EVENTUAL, STRONG]")]
     [InlineData(
         "\"GlobalTableWitnessUpdates\":[{\"Create\":{\"RegionName\":\"x\"}}]",
-        "GlobalTableWitnessUpdates is not supported")]
-    public async Task Strong_consistency_between_regions_is_refused(string member, string message)
+        "MultiRegionConsistency must be set as STRONG")]
+    public async Task An_incomplete_request_for_strong_consistency_is_rejected(string member, string message)
     {
         await CreateAsync();
         DoorAnswer answer = await _host.CallAsync(

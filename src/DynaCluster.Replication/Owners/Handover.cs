@@ -1,0 +1,227 @@
+using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using DynaCluster.Replication.Comparing;
+using DynaCluster.Replication.Links;
+using DynaCluster.Replication.Receiving;
+using DynaCluster.Replication.Sync;
+using DynaCluster.Replication.Telemetry;
+
+namespace DynaCluster.Replication.Owners;
+
+/// <summary>
+/// Hands one table over to its successor: compares, seals, drains and commits. Every step names the epoch that it was
+/// decided under, so the task may stop at any time, and several may run at once.
+/// </summary>
+internal sealed class Handover(uint tableId, HandoverParts parts)
+{
+    /// <summary>Items that are being written differ until their changes arrive, so a few rounds exclude most.</summary>
+    private const int RechecksMax = 4;
+
+    private static readonly TimeSpan s_drainPause = TimeSpan.FromMilliseconds(20);
+
+    private readonly ReplicatorParts _role = parts.Role;
+    private (ulong Epoch, long At) _seal;
+    private uint _repaired;
+
+    /// <summary>The tables that this node should hand over.</summary>
+    public static uint[] Choose(ReplicatorParts role, CatalogSnapshot catalog)
+        => catalog.IsRolledBack || !role.IsResponsibleFor(catalog, 0) ? [] :
+        [
+            .. catalog.GlobalTables.Values.Where(IsLeaving).Select(static table => table.Schema.Id).Order(),
+        ];
+
+    /// <summary>Runs until it is cancelled.</summary>
+    public async Task RunAsync(CancellationToken token)
+    {
+        while (true)
+        {
+            TimeSpan pause = Limits.RegionSyncPauseMin;
+            if (Find() is { Definition.Global.Ownership: var ownership } table)
+            {
+                if (ownership.Sealed)
+                {
+                    await UnsealIfAbandonedAsync(table.Definition, token);
+                }
+                else if (IsReady(table) && !await TryAsync(table.Definition, token))
+                {
+                    pause = Limits.SealDurationMax; // the table must not be sealed most of the time
+                }
+            }
+
+            await Task.Delay(pause, _role.Time, token);
+        }
+    }
+
+    private static bool IsLeaving(TableEntry table)
+        => table.Definition is { Status: not TableStatus.Deleting, Global: { Ownership.Successor: not 0 } global }
+            && global.IsOwner();
+
+    private static IEnumerable<TableReplica> Remaining(TableDefinition table)
+        => table.Global.Others().Where(member => !table.Global.IsDeparting(member));
+
+    private TableEntry? Find() => _role.Catalog.Current.Find(tableId) is { } table && IsLeaving(table) ? table : null;
+
+    /// <summary>Whether every remaining member has the table with all of its older items, and lags little.</summary>
+    private bool IsReady(TableEntry table)
+    {
+        DestinationNews[] progress = [.. parts.Survey.DestinationsOf(table)];
+        return Remaining(table.Definition).All(member
+            => parts.Links.Find(member.RegionId) is { Health.IsReachable: true } link
+                && link.News.GetValueOrDefault(table.Definition.Global.Id) is { LacksZones: false } news
+                && news.Definition.Global is { Ownership: not null } theirs
+                && theirs.Own() is { } own && own.IsDestination() && own.Version == member.Version
+                && Array.Find(progress, one => one.Region == member.RegionId) is { Copied: true } lane
+                && lane.LagMs < Limits.HandoverLagMax.TotalMilliseconds);
+    }
+
+    private async Task UnsealIfAbandonedAsync(TableDefinition table, CancellationToken token)
+    {
+        ulong epoch = table.Global.Ownership.Epoch;
+        _seal = _seal.Epoch == epoch ? _seal : (epoch, _role.Time.GetTimestamp());
+        if (_role.Time.GetElapsedTime(_seal.At) >= Limits.SealDurationMax)
+        {
+            await StepAsync(table, HandoverStep.Unseal, token);
+        }
+    }
+
+    /// <returns>False if the table was sealed, and has opened again.</returns>
+    private async Task<bool> TryAsync(TableDefinition table, CancellationToken token)
+    {
+        if (parts.Links.Find(table.Global.Ownership.Successor) is not { } successor)
+        {
+            return true;
+        }
+
+        // A successor that was restored from an old disk may have lost items without anyone noticing (hazard G19).
+        RangeComparison comparison = new(
+            (range, cancel) => parts.Ranges.DigestAsync(tableId, range, cancel),
+            (range, cancel) => successor.DigestAsync(table.Global.Id, range, cancel));
+        List<HashRange> suspects;
+        try
+        {
+            suspects = await comparison.FindAsync(new HashRange(0, ulong.MaxValue), token);
+            for (int round = 0; round < RechecksMax && suspects.Count > 0; round++)
+            {
+                suspects = await comparison.RecheckAsync(suspects, token);
+            }
+        }
+        catch (Exception e) when (e is RegionUnreachableException or TimeoutException)
+        {
+            return true;
+        }
+
+        if (Find() is not { } current || !IsReady(current)
+            || await StepAsync(table, HandoverStep.Seal, token) is not { } closed)
+        {
+            return true;
+        }
+
+        _seal = (closed.Global.Ownership.Epoch, _role.Time.GetTimestamp());
+        HandoverStep step = await DecideAsync(closed, cancel => comparison.RecheckAsync(suspects, cancel), token);
+        if (await StepAsync(closed, step, token) is not null && step == HandoverStep.Commit)
+        {
+            double milliseconds = _role.Time.GetElapsedTime(_seal.At).TotalMilliseconds;
+            _role.Log.TableHandedOver(table.Name, successor.Definition.Name, milliseconds);
+        }
+
+        return step != HandoverStep.Unseal || Find() is { Definition.Global.Ownership.Sealed: true };
+    }
+
+    private async Task<HandoverStep> DecideAsync(
+        TableDefinition table, Func<CancellationToken, Task<List<HashRange>>> recheck, CancellationToken token)
+    {
+        using CancellationTokenSource timeout = new(Limits.SealDurationMax, _role.Time);
+        using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
+        uint successor = table.Global.Ownership.Successor;
+        try
+        {
+            // A prepared transaction adds changes when it is settled, so the locks come first (hazard G15).
+            await WaitAsync(IsUnlockedAsync, linked.Token);
+            await WaitAsync(cancel => IsDrainedAsync(table, cancel), linked.Token);
+            if ((await recheck(linked.Token)).Count == 0)
+            {
+                return HandoverStep.Commit;
+            }
+
+            if (_repaired == successor)
+            {
+                return HandoverStep.Cancel;
+            }
+
+            // Nothing is pending, so the successor's stream loses nothing by the reset of its lanes.
+            await WaitAsync(cancel => DetachAsync(successor, cancel), linked.Token);
+            _repaired = successor;
+            _role.Log.HandoverDelayed(table.Name, "the successor's items differ, and are being repaired");
+        }
+        catch (Exception e) when (e is RegionUnreachableException or TimeoutException
+            || (e is OperationCanceledException && !token.IsCancellationRequested))
+        {
+            _role.Log.HandoverDelayed(table.Name, "a member or a partition group did not catch up in time");
+        }
+
+        return HandoverStep.Unseal;
+    }
+
+    private async Task WaitAsync(Func<CancellationToken, Task<bool>> isDone, CancellationToken token)
+    {
+        while (!await isDone(token))
+        {
+            await Task.Delay(s_drainPause, _role.Time, token);
+        }
+    }
+
+    /// <summary>Whether every group has applied the seal, and holds no prepared part of the table.</summary>
+    private async Task<bool> IsUnlockedAsync(CancellationToken token)
+    {
+        if (Find() is not { Schema: var schema } || schema.OwnerEpoch != _seal.Epoch)
+        {
+            throw new TimeoutException("The seal has been cancelled.");
+        }
+
+        Outcome<(uint, LocksResponse Response)[]> locks = await _role.Client.AskAllAsync(
+            (group, epoch) => new LocksRequest
+            {
+                Group = group,
+                RangeEpoch = epoch,
+                Table = tableId,
+                SchemaVersion = schema.Version,
+            },
+            token);
+        return locks.Error is null && locks.Value.All(static one => !one.Response.Any);
+    }
+
+    /// <summary>Whether every remaining member has all changes, so that the successor's cannot overtake them (hazard
+    /// G17).</summary>
+    private async Task<bool> IsDrainedAsync(TableDefinition table, CancellationToken token)
+    {
+        Outcome<(uint, ReplicationResponse Response)[]> lanes = await _role.Client.AskAllAsync(
+            static (group, epoch) => new ReplicationRequest { Group = group, RangeEpoch = epoch, Status = new() },
+            token);
+        return lanes.Error is null && lanes.Value.All(group => Remaining(table).All(
+            member => group.Response.Status.States.Any(lane => lane is { Place.Copied: true, PendingRecords: 0 }
+                && (lane.Table, lane.Region, lane.Place.Membership) == (tableId, member.RegionId, member.Version))));
+    }
+
+    private async Task<bool> DetachAsync(uint region, CancellationToken token)
+    {
+        DetachRequest detach = new() { Table = tableId, Region = region };
+        return (await _role.Client.AskAllAsync(
+            (group, epoch) => new ReplicationRequest { Group = group, RangeEpoch = epoch, Detach = detach }, token))
+            .Error is null;
+    }
+
+    /// <returns>The table after the step; null if the step is outdated, or its outcome is unknown.</returns>
+    private async Task<TableDefinition?> StepAsync(TableDefinition table, HandoverStep step, CancellationToken token)
+    {
+        HandoverChange change =
+            new() { Table = table.Name, TableId = tableId, Epoch = table.Global.Ownership.Epoch, Step = step };
+        Outcome<TableDefinition> changed = await _role.Client.ChangeCatalogAsync(new() { Handover = change }, token);
+        return changed.Error is null ? changed.Value : null;
+    }
+}
+
+/// <summary>The dependencies shared by all handovers of a node.</summary>
+internal sealed record HandoverParts(ReplicatorParts Role, RegionLinks Links, GroupSurvey Survey, RegionRanges Ranges);

@@ -1,0 +1,180 @@
+using System.Collections.Frozen;
+using DynaCluster.Model.Errors;
+using DynaCluster.Model.Time;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using DynaCluster.Tests.Placement.Catalog;
+
+namespace DynaCluster.Tests.Placement.Rules;
+
+public sealed class StrongRulesTests
+{
+    private readonly RegionCatalog[] _all = RegionCatalog.Make("us", "eu", "ap", "stretch");
+
+    private RegionCatalog Us => _all[0];
+
+    private RegionCatalog Eu => _all[1];
+
+    private RegionCatalog Stretch => _all[3];
+
+    [Fact]
+    public void At_most_one_member_is_open_at_each_step_of_a_conversion()
+    {
+        Assert.Null(Us.Update(Change(ReplicaAction.Create, "eu", "ap")).Error);
+        Assert.Equal(["us"], MeetAndListOpen());
+        Assert.True(Us.HandOver(HandoverStep.Seal));
+        Assert.Empty(MeetAndListOpen());
+        Assert.True(Us.HandOver(HandoverStep.Commit));
+        Assert.Equal(["stretch"], MeetAndListOpen());
+        Assert.False(Us.HandOver(HandoverStep.Cancel));
+    }
+
+    [Fact]
+    public void Without_a_stretch_cluster_the_error_says_how_to_start_one() => Assert.Contains(
+        "--stretch us,eu,ap",
+        RegionCatalog.Make("us", "eu", "ap")[0].Update(Change(ReplicaAction.Create, "eu", "ap")).Error?.Message);
+
+    [Theory]
+    [InlineData("a", false)]
+    [InlineData("a a b", false)]
+    [InlineData("a b", true)]
+    [InlineData("a b c", true)]
+    [InlineData("a a b c", true)]
+    public void HazardG03_no_zone_may_hold_a_majority_of_the_voters(string zones, bool isAllowed)
+    {
+        CatalogSnapshot catalog = new CatalogBed(1).Snapshot;
+        NodeDefinition[] nodes =
+            [.. zones.Split(' ').Select(static (zone, at) => new NodeDefinition { Id = (ulong)at + 1, Zone = zone })];
+        GroupPlacement group = new();
+        group.Replicas.Add(nodes.Select(static one => new PlacedReplica { Node = one.Id, Replica = one.Id }));
+        catalog = new CatalogSnapshot
+        {
+            Revision = 1,
+            Cluster = catalog.Cluster,
+            Nodes = nodes.ToFrozenDictionary(static node => node.Id),
+            NodesByReplica = nodes.ToFrozenDictionary(static node => node.Id, static node => node.Id),
+            Placements = new[] { group }.ToFrozenDictionary(static one => one.Group),
+        };
+        Assert.Equal(isAllowed, catalog.SpansZones());
+    }
+
+    [Theory]
+    [InlineData("us,eu,ap", "eu", "us,eu,ap", true)]
+    [InlineData("us,eu,ap", "sa", "us,eu,ap", false)]
+    [InlineData("us,eu,ap", "eu", "eu,us,ap", false)]
+    [InlineData("us,eu,ap", "eu", "", false)]
+    [InlineData("", "eu", "us,eu,ap", false)]
+    public void HazardG04_a_node_joins_only_with_the_regions_of_its_cluster(
+        string own, string zone, string regions, bool joins)
+    {
+        NodeDefinition node = CatalogBed.Node(2, zone);
+        node.Level = FeatureLevels.Supported;
+        node.StretchZones.Add(regions.Split(',', StringSplitOptions.RemoveEmptyEntries));
+        Assert.Equal(
+            joins ? null : ApiErrors.StretchDiffers(own), (own == "" ? Us : Stretch).Register(node).Error);
+    }
+
+    [Fact]
+    public void HazardG07_an_older_region_prevents_a_conversion_and_an_older_node_cannot_join_afterwards()
+    {
+        Assert.Null(Us.Add(new(RegionCatalog.Definition("eu")) { Level = NodeDefinition.StrongLevel - 1 }).Error);
+        Assert.Equal(
+            ApiErrors.RegionKnowsNoStrongTables("eu"), Us.Update(Change(ReplicaAction.Create, "eu", "ap")).Error);
+
+        Assert.Null(Us.Add(RegionCatalog.Definition("eu")).Error);
+        Convert();
+        NodeDefinition old = CatalogBed.Node(2, "a");
+        old.Level = NodeDefinition.StrongLevel - 1;
+        Assert.Equal(ApiErrors.NodeLacksStrongTables, Eu.Register(old).Error);
+    }
+
+    [Fact]
+    public void HazardG09_a_mirror_leaves_shared_settings_to_the_owner()
+    {
+        Convert();
+        Assert.Equal(ApiErrors.NotOwner, Eu.Expire("t", enabled: true).Error);
+        Assert.Equal(ApiErrors.NotOwner, Eu.AddIndex("a").Error);
+        Assert.Null(Eu.Update(new() { DeletionProtection = true }).Error);
+    }
+
+    [Fact]
+    public void HazardG12_a_mirror_that_has_lost_its_owner_is_kept_and_stays_closed_until_it_is_promoted()
+    {
+        Convert();
+        Assert.Equal(ApiErrors.OwnerNotRemoved("tab", "stretch"), Eu.Promote().Error);
+        Assert.Null(Stretch.Forget("eu", isLost: true).Error);
+        Assert.Null(Us.Forget("stretch", isLost: true).Error);
+        Eu.Hear(Stretch.News);
+        Assert.All([Us, Eu], static region => Assert.False(IsOpen(region)));
+
+        Assert.Null(Eu.Promote().Error);
+        Assert.Equal((true, null), (IsOpen(Eu), Eu.Table!.Global));
+    }
+
+    [Fact]
+    public void A_stretch_cluster_keeps_a_table_without_replicas_until_it_is_discarded()
+    {
+        Convert();
+        foreach (string region in (string[])["us", "eu", "ap"])
+        {
+            Assert.Equal(ApiErrors.StretchTableInUse("tab"), Stretch.Delete().Error);
+            Assert.Null(Stretch.Forget(region, isLost: true).Error);
+            Stretch.Settle();
+        }
+
+        Assert.Null(Stretch.Delete().Error);
+        Stretch.Settle();
+        Assert.Null(Stretch.Table);
+    }
+
+    [Fact]
+    public void HazardG14_only_the_first_region_that_dissolves_the_table_keeps_it()
+    {
+        Convert();
+        Assert.Null(DissolveIn("eu", "us", "ap"));
+        Stretch.Settle();
+        Assert.NotNull(DissolveIn("us", "eu", "ap"));
+
+        Assert.True(Stretch.HandOver(HandoverStep.Seal) && Stretch.HandOver(HandoverStep.Commit));
+        RegionCatalog.Meet(_all);
+        Assert.Equal(["eu"], MeetAndListOpen());
+        Assert.Equal([Eu], _all.Where(static region => region.Table is not null));
+    }
+
+    [Fact]
+    public void HazardG16_the_drain_of_a_cancelled_seal_does_not_commit_a_later_one()
+    {
+        Assert.Null(Us.Update(Change(ReplicaAction.Create, "eu", "ap")).Error);
+        Assert.True(Us.HandOver(HandoverStep.Seal));
+        ulong drained = Us.Table!.Global.Ownership.Epoch;
+        Assert.True(Us.HandOver(HandoverStep.Unseal) && Us.HandOver(HandoverStep.Seal));
+
+        Assert.False(Us.HandOver(HandoverStep.Commit, drained));
+        Assert.True(Us.Table.Global.IsOwner());
+    }
+
+    private static UpdateTableChange Change(ReplicaAction action, params string[] regions) => new()
+    {
+        Consistency = action == ReplicaAction.Create ? StrongTables.Strong : "",
+        Replicas = { regions.Select(one => new ReplicaChange { Action = action, Replica = new() { Region = one } }) },
+    };
+
+    private static bool IsOpen(RegionCatalog region) => region.Table is { } table && !TableSchemas.From(table).IsClosed;
+
+    private ApiError? DissolveIn(string region, params string[] others)
+        => Stretch.Update(new(Change(ReplicaAction.Delete, others)) { RequestingRegion = RegionId.Of(region) }).Error;
+
+    private string[] MeetAndListOpen()
+    {
+        RegionCatalog.Meet(_all);
+        return [.. _all.Where(IsOpen).Select(static region => region.Name)];
+    }
+
+    private void Convert()
+    {
+        Assert.Null(Us.Update(Change(ReplicaAction.Create, "eu", "ap")).Error);
+        RegionCatalog.Meet(_all);
+        Assert.True(Us.HandOver(HandoverStep.Seal) && Us.HandOver(HandoverStep.Commit));
+        RegionCatalog.Meet(_all);
+    }
+}
