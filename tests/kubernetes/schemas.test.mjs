@@ -24,5 +24,7 @@ for (const overlay of readdirSync(FOLDER).filter((name) => existsSync(`${FOLDER}
 
 test('addons/cache', () => validate(render('addons/cache')))
 
+test('addons/stretch', () => validate(render('addons/stretch')))
+
 test('a wrong type is found', () =>
   assert.rejects(validate(render('base').replace('replicas: 3', 'replicas: "3"')), /replicas/))

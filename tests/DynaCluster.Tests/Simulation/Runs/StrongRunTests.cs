@@ -31,7 +31,7 @@ public sealed class StrongRunTests
 
     private static void Find(string mutant)
     {
-        RegionForms forms = new(3, NodeForms.Real) { Mutant = StrongMutants.All[mutant] };
+        RegionForms forms = new(3, NodeForms.Of(1).WithController()) { Mutant = StrongMutants.All[mutant] };
         int found = MutantTests.FindDetectingSeed(forms.Mutant.Checker, seed => StrongRun.Run(seed, forms, Operations));
         Assert.Empty(StrongRun.Run(found, forms with { Mutant = RegionMutant.None }, Operations).Findings);
     }
