@@ -51,14 +51,14 @@ public sealed class GatewayClient(
             }
 
             GatewayResponse response = await chosen.CallAsync(request, token);
-            RequestFate? fate = response.Error?.Fate;
-            if (fate == RequestFate.NotApplied || (fate == RequestFate.Unknown && request.IsRead))
+            RequestFate? outcome = response.Error?.Fate;
+            if (outcome == RequestFate.NotApplied || (outcome == RequestFate.Unknown && request.IsRead))
             {
                 continue;
             }
 
             // Only a token makes a write safe to send again, and only a commit ends the doubt (hazard G2).
-            if (fate == RequestFate.Unknown && request.Transact is not null)
+            if (outcome == RequestFate.Unknown && request.Transact is not null)
             {
                 mayBeApplied = true;
                 continue;

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
@@ -18,6 +19,7 @@ public sealed class LocalItems(PartitionClient partitions, TransactionClient tra
     public ValueTask<Outcome<GetResponse>> GetAsync(ulong hash, GetRequest request, CancellationToken token)
         => partitions.AskAsync(hash, request, token);
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<Outcome<RangePart>> ReadRangeAsync(
         ulong lowHash, RangeRequest request, CancellationToken token)
     {

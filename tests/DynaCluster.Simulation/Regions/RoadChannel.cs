@@ -50,8 +50,8 @@ internal sealed class RoadChannel(SimulatedRegions regions, int from, RegionDefi
         }
         catch (Exception lost) when (lost is TimeoutException or ProcessLostException or RpcException)
         {
-            RequestFate fate = lost is RpcException ? RequestFate.NotApplied : RequestFate.Unknown;
-            return new() { Error = new() { Fate = fate } };
+            RequestFate outcome = lost is RpcException ? RequestFate.NotApplied : RequestFate.Unknown;
+            return new() { Error = new() { Fate = outcome } };
         }
     }
 

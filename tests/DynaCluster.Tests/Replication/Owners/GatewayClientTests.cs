@@ -44,8 +44,8 @@ public sealed class GatewayClientTests
         {
             _called.AddRange(request.Ping is null ? [zone] : []);
             hasFailed |= request.Ping is null;
-            return zone == "us" && hasFailed && local is { } fate
-                ? new() { Error = new() { Fate = fate } }
+            return zone == "us" && hasFailed && local is { } outcome
+                ? new() { Error = new() { Fate = outcome } }
                 : new() { Zone = zone, LeaderZone = "eu" };
         }
 
