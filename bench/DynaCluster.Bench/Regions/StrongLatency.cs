@@ -145,6 +145,7 @@ internal sealed class StrongLatency(string[] endpoints, int seconds) : IDisposab
     {
         string counter = $"{Table},`Key`:{Key("counter")}";
         int count = 0;
+        string[] streams = await Task.WhenAll(endpoints.Select((_, region) => EnableStreamAsync(region)));
         double[] measured = await LoadAsync(CounterClients, client => TimeAsync(async () =>
         {
             await CallAsync(client % endpoints.Length, "UpdateItem",
@@ -153,9 +154,45 @@ internal sealed class StrongLatency(string[] endpoints, int seconds) : IDisposab
         }));
         string? value =
             (string?)(await CallAsync(1, "GetItem", counter + ",`ConsistentRead`:true"))["Item"]?["n"]?["N"];
+        int[] streamed = await Task.WhenAll(streams.Select((arn, region) => CountRecordsAsync(region, arn, count)));
         return Footprint.Judge(
-            measured.Length >= 500 * seconds && value == $"{count}",
-            $"one counter took {measured.Length / seconds} increments per second, and shows {value} of {count}");
+                measured.Length >= 500 * seconds && value == $"{count}",
+                $"one counter took {measured.Length / seconds} increments per second, and shows {value} of {count}")
+            & Footprint.Judge(
+                streamed.All(one => one == count), $"the streams have {string.Join(", ", streamed)} of them in order");
+    }
+
+    private async Task<string> EnableStreamAsync(int region)
+    {
+        await CallAsync(
+            region, "UpdateTable", Table
+                + ",`StreamSpecification`:{`StreamEnabled`:true,`StreamViewType`:`NEW_IMAGE`}");
+        await UntilActiveAsync(region, isStrong: true);
+        return $"`StreamArn`:`{(await CallAsync(region, "DescribeTable", Table))["Table"]?["LatestStreamArn"]}`";
+    }
+
+    /// <returns>The number of increments that the stream has without a gap, within ten seconds.</returns>
+    private async Task<int> CountRecordsAsync(int region, string arn, int expected)
+    {
+        JsonNode? shards = (await CallAsync(region, "DescribeStream", arn))["StreamDescription"]?["Shards"];
+        JsonNode?[] iterators = await Task.WhenAll((shards?.AsArray() ?? []).Select(async shard => (await CallAsync(
+            region, "GetShardIterator", $"{arn},`ShardId`:`{shard?["ShardId"]}`,`ShardIteratorType`:`TRIM_HORIZON`"))
+            ["ShardIterator"]));
+        int count = 0;
+        for (long begun = Stopwatch.GetTimestamp(); count < expected && Stopwatch.GetElapsedTime(begun).Seconds < 10;)
+        {
+            for (int shard = 0; shard < iterators.Length; shard++)
+            {
+                JsonNode page = await CallAsync(region, "GetRecords", $"`ShardIterator`:`{iterators[shard]}`");
+                iterators[shard] = page["NextShardIterator"];
+                foreach (JsonNode? record in page["Records"]?.AsArray() ?? [])
+                {
+                    count += (string?)record?["dynamodb"]?["NewImage"]?["n"]?["N"] == $"{count + 1}" ? 1 : 0;
+                }
+            }
+        }
+
+        return count;
     }
 
     /// <returns>The results of the steps that ended after a warm-up of two seconds.</returns>
@@ -197,11 +234,12 @@ internal sealed class StrongLatency(string[] endpoints, int seconds) : IDisposab
 
     private async Task<JsonNode> CallAsync(int region, string operation, string members)
     {
+        string service = operation is "DescribeStream" or "GetShardIterator" or "GetRecords" ? "Streams" : "";
         using HttpRequestMessage request = new(HttpMethod.Post, endpoints[region])
         {
             Content =
                 new StringContent($"{{{members}}}".Replace('`', '"'), Encoding.UTF8, "application/x-amz-json-1.0"),
-            Headers = { { "X-Amz-Target", $"DynamoDB_20120810.{operation}" } },
+            Headers = { { "X-Amz-Target", $"DynamoDB{service}_20120810.{operation}" } },
         };
         using HttpResponseMessage response = await _http.SendAsync(request);
         string text = await response.Content.ReadAsStringAsync();

@@ -273,10 +273,11 @@ internal sealed class LabRun(CliContext context, LabLocation place)
             context.Console.Write(LabView.Endpoints(look, isOneOfSeveral: regions.Count > 1));
         }
 
+        int replicas = GroupCopies.WantedIn(status);
         context.WriteLine(string.Create(
             CultureInfo.InvariantCulture,
             $"{(changed == 0 ? "The lab is already running" : $"Ready after {elapsed.TotalSeconds:F1} s")}: "
-            + $"{status.Groups.Count} groups, {GroupCopies.WantedIn(status)} replicas each. Try:"));
+            + $"{status.Groups.Count} groups, {replicas} {(replicas == 1 ? "replica" : "replicas")} each. Try:"));
         context.WriteLine("");
         foreach (LabFolder region in regions.Where(static region => region.State.Stretch is null))
         {

@@ -87,6 +87,7 @@ public sealed record DataSafety(
         string failures = Groups.All(static one => one.ToleratesTwoFailures) ? "two node failures" : "a node failure";
         return stopped == Groups.Count ? "no group accepts writes"
             : stopped > 0 ? FormattableString.Invariant($"{stopped} of {Groups.Count} groups cannot accept writes")
+            : Groups.Any(static group => group.LacksRegions) ? "writes wait for stretch nodes in all three regions"
             : !IsWritable ? "disks are nearly full, so only deletes are accepted"
             : ToleratesNodeFailure && IsComplete ? FormattableString.Invariant(
                 $"each group has {Groups.Min(static group => group.There)} replicas and tolerates {failures}")

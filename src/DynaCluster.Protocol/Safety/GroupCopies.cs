@@ -16,13 +16,17 @@ public sealed record GroupCopies(
     /// <summary>The replicas that are damaged or disputed.</summary>
     public int Damaged { get; init; }
 
+    /// <summary>The group belongs to a stretch cluster, and rejects writes because one region has most of its voters.
+    /// </summary>
+    public bool LacksRegions { get; init; }
+
     public bool IsComplete => There >= Wanted;
 
     /// <summary>The group has a leader, and a majority can follow it.</summary>
     public bool IsServing => HasLeader && LivingVoters * 2 > Voters;
 
     /// <summary>It also accepts writes that add data, because a majority has space for them.</summary>
-    public bool IsWritable => IsServing && RoomyVoters * 2 > Voters;
+    public bool IsWritable => IsServing && !LacksRegions && RoomyVoters * 2 > Voters;
 
     /// <summary>Whichever node fails next, all of the group's keys stay readable and writable.</summary>
     public bool StandsLoss => IsServing && (ReliableVoters - 1) * 2 > Voters;
@@ -50,13 +54,20 @@ public sealed record GroupCopies(
             group.LeaderNode != 0)
         {
             ReliableVoters = healthy.Count(replica => !nodes[replica.Node].DiskNearlyFull),
+            LacksRegions = IsStretch(status) && voters.CountBy(
+                replica => nodes.GetValueOrDefault(replica.Node)?.Definition.Zone ?? "")
+                .Any(zone => zone.Value * 2 > voters.Length),
             Damaged = group.Replicas.Count(static replica => replica.State is { Damage: not ReplicaDamage.None }),
         };
     }
 
     /// <summary>Copies that every group is to have.</summary>
     public static int WantedIn(ClusterStatusResponse status) => status.Replicas == ZoneRule.Five ? ZoneRule.Five
+        : IsStretch(status) ? ZoneRule.Three
         : status.Nodes.Where(static node => node.Definition is { State: NodeState.Active, Storage: true })
             .DistinctBy(static node => node.Definition.Zone).Count() >= ZoneRule.Three ? ZoneRule.Three
         : 1;
+
+    private static bool IsStretch(ClusterStatusResponse status)
+        => status.Nodes.Any(static node => node.Definition.StretchZones.Count > 0);
 }

@@ -38,6 +38,9 @@ public sealed record RegionMutant
     /// <summary>Turns on the features that the mutant needs.</summary>
     internal Func<NodeForms, NodeForms> Prepare { get; init; } = static forms => forms;
 
+    /// <summary>Changes the nodes of the stretch cluster.</summary>
+    internal Func<NodeForms, NodeForms> Stretch { get; init; } = static forms => forms;
+
     /// <summary>The way to another region.</summary>
     internal Func<IRegionChannel, Random, IRegionChannel> Road { get; init; } = static (road, _) => road;
 

@@ -16,6 +16,8 @@ public sealed class SimulatedRegions
 {
     private static readonly string[] s_names = ["us-east-1", "eu-west-1", "ap-south-1", "stretch"];
 
+    private StrongDelays? _delays;
+
     /// <param name="forms">Of each region.</param>
     /// <param name="found">Hears what checkers and nodes find.</param>
     public SimulatedRegions(SimulatedWorld world, NodeForms forms, int count, Action<Checker, string> found)
@@ -52,7 +54,8 @@ public sealed class SimulatedRegions
     /// <summary>Adds a cluster with one node in each of the three regions.</summary>
     public void AddStretchCluster(NodeForms forms, Action<Checker, string> found)
     {
-        forms = forms with { Region = s_names[^1], StretchZones = s_names[..^1] };
+        _delays = new StrongDelays(World);
+        forms = Mutant.Stretch(forms) with { Region = s_names[^1], StretchZones = s_names[..^1] };
         Stretch = new(World, forms, (checker, text) => found(checker, $"{forms.Region}: {text}"));
         Stretch.Replicates = life => Compose(Clusters.Count, life);
         Stretch.Network.DelayMin = Roads.DelayMax / 2;
@@ -82,10 +85,14 @@ public sealed class SimulatedRegions
         Node.Hosting.NodeHost host = life.Host ?? throw new SimulationException("A replicator needs a node.");
         int site = cluster == Stretch ? life.Node : region;
         IRegionChannel Connect(RegionDefinition other)
-            => Mutant.Road(new RoadChannel(this, site, other, life.Process.Time), World.Random);
+        {
+            RoadChannel road = new(this, site, other, life.Process.Time);
+            return Mutant.Road(_delays?.Road(road, other, life.Process.Time) ?? road, World.Random);
+        }
 
         life.Gateways = new GatewayClient(host.Catalog, Connect, life.Process.Time).CallAsync;
-        PartitionClient client = life.CreateClient(Mutant.Handovers(life.Partitions, cluster), World.Random);
+        IPartitionChannel handovers = Mutant.Handovers(life.Partitions, cluster);
+        PartitionClient client = life.CreateClient(_delays?.Handovers(handovers) ?? handovers, World.Random);
         return new RegionReplicator(new ReplicatorParts
         {
             Node = life.Id,
@@ -93,8 +100,10 @@ public sealed class SimulatedRegions
             Runs = life.Control?.Runs.Ledger,
             Partitions = Mutant.Groups(life.Partitions, cluster),
             Client = client,
-            GatewayClient = cluster == Stretch
-                ? life.CreateClient(life.Partitions, World.Random, Limits.GatewayRetriesMax)
+            GatewayClient = cluster == Stretch && _delays is not null
+                ? life.CreateClient(
+                    _delays.Gateway(new TwoRegionCheck(life.Partitions, cluster), life.Process.Time), World.Random,
+                    Limits.GatewayRetriesMax)
                 : client,
             Gateways = life.Gateways,
             LeaderOf = group => cluster.LeaderFor(life, group),

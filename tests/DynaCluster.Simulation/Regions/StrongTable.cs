@@ -71,24 +71,30 @@ internal sealed class StrongTable(SimulatedRegions regions, Func<int, Connection
             }
         });
 
-    /// <summary>All replicas must become equal, and the first region's stream must have every increment.</summary>
+    /// <summary>All replicas must become equal, and the first region's stream must have every increment once.</summary>
     public async Task CheckMirrorsAsync()
     {
         RegionalState state = new(regions, Name) { Replicas = _replicas };
         await WaitAsync(() => state.CompareAsync(connect));
         uint table = Find(0)!.Id; // it was compared
-        long[] counts =
+        Row[] increments =
         [
             .. from owner in regions.Clusters[0].DataGroups
                from change in regions.Clusters[0].Changes.Of(owner, table)
-               let count = CountOf(change.Record)
-               where count > 0
-               orderby count
-               select count,
+               let row = CounterOf(change.Record)
+               where row is not null
+               orderby row.Count
+               select row,
         ];
-        if (counts.Distinct().Where((count, at) => count != at + 1).FirstOrDefault() is > 0 and var gap)
+        if (increments.Distinct().Where((row, at) => row.Count != at + 1).FirstOrDefault() is { } gap)
         {
-            report.Find(Checker.Regions, $"the stream lacks the increment before {gap}");
+            report.Find(Checker.Regions, $"the stream lacks the increment before {gap.Count}");
+        }
+
+        // Each request sets a value of its own.
+        foreach ((long value, _) in increments.Distinct().CountBy(row => row.Value).Where(one => one.Value > 1))
+        {
+            report.Find(Checker.Regions, $"the increment with the value {value} was applied twice");
         }
     }
 
@@ -99,9 +105,9 @@ internal sealed class StrongTable(SimulatedRegions regions, Func<int, Connection
             ? null
             : $"after the dissolution there are: {string.Join(", ", left.AsEnumerable())}"));
 
-    private static long CountOf(byte[] record)
+    private static Row? CounterOf(byte[] record)
         => new ChangeRecord(record).NewImage is { Encoded.IsEmpty: false } item
-            && RowTable.KeyOf(item).Partition == "counter" ? RowTable.RowOf(item).Count : 0;
+            && RowTable.KeyOf(item).Partition == "counter" ? RowTable.RowOf(item) : null;
 
     private CatalogRequest Change(int region, ReplicaAction action)
     {

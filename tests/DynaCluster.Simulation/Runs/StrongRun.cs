@@ -1,4 +1,5 @@
 using DynaCluster.Simulation.Checkers;
+using DynaCluster.Simulation.Networks;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Regions;
 using DynaCluster.Simulation.Workloads;
@@ -58,7 +59,9 @@ public sealed class StrongRun
             cluster.Start();
         }
 
-        await Task.WhenAll(_regions.All.Select(static cluster => cluster.GrowAsync()));
+        await Task.WhenAll(_regions.Clusters.Select(static cluster => cluster.GrowAsync()));
+        Task joining = world.Random.Next(4) == 0 ? JoinLateAsync() : Task.CompletedTask;
+        await (joining.IsCompleted ? _regions.All[^1].GrowAsync() : Task.CompletedTask);
         IClusterOperator[] operators =
             [.. _regions.All.Select((cluster, at) => IClusterOperator.Start(cluster, _sites[at].Connect()))];
         StrongTable strong = new(_regions, at => _sites[at].Connect(), _report);
@@ -69,11 +72,17 @@ public sealed class StrongRun
         Func<Connection, int, Task>[] workloads =
         [
             (connection, _) => counter.RunAsync(connection, 1),
+            (connection, _) => counter.ReadAsync(connection), // goes on while the writers wait for a lost leader
             (connection, client) => rows.WorkAsync(connection, client, 1),
             (connection, _) => transfers.WorkAsync(connection, 1),
         ];
 
-        await DisturbAsync(workloads, operations / 4, strong.ConvertAsync);
+        // Nothing overwrites a note, so a mirror that misses one differs in the end.
+        long notes = 0;
+        Task NoteAsync(Connection connection, int client)
+            => connection.WriteAsync(table.Put(new RowKey("note", ++notes), client));
+
+        await Task.WhenAll(joining, DisturbAsync([.. workloads, NoteAsync], operations / 4, strong.ConvertAsync));
         await strong.CheckMirrorsAsync();
         await DisturbAsync(workloads, operations / 4, strong.DissolveAsync);
         await Task.WhenAll(operators.Select(static one => one.SettleAsync(Task.CompletedTask)));
@@ -82,6 +91,15 @@ public sealed class StrongRun
         await transfers.CheckAllAsync(Connect(0));
         await rows.CheckAllAsync(Connect(0));
         await Task.WhenAll(operators.Select(static one => one.StopAsync()));
+    }
+
+    /// <summary>Leaves the first stretch node alone until the conversion has begun.</summary>
+    private async Task JoinLateAsync()
+    {
+        SimulatedNetwork network = _regions.All[^1].Network;
+        network.Split([0], [1, 2]);
+        await Task.Delay(s_faultsMax / 2, _regions.World.Time);
+        network.Heal();
     }
 
     /// <summary>Runs every workload in every region, before, during and after a handover.</summary>

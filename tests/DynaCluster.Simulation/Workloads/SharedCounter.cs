@@ -47,6 +47,8 @@ public sealed class SharedCounter(SimulatedWorld world, RowTable table, RunRepor
         }
     }
 
+    public Task ReadAsync(Connection connection) => ReadAsync(connection, _highest);
+
     public async Task CheckAllAsync(Connection connection)
     {
         long count = await ReadAsync(connection, _highest);

@@ -15,10 +15,10 @@ process.env.AWS_EC2_METADATA_DISABLED = 'true'
 export const admin = { accessKeyId: 'DAXADMIN', secretAccessKey: 'only-for-these-tests' }
 const region = 'us-east-1'
 const secrets = process.env.DAX_SECRETS
-const program = process.env.DYNACLUSTER_SERVER ?? '../../src/DynaCluster.Server/bin/Release/net10.0/dynacluster'
+export const program = process.env.DYNACLUSTER_SERVER ?? '../../src/DynaCluster.Server/bin/Release/net10.0/dynacluster'
 
 // The server rejects the DYNA_… variables of the other tests.
-const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('DYNA_')))
+export const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('DYNA_')))
 
 /** Nodes with DAX listeners on 127.0.0.1. Each has five ports from 15500 on. */
 export class Cluster {

@@ -23,6 +23,9 @@ public sealed class StrongLab : IAsyncLifetime
     /// <summary>TLS, signed requests, and another master key in each cluster.</summary>
     internal bool IsSecure { get; init; }
 
+    /// <summary>More options for dyna lab up.</summary>
+    internal string[] Options { get; init; } = [];
+
     internal LabCli Cli { get; init; } = new(shift: 70);
 
     public async ValueTask InitializeAsync()
@@ -38,7 +41,7 @@ public sealed class StrongLab : IAsyncLifetime
         await Cli.DoAsync(
         [
             "lab", "up", "--regions", "3", "--zones", "1", "--strong", "--port", $"{Cli.BasePort}",
-            "--set", "ttl-sweep-interval=0.2", "--set", "cache=8MiB", .. security,
+            "--set", "ttl-sweep-interval=0.2", "--set", "cache=8MiB", .. security, .. Options,
         ]);
         Regions = [.. s_names.Select((name, at) => new StrongRegion(
             name, Cli.BasePort + (at * RegionStep) + 1, IsSecure ? Path.Combine(Cli.Folder, name, "secrets") : null))];

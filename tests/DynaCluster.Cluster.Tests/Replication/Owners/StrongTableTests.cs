@@ -2,10 +2,12 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using DynaCluster.Chaos.Regions;
 using DynaCluster.Client;
+using DynaCluster.Client.Errors;
 using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Processes;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Replication.Links;
+using Grpc.Core;
 using static DynaCluster.Cluster.Tests.Replication.Owners.StrongRegion;
 
 namespace DynaCluster.Cluster.Tests.Replication.Owners;
@@ -139,8 +141,12 @@ public sealed class StrongTableTests(StrongLab lab) : IClassFixture<StrongLab>
                 ["INSERT ", "REMOVE Service"],
                 (await region.ReadStreamAsync(Table))
                     .Select(static one => $"{one["eventName"]} {one["userIdentity"]?["Type"]}"));
-            Assert.Equal(0, await region.ReadMetricAsync("dynacluster_time_to_live_deleted_items_total", Table));
         }
+
+        using StrongRegion leader = new(StrongLab.Stretch, lab.StretchPort(1), secrets: null);
+        double[] expired = await Task.WhenAll(lab.Regions.Prepend(leader).Select(
+            static one => one.ReadMetricAsync("dynacluster_time_to_live_deleted_items_total", Table)));
+        Assert.Equal([1, 0, 0, 0], expired);
     }
 
     [Fact(Explicit = true)]
@@ -207,8 +213,9 @@ public sealed class StrongTableTests(StrongLab lab) : IClassFixture<StrongLab>
         await using DynaClient grpc = new(http.GrpcAddress);
 
         await Assert.ThrowsAsync<HttpRequestException>(() => http.CallAsync("Scan", "private"));
-        await Assert.ThrowsAnyAsync<Exception>(
+        DynaException failure = await Assert.ThrowsAnyAsync<DynaException>(
             () => grpc.PutAsync("private", new() { ["pk"] = "a", ["sk"] = 0 }, Token));
+        Assert.Equal(StatusCode.Unimplemented, Assert.IsType<RpcException>(failure.InnerException).StatusCode);
         Assert.Null(await lab.Us.ReadAsync("private", "a"));
     }
 
@@ -250,6 +257,35 @@ public sealed class StrongTableTests(StrongLab lab) : IClassFixture<StrongLab>
         Assert.Contains("still has a replica", (await lab.Cli.RunAsync(
             "table", "discard", "triple", "--accept-loss", "--region", StrongLab.Stretch)).Output);
         await lab.Us.UntilAsync("single", "ACTIVE");
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Strict_validation_rejects_what_the_service_lacks()
+    {
+        const string Ttl = "`TimeToLiveSpecification`:{`Enabled`:true,`AttributeName`:`n`}";
+        const string Plain = "`BillingMode`:`PAY_PER_REQUEST`,`KeySchema`:[{`AttributeName`:`pk`,`KeyType`:`HASH`}],"
+            + "`AttributeDefinitions`:[{`AttributeName`:`pk`,`AttributeType`:`S`}]";
+        const string Item = "{`TableName`:`plain`,`Key`:{`pk`:{`S`:`a`}}}";
+        string convert = $"{Strong},{StrongLab.Members("Create", hasWitness: false)}";
+        await using StrongLab strict = new() { Options = ["--set", "strict-validation=true"], Cli = new(shift: 90) };
+        await strict.InitializeAsync();
+        await strict.Us.CreateAsync("indexed");
+        await Task.WhenAll(
+            strict.Us.DoAsync("CreateTable", "plain", Plain), strict.Us.DoAsync("CreateTable", "expiring", Plain));
+        await strict.Us.DoAsync("UpdateTimeToLive", "expiring", Ttl);
+        await strict.ConvertAsync("plain");
+
+        foreach ((string operation, string? table, string members, string lack) in ((string, string?, string, string)[])
+        [
+            ("UpdateTable", "indexed", convert, "Local secondary indexes are"),
+            ("UpdateTable", "expiring", convert, "Time to live is"),
+            ("UpdateTimeToLive", "plain", Ttl, "Time to live is"),
+            ("TransactWriteItems", null, $"`TransactItems`:[{{`Delete`:{Item}}}]", "Transactions are"),
+            ("TransactGetItems", null, $"`TransactItems`:[{{`Get`:{Item}}}]", "Transactions are"),
+        ])
+        {
+            Assert.StartsWith($"400 {lack} not supported", await strict.Us.FailAsync(operation, table, members));
+        }
     }
 
     private static async Task<int> CountAsync(StrongRegion region, string table, CancellationToken stop)

@@ -42,6 +42,19 @@ public sealed class DataSafetyTests
             DataSafety.Of(StatusBed.Cluster(silent: [3])).Tell(new FakeTimeProvider(StatusBed.Now.AddDays(1))),
             StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData(1, CliExitCodes.Unwritable, "writes wait for stretch nodes in all three regions")]
+    [InlineData(3, CliExitCodes.Done, "tolerates a node failure")]
+    public void A_stretch_cluster_needs_its_three_regions(int nodes, int exitCode, string sentence)
+    {
+        ClusterStatusResponse status = StatusBed.Cluster(nodes);
+        status.Nodes[0].Definition.StretchZones.Add(["a", "b", "c"]);
+
+        DataSafety safety = DataSafety.Of(status);
+        Assert.Contains(sentence, safety.Tell(TimeProvider.System), StringComparison.Ordinal);
+        Assert.Equal(exitCode, StatusCommand.ExitCodeOf(safety));
+    }
+
     [Fact]
     public void A_leader_that_only_a_minority_can_follow_takes_no_writes()
     {

@@ -17,10 +17,16 @@ public sealed class StrongRunTests
     public void HazardG02_the_mutant_that_resends_writes_is_found() => Find("g2-resends-writes");
 
     [Fact(Explicit = true)]
+    public void HazardG04_the_mutant_with_a_lease_beyond_the_promises_is_found() => Find("g4-leases-beyond-promises");
+
+    [Fact(Explicit = true)]
     public void HazardG06_the_mutant_that_merges_versions_is_found() => Find("g6-merges-versions");
 
     [Fact(Explicit = true)]
     public void HazardG15_the_mutant_that_ignores_locks_is_found() => Find("g15-ignores-locks");
+
+    [Fact(Explicit = true)]
+    public void HazardG16_the_mutant_that_ignores_epochs_is_found() => Find("g16-ignores-epochs");
 
     [Fact(Explicit = true)]
     public void HazardG17_the_mutant_that_drains_only_the_successor_is_found()
