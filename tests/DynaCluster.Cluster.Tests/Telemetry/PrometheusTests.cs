@@ -90,7 +90,8 @@ public sealed class PrometheusTests : IAsyncLifetime
             });
         }
 
-        await Assert.AllAsync(MetricList.All.Except(s_rare).Except(s_kinesis), async metric =>
+        // StrongTableTests checks the metrics that need a stretch cluster.
+        await Assert.AllAsync(MetricList.All.Except([.. s_rare, .. s_kinesis, .. StrongMetricList.All]), async metric =>
         {
             JsonObject[] series = await prometheus.QueryAsync(
                 $"last_over_time({metric}{(metric.Kind == MetricKind.Histogram ? "_count" : "")}[5m])");

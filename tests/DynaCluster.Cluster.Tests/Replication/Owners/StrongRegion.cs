@@ -141,11 +141,14 @@ public sealed class StrongRegion : IDisposable
 
     /// <returns>The sum of the series that have this name and label value.</returns>
     public async Task<double> ReadMetricAsync(string name, string label)
+        => (await ReadSeriesAsync(name)).Where(line => line.Contains($"\"{label}\""))
+            .Sum(static line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
+
+    public async Task<string[]> ReadSeriesAsync(string name)
     {
         using HttpClient http = new();
-        return (await http.GetStringAsync(new Uri($"http://127.0.0.1:{Port + 300}/metrics"), Token)).Split('\n')
-            .Where(line => line.StartsWith(name + '{', StringComparison.Ordinal) && line.Contains($"\"{label}\""))
-            .Sum(static line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
+        string text = await http.GetStringAsync(new Uri($"http://127.0.0.1:{Port + 300}/metrics"), Token);
+        return [.. text.Split('\n').Where(line => line.StartsWith(name + '{', StringComparison.Ordinal))];
     }
 
     public void Dispose() => _http.Dispose();

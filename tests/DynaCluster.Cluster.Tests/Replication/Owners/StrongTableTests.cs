@@ -7,6 +7,7 @@ using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Processes;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Replication.Links;
+using DynaCluster.Telemetry.Metrics;
 using Grpc.Core;
 using static DynaCluster.Cluster.Tests.Replication.Owners.StrongRegion;
 
@@ -257,6 +258,22 @@ public sealed class StrongTableTests(StrongLab lab) : IClassFixture<StrongLab>
         Assert.Contains("still has a replica", (await lab.Cli.RunAsync(
             "table", "discard", "triple", "--accept-loss", "--region", StrongLab.Stretch)).Output);
         await lab.Us.UntilAsync("single", "ACTIVE");
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Every_metric_has_its_listed_labels()
+    {
+        await CreateAsync("watched");
+        foreach (MetricDefinition metric in StrongMetricList.All)
+        {
+            string[] series = [];
+            await Eventually.IsSoAsync(
+                $"{metric} has a series", async () => (series = await lab.Eu.ReadSeriesAsync($"{metric}")).Length > 0);
+            Assert.Equal(
+                metric.Labels.Order(),
+                Regex.Matches(series[0], @"\w+(?==)").Select(static one => one.Value)
+                    .Except(["otel_scope_name"]).Order());
+        }
     }
 
     [Fact(Explicit = true)]
