@@ -33,11 +33,14 @@ public static class StrongTables
         => global.Ownership is { Successor: not 0 } ownership && ownership.Successor != ownership.Stretch
             && member.RegionId != ownership.Successor;
 
-    /// <summary>Whether this is a mirror whose owner has left the table, or has been removed from this region.
+    /// <summary>
+    /// Whether this is a mirror whose owner has left the table, or has been removed from this region. An owner that
+    /// another member has deleted has handed the table over to it, although this mirror has not heard that yet.
     /// </summary>
     public static bool IsOwnerless(this GlobalTable global, IEnumerable<RegionDefinition> connected)
-        => global.IsMirror() && (global.Find(global.Ownership.Owner)?.IsDestination() != true
-            || connected.All(region => region.Id != global.Ownership.Owner));
+        => global.IsMirror() && (global.Find(global.Ownership.Owner) is not { } owner
+            || !(owner.IsDestination() || global.Find(owner.RemovedBy)?.IsDestination() == true)
+            || connected.All(region => region.Id != owner.RegionId));
 
     /// <summary>Whether a change of a mirror must be made in its owner's catalog (hazard G9).</summary>
     public static bool IsForOwner(this UpdateTableChange change)

@@ -27,6 +27,9 @@ public sealed class LogWatch(Action<string> found)
     /// <summary>Whether a change that leaves a replicated group with a single voter is a finding.</summary>
     public bool KeepsTwoVoters { get; init; }
 
+    /// <summary>Whether a read under a lease is a finding once a later term has a leader.</summary>
+    public bool ChecksLeases { get; init; }
+
     public VoterHistory Voters { get; } = new();
 
     /// <summary>Elections that were won.</summary>
@@ -58,6 +61,14 @@ public sealed class LogWatch(Action<string> found)
         if (!_leaders.TryAdd(key, replica.Replica) && _leaders[key] != replica.Replica)
         {
             found($"group {replica.Group}: {_leaders[key]} and {replica.Replica} lead in term {term}");
+        }
+    }
+
+    public void UsedLease(ReplicaIdentity replica, long term)
+    {
+        if (ChecksLeases && _newestTerm[replica.Group] is var newest && newest > term)
+        {
+            found($"group {replica.Group}: {replica.Replica} uses a lease of term {term} in term {newest}");
         }
     }
 

@@ -152,7 +152,11 @@ public sealed partial class SimulatedLog : IReplicatedLog
             return false;
         }
 
-        if (!IsAlone && _barrier is { } barrier && !barrier.HoldsLease(leadership.Term)
+        if (!IsAlone && _barrier?.HoldsLease(leadership.Term) == true)
+        {
+            Watch?.UsedLease(_identity, leadership.Term);
+        }
+        else if (!IsAlone && _barrier is { } barrier
             && await barrier.ConfirmAsync().WaitAsync(token) != leadership.Term)
         {
             return false;

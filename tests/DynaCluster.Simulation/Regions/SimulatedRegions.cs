@@ -87,7 +87,7 @@ public sealed class SimulatedRegions
         IRegionChannel Connect(RegionDefinition other)
         {
             RoadChannel road = new(this, site, other, life.Process.Time);
-            return Mutant.Road(_delays?.Road(road, other, life.Process.Time) ?? road, World.Random);
+            return Mutant.Road(_delays?.Road(road, other, life) ?? road, World.Random);
         }
 
         life.Gateways = new GatewayClient(host.Catalog, Connect, life.Process.Time).CallAsync;

@@ -1,7 +1,7 @@
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 using DynaCluster.Replication;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
 
 namespace DynaCluster.Simulation.Regions;
@@ -15,9 +15,9 @@ internal sealed class StrongDelays(SimulatedWorld world)
     private bool _delaysCommit = world.Random.Next(3) == 0;
     private CatalogRequest? _commit;
 
-    /// <summary>Makes a region's mirror lag by almost as much as a handover accepts (hazard G17).</summary>
-    public IRegionChannel Road(IRegionChannel road, RegionDefinition target, TimeProvider time)
-        => _delaysDeliveries && target.StretchZones.Count == 0 ? new SlowRoad(road, world.Random, time) : road;
+    /// <summary>Stalls the deliveries to regions that are on their way when the table is sealed (hazard G17).</summary>
+    public IRegionChannel Road(IRegionChannel road, RegionDefinition target, NodeLife sender)
+        => _delaysDeliveries && target.StretchZones.Count == 0 ? new SlowRoad(road, world.Random, sender) : road;
 
     /// <summary>Keeps some transactions prepared for seconds after their decision (hazard G15).</summary>
     public IPartitionChannel Gateway(IPartitionChannel groups, TimeProvider time)
@@ -26,11 +26,19 @@ internal sealed class StrongDelays(SimulatedWorld world)
     /// <summary>Holds one commit back until its table has been opened and sealed again (hazard G16).</summary>
     public IPartitionChannel Handovers(IPartitionChannel groups) => new LateCommit(groups, this);
 
-    private sealed class SlowRoad(IRegionChannel road, Random random, TimeProvider time) : RoadDouble(road)
+    private static Task PauseAsync(int millisecondsMax, Random random, TimeProvider time, CancellationToken token)
+        => Task.Delay(TimeSpan.FromMilliseconds(random.Next(millisecondsMax)), time, token); // virtual time
+
+    private sealed class SlowRoad(IRegionChannel road, Random random, NodeLife sender) : RoadDouble(road)
     {
         public override async ValueTask<DeliveryResponse> DeliverAsync(DeliveryRequest request, CancellationToken token)
         {
-            await Task.Delay(Limits.HandoverLagMax * random.NextDouble(), time, token); // virtual time
+            await PauseAsync(300, random, sender.Process.Time, token);
+            if (sender.Host?.Catalog.Current.Find(StrongTable.Name) is { Definition.Global.Ownership.Sealed: true })
+            {
+                await PauseAsync(4_000, random, sender.Process.Time, token);
+            }
+
             return await base.DeliverAsync(request, token);
         }
     }
@@ -41,7 +49,7 @@ internal sealed class StrongDelays(SimulatedWorld world)
         {
             if (request is SettleRequest && random.Next(2) == 0)
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(random.Next(4_000)), time, token); // virtual time
+                await PauseAsync(4_000, random, time, token);
             }
 
             return await groups.SendAsync(request, token);

@@ -17,10 +17,11 @@ public static class StrongMutants
         = new SortedDictionary<string, RegionMutant>(StringComparer.Ordinal)
         {
             ["g1-reads-a-mirror"] = new() { Checker = Checker.Counter, ReadsMirrors = true },
-            ["g2-resends-writes"] = new() { Checker = Checker.Regions, Road = static (road, _) => new Resending(road) },
+            ["g2-resends-writes"] =
+                new() { Checker = Checker.Linearizability, Road = static (road, _) => new Resending(road) },
             ["g4-leases-beyond-promises"] = new()
             {
-                Checker = Checker.Counter,
+                Checker = Checker.RaftLog,
                 Stretch =
                     static forms => forms with { LeaseDuration = ClusterTiming.Stretch.Scale(forms.LeaseDuration) },
             },

@@ -142,6 +142,21 @@ public sealed class StrongRulesTests
     }
 
     [Fact]
+    public void A_mirror_that_hears_only_from_the_former_owner_of_a_dissolved_table_cannot_be_promoted()
+    {
+        Convert();
+        Assert.Null(DissolveIn("eu", "us", "ap"));
+        Assert.True(Stretch.HandOver(HandoverStep.Seal) && Stretch.HandOver(HandoverStep.Commit));
+        RegionCatalog.Meet(Eu, Stretch);
+        Assert.Null(Stretch.Table);
+
+        Us.Hear(Stretch.News);
+        Assert.Equal(ApiErrors.OwnerNotRemoved("tab", "stretch"), Us.Promote().Error);
+        Assert.Null(Us.Forget("eu", isLost: true).Error);
+        Assert.Null(Us.Promote().Error);
+    }
+
+    [Fact]
     public void HazardG16_the_drain_of_a_cancelled_seal_does_not_commit_a_later_one()
     {
         Assert.Null(Us.Update(Change(ReplicaAction.Create, "eu", "ap")).Error);
