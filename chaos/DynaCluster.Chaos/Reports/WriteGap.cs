@@ -31,17 +31,18 @@ internal sealed record WriteGap(LeaderLoss Loss, uint Group, double Seconds)
         return last > loss + WindowSeconds ? longest : Math.Max(longest, end - last);
     }
 
+    /// <summary>Leaves out groups that no client was writing. After splits, there are more groups than keys.</summary>
     public static IReadOnlyList<WriteGap> Of(
         IReadOnlyList<LeaderLoss> losses, IReadOnlyList<Sample> samples, double end)
     {
-        ILookup<uint, double> acknowledged = samples
-            .Where(static sample => sample is { IsWrite: true, Kind.Length: 0 })
-            .ToLookup(static sample => sample.Group, static sample => sample.At);
+        ILookup<uint, Sample> writes = samples.Where(static one => one.IsWrite).ToLookup(static one => one.Group);
         return
         [
             .. from loss in losses
                from grp in loss.Groups
-               let times = acknowledged[grp].ToArray()
+               where writes[grp].Any(
+                   write => write.At > loss.At && write.At - (write.Milliseconds / 1000) <= loss.At + WindowSeconds)
+               let times = writes[grp].Where(static one => one.Kind.Length == 0).Select(static one => one.At).ToArray()
                select new WriteGap(loss, grp, Longest(times, loss.At, end)),
         ];
     }

@@ -36,6 +36,18 @@ public sealed class WriteGapTests
     }
 
     [Fact]
+    public void A_group_that_no_client_was_writing_has_no_gap()
+    {
+        Sample[] samples =
+        [
+            new(9, 1, Group: 1, IsWrite: true, Kind: ""), new(30, 1, Group: 1, IsWrite: true, Kind: ""),
+            new(30, 21_000, Group: 2, IsWrite: true, Kind: "timeout"),
+        ];
+        WriteGap gap = Assert.Single(WriteGap.Of([new LeaderLoss(10, [1, 2], "kill-leader")], samples, end: 40));
+        Assert.Equal((2u, 30), (gap.Group, gap.Seconds));
+    }
+
+    [Fact]
     public void A_quantile_is_a_value_that_was_measured()
         => Assert.Equal(19, Quantiles.At(Enumerable.Range(0, 20).Select(n => (double)(n + 1)), 0.95));
 }

@@ -204,6 +204,19 @@ internal sealed class RegionCatalog
 
     public Outcome<TableDefinition> Promote() => Apply(edit => RegionRules.PromoteTable(edit, new() { Table = "tab" }));
 
+    public Outcome<JobResponse> BeginBulkPut() => Apply(edit => new JobRules(edit, Now, _random).Apply(new()
+    {
+        Begin = new()
+        {
+            Job = new()
+            {
+                Id = JobId.Create(JobKind.BulkPut, Now, _random),
+                Table = new() { Name = "tab" },
+                BulkPut = new() { Request = new() },
+            },
+        },
+    }));
+
     public void Merge(MergeTableChange change)
         => Assert.Null(Apply(edit => RegionRules.MergeTable(edit, change, Now, _random)).Error);
 

@@ -106,6 +106,7 @@ public sealed class StrongRulesTests
         Assert.Null(Us.Forget("stretch", isLost: true).Error);
         Eu.Hear(Stretch.News);
         Assert.All([Us, Eu], static region => Assert.False(IsOpen(region)));
+        Assert.Equal(ApiErrors.TableWithoutOwner("tab"), Eu.BeginBulkPut().Error);
 
         Assert.Null(Eu.Promote().Error);
         Assert.Equal((true, null), (IsOpen(Eu), Eu.Table!.Global));
@@ -152,7 +153,7 @@ public sealed class StrongRulesTests
 
         Us.Hear(Stretch.News);
         Assert.Equal(ApiErrors.OwnerNotRemoved("tab", "stretch"), Us.Promote().Error);
-        Assert.Null(Us.Forget("eu", isLost: true).Error);
+        Assert.Null(Us.Forget("stretch", isLost: true).Error);
         Assert.Null(Us.Promote().Error);
     }
 
