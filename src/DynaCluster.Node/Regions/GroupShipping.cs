@@ -161,7 +161,14 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
             && route.Lane.NextStored(stored, core.State.AppliedIndex) is var (place, reached))
         {
             var version = new TableVersion(table, route.Schema.Version);
-            await core.Sequencer.SubmitAsync(new ShippingWrite(version, region, place, reached)).WaitAsync(token);
+            Task storing = core.Sequencer.SubmitAsync(new ShippingWrite(version, region, place, reached));
+
+            // In a stretch cluster, waiting would stop the lane for a round trip every second. The end of a copy is
+            // due until it is stored, so it is always awaited.
+            if (!core.Timing.IsStretched || place.Copied != stored.Place.Copied)
+            {
+                await storing.WaitAsync(token);
+            }
         }
     }
 
