@@ -451,9 +451,9 @@ expect_violation() {
 }
 
 suite_chaos_mutants() {
-  local status=0
-  # A node that has flushed its state since the last sync notices the loss itself, and does not start.
-  expect_violation '.*\(acknowledged elements are missing\|has exited: .* has applied this entry, but the log ends\)' \
+  local status=0 noticed='has exited: .* \(has applied this entry, but the log ends\|but its log is missing\)'
+  # A node that has flushed its state since the last sync, or has lost its whole log, notices that and does not start.
+  expect_violation ".*\\(acknowledged elements are missing\\|$noticed\\)" \
     --without-sync --nemeses power-2,power-all --minutes 1 || status=$?
   expect_violation 'set: .* strongly consistent reads missed' --without-read-barrier --nemeses pause,partition-isolate \
     --minutes 1 || status=$((status == 1 ? 1 : $?))
