@@ -33,7 +33,7 @@ test('a strongly consistent read sees the write that another region has just mad
   const clients = ['us-east-1', 'ap-south-1'].map((region) => new Dax({
     endpoints: [/dax:\/\/127\.0\.0\.1:\d+/.exec(readFileSync(join(folder, 'lab', region, 'n1.log'), 'utf8'))[0]], region, credentials,
   }))
-  context.after(() => clients.forEach((client) => client.shutdown()))
+  context.after(() => Promise.all(clients.map((client) => client.shutdown())))
   const Key = { pk: { S: 'a' } }
   const add = { TableName, Key, UpdateExpression: 'ADD n :one', ExpressionAttributeValues: { ':one': { N: '1' } } }
   for (let count = 1; count <= 20; count++) {
