@@ -98,7 +98,7 @@ public sealed class StrongRun
     {
         SimulatedNetwork network = _regions.All[^1].Network;
         network.Split([0], [1, 2]);
-        await Task.Delay(s_faultsMax / 2, _regions.World.Time);
+        await Task.Delay(s_faultsMax / 2, _regions.World.Time); // virtual: outlasts the start of the conversion
         network.Heal();
     }
 
