@@ -304,10 +304,10 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     {
         while (await stream.MoveNext(token))
         {
-            bool isStopping = false;
+            // Before any caller gets its response, because that caller may send its next request at once.
+            bool isDraining = NoteHeard(stream.Current);
             foreach (PartitionAnswer answer in stream.Current.Answers)
             {
-                isStopping |= answer.IsStopping;
                 FindPending(answer.Correlation)?.TrySetResult(answer);
             }
 
@@ -316,14 +316,35 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
                 FindPending(fragment.Correlation)?.Add(fragment);
             }
 
-            lock (_gate)
+            if (isDraining && !AwaitsWrites())
             {
-                (_pingedAt, _isDraining) = (null, _isDraining || isStopping);
-                if (_isDraining && _pending.Values.All(static one => one.IsRepeatable || one.Task.IsCompleted))
-                {
-                    throw new IOException("the node is stopping");
-                }
+                throw new IOException("the node is stopping");
             }
+        }
+    }
+
+    /// <returns>Whether the node has announced that it is stopping.</returns>
+    private bool NoteHeard(PartitionAnswers message)
+    {
+        bool isStopping = false;
+        for (int i = 0; i < message.Answers.Count; i++)
+        {
+            isStopping |= message.Answers[i].IsStopping;
+        }
+
+        lock (_gate)
+        {
+            _pingedAt = null;
+            return _isDraining |= isStopping;
+        }
+    }
+
+    /// <summary>Whether a request that is unsafe to retry still waits for its response.</summary>
+    private bool AwaitsWrites()
+    {
+        lock (_gate)
+        {
+            return _pending.Values.Any(static one => !one.IsRepeatable && !one.Task.IsCompleted);
         }
     }
 

@@ -31,7 +31,8 @@ internal sealed class SilentNode : IClientStreamWriter<PartitionCalls>, IAsyncSt
         }
     }
 
-    public void Say(PartitionAnswer answer) => _said.Writer.TryWrite(new PartitionAnswers { Answers = { answer } });
+    public void Say(params IEnumerable<PartitionAnswer> answers)
+        => _said.Writer.TryWrite(new PartitionAnswers { Answers = { answers } });
 
     public Task WriteAsync(PartitionCalls message)
     {

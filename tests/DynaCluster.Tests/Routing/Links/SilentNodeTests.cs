@@ -69,7 +69,10 @@ public sealed class SilentNodeTests : IAsyncDisposable
     public async Task It_is_asked_again_when_it_speaks()
     {
         Task<WriteResponse> writing = await FallSilentAsync();
-        _node.Say(new PartitionAnswer { Correlation = 1, Write = new WriteResponse() });
+
+        // The link is still busy with the rest of the message when the caller sends its next request.
+        _node.Say(Enumerable.Repeat(new PartitionAnswer { Ping = new LinkPing() }, 1_000_000)
+            .Prepend(new PartitionAnswer { Correlation = 1, Write = new WriteResponse() }));
         await writing.WaitAsync(_late.Token);
         _ = _link.AskAsync(new WriteRequest { Kind = WriteKind.Delete }, _late.Token).AsTask();
         PartitionCall next = await _node.NextAsync(PartitionCall.CallOneofCase.Write, _late.Token);
