@@ -82,6 +82,14 @@ public sealed partial class DynaClient
         }
     }
 
+    /// <summary>Returns the items of a vector index that are most similar to a vector, the most similar first.
+    /// </summary>
+    public Task<SearchVectorsResponse> SearchVectorsAsync(
+        SearchVectorsRequest request, CancellationToken token = default)
+        => CallAsync(
+            static (node, request, options) => node.SearchVectorsAsync(request, options),
+            request, new Aim(CallKind.Read, request.TableName, null), token);
+
     /// <summary>Returns one page of scan results.</summary>
     public Task<ScanResponse> ScanPageAsync(ScanRequest request, CancellationToken token = default)
         => CallAsync(

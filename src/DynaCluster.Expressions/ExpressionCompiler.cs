@@ -35,6 +35,21 @@ public sealed class ExpressionCompiler
         ICollection<string>? names = null)
         => CompileCondition(ExpressionKind.Filter, text, substitutions, new ConditionScope(keys, names));
 
+    public Outcome<SearchCondition> CompileSearchCondition(ReadOnlySpan<byte> text, Substitutions substitutions)
+    {
+        try
+        {
+            return CompileCondition(ExpressionKind.Search, text, substitutions, new([], null)).Error
+                is { } error
+                ? error
+                : new SearchCondition(_conditions.Get(text), substitutions);
+        }
+        catch (ExpressionException e)
+        {
+            return ApiErrors.InvalidExpression(ExpressionKind.Search.ParameterName(), e.Reason);
+        }
+    }
+
     public Outcome<byte[]> CompileProjection(ReadOnlySpan<byte> text, Substitutions substitutions)
     {
         try

@@ -28,6 +28,7 @@ public static class FeatureLevels
         (NodeDefinition.HistoryLevel, "the detection of clones and rollbacks"),
         (NodeDefinition.BulkPutLevel, "bulk puts, filtered exports and the disassociation of replicas"),
         (NodeDefinition.StrongLevel, "strongly consistent global tables"),
+        (NodeDefinition.VectorLevel, "vector indexes"),
     ];
 
     /// <summary>The level that this version supports.</summary>

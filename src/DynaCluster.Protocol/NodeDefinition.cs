@@ -52,6 +52,9 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that know that a global table can have an owner.</summary>
     public const uint StrongLevel = 17;
 
+    /// <summary>The level of versions that maintain and search vector indexes.</summary>
+    public const uint VectorLevel = 18;
+
     public Evacuation Evacuation => Standing?.Evacuation ?? Evacuation.None;
 
     /// <summary>Whether replicas may be placed on the node.</summary>

@@ -66,7 +66,7 @@ public static class BucketImports
                 IsOfService = true,
                 Keys = [.. keys.Select(static key => key.Name)],
                 KeyTypes = keys
-                    .Concat(table.GlobalIndexes.SelectMany(static one => one.PartitionKey.Concat(one.SortKey)))
+                    .Concat(table.GlobalIndexes.SelectMany(static one => one.DefinedAttributes))
                     .Distinct().ToDictionary(static key => key.Name, static key => key.Type.ToString()[..1]),
                 Format = import.Format switch
                 {

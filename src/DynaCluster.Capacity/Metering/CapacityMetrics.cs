@@ -38,6 +38,10 @@ internal sealed class CapacityMetrics(TableMeters meters, CatalogView catalog)
 
         meter.Observe(MetricList.ReplicatedWriteUnits, () => ByTable(
             static cells => cells.Sum(Slots.Halves(MeteredOperation.Replication, isWrite: true)) / 2.0));
+        meter.Observe(VectorMetricList.SearchBytes, () => ByTable(
+            static cells => cells.Sum(Slots.VectorBytes(MeteredOperation.SearchVectors))));
+        meter.Observe(VectorMetricList.WriteBytes, () => ByTable(static cells => Enum.GetValues<MeteredOperation>()
+            .Where(static one => one != MeteredOperation.SearchVectors).Sum(one => cells.Sum(Slots.VectorBytes(one)))));
         meter.Observe(MetricList.FailedConditions, () => ByTable(static cells => cells.Sum(Slots.FailedConditions)));
         meter.Observe(MetricList.ReturnedItems, () => ByTable(static cells => cells.Sum(Slots.ReturnedItems)));
         meter.Observe(MetricList.ThrottledRequests, Throttles);

@@ -7,13 +7,14 @@ internal static class Slots
 {
     public const int Operations = (int)MeteredOperation.Replication + 1;
 
-    /// <summary>The work that this node has done for other nodes' routers, in the measure of half units.</summary>
+    /// <summary>The work that this node has done for other nodes' routers and for searches, in the measure of half
+    /// units.</summary>
     public const int RemoteLoad = 4;
     public const int FailedConditions = 5;
     public const int ReturnedItems = 6;
     public const int Count = FirstOperation + (SlotsPerOperation * Operations);
 
-    private const int SlotsPerOperation = 5;
+    private const int SlotsPerOperation = 6;
     private const int FirstThrottle = 7;
     private const int FirstOperation = FirstThrottle + (2 * (int)ThrottleCause.Overload);
 
@@ -32,6 +33,8 @@ internal static class Slots
     public static int Halves(MeteredOperation operation, bool isWrite) => Requests(operation) + (isWrite ? 3 : 2);
 
     public static int SavedHalves(MeteredOperation operation) => Requests(operation) + 4;
+
+    public static int VectorBytes(MeteredOperation operation) => Requests(operation) + 5;
 }
 
 /// <summary>

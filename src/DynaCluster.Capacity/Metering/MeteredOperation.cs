@@ -17,6 +17,7 @@ public enum MeteredOperation
     BatchExecuteStatement,
     ExecuteTransaction,
     Load,
+    SearchVectors,
     GetRecords,
 
     /// <summary>Writes that have arrived from other regions.</summary>

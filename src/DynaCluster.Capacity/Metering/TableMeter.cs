@@ -119,6 +119,16 @@ public sealed partial class TableMeter
         }
     }
 
+    /// <summary>Counts the billed bytes of a search, or of writes to vector indexes. No limit applies to them.
+    /// </summary>
+    public void ChargeVectors(MeteredOperation operation, long bytes)
+    {
+        if (bytes > 0)
+        {
+            _resources[0].Cells.Add(Slots.VectorBytes(operation), bytes);
+        }
+    }
+
     public void CountReturned(uint index, long items) => Of(index).Cells.Add(Slots.ReturnedItems, items);
 
     public void CountFailedCondition() => _resources[0].Cells.Add(Slots.FailedConditions, 1);

@@ -16,6 +16,9 @@ public sealed class RequestMonitor(TableMeters meters, HotKeyTracker keys)
     /// <summary>What a request costs in addition to its units, in half units.</summary>
     internal const int RequestLoad = 2;
 
+    /// <summary>A search consumes no units, and reads codes far faster than a Scan reads items.</summary>
+    private const int SearchBytesPerLoad = 128 * 1024;
+
     private readonly KeyRangeLimiter _ranges = new(meters);
 
     /// <summary>For a request of another node's router, before any work is done for it.</summary>
@@ -67,6 +70,10 @@ public sealed class RequestMonitor(TableMeters meters, HotKeyTracker keys)
                 break;
             case (RangeRequest range, RangeResponse page):
                 NoteRange(range, ReadUnits((long)page.ScannedBytes, range.Consistent));
+                break;
+            case (VectorSearchRequest search, VectorSearchResponse found)
+                when meters.Find(search.Target.Table) is { } searched:
+                searched.Of(0).Cells.Add(Slots.RemoteLoad, (long)found.ScannedBytes / SearchBytesPerLoad);
                 break;
             case (TransactRequest { Step: not TransactStep.Look } transaction, TransactResponse done)
                 when done.Verdict is TransactVerdict.Done or TransactVerdict.Refused:

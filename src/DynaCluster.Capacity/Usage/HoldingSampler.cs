@@ -103,7 +103,9 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
         long BytesOf(CapacityResource resource) => answers.Sum(answer => resource.Index is { } index
             ? answer.Value.Indexes.Where(one => one.Index == index.Id).Sum(static one => one.SizeBytes)
             : answer.Value.SizeBytes + answer.Value.Indexes
-                .Where(static one => one.Index < GlobalIndexSchema.FirstId).Sum(static one => one.SizeBytes));
+                .Where(one => one.Index < GlobalIndexSchema.FirstId
+                    || table.VectorIndexes.Any(own => own.Id == one.Index))
+                .Sum(static one => one.SizeBytes));
 
         TableHoldings sample = new() { Table = table.Id, Name = table.Name, CreatedAtMs = table.CreatedAtMs };
         sample.Resources.Add(CapacityResource.AllOf(table).Select(resource => new Holdings

@@ -72,6 +72,7 @@ internal sealed class UsageBooker(TableMeters meters, CapacityContext context) :
                 ReadHalves = Take(Slots.Halves(operation, isWrite: false)),
                 WriteHalves = Take(Slots.Halves(operation, isWrite: true)),
                 SavedReadHalves = Take(Slots.SavedHalves(operation)),
+                VectorBytes = Take(Slots.VectorBytes(operation)),
             };
             if (added.CalculateSize() > 0)
             {

@@ -108,6 +108,9 @@ internal static class UsageRecords
         row.WriteUnits += isReplicated ? 0 : usage.WriteHalves / 2.0;
         row.ReplicatedWriteUnits += isReplicated ? usage.WriteHalves / 2.0 : 0;
         row.StreamReads += usage.Operation == nameof(MeteredOperation.GetRecords) ? usage.Requests : 0;
+        bool isSearch = usage.Operation == nameof(MeteredOperation.SearchVectors);
+        row.VectorSearchBytes += isSearch ? usage.VectorBytes : 0;
+        row.VectorWriteBytes += isSearch ? 0 : usage.VectorBytes;
     }
 
     private static void AddHoldings(UsageRow row, ResourceUsage resource, bool isToday)

@@ -89,7 +89,7 @@ internal sealed class DynaCommand
     [
         new(
             "Tables and items",
-            [new TableCommands(context).Create(), QueryCommand.Create(context)],
+            [new TableCommands(context).Create(), QueryCommand.Create(context), new SearchCommand(context).Create()],
             ["table create songs --key artist,title", "query 'SELECT * FROM songs'"]),
         new(
             "Moving and backing up data",

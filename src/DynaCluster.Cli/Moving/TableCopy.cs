@@ -206,10 +206,11 @@ internal sealed class TableCopy(SourceTable source, TargetTable target, CopySett
 
     private async Task CompareIndexesAsync(CancellationToken token)
     {
-        HashSet<string?> different =
-            [.. source.Specification.GlobalIndexes.Select(static one => one.Text("IndexName"))];
-        different.SymmetricExceptWith((await target.Client.DescribeTableAsync(target.Name, token))
-            .GlobalSecondaryIndexes.Select(static one => one.IndexName));
+        HashSet<string?> different = [.. source.Specification.GlobalIndexes.Concat(source.Specification.VectorIndexes)
+            .Select(static one => one.Text("IndexName"))];
+        TableDescription copy = await target.Client.DescribeTableAsync(target.Name, token);
+        different.SymmetricExceptWith(copy.GlobalSecondaryIndexes.Select(static one => one.IndexName)
+            .Concat(copy.VectorIndexes.Select(static one => one.IndexName)));
         if (different.Count > 0)
         {
             progress.Say($"Warning: these indexes of {source.Name} exist on one side only: "

@@ -9,12 +9,12 @@ internal sealed class TableSpecification(JsonElement table)
     public IEnumerable<JsonElement> GlobalIndexes
         => table.List("GlobalSecondaryIndexes").Where(static index => index.Text("IndexStatus") != "DELETING");
 
+    public IEnumerable<JsonElement> VectorIndexes
+        => table.List("VectorIndexes").Where(static index => index.Text("IndexStatus") != "DELETING");
+
     /// <summary>The features of the table that a copy does not get.</summary>
     public IEnumerable<string> Omissions => new[]
     {
-        table.List("VectorIndexes") is [_, ..] indexes
-            ? $"vector indexes ({string.Join(", ", indexes.Select(static index => index.Text("IndexName")))})"
-            : null,
         table.List("Replicas").Length > 0 ? "replicas in other regions" : null,
         table.Has("SSEDescription") ? "the KMS key setting" : null,
         table.Has("OnDemandThroughput") ? "on-demand throughput limits" : null,
@@ -47,11 +47,14 @@ internal sealed class TableSpecification(JsonElement table)
             ProvisionedThroughput = ThroughputOf(one),
         }));
 
+        request.VectorIndexes.Add(VectorIndexes.Select(VectorIndexOf));
+
         // The source also defines the attributes of indexes that are not copied.
         HashSet<string> used = [.. request.KeySchema
             .Concat(request.LocalSecondaryIndexes.SelectMany(static index => index.KeySchema))
             .Concat(request.GlobalSecondaryIndexes.SelectMany(static index => index.KeySchema))
-            .Select(static key => key.AttributeName)];
+            .Select(static key => key.AttributeName)
+            .Concat(request.VectorIndexes.SelectMany(static one => one.SearchSchema, (_, key) => key.AttributeName))];
         request.AttributeDefinitions.Add(table.List("AttributeDefinitions").Select(static one => new AttributeDefinition
         {
             AttributeName = one.Text("AttributeName"),
@@ -67,6 +70,23 @@ internal sealed class TableSpecification(JsonElement table)
 
     private static IEnumerable<KeySchemaElement> KeysOf(JsonElement owner) => owner.List("KeySchema").Select(
         key => new KeySchemaElement { AttributeName = key.Text("AttributeName"), KeyType = key.Text("KeyType") });
+
+    private static VectorIndex VectorIndexOf(JsonElement index) => new()
+    {
+        IndexName = index.Text("IndexName"),
+        VectorAttribute = new() { AttributeName = index.At("VectorAttribute").Text("AttributeName") },
+        SearchSchema =
+        {
+            index.List("SearchSchema").Select(static element => new SearchSchemaElement
+            {
+                AttributeName = element.Text("AttributeName"),
+                SearchSchemaElementType = element.Text("SearchSchemaElementType"),
+            }),
+        },
+        Projection = ProjectionOf(index.At("Projection")),
+        Dimensions = index.Number("Dimensions"),
+        DistanceFunction = index.Text("DistanceFunction"),
+    };
 
     private static Projection ProjectionOf(JsonElement said) => new()
     {

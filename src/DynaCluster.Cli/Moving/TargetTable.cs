@@ -139,7 +139,7 @@ internal sealed class TargetTable(DynaClient client, string name, ProgressLine p
     {
         while (await client.DescribeTableAsync(name, token) is { TableStatus: not "ACTIVE" } table)
         {
-            progress.Show(() => Waiting(name, table.GlobalSecondaryIndexes.Count));
+            progress.Show(() => Waiting(name, table.GlobalSecondaryIndexes.Count + table.VectorIndexes.Count));
             await Task.Delay(s_pause, progress.Time, token);
         }
     }

@@ -19,6 +19,8 @@ internal sealed class PriceList
     private const string Backups = "perBackupGbMonth";
     private const string Recovery = "perRecoveryGbMonth";
 
+    private const string VectorSearches = "perVectorSearchGb";
+    private const string VectorWrites = "perVectorWriteGb";
     private const int FileLengthMax = 64 * 1024;
     private const int CurrencyLengthMax = 16;
 
@@ -34,7 +36,10 @@ internal sealed class PriceList
 
     private PriceList(string currency, Dictionary<string, double> prices) => (Currency, _prices) = (currency, prices);
 
-    /// <summary>The members of a price file, which are all required.</summary>
+    /// <summary>The members that a price file needs only if there is such usage.</summary>
+    public static IReadOnlyList<string> OptionalMembers { get; } = [VectorSearches, VectorWrites];
+
+    /// <summary>The members that every price file needs.</summary>
     public static IReadOnlyList<string> Members { get; } =
         [CurrencyMember, Reads, Writes, ReplicatedWrites, StreamReads, ReadHour, WriteHour, Storage, Backups, Recovery];
 
@@ -95,11 +100,12 @@ internal sealed class PriceList
         Backups = row.Held.BackupBytes / ByteHoursPerGbMonth * _prices[Backups],
         Recovery = row.Held.RecoveryBytes / ByteHoursPerGbMonth * _prices[Recovery],
         Streams = row.StreamReads / Million * _prices[StreamReads],
+        Vectors = CostOfBytes(row.VectorSearchBytes, VectorSearches) + CostOfBytes(row.VectorWriteBytes, VectorWrites),
     };
 
     private static PriceList Of(JsonElement file, string path)
     {
-        string expected = $"The members are {string.Join(", ", Members)}";
+        string expected = $"The members are {string.Join(", ", Members.Concat(OptionalMembers))}";
         if (file.ValueKind != JsonValueKind.Object)
         {
             throw Invalid(path, $"must contain a JSON object. {expected}");
@@ -108,7 +114,7 @@ internal sealed class PriceList
         Dictionary<string, JsonElement> members = [];
         foreach (JsonProperty member in file.EnumerateObject())
         {
-            if (!Members.Contains(member.Name))
+            if (!Members.Concat(OptionalMembers).Contains(member.Name))
             {
                 throw Invalid(path, $"has the unknown member \"{member.Name}\". {expected}");
             }
@@ -128,7 +134,7 @@ internal sealed class PriceList
         return currency.Length is 0 or > CurrencyLengthMax || currency.Any(char.IsControl)
             ? throw Invalid(
                 path, $"has an invalid currency. Use text of up to {CurrencyLengthMax} characters, such as \"USD\"")
-            : new PriceList(currency, Members.Skip(1).ToDictionary(static name => name, name
+            : new PriceList(currency, members.Keys.Except([CurrencyMember]).ToDictionary(static name => name, name
                 => members[name] is { ValueKind: JsonValueKind.Number } value && value.TryGetDouble(out double price)
                     && price is >= 0 and <= PriceMax
                     ? Math.Abs(price) // -0 would be printed with its sign
@@ -136,6 +142,10 @@ internal sealed class PriceList
     }
 
     private static CliException Invalid(string path, string problem) => new($"The price file {path} {problem}.");
+
+    private double CostOfBytes(long bytes, string member) => bytes == 0 ? 0
+        : _prices.TryGetValue(member, out double price) ? price * bytes / (1 << 30)
+        : throw new CliException($"The usage includes vector indexes, but the price file lacks {member}. Add it.");
 
     private double CostOfHours(double readUnitHours, double writeUnitHours)
         => (readUnitHours * _prices[ReadHour]) + (writeUnitHours * _prices[WriteHour]);
@@ -156,7 +166,9 @@ internal sealed record UsageCost(double OnDemand, double? Provisioned, double? A
 
     public double Streams { get; init; }
 
-    public double BothModes => Storage + Backups + Recovery + Streams;
+    public double Vectors { get; init; }
+
+    public double BothModes => Storage + Backups + Recovery + Streams + Vectors;
 
     /// <summary>on-demand, provisioned or equal; null if the modes cannot be compared.</summary>
     public string? Cheaper => Provisioned is not { } provisioned ? null

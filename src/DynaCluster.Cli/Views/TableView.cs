@@ -21,6 +21,7 @@ internal static class TableView
             .. table.GlobalSecondaryIndexes.Select(index => ("GSI", (string?)
                 $"{index.IndexName}: key {KeyOf(table, index.KeySchema)}, {index.Projection.ProjectionType}, "
                 + index.IndexStatus)),
+            .. table.VectorIndexes.Select(static index => ("Vectors", (string?)Describe(index))),
             .. table.LocalSecondaryIndexes.Select(index => ("LSI", (string?)
                 $"{index.IndexName}: key {KeyOf(table, index.KeySchema)}, {index.Projection.ProjectionType}")),
             ("Stream", table.StreamSpecification is { StreamEnabled: true } stream ? stream.StreamViewType : null),
@@ -40,4 +41,13 @@ internal static class TableView
     public static string KeyOf(TableDescription table, IEnumerable<KeySchemaElement> keys) => Terminal.Plain(
         string.Join(',', keys.Select(key => key.AttributeName + ":"
             + table.AttributeDefinitions.First(one => one.AttributeName == key.AttributeName).AttributeType)));
+
+    private static string Describe(VectorIndexDescription index) => string.Join(", ", (string[])
+    [
+        $"{index.IndexName}: {index.VectorAttribute.AttributeName} with {index.Dimensions} dimensions",
+        index.DistanceFunction,
+        .. index.SearchSchema.Select(static one => $"{one.SearchSchemaElementType} {one.AttributeName}"),
+        index.Projection.ProjectionType,
+        index.IndexStatus,
+    ]);
 }

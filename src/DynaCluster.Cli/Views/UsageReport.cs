@@ -117,6 +117,8 @@ internal sealed record UsageReport(UsageRequest Request, IReadOnlyList<UsageResp
         WriteUnits = rows.Sum(static row => row.WriteUnits),
         ReplicatedWriteUnits = rows.Sum(static row => row.ReplicatedWriteUnits),
         StreamReads = rows.Sum(static row => row.StreamReads),
+        VectorSearchBytes = rows.Sum(static row => row.VectorSearchBytes),
+        VectorWriteBytes = rows.Sum(static row => row.VectorWriteBytes),
         NeededReadUnitHours = rows.Sum(static row => row.NeededReadUnitHours),
         NeededWriteUnitHours = rows.Sum(static row => row.NeededWriteUnitHours),
         Held = new HoldingHours
@@ -173,8 +175,12 @@ internal sealed record UsageReport(UsageRequest Request, IReadOnlyList<UsageResp
             fields["recoveryCost"] = cost.Recovery;
             fields["streamCost"] = cost.Streams;
             fields["cheaper"] = cost.Cheaper;
+            fields["vectorCost"] = cost.Vectors;
         }
 
+        // These come last, so that the earlier columns of the CSV keep their positions.
+        fields["vectorSearchBytes"] = row.VectorSearchBytes;
+        fields["vectorWriteBytes"] = row.VectorWriteBytes;
         return fields;
     }
 }

@@ -29,6 +29,8 @@ internal static class UsageView
                 .Number("Write units", static one => Units(one.Usage.WriteUnits))
                 .Number("Replicated", static one => Units(one.Usage.ReplicatedWriteUnits))
                 .Number("Stream reads", static one => Count(one.Usage.StreamReads))
+                .Number("Vector searches", static one => Size(one.Usage.VectorSearchBytes), HasVectors(report.Total))
+                .Number("Vector writes", static one => Size(one.Usage.VectorWriteBytes), HasVectors(report.Total))
                 .Number("Storage", static one => Size(one.Usage.Latest.StoredBytes))
                 .Number("Backups", static one => Size(one.Usage.Latest.BackupBytes))
                 .Number("PITR", static one => Size(one.Usage.Latest.RecoveryBytes))
@@ -75,9 +77,11 @@ internal static class UsageView
                 .Number("Backups", one => money(Cost(one).Backups))
                 .Number("PITR", one => money(Cost(one).Recovery))
                 .Number("Streams", one => money(Cost(one).Streams))
+                .Number("Vectors", one => money(Cost(one).Vectors), HasVectors(lines[^1]))
                 .Lines(lines),
             "",
-            $"With storage, backups, PITR and streams: {money(total.OnDemand + total.BothModes)} {currency} on demand, "
+            $"With storage, backups, PITR{(HasVectors(lines[^1]) ? ", vectors" : "")} and streams: "
+                + $"{money(total.OnDemand + total.BothModes)} {currency} on demand, "
                 + $"{money(provisioned + total.BothModes)} {currency} provisioned.",
             "Provisioned is what auto scaling would have needed, hour by hour, at 70 % utilization.",
             .. by switch
@@ -116,6 +120,8 @@ internal static class UsageView
             UsageGrouping.Operation => NullIfEmpty(line.Usage.Operation) ?? "(stored data)",
             _ => Name(line.Usage.Table, line.Usage.Index),
         });
+
+    private static bool HasVectors(UsageLine line) => line.Usage.VectorSearchBytes + line.Usage.VectorWriteBytes > 0;
 
     private static string Size(long bytes) => bytes == 0 ? "0" : JobView.Size(bytes);
 }

@@ -47,17 +47,19 @@ internal sealed class ConditionBinder(Substitutions substitutions, PlanWriter pl
         }
     }
 
+    public static (ConditionOp Operation, string Sign) OperatorOf(ComparisonNode node) => node.Comparison switch
+    {
+        TokenKind.Equal => (ConditionOp.Equal, "="),
+        TokenKind.NotEqual => (ConditionOp.NotEqual, "<>"),
+        TokenKind.Less => (ConditionOp.Less, "<"),
+        TokenKind.LessOrEqual => (ConditionOp.LessOrEqual, "<="),
+        TokenKind.Greater => (ConditionOp.Greater, ">"),
+        _ => (ConditionOp.GreaterOrEqual, ">="),
+    };
+
     private void Comparison(ComparisonNode node)
     {
-        (ConditionOp operation, string sign) = node.Comparison switch
-        {
-            TokenKind.Equal => (ConditionOp.Equal, "="),
-            TokenKind.NotEqual => (ConditionOp.NotEqual, "<>"),
-            TokenKind.Less => (ConditionOp.Less, "<"),
-            TokenKind.LessOrEqual => (ConditionOp.LessOrEqual, "<="),
-            TokenKind.Greater => (ConditionOp.Greater, ">"),
-            _ => (ConditionOp.GreaterOrEqual, ">="),
-        };
+        (ConditionOp operation, string sign) = OperatorOf(node);
         BoundOperand left = Operand(node.Left);
         BoundOperand right = Operand(node.Right);
         OperandBinder.CheckDistinct(sign, left, right);

@@ -7,6 +7,7 @@ internal enum ExpressionKind
     Filter,
     KeyCondition,
     Projection,
+    Search,
     Update,
 }
 
@@ -19,6 +20,7 @@ internal static class ExpressionKinds
         ExpressionKind.Filter => "FilterExpression",
         ExpressionKind.KeyCondition => "KeyConditionExpression",
         ExpressionKind.Projection => "ProjectionExpression",
+        ExpressionKind.Search => "SearchConditionExpression",
         _ => "UpdateExpression",
     };
 }

@@ -147,7 +147,7 @@ internal sealed class BulkPutLedger(JobContext context, Job job, BulkPutCounts c
         (string? name, MapField<string, long> usage) =
             table?.LocalIndexes.FirstOrDefault(index => index.Id == used.Index) is { } local
                 ? (local.Name, Progress.LocalIndexBytes)
-                : (table?.GlobalIndexes.FirstOrDefault(index => index.Id == used.Index)?.Name,
+                : (table?.Gsis.FirstOrDefault(index => index.Id == used.Index)?.Name,
                     Progress.GlobalIndexBytes);
         if (name is not null)
         {

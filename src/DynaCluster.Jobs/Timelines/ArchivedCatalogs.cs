@@ -31,6 +31,7 @@ internal static class ArchivedCatalogs
         content.Tables.Add(
             catalog.UserTables().Where(table => catalog.AwaitingSystemBackup().All(one => one.Id != table.Id)));
         content.Tables.Add(catalog.AwaitingSystemBackup());
+        content.Format = content.MinimumReader = ArchiveIdentity.FormatOf(content.Tables);
         return content;
     }
 

@@ -100,4 +100,24 @@ public static class ExpressionFaults
             + $"path one: {first}, path two: {second}";
 
     private static string Number(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+
+    public const string SearchNested = "SearchConditionExpression cannot have conditions on nested attributes";
+
+    public const string SearchSeveralAttributes =
+        "Invalid condition in SearchConditionExpression: Multiple attribute names used in one condition";
+
+    public const string SearchInList =
+        "The IN operator list must contain only expression attribute values (:value), not attribute names";
+
+    public const string SearchBounds =
+        "The BETWEEN operator bounds must be expression attribute values (:value), not attribute names";
+
+    public const string SearchComparator = "Invalid comparator used in SearchConditionExpression";
+
+    public static string SearchFunction(string name)
+        => $"The function is not allowed in a search condition; function: {name}";
+
+    public static string SearchConditionCount(int count)
+        => $"The expression contains too many conditions; number of conditions: {count}, maximum: "
+            + $"{Limits.SearchConditionsMax}";
 }

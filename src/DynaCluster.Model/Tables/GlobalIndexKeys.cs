@@ -14,10 +14,9 @@ public static class GlobalIndexKeys
     private const int HashedHeadBytes = 1 + sizeof(uint);
 
     /// <summary>Whether the item has an entry: all key attributes are there, of the schema's types and within the
-    /// bounds of keys.</summary>
+    /// bounds of keys. A vector index also needs a valid vector.</summary>
     public static bool Holds(GlobalIndexSchema index, MapView item)
-        => AllFit(index.PartitionKey, item, Limits.PartitionKeyBytesMax)
-            && AllFit(index.SortKey, item, Limits.SortKeyBytesMax);
+        => HasKey(index, item) && (index.Vector is not { } vector || VectorEntries.Accepts(vector, item));
 
     /// <summary>Where an entry lies on the ring.</summary>
     /// <param name="keys">Holds all partition key attributes.</param>
@@ -46,6 +45,11 @@ public static class GlobalIndexKeys
     public static byte[]? StorageKey(TableSchema table, GlobalIndexSchema index, MapView item)
         => Holds(index, item) ? Entry(table, index, item) : null;
 
+    /// <summary>The storage key that an item's entry has if there is one. It needs only the key attributes, because a
+    /// change record may lack the old vector (hazard V1).</summary>
+    public static byte[]? PossibleKey(TableSchema table, GlobalIndexSchema index, MapView keys)
+        => HasKey(index, keys) ? Entry(table, index, keys) : null;
+
     /// <summary>What the storage keys of all entries begin with that have these key attributes.</summary>
     /// <param name="keys">Holds all partition key attributes and the first <paramref name="sortParts"/> of the sort
     /// key.</param>
@@ -58,6 +62,10 @@ public static class GlobalIndexKeys
 
     /// <summary>The place of a storage key on the ring.</summary>
     public static ulong HashOf(ReadOnlySpan<byte> storageKey) => KeyCodec.HashOf(storageKey);
+
+    private static bool HasKey(GlobalIndexSchema index, MapView item)
+        => AllFit(index.PartitionKey, item, Limits.PartitionKeyBytesMax)
+            && AllFit(index.SortKey, item, Limits.SortKeyBytesMax);
 
     private static byte[] Entry(TableSchema table, GlobalIndexSchema index, MapView item)
     {

@@ -104,7 +104,9 @@ public static partial class ItemExtracts
     /// <summary>Whether a global index holds an attribute of this name.</summary>
     public static bool Holds(TableSchema table, GlobalIndexSchema index, ReadOnlySpan<byte> name)
     {
-        if (index.Projection == IndexProjection.All || IsKey(table, index, name))
+        if (index.Projection == IndexProjection.All || IsKey(table, index, name)
+            || (index.Vector is { } vector
+                && (name.SequenceEqual(vector.AttributeUtf8.Span) || IsAmong(vector.Filters, name))))
         {
             return true;
         }
@@ -142,7 +144,7 @@ public static partial class ItemExtracts
             || (table.SortKey is { } sortKey && name.SequenceEqual(sortKey.NameUtf8.Span));
     }
 
-    private static bool IsAmong(IReadOnlyList<KeyAttributeSchema> keys, ReadOnlySpan<byte> name)
+    internal static bool IsAmong(IReadOnlyList<KeyAttributeSchema> keys, ReadOnlySpan<byte> name)
     {
         for (int i = 0; i < keys.Count; i++)
         {

@@ -7,7 +7,7 @@ namespace DynaCluster.Model.Tables;
 /// Validates keys and items against a table's schema. The router checks puts and keys before any read; the result of an
 /// update is checked where the update is evaluated. A null result means valid.
 /// </summary>
-public static class KeyRules
+public static partial class KeyRules
 {
     /// <summary>A Key: exactly the table's key attributes.</summary>
     public static ApiError? CheckKey(TableSchema table, MapView key)
@@ -74,7 +74,7 @@ public static class KeyRules
         bool isChanged = false;
         foreach (KeyAttributeSchema key in keys)
         {
-            isChanged |= change.TryGetNew(key, out _);
+            isChanged |= change.TryGetNew(key.NameUtf8, out _);
             bytes += item.TryGet(key.NameUtf8.Span, out AttributeView value) && value.Type == key.Type
                 ? value.Bytes.Length
                 : 0;
@@ -137,7 +137,8 @@ public static class KeyRules
         {
             GlobalIndexSchema index = table.GlobalIndexes[i];
             if (IsBefore(index.Name, firstName)
-                && (CheckKeys(index.Name, index.PartitionKey, change, isPartitionKey: true)
+                && (CheckVector(index, change)
+                    ?? CheckKeys(index.Name, index.PartitionKey, change, isPartitionKey: true)
                     ?? CheckKeys(index.Name, index.SortKey, change, isPartitionKey: false)) is { } error)
             {
                 first = error;
@@ -168,7 +169,7 @@ public static class KeyRules
     private static ApiError? CheckIndexKey(
         string index, KeyAttributeSchema key, in ItemChange change, bool isPartitionKey)
     {
-        if (!change.TryGetNew(key, out AttributeView value))
+        if (!change.TryGetNew(key.NameUtf8, out AttributeView value))
         {
             return null;
         }
@@ -208,12 +209,9 @@ public static class KeyRules
         public bool Updated { get; } = updated;
 
         /// <summary>False: the item lacks the attribute, or the update left it alone.</summary>
-        public bool TryGetNew(KeyAttributeSchema key, out AttributeView value)
-        {
-            ReadOnlySpan<byte> name = key.NameUtf8.Span;
-            return _after.TryGet(name, out value)
-                && !(Updated && _before.TryGet(name, out AttributeView old)
+        public bool TryGetNew(ReadOnlyMemory<byte> name, out AttributeView value)
+            => _after.TryGet(name.Span, out value)
+                && !(Updated && _before.TryGet(name.Span, out AttributeView old)
                     && old.Encoded.SequenceEqual(value.Encoded));
-        }
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using DynaCluster.Model.Items;
 
@@ -23,8 +24,16 @@ public sealed class TableSchema
 
     public IReadOnlyList<LocalIndexSchema> LocalIndexes { get; init; } = [];
 
-    /// <summary>Those that writes have to reach; one that is being deleted is not among them.</summary>
-    public IReadOnlyList<GlobalIndexSchema> GlobalIndexes { get; init; } = [];
+    /// <summary>The GSIs and vector indexes that writes have to reach. One that is being deleted is not among them.
+    /// </summary>
+    public IReadOnlyList<GlobalIndexSchema> GlobalIndexes
+    {
+        get;
+        init => (field, Vectors) = (value, [.. value.Select(static index => index.Vector).OfType<VectorSchema>()]);
+    } = [];
+
+    /// <summary>The vector parts of <see cref="GlobalIndexes"/>.</summary>
+    public ImmutableArray<VectorSchema> Vectors { get; private init; } = [];
 
     /// <summary>Null: no stream shows the table's changes.</summary>
     public StreamSchema? Stream { get; init; }
@@ -74,12 +83,14 @@ public sealed class TableSchema
     {
         IEnumerable<KeyAttributeSchema> keys = GlobalIndexes.SelectMany(static index => index.PartitionKey)
             .Concat(GlobalIndexes.SelectMany(static index => index.SortKey))
+            .Concat(Vectors.SelectMany(static vector => vector.Filters))
             .Concat(LocalIndexes.Select(static index => index.SortKey))
             .Append(PartitionKey);
         List<ReadOnlyMemory<byte>> names =
         [
             .. (SortKey is null ? keys : keys.Append(SortKey)).Select(static key => key.NameUtf8),
             .. GlobalIndexes.SelectMany(static index => index.NonKeyAttributes),
+            .. Vectors.Select(static vector => vector.AttributeUtf8), // hazard V2
         ];
         names.Sort(static (left, right) => left.Span.SequenceCompareTo(right.Span));
         return [.. names];
@@ -115,7 +126,7 @@ public sealed class LocalIndexSchema
 }
 
 /// <summary>
-/// A global secondary index. Each entry is stored in the group that owns the hash of the entry's partition key.
+/// A GSI or a vector index. Each entry is stored in the group that owns the hash of the entry's partition key.
 /// </summary>
 public sealed class GlobalIndexSchema
 {
@@ -143,6 +154,9 @@ public sealed class GlobalIndexSchema
 
     /// <summary>It was made on a live table: items that were there before are added by the groups.</summary>
     public bool Backfill { get; init; }
+
+    /// <summary>Null for a GSI.</summary>
+    public VectorSchema? Vector { get; init; }
 }
 
 /// <summary>

@@ -276,6 +276,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
 
     private DiskNodeParts DiskParts() => new()
     {
+        Memory = Memory,
         Identity = Identity,
         Definition = _definition,
         Runs = new PeerRuns(Runs.Run, node => Runs.Current.Others.Any(history => history.Node == node)),

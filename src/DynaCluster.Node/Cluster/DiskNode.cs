@@ -200,7 +200,12 @@ public sealed class DiskNode : IAsyncDisposable
             Voters = parts.Voters(Snapshots),
             ReachCluster = parts.ReachCluster,
             AskNodesAsync = parts.AskNodesAsync,
-            Groups = settings.Groups,
+            Groups = settings.Groups with
+            {
+                Vectors = settings.Groups.Vectors with { Processors = Environment.ProcessorCount },
+            },
+            VectorMemory = new(settings.Memory.CacheBytes / 2, _resources.LendCache, settings.Time),
+            Memory = parts.Memory ?? MemoryBudget.OfProcess(settings.Memory.HeapBytes, settings.Time),
             Time = settings.Time,
             Random = settings.Random,
             Logging = logging,

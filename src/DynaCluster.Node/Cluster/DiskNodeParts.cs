@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
@@ -16,6 +17,9 @@ public sealed record DiskNodeParts
 
     /// <summary>The node's description of itself, used when it creates the cluster.</summary>
     public required NodeDefinition Definition { get; init; }
+
+    /// <summary>The process's memory for requests; null for a budget that only this node uses.</summary>
+    public MemoryBudget? Memory { get; init; }
 
     public PeerRuns Runs { get; init; } = PeerRuns.None;
 

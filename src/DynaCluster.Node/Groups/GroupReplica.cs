@@ -11,6 +11,7 @@ using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Splitting;
 using DynaCluster.Node.Streams;
 using DynaCluster.Node.Transactions;
+using DynaCluster.Node.Vectors;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
@@ -21,6 +22,9 @@ namespace DynaCluster.Node.Groups;
 internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 {
     private readonly ReadHolds _holds = new(core.Time, core.Timing);
+
+    private readonly Func<PartitionState, GetRequest, IGroupAnswer> _readItem =
+        (state, request) => ItemRead.Read(state, core.Schemas.Find(request.Target.Table), request);
 
     /// <summary>The timestamp until which the last confirmation of this leader allows eventually consistent reads.
     /// </summary>
@@ -46,6 +50,12 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     public required GroupReplication Regions { get; init; }
 
     public required GroupSplitter Splitter { get; init; }
+
+    /// <summary>Its task runs only in the replicas of data groups.</summary>
+    public required VectorCodeCache VectorCodes { get; init; }
+
+    /// <summary>The node's memory for requests in progress.</summary>
+    public required MemoryBudget Memory { get; init; }
 
     public ReplicaMeter Meter { get; } = new(core);
 
@@ -135,6 +145,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         LocksRequest locks => AnswerAsync(Sequencer.SubmitAsync(new LocksRead(locks)).WaitAsync(token)),
         GetRequest get => GetAsync(get, token),
         RangeRequest range => ReadRangeAsync(range, token),
+        VectorSearchRequest search => SearchAsync(search, token),
         TableStatisticsRequest statistics => GetStatisticsAsync(statistics, token),
         ChangesRequest changes => ReadChangesAsync(changes, token),
         ShardsRequest shards => ListShardsAsync(shards),
@@ -227,7 +238,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     private async ValueTask<IGroupAnswer> GetAsync(GetRequest request, CancellationToken token)
         => await AdmitAsync(request.Target, request.Consistent, request.LeastIndex, token) is { } error
             ? new GetResponse { Error = error }
-            : UnlessDropped(request, await ReadAsync(request.Target.Table, request, ItemRead.Read));
+            : UnlessDropped(request, await ReadAsync(request.Target.Table, request, _readItem));
 
     private async ValueTask<IGroupAnswer> ReadRangeAsync(RangeRequest request, CancellationToken token)
     {
@@ -250,6 +261,17 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         }
 
         return UnlessDropped(request, page);
+    }
+
+    private async ValueTask<IGroupAnswer> SearchAsync(VectorSearchRequest request, CancellationToken token)
+    {
+        if (await AdmitAsync(request.Target, consistent: false, request.LeastIndex, token) is { } error)
+        {
+            return new VectorSearchResponse { Error = error };
+        }
+
+        using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(token, Closing.Token);
+        return UnlessDropped(request, await VectorRead.RunAsync(core, VectorCodes, Memory, request, ending.Token));
     }
 
     /// <summary>A table that is deleted while a read waits for the disk would otherwise look empty.</summary>

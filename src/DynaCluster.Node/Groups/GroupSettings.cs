@@ -5,6 +5,7 @@ using DynaCluster.Node.Recovery;
 using DynaCluster.Node.Regions;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Streams;
+using DynaCluster.Node.Vectors;
 
 namespace DynaCluster.Node.Groups;
 
@@ -25,6 +26,8 @@ public sealed record GroupSettings
     public RegionBounds Regions { get; init; } = new();
 
     public KinesisSettings Kinesis { get; init; } = new();
+
+    public VectorSettings Vectors { get; init; } = new();
 
     public EntrySizes EntrySizes { get; init; } = EntrySizes.Default;
 

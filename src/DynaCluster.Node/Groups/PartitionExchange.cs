@@ -137,8 +137,8 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
             if (request.IsRead)
             {
                 (answer as IDisposable)?.Dispose();
-                return request.Refused(request is RangeRequest page
-                    ? RequestErrors.Refused(ApiErrors.Throttled(new(ThrottleCause.Overload, page.Target.Table)))
+                return request.Refused(request is RangeRequest or VectorSearchRequest
+                    ? RequestErrors.Refused(ApiErrors.Throttled(new(ThrottleCause.Overload, request.Target!.Table)))
                     : RequestErrors.Busy());
             }
 

@@ -23,7 +23,7 @@ internal sealed class PartitionService(
 
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
     {
-        Reads += request is GetRequest or RangeRequest or TransactReadRequest ? 1 : 0;
+        Reads += request is GetRequest or RangeRequest or TransactReadRequest or VectorSearchRequest ? 1 : 0;
         metrics.Requested(request.Name);
         return request switch
         {
@@ -59,10 +59,10 @@ internal sealed class PartitionService(
                 return request.Refused(RequestErrors.NotApplied());
             }
 
-            if (request is RangeRequest { Index: >= GlobalIndexSchema.FirstId, ContinuesPage: false } range
-                && replica.IsAlone)
+            if (request is RangeRequest { Index: >= GlobalIndexSchema.FirstId, ContinuesPage: false }
+                or VectorSearchRequest && replica.IsAlone)
             {
-                await IndexCatchUp.WaitAsync(replicas, range.Target.Table, replica.Core.Time, token);
+                await IndexCatchUp.WaitAsync(replicas, request.Target!.Table, replica.Core.Time, token);
             }
 
             IGroupAnswer response = request switch

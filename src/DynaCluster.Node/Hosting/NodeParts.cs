@@ -1,7 +1,9 @@
 using DynaCluster.Consensus;
+using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Groups;
+using DynaCluster.Node.Vectors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -14,6 +16,8 @@ namespace DynaCluster.Node.Hosting;
 /// <summary>A node's dependencies; the simulator supplies its own implementations.</summary>
 public sealed record NodeParts
 {
+    private const long DefaultVectorBytes = 64 * 1024 * 1024;
+
     /// <summary>The node's copy of the catalog, which its replica of group 0 updates.</summary>
     public CatalogView Catalog { get; init; } = new();
 
@@ -77,6 +81,12 @@ public sealed record NodeParts
 
     /// <summary>Runs the long parts of Query and Scan pages; null if <see cref="DiskReads"/> does.</summary>
     public ReadScheduler? LargeReads { get; init; }
+
+    /// <summary>The memory for the codes that speed up searches of vector indexes.</summary>
+    public VectorMemory VectorMemory { get => field ??= new(DefaultVectorBytes, static _ => { }, Time); init; }
+
+    /// <summary>The memory for requests in progress.</summary>
+    public MemoryBudget Memory { get => field ??= new(Limits.RequestMemoryBytesMin, Time); init; }
 
     public FlushLimits Flushing { get; init; } = new();
 

@@ -15,6 +15,7 @@ using DynaCluster.Node.Splitting;
 using DynaCluster.Node.Streams;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Node.Transactions;
+using DynaCluster.Node.Vectors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -178,6 +179,8 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
                 Confirmed = table => Confirmed(replica, core, table),
             },
             Regions = new GroupReplication(core, parts.Groups.Regions),
+            VectorCodes = new VectorCodeCache(core, parts.VectorMemory, parts.Groups.Vectors),
+            Memory = parts.Memory,
             Splitter = new GroupSplitter(core, NextRandom, () => parts.Rebuilder?.Progress?.Group == identity.Group),
         };
     }
@@ -229,6 +232,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             {
                 IsSuspended = () => parts.Catalog.Current.Recovery.TwinTimeline.Length > 0,
             }),
+            replica.VectorCodes,
             replica.Consumers,
         ];
     }
@@ -399,6 +403,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         Observe(MetricList.WritePressure, static replica => DebtOf(replica).Pressure);
         Observe(MetricList.GroupSize, static replica => replica.MeasureLoad()?.Bytes ?? 0);
         Observe(MetricList.GroupBusy, static replica => replica.MeasureLoad()?.Busy ?? 0);
+        Metrics.Meter.Observe(VectorMetricList.CodeCache, () => parts.VectorMemory.UsedBytes);
         Metrics.ObserveIndexes(FindIndexLags);
         Metrics.Kinesis.Observe(() => Replicas.All
             .SelectMany(static replica => replica.BackgroundTasks.OfType<KinesisDelivery>())

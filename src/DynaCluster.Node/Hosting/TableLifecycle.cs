@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
@@ -125,6 +126,7 @@ internal sealed class TableLifecycle(
 
     private async Task<bool> ActivateAsync(TableDefinition table)
         => await SendSchemaAsync(table, dropped: false)
+            && !table.GlobalIndexes.Any(index => IsHeld(index, Limits.VectorAllocationTime))
             && await DecideAsync(table, edit => TableRules.Activate(edit, table));
 
     private async Task<bool> DropAsync(TableDefinition table)
@@ -173,7 +175,8 @@ internal sealed class TableLifecycle(
             => new BackfillRequest { Group = group, RangeEpoch = epoch, Table = table.Id, Index = index.Id });
         if (responses.All(static response => response is { Error: null, Finished: true }))
         {
-            return await DecideAsync(table, edit => IndexRules.SettleIndex(edit, table, index.Id));
+            return !IsHeld(index, Limits.VectorCreationTime)
+                && await DecideAsync(table, edit => IndexRules.SettleIndex(edit, table, index.Id));
         }
 
         long items = responses.Sum(static response => (long)response.Items);
@@ -184,6 +187,9 @@ internal sealed class TableLifecycle(
 
         return false;
     }
+
+    private bool IsHeld(GlobalIndexDefinition index, TimeSpan phaseEnd)
+        => VectorIndexRules.IsHeld(index, phaseEnd, parts.Time.GetUtcNow());
 
     /// <summary>An index is dropped like a table, under its own id.</summary>
     private Task<bool> DropEntriesAsync(TableDefinition table, GlobalIndexDefinition index)

@@ -7,7 +7,7 @@ using Google.Protobuf;
 
 namespace DynaCluster.Node.Indexes;
 
-/// <summary>Converts change records to GSI entries. Used by one task at a time.</summary>
+/// <summary>Converts change records to entries of GSIs and vector indexes. Used by one task at a time.</summary>
 internal sealed class IndexEntries(TableSchema table, PartitionMap map) : IDisposable
 {
     private readonly SortedDictionary<uint, List<IndexEntryChange>> _byGroup = [];
@@ -57,7 +57,7 @@ internal sealed class IndexEntries(TableSchema table, PartitionMap map) : IDispo
     private void AddChange(GlobalIndexSchema index, ChangeRecord record, MapView oldIndexed, MapView newIndexed)
     {
         byte[]? before = (record.Flags & ChangeFlags.HadItem) != 0
-            ? GlobalIndexKeys.StorageKey(table, index, oldIndexed)
+            ? GlobalIndexKeys.PossibleKey(table, index, oldIndexed)
             : null;
         byte[]? after = (record.Flags & ChangeFlags.HasItem) != 0
             ? GlobalIndexKeys.StorageKey(table, index, newIndexed)
@@ -83,7 +83,15 @@ internal sealed class IndexEntries(TableSchema table, PartitionMap map) : IDispo
         if (!item.Encoded.IsEmpty)
         {
             _view.Reset();
-            ItemExtracts.WriteProjected(table, index, item, _view);
+            if (index.Vector is null)
+            {
+                ItemExtracts.WriteProjected(table, index, item, _view);
+            }
+            else
+            {
+                VectorEntries.Write(table, index, item, _view);
+            }
+
             entry = UnsafeByteOperations.UnsafeWrap(_view.ToArray());
         }
 

@@ -1,3 +1,4 @@
+using DynaCluster.Model;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
@@ -5,8 +6,8 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Node.Items;
 
 /// <summary>
-/// Computes a write's capacity units for each GSI: none if the index entry is unchanged, the larger of the old and new
-/// entry if it is updated in place, and both if its key changes. The entries themselves are written asynchronously.
+/// Computes what a write costs in each GSI and vector index: nothing if the entry is unchanged, the larger of the old
+/// and new entry if it is updated in place, and both if its key changes. The entries are written asynchronously.
 /// </summary>
 internal static class GlobalIndexUnits
 {
@@ -24,44 +25,46 @@ internal static class GlobalIndexUnits
         for (int i = 0; i < table.GlobalIndexes.Count; i++)
         {
             GlobalIndexSchema index = table.GlobalIndexes[i];
-            int units = Of(index, entries);
-            if (units > 0)
+            if (Of(index, entries) is { } units)
             {
-                response.IndexUnits.Add(new IndexUnits { Index = index.Id, Units = units });
+                response.IndexUnits.Add(units);
             }
         }
     }
 
-    private static int Of(GlobalIndexSchema index, in EntryImages images)
+    /// <returns>Null if the write does not change the index.</returns>
+    private static IndexUnits? Of(GlobalIndexSchema index, in EntryImages images)
     {
         bool had = GlobalIndexKeys.Holds(index, images.Before);
         bool has = GlobalIndexKeys.Holds(index, images.After);
-        if (!had && !has)
-        {
-            return 0;
-        }
-
         bool sameKey = had && has && AreSame(index.PartitionKey, images.Before, images.After)
             && AreSame(index.SortKey, images.Before, images.After);
-        if (sameKey && IsSameEntry(index, images))
+        if ((!had && !has) || (sameKey && IsSameEntry(index, images)))
         {
-            return 0;
+            return null;
         }
 
-        bool projectsAll = index.Projection == IndexProjection.All;
-        int oldSize = 0;
-        if (had)
+        int before = had ? CostOf(index, images, isAfter: false) : 0;
+        int after = has ? CostOf(index, images, isAfter: true) : 0;
+        int cost = sameKey ? Math.Max(before, after) : before + after;
+        return index.Vector is null
+            ? new IndexUnits { Index = index.Id, Units = cost }
+            : new IndexUnits { Index = index.Id, VectorBytes = (uint)cost };
+    }
+
+    /// <returns>The units of a GSI's entry, or the bytes of a vector index's.</returns>
+    private static int CostOf(GlobalIndexSchema index, in EntryImages images, bool isAfter)
+    {
+        MapView whole = new((isAfter ? images.Whole.After : images.Whole.Before).Span);
+        if (index.Vector is not null)
         {
-            oldSize = projectsAll ? images.SizeBefore : SizeOf(images.Table, index, images.Before);
+            return Math.Max(Limits.VectorRequestBytesMin, BilledSize.OfEntry(images.Table, index, whole));
         }
 
-        int newSize = 0;
-        if (has)
-        {
-            newSize = projectsAll ? images.SizeAfter : SizeOf(images.Table, index, images.After);
-        }
-
-        return sameKey ? Units(Math.Max(oldSize, newSize)) : Units(oldSize) + Units(newSize);
+        int size = index.Projection == IndexProjection.All
+            ? BilledSize.OfWrite(images.Table, whole, isAfter ? images.SizeAfter : images.SizeBefore)
+            : SizeOf(images.Table, index, isAfter ? images.After : images.Before);
+        return (size + WriteUnitBytes - 1) / WriteUnitBytes;
     }
 
     private static bool AreSame(IReadOnlyList<KeyAttributeSchema> keys, MapView before, MapView after)
@@ -136,9 +139,6 @@ internal static class GlobalIndexUnits
         return size;
     }
 
-    // An existing entry costs at least one unit; a missing entry has size 0 and costs none.
-    private static int Units(int size) => (size + WriteUnitBytes - 1) / WriteUnitBytes;
-
     /// <summary>
     /// The indexed attributes of an item before and after a write, with the full item's sizes and whether it changed.
     /// An empty image means that the item does not exist.
@@ -146,6 +146,8 @@ internal static class GlobalIndexUnits
     private readonly ref struct EntryImages(TableSchema table, in ItemImages images, WriteResponse response)
     {
         public TableSchema Table { get; } = table;
+
+        public ItemImages Whole { get; } = images;
 
         public MapView Before { get; } = ItemExtracts.Indexed(table, new MapView(images.Before.Span));
 

@@ -58,6 +58,16 @@ internal static class ItemEffects
         return true;
     }
 
+    /// <summary>Replaces the sizes in a response by the billed ones. The effects must have been staged.</summary>
+    public static void Bill(
+        TableSchema table, ReadOnlyMemory<byte> before, ReadOnlyMemory<byte> after, WriteResponse response)
+    {
+        response.SizeBefore = (uint)BilledSize.OfWrite(table, new MapView(before.Span), (int)response.SizeBefore);
+        response.SizeAfter = response.SizeAfter == 0
+            ? 0
+            : (uint)BilledSize.OfWrite(table, new MapView(after.Span), (int)response.SizeAfter);
+    }
+
     public static uint SizeOf(ReadOnlyMemory<byte> item)
         => item.IsEmpty ? 0 : (uint)ItemSize.OfItem(new MapView(item.Span));
 }

@@ -1,5 +1,6 @@
 using DynaCluster.Expressions;
 using DynaCluster.Model.Items;
+using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
@@ -10,7 +11,7 @@ namespace DynaCluster.Node.Items;
 /// <summary>GetItem from the applied state.</summary>
 internal static class ItemRead
 {
-    public static GetResponse Read(PartitionState state, GetRequest request)
+    public static GetResponse Read(PartitionState state, TableSchema? table, GetRequest request)
     {
         if (state.Read(ColumnFamily.Items, request.Key.Span) is not { } stored)
         {
@@ -24,7 +25,8 @@ internal static class ItemRead
             return new GetResponse();
         }
 
-        var response = new GetResponse { Found = true, Size = (uint)ItemHeader.Read(stored.Memory.Span).Size };
+        int size = BilledSize.OfRead(table, new MapView(item.Span), ItemHeader.Read(stored.Memory.Span).Size);
+        var response = new GetResponse { Found = true, Size = (uint)size };
         if (request.Projection.IsEmpty)
         {
             response.Item = UnsafeByteOperations.UnsafeWrap(item);

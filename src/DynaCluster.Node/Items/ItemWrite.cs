@@ -82,7 +82,14 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
             return;
         }
 
-        Evaluate(evaluation, replaced);
+        var response = new WriteResponse { SizeBefore = (uint)replaced.Size };
+        Evaluate(evaluation, replaced, response);
+        if (!evaluation.Schema.Vectors.IsEmpty)
+        {
+            ItemEffects.Bill(evaluation.Schema, replaced.Item, _isChange ? _after : replaced.Item, response);
+        }
+
+        Decide(response);
         if (request.Returned != ReturnedImage.AllOld && !request.OldItemOnFailedCondition)
         {
             _replaced.Dispose(); // the response does not refer to this memory
@@ -91,10 +98,9 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         _replaced = default;
     }
 
-    private void Evaluate(Evaluation evaluation, ItemVersion replaced)
+    private void Evaluate(Evaluation evaluation, ItemVersion replaced, WriteResponse response)
     {
         ReadOnlyMemory<byte> before = replaced.Item;
-        var response = new WriteResponse { SizeBefore = (uint)replaced.Size };
         if (request.IsThrottled)
         {
             Fail(response, ApiErrors.Throttled(new Throttle(ThrottleCause.Provisioned, Table.Table)));
@@ -120,7 +126,6 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         if (request.Kind == WriteKind.Check)
         {
             response.SizeAfter = response.SizeBefore;
-            Decide(response);
             return;
         }
 
@@ -137,7 +142,6 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
             _after = default;
             _isChange = request.Kind == WriteKind.Delete && ItemEffects.StageAbsentDelete(evaluation, replaced, images);
             SecondaryState.Measure(evaluation, request.Item.Span, request.CollectionMetrics ? response : null);
-            Decide(response);
             return;
         }
 
@@ -153,7 +157,6 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         _isChange = true;
         _after = after;
         response.Attributes = Wrap(Returned(evaluation, before, after));
-        Decide(response);
     }
 
     /// <summary>Builds the new image, or returns the error that rejects the write.</summary>
@@ -200,9 +203,5 @@ internal abstract class ItemWrite(WriteRequest request) : GroupWrite<WriteRespon
         return null;
     }
 
-    private void Fail(WriteResponse response, ApiError error)
-    {
-        response.Error = RequestErrors.Refused(error);
-        Decide(response);
-    }
+    private static void Fail(WriteResponse response, ApiError error) => response.Error = RequestErrors.Refused(error);
 }

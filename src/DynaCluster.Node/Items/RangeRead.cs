@@ -144,6 +144,7 @@ internal sealed class RangeRead
     {
         _response.Scanned++;
         _response.ScannedBytes += (ulong)size;
+        _response.UnbilledBytes += size - BilledSize.OfRead(_schema, stored, size);
         if (!_fetches)
         {
             Add(stored);

@@ -114,6 +114,7 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
 
             done += answer.Done;
             response.Taken += (uint)answer.Taken;
+            response.VectorBytes += answer.VectorBytes;
             foreach ((uint index, long units) in answer.WriteUnits)
             {
                 response.WriteUnits[index] = response.WriteUnits.GetValueOrDefault(index) + units;

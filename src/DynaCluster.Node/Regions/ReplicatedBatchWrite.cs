@@ -27,6 +27,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
 
     private readonly List<PrefetchedVersion> _replaced = [];
     private readonly Dictionary<uint, long> _units = [];
+    private long _vectorBytes;
     private int _bytes = OverheadBytes;
     private int _applied;
     private int _timestampsAhead;
@@ -48,6 +49,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
     {
         ReleasePrefetched();
         _units.Clear();
+        _vectorBytes = 0;
         (_bytes, _applied, _timestampsAhead) = (OverheadBytes, 0, 0);
         int read = 0;
         for (int at = from; at < versions.Count && _replaced.Count < Limits.ReplicatedVersionsMax
@@ -76,7 +78,11 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
         }
 
         ReleasePrefetched();
-        Decide(new ReplicatedBatchAnswer(null, done, _applied, _timestampsAhead) { WriteUnits = _units });
+        Decide(new ReplicatedBatchAnswer(null, done, _applied, _timestampsAhead)
+        {
+            WriteUnits = _units,
+            VectorBytes = _vectorBytes,
+        });
     }
 
     public override void Refuse(ApiError error)
@@ -122,10 +128,13 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
 
         // Ignore a limit error, because the other region has already checked the limits.
         _ = SecondaryState.Stage(evaluation, images, collectionMetrics: false, sizes);
+        int size = (int)sizes.SizeAfter;
+        ItemEffects.Bill(evaluation.Schema, images.Before, images.After, sizes);
         AddUnits(0, CapacityUnits.OfWrite(sizes.SizeBefore, sizes.SizeAfter));
         foreach (IndexUnits index in sizes.IndexUnits)
         {
             AddUnits(index.Index >= GlobalIndexSchema.FirstId ? index.Index : 0, index.Units);
+            _vectorBytes += index.VectorBytes;
         }
 
         if (images.After.IsEmpty)
@@ -134,7 +143,7 @@ internal sealed class ReplicatedBatchWrite(Target target, IReadOnlyList<ForeignV
         }
         else
         {
-            evaluation.PutItem(version.Key, new ItemHeader(version.Stamp, (int)sizes.SizeAfter), images.After);
+            evaluation.PutItem(version.Key, new ItemHeader(version.Stamp, size), images.After);
         }
 
         ChangeFlags cause = version.IsExpiry ? ChangeFlags.Expired : ChangeFlags.None;
@@ -155,4 +164,6 @@ internal sealed record ReplicatedBatchAnswer(RequestError? Error, int Done, int 
 {
     /// <summary>The write units that the applied versions consumed, by GSI id; 0 is the table with its LSIs.</summary>
     public Dictionary<uint, long> WriteUnits { get; init; } = [];
+
+    public long VectorBytes { get; init; }
 }

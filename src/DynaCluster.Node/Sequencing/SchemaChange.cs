@@ -46,6 +46,11 @@ internal sealed record SchemaChange
             writer.NeedReaderOfOwners();
         }
 
+        if (definition.VectorIndexes.Any())
+        {
+            writer.NeedReaderOfVectors();
+        }
+
         if (definition.Recording is not null)
         {
             writer.NeedReader(RecordKind.Recording.ReaderNeeded()); // an older leader would record nothing

@@ -61,6 +61,8 @@ internal sealed class GroupHeat
         TransactReadRequest { Items: var items } => HashOf(items[(int)(number % items.Count)], number),
         RangeRequest range when KeyCodec.HaveSameHash(range.Low.Span, range.High.Span) // a Query, not a Scan
             => KeyCodec.HashOf(range.Low.Span[(range.Index is > 0 and <= Limits.LocalIndexesMax ? 1 : 0)..]),
+        VectorSearchRequest search when KeyCodec.HaveSameHash(search.Low.Span, search.High.Span)
+            => KeyCodec.HashOf(search.Low.Span),
         _ => null,
     };
 }

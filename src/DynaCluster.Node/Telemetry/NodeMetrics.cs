@@ -27,6 +27,8 @@ public sealed class NodeMetrics : IDisposable
     private long _repairs;
     private long _cacheHits;
     private long _cacheMisses;
+    private long _codeRows;
+    private long _vectorEntries;
 
     public NodeMetrics()
     {
@@ -43,6 +45,11 @@ public sealed class NodeMetrics : IDisposable
         Kinesis = new KinesisMetrics(_meter, _tables);
         _meter.Observe(MetricList.CacheHits, () => Interlocked.Read(ref _cacheHits));
         _meter.Observe(MetricList.CacheMisses, () => Interlocked.Read(ref _cacheMisses));
+        _meter.Observe(VectorMetricList.ScannedRows, () =>
+        [
+            Instruments.Of(Interlocked.Read(ref _codeRows), "codes"),
+            Instruments.Of(Interlocked.Read(ref _vectorEntries), "entries"),
+        ]);
     }
 
     /// <summary>The meter on which the node's components register their observable instruments.</summary>
@@ -105,6 +112,12 @@ public sealed class NodeMetrics : IDisposable
     public void CheckRead(int bytes) => _checksRead.Add(bytes);
 
     public void CacheRead(bool hasMissed) => Interlocked.Increment(ref hasMissed ? ref _cacheMisses : ref _cacheHits);
+
+    public void VectorsScanned(long codeRows, long entries)
+    {
+        Interlocked.Add(ref _codeRows, codeRows);
+        Interlocked.Add(ref _vectorEntries, entries);
+    }
 
     public void WritesPaused(uint group, TimeSpan pause) => _paused.Add(pause.TotalSeconds, Tag(group));
 

@@ -2,6 +2,7 @@ using DynaCluster.Expressions;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
+using DynaCluster.Model.Tables;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Disks;
@@ -69,7 +70,7 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
 
             ItemVersion version = evaluation.ReadItem(key, _prefetched[i]);
             bytes += version.Size;
-            response.Items.Add(ResponseOf(version, request.Items[i].Projection.Span));
+            response.Items.Add(ResponseOf(version, request.Items[i]));
         }
 
         foreach (Prefetched found in _prefetched)
@@ -93,22 +94,23 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
 
     protected override TransactReadResponse Failure(RequestError error) => new() { Error = error };
 
-    private static GetResponse ResponseOf(in ItemVersion version, ReadOnlySpan<byte> projection)
+    private GetResponse ResponseOf(in ItemVersion version, GetRequest get)
     {
         if (version.Item.IsEmpty)
         {
             return new GetResponse();
         }
 
-        GetResponse response = new() { Found = true, Size = (uint)version.Size };
-        if (projection.IsEmpty)
+        int size = BilledSize.OfRead(_schemas?.Find(get.Target.Table), new MapView(version.Item.Span), version.Size);
+        GetResponse response = new() { Found = true, Size = (uint)size };
+        if (get.Projection.IsEmpty)
         {
             response.Item = ByteString.CopyFrom(version.Item.Span);
             return response;
         }
 
         using ItemWriter writer = new(version.Item.Length);
-        ProjectionEvaluator.Project(projection, new MapView(version.Item.Span), writer);
+        ProjectionEvaluator.Project(get.Projection.Span, new MapView(version.Item.Span), writer);
         response.Item = ByteString.CopyFrom(writer.Written);
         return response;
     }

@@ -37,13 +37,13 @@ public readonly record struct CapacityResource(TableDefinition Table, GlobalInde
 
     /// <summary>The table, and its GSIs that are not being deleted.</summary>
     public static IEnumerable<CapacityResource> AllOf(TableDefinition table)
-        => table.GlobalIndexes.Where(static index => index.Status != IndexStatus.Deleting)
+        => table.Gsis.Where(static index => index.Status != IndexStatus.Deleting)
             .Select(index => new CapacityResource(table, index)).Prepend(new CapacityResource(table));
 
     /// <param name="index">The name of a GSI, or empty.</param>
     public static CapacityResource? Find(TableDefinition table, string index)
         => index.Length == 0 ? new CapacityResource(table)
-            : SharedSettings.FindLive(table, index) is { } found ? new CapacityResource(table, found)
+            : SharedSettings.FindLive(table, index) is { Vector: null } found ? new CapacityResource(table, found)
             : null;
 
     public static CapacityResource? Find(TableDefinition table, uint id)

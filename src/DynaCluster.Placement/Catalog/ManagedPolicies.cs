@@ -30,7 +30,7 @@ public static class ManagedPolicies
               "Effect": "Allow",
               "Action": [
                 "dynamodb:BatchGetItem", "dynamodb:Describe*", "dynamodb:Get*", "dynamodb:List*", "dynamodb:Query",
-                "dynamodb:Scan",
+                "dynamodb:Scan", "dynamodb:SearchVectors",
                 {{{ClusterReads}}}
               ],
               "Resource": "*"

@@ -102,6 +102,7 @@ public static class RecoveryFacts
                         SortKey = { index.SortKey.Select(static key => key.Clone()) },
                         Projection = index.Projection,
                         NonKeyAttributes = { index.NonKeyAttributes },
+                        Vector = index.Vector?.Clone(),
                         ReadCapacityUnits = index.ReadCapacityUnits,
                         WriteCapacityUnits = index.WriteCapacityUnits,
                         MaxReadRequestUnits = index.MaxReadRequestUnits,

@@ -121,6 +121,7 @@ public static class SharedSettings
         shape.PartitionKey.Add(index.PartitionKey);
         shape.SortKey.Add(index.SortKey);
         shape.NonKeyAttributes.Add(index.NonKeyAttributes);
+        shape.Vector = index.Vector?.Clone();
         return shape;
     }
 

@@ -91,6 +91,13 @@ public static class TableSchemas
         NonKeyAttributes = Names(index.NonKeyAttributes),
         Since = Math.Max(1, index.SinceVersion),
         Backfill = index.Backfill,
+        Vector = index.Vector is not { } vector
+            ? null
+            : new VectorSchema(vector.Attribute, (int)vector.Dimensions, (VectorDistance)vector.Distance)
+            {
+                HasHash = vector.HasHashPosition,
+                Filters = [.. vector.Filters.Select(Key)],
+            },
     };
 
     private static LocalIndexSchema LocalIndex(LocalIndexDefinition index) => new()

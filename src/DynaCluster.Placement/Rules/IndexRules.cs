@@ -7,7 +7,7 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Placement.Rules;
 
 /// <summary>
-/// Rules for global secondary indexes. An index added by UpdateTable is CREATING while the groups receive the new
+/// Rules for GSIs and vector indexes. An index added by UpdateTable is CREATING while the groups receive the new
 /// schema (the table is UPDATING), then backfills, then becomes ACTIVE. A deleted index is DELETING until its entries
 /// are gone. Only one index is created or deleted at a time.
 /// </summary>
@@ -57,7 +57,7 @@ public static class IndexRules
             return null;
         }
 
-        string[] used = [.. index.PartitionKey.Concat(index.SortKey).Select(key => key.Name)];
+        string[] used = [.. index.DefinedAttributes.Select(key => key.Name)];
         foreach (KeyAttribute asked in change.AttributeDefinitions)
         {
             if (used.Contains(asked.Name) && FindKey(table, asked.Name) is { } key && key.Type != asked.Type)
@@ -73,7 +73,7 @@ public static class IndexRules
         => table.PartitionKey.Name == name ? table.PartitionKey
             : table.SortKey?.Name == name ? table.SortKey
             : table.LocalIndexes.Select(index => index.SortKey)
-                .Concat(table.GlobalIndexes.SelectMany(index => index.PartitionKey.Concat(index.SortKey)))
+                .Concat(table.GlobalIndexes.SelectMany(index => index.DefinedAttributes))
                 .FirstOrDefault(key => key.Name == name);
 
     private static (TableDefinition Table, GlobalIndexDefinition Index)? FindIndex(
@@ -86,11 +86,18 @@ public static class IndexRules
     private static GlobalIndexDefinition? FindIndex(TableDefinition table, string name)
         => table.GlobalIndexes.FirstOrDefault(index => index.Name == name);
 
+    /// <summary>An action on one kind of index does not find the other kind.</summary>
+    private static GlobalIndexDefinition? FindIndex(TableDefinition table, string name, bool isVector)
+        => FindIndex(table, name) is { } index && index.Vector is not null == isVector ? index : null;
+
     private static bool HasLocalIndex(TableDefinition table, string name)
         => table.LocalIndexes.Any(index => index.Name == name);
 
-    internal static uint NextIndexId(CatalogCounters counters)
-        => checked(GlobalIndexSchema.FirstId + ++counters.LastGlobalIndex);
+    internal static void AssignId(GlobalIndexDefinition index, CatalogCounters counters)
+    {
+        index.Id = checked(GlobalIndexSchema.FirstId + ++counters.LastGlobalIndex);
+        counters.HasUsedVectorIndexes |= index.Vector is not null;
+    }
 
     internal static void Advance(GlobalIndexDefinition index)
     {
@@ -104,15 +111,19 @@ public static class IndexRules
         }
     }
 
-    // Of a table that is UPDATING because of it.
+    /// <summary>The errors of a table that is UPDATING because an index is being added.</summary>
     internal static ApiError? CheckAllocation(TableDefinition table, UpdateTableChange change)
-        => change.HasDeleteIndex
-            && FindIndex(table, change.DeleteIndex) is { Status: IndexStatus.Creating, Backfilling: false }
-                ? ApiErrors.IndexInAllocation(table.Name, change.DeleteIndex)
-                : null;
+        => change.HasDeleteIndex && FindIndex(table, change.DeleteIndex, change.DeletesVectorIndex)
+            is { Status: IndexStatus.Creating, Backfilling: false }
+            ? ApiErrors.IndexInAllocation(table.Name, change.DeleteIndex)
+            : change.CreateIndex is { } added && table.Status == TableStatus.Updating
+                && table.GlobalIndexes.Any(busy => IsOnline(busy) && (busy.Vector ?? added.Vector) is not null)
+            ? ApiErrors.OneIndexAtOnce
+            : null;
 
     internal static ApiError? CheckGlobalIndexes(TableDefinition table, UpdateTableChange change)
-        => CheckCreatedIndex(table, change) ?? CheckDeletedIndex(table, change)
+        => VectorIndexRules.CheckBilling(table, change) ?? CheckCreatedIndex(table, change)
+            ?? CheckDeletedIndex(table, change)
             ?? CheckUpdatedIndexes(table, change) ?? CheckBillingOfIndexes(table, change);
 
     private static ApiError? CheckCreatedIndex(TableDefinition table, UpdateTableChange change)
@@ -132,9 +143,15 @@ public static class IndexRules
             return ApiErrors.OneIndexAtOnce;
         }
 
-        if (table.GlobalIndexes.Count >= Limits.GlobalIndexesMax)
+        if (index.Vector is null && table.Gsis.Count() >= Limits.GlobalIndexesMax)
         {
             return ApiErrors.GlobalIndexLimit;
+        }
+
+        TableDefinition billed = new(table) { BillingMode = ModeOf(table, change) };
+        if (VectorIndexRules.CheckAdded(billed, index, table.GlobalIndexes) is { } conflict)
+        {
+            return conflict;
         }
 
         int projected = index.NonKeyAttributes.Count + table.LocalIndexes.Sum(own => own.NonKeyAttributes.Count)
@@ -189,9 +206,10 @@ public static class IndexRules
         }
 
         string name = change.DeleteIndex;
-        return FindIndex(table, name) switch
+        return FindIndex(table, name, change.DeletesVectorIndex) switch
         {
-            null when HasLocalIndex(table, name) => ApiErrors.IndexNotGlobal("delete", name),
+            null when HasLocalIndex(table, name) && !change.DeletesVectorIndex
+                => ApiErrors.IndexNotGlobal("delete", name),
             null => ApiErrors.IndexMissing(table.Name, name),
             { Status: IndexStatus.Creating, Backfilling: false } => ApiErrors.IndexInAllocation(table.Name, name),
             { Status: IndexStatus.Deleting or IndexStatus.Updating } busy
@@ -206,7 +224,7 @@ public static class IndexRules
     {
         foreach (IndexThroughputChange update in change.UpdateIndexes)
         {
-            ApiError? error = FindIndex(table, update.Name) switch
+            ApiError? error = FindIndex(table, update.Name, isVector: false) switch
             {
                 null when HasLocalIndex(table, update.Name) => ApiErrors.IndexNotGlobal("update", update.Name),
                 null => ApiErrors.IndexMissing(table.Name, update.Name),
@@ -293,6 +311,12 @@ public static class IndexRules
                 key.Type = change.AttributeDefinitions.First(own => own.Name == key.Name).Type; // it has all: checked
             }
 
+            if (index.Vector is not null)
+            {
+                index.AddedAtMs = now.ToUnixTimeMilliseconds();
+                index.PartitionKey.Add(index.Vector.HasHashPosition ? [] : [table.PartitionKey.Clone()]);
+            }
+
             AddIndex(edit, table, index);
         }
 
@@ -303,7 +327,7 @@ public static class IndexRules
     internal static void AddIndex(CatalogEdit edit, TableDefinition table, GlobalIndexDefinition index)
     {
         CatalogCounters counters = edit.ReadCounters();
-        index.Id = NextIndexId(counters);
+        AssignId(index, counters);
         index.Status = IndexStatus.Creating;
         index.Backfill = true;
         index.SinceVersion = ++table.Version;

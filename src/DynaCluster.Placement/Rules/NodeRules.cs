@@ -210,6 +210,7 @@ public static partial class NodeRules
         < NodeDefinition.BulkPutLevel when edit.ReadRecovery().OpenJobs.Any(
             id => edit.FindJob(id) is { NeedsBulkPutLevel: true }) => ApiErrors.NodeLacksBulkPuts,
         < NodeDefinition.StrongLevel when edit.ReadCounters().HasUsedStrongTables => ApiErrors.NodeLacksStrongTables,
+        < NodeDefinition.VectorLevel when edit.ReadCounters().HasUsedVectorIndexes => ApiErrors.NodeLacksVectorIndexes,
         _ => null,
     };
 

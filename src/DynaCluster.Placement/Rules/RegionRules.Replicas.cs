@@ -88,7 +88,7 @@ public static partial class RegionRules
             : table.BillingMode == BillingMode.Provisioned
                 && (asked.HasMaxReadRequestUnits || asked.Indexes.Any(index => index.HasMaxReadRequestUnits))
                 ? ApiErrors.CeilingProvisioned("MaxReadRequestUnits")
-            : asked.Indexes.FirstOrDefault(index => SharedSettings.FindLive(table, index.Name) is null) is { } unknown
+            : asked.Indexes.FirstOrDefault(index => CapacityResource.Find(table, index.Name) is null) is { } unknown
                 ? ApiErrors.IndexMissing(table.Name, unknown.Name)
             : null;
 

@@ -30,9 +30,6 @@ internal sealed class SettingConflicts(CatalogEdit edit, TableDefinition before,
     private static bool Overlooks(MapField<uint, ulong> seen, uint region, ulong time)
         => seen.Count > 0 && seen.GetValueOrDefault(region) < time;
 
-    private static IEnumerable<KeyAttribute> KeysOf(GlobalIndexDefinition index)
-        => index.PartitionKey.Concat(index.SortKey);
-
     private static bool Has(TableDefinition definition, GlobalIndexDefinition index)
         => SharedSettings.FindLive(definition, index.Name) is { } own
             && SharedSettings.ShapeOf(own).Equals(SharedSettings.ShapeOf(index));
@@ -114,20 +111,21 @@ internal sealed class SettingConflicts(CatalogEdit edit, TableDefinition before,
             + table.LocalIndexes.Sum(static one => one.NonKeyAttributes.Count);
         IEnumerable<string> types =
             from other in kept
-            from key in KeysOf(other)
-            where KeysOf(index).Any(own => own.Name == key.Name && own.Type != key.Type)
+            from key in other.DefinedAttributes
+            where index.DefinedAttributes.Any(own => own.Name == key.Name && own.Type != key.Type)
             select $"the index {other.Name} gives the attribute {key.Name} another type";
-        return kept.Count >= Limits.GlobalIndexesMax ? $"the table would have more than {Limits.GlobalIndexesMax} GSIs"
+        return index.Vector is null && kept.Count(static one => one.Vector is null) >= Limits.GlobalIndexesMax
+            ? $"the table would have more than {Limits.GlobalIndexesMax} GSIs"
             : projected > Limits.ProjectedAttributesMax
                 ? $"the indexes would project more than {Limits.ProjectedAttributesMax} attributes"
-            : types.FirstOrDefault();
+            : types.FirstOrDefault() ?? VectorIndexRules.CheckAdded(table, index, kept)?.Message;
     }
 
     /// <summary>An index without provisioned units gets those of its table.</summary>
     private void FitBillingMode()
     {
         bool isOnDemand = table.BillingMode == BillingMode.PayPerRequest;
-        foreach (GlobalIndexDefinition index in table.GlobalIndexes)
+        foreach (GlobalIndexDefinition index in table.Gsis)
         {
             (index.ReadCapacityUnits, index.WriteCapacityUnits) = isOnDemand ? (0, 0)
                 : index.ReadCapacityUnits == 0 ? (table.ReadCapacityUnits, table.WriteCapacityUnits)

@@ -25,6 +25,7 @@ public static partial class TableRules
         }
 
         if ((CapacityTags.CheckSupport(edit, change.Draft.Tags)
+            ?? (change.Draft.VectorIndexes.Any() ? VectorIndexRules.CheckSupport(edit.ReadNodes()) : null)
             ?? (change.Draft.Encryption is null ? null : EncryptionRules.Require(edit))) is { } unsupported)
         {
             return unsupported;
@@ -58,7 +59,7 @@ public static partial class TableRules
 
         foreach (GlobalIndexDefinition global in table.GlobalIndexes)
         {
-            global.Id = IndexRules.NextIndexId(counters);
+            IndexRules.AssignId(global, counters);
             global.Status = IndexStatus.Creating;
         }
 

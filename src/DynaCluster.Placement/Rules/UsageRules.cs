@@ -128,6 +128,7 @@ public static class UsageRules
             own.ReadHalves += one.ReadHalves;
             own.WriteHalves += one.WriteHalves;
             own.SavedReadHalves += one.SavedReadHalves;
+            own.VectorBytes += one.VectorBytes;
         }
 
         sum.Reads = Add(sum.Reads, added.Operations.Sum(static one => one.ReadHalves), atMs);

@@ -7,6 +7,11 @@ namespace DynaCluster.Policies.Documents;
 /// <summary>A compiled statement of a policy. Immutable.</summary>
 public sealed class PolicyStatement
 {
+    private static readonly PolicyAction s_scan = PolicyAction.Of("Scan");
+
+    private static readonly PolicyAction[] s_reads =
+        [.. ((string[])["GetItem", "BatchGetItem", "Query", "PartiQLSelect"]).Select(PolicyAction.Of)];
+
     /// <summary>The statement's Sid, or else its number from 1.</summary>
     public required string Label { get; init; }
 
@@ -32,7 +37,19 @@ public sealed class PolicyStatement
 
     internal bool HasResourceVariables => Array.Exists(Resources, static pattern => pattern.HasVariables);
 
+    /// <summary>Whether the statement hides items that a search would return (hazard V6).</summary>
+    private bool RestrictsReading => IsDenial && !IsNotAction && (Actions.Contains(s_scan)
+        || (Actions.Overlaps(s_reads) && Array.Exists(Conditions, static one => one.Key.IsOfItems)));
+
+    internal bool AppliesTo(PolicyAction action) => Actions.Contains(action) || (action.IsSearch && RestrictsReading);
+
     internal bool Covers(PolicyAction action, string resource, ConditionContext context)
+        => Matches(action, resource, context)
+            || (action.IsSearch && !IsNotResource && RestrictsReading
+                && resource.LastIndexOf("/index/", StringComparison.Ordinal) is var end and > 0
+                && Matches(action, resource[..end], context));
+
+    private bool Matches(PolicyAction action, string resource, ConditionContext context)
     {
         // The cluster stands for every DAX cluster, and the resource * of IAM for every identity.
         bool isOfWholeService = action.IsDenyOnly
@@ -48,14 +65,15 @@ public sealed class PolicyStatement
         return IsNotResource || Resources.Length == 0;
     }
 
-    /// <summary>A Deny of IAM, Kinesis or DAX does not fail because of a key that cannot be evaluated.</summary>
+    /// <summary>A Deny of IAM, Kinesis or DAX does not fail because of a key that cannot be evaluated. For a search,
+    /// a condition on items is true in a Deny and false in an Allow.</summary>
     /// <returns>Null if all conditions hold.</returns>
     internal Condition? FindUnmet(PolicyAction action, ConditionContext context)
     {
         foreach (Condition condition in Conditions)
         {
-            if (!condition.Holds(context, IsDenial)
-                && !(action.IsDenyOnly && condition.Key.Name == ConditionName.Foreign))
+            bool holds = condition.Key.IsOfItems && action.IsSearch ? IsDenial : condition.Holds(context, IsDenial);
+            if (!holds && !(action.IsDenyOnly && condition.Key.Name == ConditionName.Foreign))
             {
                 return condition;
             }

@@ -34,7 +34,7 @@ public sealed class PolicyEvaluator
         [
             .. from policy in resourcePolicy is null ? principal.Policies : principal.Policies.Append(resourcePolicy)
                from statement in policy.Document.Statements
-               where statement.Actions.Contains(action) && !IsIgnored(statement, ignored)
+               where statement.AppliesTo(action) && !IsIgnored(statement, ignored)
                let grants = GrantsOf(principal, policy, statement)
                let hasVariables = statement.HasResourceVariables
                where grants != 0 && (hasVariables || statement.Covers(action, resource, s_noContext))

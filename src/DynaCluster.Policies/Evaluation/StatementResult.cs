@@ -14,20 +14,22 @@ public sealed record StatementResult(AttachedPolicy Policy, PolicyStatement Stat
         ConditionContext context)
         => from policy in resourcePolicy is null ? principal.Policies : principal.Policies.Append(resourcePolicy)
            from statement in policy.Document.Statements
-           where statement.Actions.Contains(action)
+           where statement.AppliesTo(action)
            let grants = PolicyEvaluator.GrantsOf(principal, policy, statement)
            select new StatementResult(
                policy,
                statement,
                grants == 0 ? "it names other principals"
                    : !statement.Covers(action, resource, context) ? "it names other resources"
-                   : statement.FindUnmet(action, context) is { } unmet ? Describe(unmet, context.ValuesOf(unmet.Key))
+                   : statement.FindUnmet(action, context) is { } unmet ? Describe(action, unmet, context)
                    : grants == PolicyEvaluator.Grants.Account && !statement.IsDenial
                        && policy.Layer == PolicyLayer.Resource
                        ? "it names the account, which leaves the decision to identity-based policies"
                    : null);
 
-    private static string Describe(Condition condition, IReadOnlyList<string> values)
+    private static string Describe(PolicyAction action, Condition condition, ConditionContext context)
         => $"{condition.Operator.Text} {condition.Key.Text} [{string.Join(", ", condition.Values)}] is false for "
-            + (values.Count == 0 ? "a request without that key" : $"[{string.Join(", ", values)}]");
+            + (action.IsSearch && condition.Key.IsOfItems ? "every search, because a search can return any item"
+                : context.ValuesOf(condition.Key) is { Count: > 0 } values ? $"[{string.Join(", ", values)}]"
+                : "a request without that key");
 }

@@ -78,10 +78,11 @@ internal static class ActionTargets
         "AssociateTableReplica" or "CreateGlobalTableWitness" or "DeleteGlobalTableWitness" or "GetAbacStatus"
             or "DescribeReservedCapacity" or "DescribeReservedCapacityOfferings" or "InjectError"
             or "PurchaseReservedCapacityOfferings" or "ReadDataForReplication" or "ReplicateSettings"
-            or "RestoreTableFromAwsBackup" or "SearchVectors" or "StartAwsBackupJob" or "UpdateAbacStatus"
+            or "RestoreTableFromAwsBackup" or "StartAwsBackupJob" or "UpdateAbacStatus"
             or "UpdateGlobalTableVersion" or "WriteDataForReplication" => [],
         "DescribeEndpoints" or "DescribeLimits" or "ListGlobalTables" => ["*"],
         "ListTables" => [AllTables],
+        "SearchVectors" => [Index],
         "Query" or "Scan" or "PartiQLSelect" or "DescribeContributorInsights" or "UpdateContributorInsights"
             => [Table, Index],
         "UpdateTable" => [Table, Index, Stream],

@@ -89,6 +89,10 @@ public sealed class PolicyAction
         or "dynacluster:BeginRestore" or "dynacluster:ReadArchive" or "dynacluster:VerifyTable"
         or "dynacluster:HotKeys";
 
+    /// <summary>A search reads any item of its index, and has no keys or attributes that a condition could test.
+    /// </summary>
+    public bool IsSearch => Name == "dynamodb:SearchVectors";
+
     public string Service { get; }
 
     /// <summary>With its service, as in dynamodb:PutItem.</summary>

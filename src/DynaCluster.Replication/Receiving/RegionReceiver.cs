@@ -96,6 +96,8 @@ internal sealed class RegionReceiver(ReplicatorParts parts)
             {
                 meter.Charge(MeteredOperation.Replication, index, isWrite: true, units);
             }
+
+            meter.ChargeVectors(MeteredOperation.Replication, responses.Sum(static one => one.Batch?.VectorBytes ?? 0));
         }
 
         return [.. batches.Zip(responses)

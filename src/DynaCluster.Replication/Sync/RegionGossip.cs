@@ -55,7 +55,12 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
             .Where(table => Trust.Own is null || table.Definition.Global.Find(link.Id) is not null).Select(Compose)
             .Concat(catalog.AbsentTables.Select(static absent => new GlobalTableNews { Definition = absent })))
         {
-            (news.Definition.Global.Ownership is null ? tables : owned).Add(news);
+            // An earlier version would maintain a vector index as a GSI (hazard V5).
+            if (!news.Definition.VectorIndexes.Any()
+                || catalog.Regions.Any(region => region.Id == link.Id && region.Level >= NodeDefinition.VectorLevel))
+            {
+                (news.Definition.Global.Ownership is null ? tables : owned).Add(news);
+            }
         }
     }
 
@@ -92,6 +97,11 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
             if (news.Definition.Global.Ownership is not null && !catalog.Reaches(NodeDefinition.StrongLevel))
             {
                 continue; // an older leader of the catalog would create a replica that accepts writes
+            }
+
+            if (news.Definition.VectorIndexes.Any() && !catalog.Reaches(NodeDefinition.VectorLevel))
+            {
+                continue; // an older leader of the catalog would create a GSI
             }
 
             MergeTableChange change = new() { Theirs = news.Definition, EnforcesPolicies = Trust.AsksForCredentials() };

@@ -40,6 +40,8 @@ internal static class CapacityMessages
         if (mode == CapacityMode.Indexes)
         {
             message.TableUnits = units.Table;
+            message.VectorIndexes.Add(units.VectorsOf(table).Select(static index
+                => new VectorIndexCapacity { IndexName = index.Name, VectorWriteRequestBytes = index.Bytes }));
             foreach (LocalIndexSchema index in table.LocalIndexes)
             {
                 if (units.TryGetIndex(index.Id, out double own))

@@ -80,7 +80,7 @@ internal static class GlobalTableJson
     private static void WriteIndexes(Utf8JsonWriter json, TableDefinition table)
     {
         json.WriteStartArray("ReplicaGlobalSecondaryIndexSettings"u8);
-        foreach (GlobalIndexDefinition index in table.GlobalIndexes)
+        foreach (GlobalIndexDefinition index in table.Gsis)
         {
             json.WriteStartObject();
             json.WriteString("IndexName"u8, index.Name);

@@ -37,7 +37,7 @@ internal sealed class UpdateGlobalTableSettingsOperation(RouterContext context)
         TableReplica[] replicas = [.. change.Replicas.Select(static one => one.Replica)];
         string? index = change.UpdateIndexes.Select(static one => one.Name)
             .Concat(replicas.SelectMany(static replica => replica.Indexes).Select(static one => one.Name))
-            .FirstOrDefault(name => !table.GlobalIndexes.Any(known => known.Name == name));
+            .FirstOrDefault(name => !table.Gsis.Any(known => known.Name == name));
         return Array.Find(replicas, replica => !table.HasReplica(replica.Region)) is { } missing
                 ? ApiErrors.GlobalReplicaNotFound(missing.Region)
             : index is not null ? ApiErrors.GlobalIndexNotFound(index)

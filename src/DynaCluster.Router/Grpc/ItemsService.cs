@@ -13,6 +13,7 @@ using DynaCluster.Router.Requests;
 using DynaCluster.Router.Tables;
 using DynaCluster.Router.TimeToLive;
 using DynaCluster.Router.Transactions;
+using DynaCluster.Router.Vectors;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.AspNetCore.Http.Features;
@@ -35,6 +36,7 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
     private readonly WriteItemOperation _delete;
     private readonly RangeReadOperation _query;
     private readonly RangeReadOperation _scan;
+    private readonly SearchVectorsOperation _search;
 
     /// <param name="operations">The same ones that the other doors have.</param>
     public ItemsService(RouterContext context, OperationTable operations)
@@ -50,6 +52,7 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
         _delete = operations.Served<DeleteItemOperation>();
         _query = operations.Served<QueryOperation>();
         _scan = operations.Served<ScanOperation>();
+        _search = operations.Served<SearchVectorsOperation>();
     }
 
     /// <summary>The gatekeeper that admits every call first; null if nobody is asked who they are.</summary>
@@ -136,6 +139,13 @@ public sealed partial class ItemsService : Protocol.Api.Items.ItemsBase
             nameof(Scan),
             context,
             (answer, access, token) => _scan.ExecuteAsync(ReadGrpcCodecs.Scan, request, answer, access, token),
+            mayBeLarge: true);
+
+    public override Task<SearchVectorsResponse> SearchVectors(SearchVectorsRequest request, ServerCallContext context)
+        => AnswerAsync<SearchVectorsResponse>(
+            nameof(SearchVectors),
+            context,
+            (answer, access, token) => _search.ExecuteAsync(SearchGrpcCodec.Codec, request, answer, access, token),
             mayBeLarge: true);
 
     public override async Task<CreateTableResponse> CreateTable(CreateTableRequest request, ServerCallContext context)

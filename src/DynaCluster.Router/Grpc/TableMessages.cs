@@ -18,6 +18,7 @@ internal static class TableMessages
             GlobalSecondaryIndexUpdates = { request.GlobalSecondaryIndexUpdates.Select(ActionsOf) },
             ReplicaUpdates = { request.ReplicaUpdates.Select(ReplicaMessages.InputOf) },
             GlobalTableWitnessUpdates = { request.GlobalTableWitnessUpdates },
+            VectorIndexUpdates = { request.VectorIndexUpdates },
         };
         if (request.HasTableName)
         {
@@ -79,6 +80,7 @@ internal static class TableMessages
         DisassociationProtectionEnabled = table.DisassociationProtectionEnabled,
         MultiRegionConsistency = table.MultiRegionConsistency,
         GlobalTableWitnesses = { table.GlobalTableWitnesses },
+        VectorIndexes = { table.VectorIndexes },
     };
 
     private static GlobalIndexDescription Describe(GlobalIndexDetails index)

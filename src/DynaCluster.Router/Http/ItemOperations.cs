@@ -4,6 +4,7 @@ using DynaCluster.Router.PartiQl;
 using DynaCluster.Router.Ranges;
 using DynaCluster.Router.Requests;
 using DynaCluster.Router.Transactions;
+using DynaCluster.Router.Vectors;
 
 namespace DynaCluster.Router.Http;
 
@@ -24,6 +25,7 @@ public static class ItemOperations
             new BatchWriteItemOperation(items),
             new QueryOperation(items),
             new ScanOperation(items),
+            new SearchVectorsOperation(items),
             new TransactWriteItemsOperation(items),
             new TransactGetItemsOperation(items),
             new ExecuteStatementOperation(items),

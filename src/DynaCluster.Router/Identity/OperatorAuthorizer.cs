@@ -112,7 +112,7 @@ internal sealed class OperatorAuthorizer(RouterContext context)
             [.. context.Catalog.Current.UserTables().Where(table => isOfAll || table.Name == request.Table)];
         IEnumerable<Demand> indexes =
             from table in tables
-            from index in table.GlobalIndexes
+            from index in table.Gsis
             where request.Index.Length == 0 || index.Name == request.Index
             from one in new[] { action, "Scan" }
             select Demand.Indirect(one, $"{table.Name}/index/{index.Name}");

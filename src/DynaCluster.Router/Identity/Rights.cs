@@ -74,6 +74,7 @@ public static class Rights
         Items("GetRecords", s_dataRead, MeteredOperation.GetRecords),
         Items("Query", s_dataRead, MeteredOperation.Query),
         Items("Scan", s_dataRead, MeteredOperation.Scan),
+        Items("SearchVectors", s_dataRead, MeteredOperation.SearchVectors),
         Items("BatchWriteItem", s_dataWrite, MeteredOperation.BatchWriteItem),
         Items("DeleteItem", s_dataWrite, MeteredOperation.DeleteItem),
         Items("PutItem", s_dataWrite, MeteredOperation.PutItem),

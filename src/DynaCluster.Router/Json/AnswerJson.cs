@@ -73,6 +73,17 @@ internal ref struct AnswerJson(IBufferWriter<byte> target)
         _output.Take(written);
     }
 
+    /// <summary>Any finite number, always with a fraction or an exponent.</summary>
+    public void Double(double number)
+    {
+        const int digitsMax = 32;
+        Separate();
+        Span<byte> text = _output.Reserve(digitsMax);
+        Invariant.That(number.TryFormat(text, out int written, default, CultureInfo.InvariantCulture));
+        ".0"u8.CopyTo(text[written..]);
+        _output.Take(text[..written].ContainsAny(".E"u8) ? written : written + 2);
+    }
+
     public void Item(scoped MapView item)
     {
         Separate();

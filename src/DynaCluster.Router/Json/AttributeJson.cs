@@ -112,6 +112,19 @@ internal static class AttributeJson
 
         Write("LocalSecondaryIndexes", capacity.LocalSecondaryIndexes, json);
         Write("GlobalSecondaryIndexes", capacity.GlobalSecondaryIndexes, json);
+        if (capacity.VectorIndexes.Count > 0)
+        {
+            json.WriteStartObject("VectorIndexes");
+            foreach (VectorIndexCapacity index in capacity.VectorIndexes)
+            {
+                json.WriteStartObject(index.IndexName);
+                json.WriteNumber("VectorWriteRequestBytes", index.VectorWriteRequestBytes);
+                json.WriteEndObject();
+            }
+
+            json.WriteEndObject();
+        }
+
         json.WriteEndObject();
     }
 

@@ -22,6 +22,7 @@ internal sealed class MappedMember
         Shape = field.FieldType != FieldType.Message ? "" : (field.MessageType.Name, Name) switch
         {
             ("GlobalSecondaryIndex", "Create" or "Update" or "Delete") => Name + "GlobalSecondaryIndexAction",
+            ("VectorIndex", "Create") => "CreateVectorIndexAction",
             ("ReplicationGroupMemberAction", _) => Name + field.MessageType.Name,
             ("GlobalIndexActions", _) => "GlobalSecondaryIndexUpdate",
             ("GlobalTableReplica", _) => "Replica",

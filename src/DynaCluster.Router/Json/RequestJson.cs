@@ -103,7 +103,8 @@ public ref partial struct RequestJson
     }
 
     /// <summary>Goes to the next member's value; false at the end of the object.</summary>
-    public bool NextMember()
+    /// <param name="skipsNull">False also stops at a member that is null.</param>
+    public bool NextMember(bool skipsNull = true)
     {
         do
         {
@@ -116,7 +117,7 @@ public ref partial struct RequestJson
             _name = Reader.ValueIsEscaped ? Unescaped().Span : Reader.ValueSpan;
             Reader.Read();
         }
-        while (Reader.TokenType == JsonTokenType.Null);
+        while (Reader.TokenType == JsonTokenType.Null && skipsNull);
 
         return true;
     }

@@ -15,7 +15,6 @@ internal static class UnsupportedMembers
     {
         string name = Encoding.UTF8.GetString(json.Name);
         bool isTable = owner is CreateTableRequest or UpdateTableInput;
-        bool isRestore = owner is RestoreTableFromBackupRequest or RestoreTableToPointInTimeRequest;
         switch (name)
         {
             case "GlobalTableSettingsReplicationMode" when isTable:
@@ -28,7 +27,6 @@ internal static class UnsupportedMembers
                 first ??= name; // not even an empty one means the default
                 break;
             case "ResourcePolicy" or "VectorIndexes" or "VectorIndexUpdates" when isTable:
-            case "VectorIndexOverride" when isRestore:
                 json.RefuseUnlessEmpty(ref first);
                 break;
         }

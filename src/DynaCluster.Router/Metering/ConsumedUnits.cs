@@ -13,6 +13,7 @@ public struct ConsumedUnits
     private IndexArms _indexes;
     private byte _touched;
     private GlobalArm[]? _globals; // replaced, never changed: copies share it
+    private GlobalArm[]? _vectors;
 
     public double Table { get; private set; }
 
@@ -44,6 +45,10 @@ public struct ConsumedUnits
 
     public readonly bool TouchesGlobalIndexes => _globals is not null;
 
+    /// <summary>The billed bytes of each vector index that the request changed. They are not part of the total.
+    /// </summary>
+    internal readonly ReadOnlySpan<GlobalArm> Vectors => _vectors;
+
     /// <summary>The units of each GSI that the request touched.</summary>
     internal readonly ReadOnlySpan<GlobalArm> Globals => _globals;
 
@@ -53,7 +58,7 @@ public struct ConsumedUnits
     {
         if (index >= GlobalIndexSchema.FirstId)
         {
-            AddGlobal(index, units);
+            _globals = With(_globals, index, units);
             return;
         }
 
@@ -74,16 +79,29 @@ public struct ConsumedUnits
 
         foreach (GlobalArm arm in other._globals ?? [])
         {
-            AddGlobal(arm.Index, arm.Units);
+            _globals = With(_globals, arm.Index, arm.Units);
+        }
+
+        foreach (GlobalArm arm in other._vectors ?? [])
+        {
+            AddVectorBytes(arm.Index, arm.Units);
         }
     }
+
+    public void AddVectorBytes(uint index, double bytes) => _vectors = With(_vectors, index, bytes);
+
+    /// <summary>The names and billed bytes of the table's vector indexes that the request changed.</summary>
+    public readonly IEnumerable<(string Name, double Bytes)> VectorsOf(TableSchema table)
+        => (_vectors ?? []).Join(
+            table.GlobalIndexes, static arm => arm.Index, static index => index.Id,
+            static (arm, index) => (index.Name, arm.Units));
 
     /// <summary>False when the request did not touch the index.</summary>
     public readonly bool TryGetIndex(uint index, out double units)
     {
         if (index >= GlobalIndexSchema.FirstId)
         {
-            int at = PlaceOf(index);
+            int at = PositionOf(_globals, index);
             units = at < 0 ? 0 : _globals![at].Units; // it was found there
             return at >= 0;
         }
@@ -92,18 +110,18 @@ public struct ConsumedUnits
         return (_touched & (1 << ((int)index - 1))) != 0;
     }
 
-    private void AddGlobal(uint index, double units)
+    private static GlobalArm[] With(GlobalArm[]? before, uint index, double units)
     {
-        int at = PlaceOf(index);
-        GlobalArm[] old = _globals ?? [];
+        int at = PositionOf(before, index);
+        GlobalArm[] old = before ?? [];
         GlobalArm[] arms = new GlobalArm[at < 0 ? old.Length + 1 : old.Length];
         old.CopyTo(arms, 0);
         arms[at < 0 ? old.Length : at] = new GlobalArm(index, at < 0 ? units : old[at].Units + units);
-        _globals = arms;
+        return arms;
     }
 
-    private readonly int PlaceOf(uint index)
-        => _globals is { } arms ? Array.FindIndex(arms, arm => arm.Index == index) : -1;
+    private static int PositionOf(GlobalArm[]? arms, uint index)
+        => arms is null ? -1 : Array.FindIndex(arms, arm => arm.Index == index);
 
     internal readonly record struct GlobalArm(uint Index, double Units);
 

@@ -18,6 +18,9 @@ internal enum ExpressionKinds
     Filter = 4,
     KeyCondition = 8,
     Projection = 16,
+
+    /// <summary>It is kept as the filter.</summary>
+    SearchCondition = 32,
 }
 
 /// <summary>A request's expressions and their substitutions, as received.</summary>
@@ -85,6 +88,10 @@ internal struct ExpressionMembers
             Update = json.ReadUtf8();
         }
         else if (json.Is("FilterExpression"u8) && kinds.HasFlag(ExpressionKinds.Filter))
+        {
+            Filter = json.ReadUtf8();
+        }
+        else if (json.Is("SearchConditionExpression"u8) && kinds.HasFlag(ExpressionKinds.SearchCondition))
         {
             Filter = json.ReadUtf8();
         }
@@ -196,6 +203,7 @@ internal struct ExpressionMembers
         ExpressionKinds.Filter | ExpressionKinds.KeyCondition
             => "FilterExpression and KeyConditionExpression are null",
         ExpressionKinds.Filter => "FilterExpression is null",
+        ExpressionKinds.SearchCondition => "SearchConditionExpression is null",
         _ => "ConditionExpression is null",
     };
 

@@ -22,6 +22,14 @@ internal static class StatementCapacity
 
         Add(sum.LocalSecondaryIndexes, other.LocalSecondaryIndexes);
         Add(sum.GlobalSecondaryIndexes, other.GlobalSecondaryIndexes);
+        sum.VectorIndexes.Clear();
+        sum.VectorIndexes.Add(one.VectorIndexes.Concat(other.VectorIndexes).GroupBy(
+            static index => index.IndexName,
+            static (name, all) => new VectorIndexCapacity
+            {
+                IndexName = name,
+                VectorWriteRequestBytes = all.Sum(static index => index.VectorWriteRequestBytes),
+            }));
         return sum;
     }
 

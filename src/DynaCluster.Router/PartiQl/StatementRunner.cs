@@ -43,7 +43,9 @@ internal sealed class StatementRunner(StatementOperations operations, RequestAcc
     /// <exception cref="ApiException">There is no such table or index, or the statement does not fit it.</exception>
     public SelectPlan PlanOf(SelectStatement select)
     {
-        Outcome<RangeSource> source = RangeSource.Find(FindTable(select).Entry, select.Index);
+        Outcome<RangeSource> source = RangeSource.Find(
+            FindTable(select).Entry, select.Index,
+            static () => ApiErrors.VectorIndexNotReadable("Scan", isStatement: true));
         return source.Error is { } error
             ? throw new ApiException(StatementErrors.Reword(error))
             : SelectPlan.Of(select, source.Value, operations.Context.Router.Options.IsStrict);

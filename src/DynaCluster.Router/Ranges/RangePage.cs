@@ -10,6 +10,7 @@ internal sealed class RangePage
 {
     private readonly List<ByteString> _items = [];
     private bool _visited;
+    private long _billedBytes;
     private (long Bytes, double FetchUnits)? _uncached;
 
     /// <summary>No group has answered yet.</summary>
@@ -40,10 +41,12 @@ internal sealed class RangePage
         Scanned += answer.Scanned;
         ScannedBytes += (long)answer.ScannedBytes;
         FetchUnits += answer.FetchUnits;
+        long billed = (long)answer.ScannedBytes - answer.UnbilledBytes;
+        _billedBytes += billed;
         if (!answer.IsCached)
         {
             (long bytes, double fetchUnits) = _uncached.GetValueOrDefault();
-            _uncached = (bytes + (long)answer.ScannedBytes, fetchUnits + answer.FetchUnits);
+            _uncached = (bytes + billed, fetchUnits + answer.FetchUnits);
         }
 
         if (!answer.Items.IsEmpty)
@@ -66,7 +69,7 @@ internal sealed class RangePage
 
     /// <summary>What the page would have consumed without the cache.</summary>
     public ConsumedUnits FullUnits(in RangeSource source, bool consistent)
-        => UnitsOf(source, consistent, (ScannedBytes, FetchUnits));
+        => UnitsOf(source, consistent, (_billedBytes, FetchUnits));
 
     private static ConsumedUnits UnitsOf(in RangeSource source, bool consistent, (long Bytes, double FetchUnits) read)
     {

@@ -16,6 +16,8 @@ internal readonly record struct RangeReadDone(RangeReadCall Call, RangePage Page
 internal abstract class RangeReadOperation(string name, ItemContext context)
     : ItemOperation<RangeReadInput, RangeReadCall, RangeReadDone>(name, context)
 {
+    private readonly Func<ApiError> _ofVectorIndex = () => ApiErrors.VectorIndexNotReadable(name, isStatement: false);
+
     public sealed override bool IsRead => true;
 
     /// <summary>Adds the violations of what both operations have.</summary>
@@ -35,9 +37,9 @@ internal abstract class RangeReadOperation(string name, ItemContext context)
     }
 
     /// <summary>The table or index that is read, of a table that is there.</summary>
-    private protected static Outcome<RangeSource> FindSource(in TableLookup table, in RangeReadInput input)
+    private protected Outcome<RangeSource> FindSource(in TableLookup table, in RangeReadInput input)
     {
-        Outcome<RangeSource> found = RangeSource.Find(table.Entry, input.IndexName);
+        Outcome<RangeSource> found = RangeSource.Find(table.Entry, input.IndexName, _ofVectorIndex);
         return found.Error is null && input.Consistent && found.Value.Global is not null
             ? ApiErrors.ConsistentIndexRead
             : found;

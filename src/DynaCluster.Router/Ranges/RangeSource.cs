@@ -25,7 +25,8 @@ internal readonly record struct RangeSource(TableSchema Table, LocalIndexSchema?
 
     /// <summary>Finds the index of a name; a global one must be ready to be read.</summary>
     /// <param name="name">Null: the table itself.</param>
-    public static Outcome<RangeSource> Find(TableEntry table, string? name)
+    /// <param name="ofVectorIndex">Makes the error for a vector index, which only SearchVectors reads.</param>
+    public static Outcome<RangeSource> Find(TableEntry table, string? name, Func<ApiError> ofVectorIndex)
     {
         TableSchema schema = table.Schema;
         if (name is null)
@@ -45,8 +46,8 @@ internal readonly record struct RangeSource(TableSchema Table, LocalIndexSchema?
         {
             if (schema.GlobalIndexes[i].Name == name)
             {
-                return IsCreating(table.Definition, name)
-                    ? ApiErrors.IndexBackfilling(name)
+                return schema.GlobalIndexes[i].Vector is not null ? ofVectorIndex()
+                    : IsCreating(table.Definition, name) ? ApiErrors.IndexBackfilling(name)
                     : new RangeSource(schema, null, schema.GlobalIndexes[i]);
             }
         }

@@ -94,6 +94,11 @@ internal static class BackupDescriber
                 OnDemandThroughput = index.OnDemandThroughput,
             }),
         },
+        VectorIndexes =
+        {
+            source.VectorIndexes.Where(static index => index.Status != IndexStatus.Deleting)
+                .Select(VectorIndexMembers.Of),
+        },
         StreamDescription = source.Stream is { } stream
             ? new StreamSpecification { StreamEnabled = true, StreamViewType = StreamViews.WordOf(stream.View) }
             : null,

@@ -25,6 +25,8 @@ internal sealed class RestoreTarget
 
     private List<LocalIndexMember>? LocalIndexes { get; init; }
 
+    private List<VectorIndex>? VectorIndexes { get; init; }
+
     public static RestoreTarget Of(RestoreTableFromBackupRequest request) => new()
     {
         Name = request.HasTargetTableName ? request.TargetTableName : null,
@@ -36,6 +38,8 @@ internal sealed class RestoreTarget
             request.GlobalSecondaryIndexOverride, request.GlobalSecondaryIndexOverrideIsEmpty, TableMembers.Of),
         LocalIndexes = TableMembers.ListOf(
             request.LocalSecondaryIndexOverride, request.LocalSecondaryIndexOverrideIsEmpty, TableMembers.Of),
+        VectorIndexes = TableMembers.ListOf(
+            request.VectorIndexOverride, request.VectorIndexOverrideIsEmpty, static index => index),
     };
 
     public static RestoreTarget Of(RestoreTableToPointInTimeRequest request) => new()
@@ -49,6 +53,8 @@ internal sealed class RestoreTarget
             request.GlobalSecondaryIndexOverride, request.GlobalSecondaryIndexOverrideIsEmpty, TableMembers.Of),
         LocalIndexes = TableMembers.ListOf(
             request.LocalSecondaryIndexOverride, request.LocalSecondaryIndexOverrideIsEmpty, TableMembers.Of),
+        VectorIndexes = TableMembers.ListOf(
+            request.VectorIndexOverride, request.VectorIndexOverrideIsEmpty, static index => index),
     };
 
     /// <summary>Makes the checks that do not depend on the source.</summary>
@@ -60,6 +66,7 @@ internal sealed class RestoreTarget
         TableConstraints.CheckThroughput(Throughput, "", ref rules, "provisionedThroughputOverride");
         IndexConstraints.Check(GlobalIndexes, "globalSecondaryIndexOverride", ref rules);
         TableConstraints.CheckLocalIndexes(LocalIndexes, "localSecondaryIndexOverride", ref rules);
+        VectorIndexMembers.Constrain(VectorIndexes ?? [], "vectorIndexOverride", ref rules);
         KmsKeys.CheckType(Encryption, "sSESpecificationOverride", ref rules);
         return rules.Error ?? (Mode, Throughput) switch
         {
@@ -83,7 +90,8 @@ internal sealed class RestoreTarget
         }
 
         if ((OverrideBilling(draft) ?? OverrideLocalIndexes(draft) ?? OverrideGlobalIndexes(draft)
-            ?? CheckIndexes(draft) ?? OverrideEncryption(draft, jobs.Context)) is { } invalid)
+            ?? OverrideVectorIndexes(draft) ?? CheckIndexes(draft) ?? jobs.Context.CheckVectorIndexes(draft)
+            ?? OverrideEncryption(draft, jobs.Context)) is { } invalid)
         {
             return invalid;
         }
@@ -172,8 +180,8 @@ internal sealed class RestoreTarget
             return null;
         }
 
-        List<GlobalIndexDefinition> unused = [.. draft.GlobalIndexes];
-        draft.GlobalIndexes.Clear();
+        List<GlobalIndexDefinition> unused = [.. draft.Gsis];
+        unused.ForEach(index => draft.GlobalIndexes.Remove(index));
         foreach (GlobalIndexMember wanted in GlobalIndexes)
         {
             // Several indexes can have the same keys and projection; the one with the same name is preferred.
@@ -205,6 +213,32 @@ internal sealed class RestoreTarget
 
         return null;
     }
+
+    /// <summary>The override can only leave indexes out.</summary>
+    private ApiError? OverrideVectorIndexes(TableDefinition draft)
+    {
+        List<GlobalIndexDefinition> omitted = VectorIndexes is null ? [] : [.. draft.VectorIndexes];
+        foreach (VectorIndex wanted in VectorIndexes ?? [])
+        {
+            if (omitted.RemoveAll(index => IsSame(wanted, VectorIndexMembers.Of(index))) == 0)
+            {
+                return ApiErrors.RestoreIndexUnknown(wanted.IndexName);
+            }
+        }
+
+        omitted.ForEach(index => draft.GlobalIndexes.Remove(index));
+        return draft.BillingMode == BillingMode.Provisioned && draft.VectorIndexes.Any()
+            ? ApiErrors.VectorIndexProvisioned
+            : null;
+    }
+
+    /// <summary>The order of lists does not matter.</summary>
+    private static bool IsSame(VectorIndex one, VectorIndex other)
+        => (one.IndexName, one.VectorAttribute, one.Dimensions, one.DistanceFunction, one.Projection.ProjectionType)
+            .Equals((other.IndexName, other.VectorAttribute, other.Dimensions, other.DistanceFunction,
+                other.Projection.ProjectionType))
+            && one.SearchSchema.ToHashSet().SetEquals(other.SearchSchema)
+            && one.Projection.NonKeyAttributes.ToHashSet().SetEquals(other.Projection.NonKeyAttributes);
 
     private static ApiError? CheckUnits(GlobalIndexMember index, BillingMode mode) => (mode, index) switch
     {

@@ -33,6 +33,7 @@ internal static class ConsumedCapacityWire
             json.Name("Table"u8);
             WriteArm(ref json, units.Table, units.AreWrites);
             WriteIndexes(ref json, table, units);
+            WriteVectorIndexes(ref json, table, units);
         }
 
         json.EndObject();
@@ -63,6 +64,27 @@ internal static class ConsumedCapacityWire
 
             json.EndObject();
         }
+    }
+
+    private static void WriteVectorIndexes(ref AnswerJson json, TableSchema table, in ConsumedUnits units)
+    {
+        if (units.Vectors.IsEmpty)
+        {
+            return;
+        }
+
+        json.Name("VectorIndexes"u8);
+        json.BeginObject();
+        foreach ((string name, double bytes) in units.VectorsOf(table))
+        {
+            json.Name(name);
+            json.BeginObject();
+            json.Name("VectorWriteRequestBytes"u8);
+            json.Fraction(bytes);
+            json.EndObject();
+        }
+
+        json.EndObject();
     }
 
     private static void WriteIndex(ref AnswerJson json, uint index, string name, in ConsumedUnits units)

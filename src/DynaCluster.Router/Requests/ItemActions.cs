@@ -17,6 +17,7 @@ internal static class ItemActions
     public static readonly PolicyAction BulkPutItems = PolicyAction.Of("BulkPutItems");
     public static readonly PolicyAction Query = PolicyAction.Of("Query");
     public static readonly PolicyAction Scan = PolicyAction.Of("Scan");
+    public static readonly PolicyAction SearchVectors = PolicyAction.Of("SearchVectors");
     public static readonly PolicyAction PartiQlSelect = PolicyAction.Of("PartiQLSelect");
     public static readonly PolicyAction PartiQlInsert = PolicyAction.Of("PartiQLInsert");
     public static readonly PolicyAction PartiQlUpdate = PolicyAction.Of("PartiQLUpdate");
@@ -28,7 +29,7 @@ internal static class ItemActions
     public static IReadOnlyList<PolicyAction> All { get; } =
     [
         GetItem, PutItem, UpdateItem, DeleteItem, ConditionCheckItem, BatchGetItem, BatchWriteItem, Query, Scan,
-        PartiQlSelect, PartiQlInsert, PartiQlUpdate, PartiQlDelete,
+        SearchVectors, PartiQlSelect, PartiQlInsert, PartiQlUpdate, PartiQlDelete,
     ];
 
     public static PolicyAction Of(WriteKind kind) => kind switch

@@ -6,6 +6,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Owners;
 using DynaCluster.Routing;
@@ -109,8 +110,13 @@ public sealed class RouterContext
         return !Catalog.Current.SupportsCapacity
             && (draft?.Tags ?? change.TagTable?.Tags ?? []).Any(static tag => CapacityTags.Includes(tag.Key))
             ? ApiErrors.NodesKnowNoCapacity
-            : CheckEncryption(draft?.Encryption is not null || change.UpdateTable is { Encrypted: true });
+            : CheckVectorIndexes(draft)
+                ?? CheckEncryption(draft?.Encryption is not null || change.UpdateTable is { Encrypted: true });
     }
+
+    /// <inheritdoc cref="CheckSupport"/>
+    internal ApiError? CheckVectorIndexes(TableDefinition? draft)
+        => draft?.VectorIndexes.Any() == true ? VectorIndexRules.CheckSupport(Catalog.Current.Nodes.Values) : null;
 
     /// <inheritdoc cref="CheckSupport"/>
     internal ApiError? CheckEncryption(bool isAsked)

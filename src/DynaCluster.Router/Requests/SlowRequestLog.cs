@@ -12,7 +12,7 @@ internal sealed partial class SlowRequestLog(ILogger log, TimeProvider time, Tim
         StringComparer.Ordinal,
         "GetItem", "PutItem", "UpdateItem", "DeleteItem", "Query", "Scan", "BatchGetItem", "BatchWriteItem",
         "TransactGetItems", "TransactWriteItems", "ExecuteStatement", "BatchExecuteStatement", "ExecuteTransaction",
-        "GetRecords");
+        "GetRecords", "SearchVectors");
 
     private readonly EventPace _pace = new(time, TimeSpan.FromSeconds(10));
 

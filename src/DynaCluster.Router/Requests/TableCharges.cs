@@ -44,8 +44,15 @@ internal readonly struct TableCharges(RouterContext router, TableMeter meter, Me
             own -= part;
         }
 
+        foreach ((_, double bytes) in units.Vectors)
+        {
+            ChargeVectors((long)bytes);
+        }
+
         Charge(own, isWrite);
     }
+
+    public void ChargeVectors(long bytes) => meter.ChargeVectors(operation, bytes);
 
     public void Charge(double units, bool isWrite) => meter.Charge(operation, 0, isWrite, units);
 

@@ -14,7 +14,14 @@ internal static class WriteUnits
         for (int i = 0; i < answer.IndexUnits.Count; i++)
         {
             IndexUnits index = answer.IndexUnits[i];
-            units.AddIndex(index.Index, index.Units);
+            if (index.VectorBytes > 0)
+            {
+                units.AddVectorBytes(index.Index, index.VectorBytes);
+            }
+            else
+            {
+                units.AddIndex(index.Index, index.Units);
+            }
         }
 
         return units;

@@ -42,6 +42,9 @@ internal static class DescribedTables
                 ("BillingMode", table.NewText(isOnDemand ? "PAY_PER_REQUEST" : "PROVISIONED")),
                 ("TableClass", table["TableClassSummary"]?["TableClass"]),
                 ("LocalSecondaryIndexes", Indexes("LocalSecondaryIndexes", index => Pick(index, ofIndex))),
+                ("VectorIndexes", Indexes("VectorIndexes", static index => Pick(
+                    index, "IndexName", "VectorAttribute", "SearchSchema", "Projection", "Dimensions",
+                    "DistanceFunction"))),
                 ("GlobalSecondaryIndexes", Indexes("GlobalSecondaryIndexes", index => WithThroughput(index, ofIndex))));
     }
 

@@ -20,6 +20,8 @@ public sealed class CreateTableWire
 
     public List<GlobalIndexMember>? GlobalIndexes { get; init; }
 
+    public IReadOnlyList<VectorIndex> VectorIndexes { get; init; } = [];
+
     public string? BillingMode { get; init; }
 
     public ThroughputMember? Throughput { get; init; }
@@ -61,6 +63,7 @@ public sealed class CreateTableWire
                 request.LocalSecondaryIndexes, request.LocalSecondaryIndexesIsEmpty, TableMembers.Of),
             GlobalIndexes = TableMembers.ListOf(
                 request.GlobalSecondaryIndexes, request.GlobalSecondaryIndexesIsEmpty, TableMembers.Of),
+            VectorIndexes = request.VectorIndexes,
             BillingMode = request.HasBillingMode ? request.BillingMode : null,
             Throughput = TableMembers.Of(request.ProvisionedThroughput),
             OnDemand = TableMembers.Of(request.OnDemandThroughput),
@@ -82,6 +85,7 @@ public sealed class CreateTableWire
         TableConstraints.CheckAttributeDefinitions(AttributeDefinitions, ref constraints);
         IndexConstraints.Check(GlobalIndexes, "globalSecondaryIndexes", ref constraints);
         TableConstraints.CheckLocalIndexes(LocalIndexes, "localSecondaryIndexes", ref constraints);
+        VectorIndexMembers.Constrain(VectorIndexes, "vectorIndexes", ref constraints);
         TableConstraints.CheckStream(Stream, ref constraints);
         TagConstraints.Check(Tags, ref constraints);
         TableConstraints.CheckWarm(Warm, "", ref constraints);

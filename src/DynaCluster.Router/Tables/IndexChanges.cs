@@ -3,7 +3,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Router.Tables;
 
-/// <summary>Converts GlobalSecondaryIndexUpdates into catalog changes.</summary>
+/// <summary>Converts GlobalSecondaryIndexUpdates and VectorIndexUpdates into catalog changes.</summary>
 internal static class IndexChanges
 {
     /// <summary>Adds the changes, or says what is wrong with them in themselves.</summary>
@@ -43,6 +43,34 @@ internal static class IndexChanges
         }
 
         return updates.Select(update => Add(wire, update, change)).FirstOrDefault(error => error is not null);
+    }
+
+    /// <summary>Must follow the changes of GSIs, because both kinds together allow only one creation or deletion.
+    /// </summary>
+    public static ApiError? AddVectorIndex(UpdateTableWire wire, UpdateTableChange change)
+    {
+        if (wire.VectorIndexUpdates is not [var update, ..])
+        {
+            return null;
+        }
+
+        List<AttributeDefinitionMember> defined = wire.AttributeDefinitions ?? [];
+        ApiError? error = wire.VectorIndexUpdates.Any(static one => one.Create is null == one.Delete is null)
+            ? ApiErrors.VectorIndexActionCount
+            : wire.VectorIndexUpdates.Count > 1 || change.CreateIndex is not null || change.HasDeleteIndex
+                ? ApiErrors.OneIndexAtOnce
+            : update.Create is null ? null
+            : VectorIndexMembers.Check(update.Create, defined);
+        if (error is null && update.Create is not null)
+        {
+            change.CreateIndex = VectorIndexMembers.ToDefinition(update.Create, defined);
+        }
+        else if (error is null)
+        {
+            (change.DeleteIndex, change.DeletesVectorIndex) = (update.Delete.IndexName, true);
+        }
+
+        return error;
     }
 
     private static ApiError? Add(UpdateTableWire wire, GlobalIndexUpdateMember update, UpdateTableChange change)

@@ -34,8 +34,9 @@ internal static class StrictTableRules
     {
         bool throughput = wire.Throughput is not null || wire.BillingMode is not null;
         bool stream = wire.Stream is not null;
-        bool indexes = wire.GlobalIndexUpdates is { Count: > 0 };
-        bool addsOrDropsIndex = wire.GlobalIndexUpdates?.Exists(static update => update.Update is null) == true;
+        bool indexes = wire.GlobalIndexUpdates is { Count: > 0 } || wire.VectorIndexUpdates.Count > 0;
+        bool addsOrDropsIndex = wire.GlobalIndexUpdates?.Exists(static update => update.Update is null) == true
+            || wire.VectorIndexUpdates.Count > 0;
         bool[] changes =
         [
             throughput, stream, indexes, wire.OnDemand is not null, wire.DeletionProtection is not null,
@@ -59,7 +60,7 @@ internal static class StrictTableRules
             ?? First(wire.GlobalIndexUpdates?.Select(update => update switch
             {
                 { Create: { } created } => CheckInitialWarm(created, table.BillingMode == BillingMode.PayPerRequest),
-                { Update: { } changed } when table.GlobalIndexes.FirstOrDefault(one => one.Name == changed.Name)
+                { Update: { } changed } when table.Gsis.FirstOrDefault(one => one.Name == changed.Name)
                     is { } index => CheckAtLeast(
                         changed.Warm, WarmUnits.Of(table, index), $"index {index.Name}", ApiErrors.WarmDecreased),
                 _ => null,

@@ -130,7 +130,7 @@ internal static class TableConstraints
         }
     }
 
-    private static void CheckAttributeName(string? name, string path, ref Constraints constraints)
+    public static void CheckAttributeName(string? name, string path, ref Constraints constraints)
     {
         constraints.Required(name is not null, path);
         if (name is not null)

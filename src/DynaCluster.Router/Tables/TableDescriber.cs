@@ -20,6 +20,7 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
             table.KeySchema.Clear();
             table.LocalSecondaryIndexes.Clear();
             table.GlobalSecondaryIndexes.Clear();
+            table.VectorIndexes.Clear();
             table.CreationDateTimeMs = 0;
         }
     }
@@ -55,7 +56,8 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
             TableArn = options.TableArn(table.Name),
             TableId = table.TableUuid,
             LocalSecondaryIndexes = { table.LocalIndexes.Select(index => Describe(table, index, counts)) },
-            GlobalSecondaryIndexes = { table.GlobalIndexes.Select(index => Describe(table, index, counts)) },
+            GlobalSecondaryIndexes = { table.Gsis.Select(index => Describe(table, index, counts)) },
+            VectorIndexes = { table.VectorIndexes.Select(index => DescribeVectors(table, index, counts)) },
             StreamSpecification = table.Stream is not { } stream
                 ? null
                 : new StreamSpecification { StreamEnabled = true, StreamViewType = StreamViews.WordOf(stream.View) },
@@ -177,6 +179,31 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
         return details;
     }
 
+    private VectorIndexDescription DescribeVectors(
+        TableDefinition table, GlobalIndexDefinition index, TableCounts counts)
+    {
+        VectorIndex defined = VectorIndexMembers.Of(index);
+        VectorIndexDescription description = new()
+        {
+            IndexName = index.Name,
+            SearchSchema = { defined.SearchSchema },
+            Projection = defined.Projection,
+            VectorAttribute = defined.VectorAttribute,
+            Dimensions = defined.Dimensions,
+            DistanceFunction = defined.DistanceFunction,
+            IndexStatus = TableWords.Of(index.Status),
+            IndexSizeBytes = counts.OfIndex(index.Id).Bytes,
+            ItemCount = counts.OfIndex(index.Id).Items,
+            IndexArn = $"{options.TableArn(table.Name)}/index/{index.Name}",
+        };
+        if (index is { Status: IndexStatus.Creating, Backfill: true })
+        {
+            description.Backfilling = index.Backfilling;
+        }
+
+        return description;
+    }
+
     /// <summary>The status is always ACTIVE, because nothing has to be prepared for warm throughput.</summary>
     /// <param name="isPending">The owner is CREATING and has no requested values, so DynamoDB shows none.</param>
     private WarmThroughputDescription? Describe(WarmUnits units, bool isPending) => options.IsStrict && isPending
@@ -203,7 +230,7 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
             replica.HasMaxReadRequestUnits ? new() { MaxReadRequestUnits = replica.MaxReadRequestUnits } : null,
         GlobalSecondaryIndexes =
         {
-            table.GlobalIndexes.Select(index => Describe(
+            table.Gsis.Select(index => Describe(
                 replica.Indexes.FirstOrDefault(own => own.Name == index.Name) ?? new() { Name = index.Name })),
         },
         ReplicaTableClassSummary = ClassOf(replica.TableClass),
@@ -226,7 +253,7 @@ internal sealed class TableDescriber(RouterOptions options, CatalogView catalog)
         => new[] { table.PartitionKey, table.SortKey }
             .Concat(table.LocalIndexes.Select(static index => index.SortKey))
             .Concat(table.GlobalIndexes.OrderBy(static index => index.Status == IndexStatus.Deleting)
-                .SelectMany(static index => index.PartitionKey.Concat(index.SortKey)))
+                .SelectMany(static index => index.DefinedAttributes))
             .OfType<KeyAttribute>().DistinctBy(static key => key.Name).Select(static key
                 => new AttributeDefinition { AttributeName = key.Name, AttributeType = TableWords.Of(key.Type) });
 

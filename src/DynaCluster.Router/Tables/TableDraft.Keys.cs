@@ -19,7 +19,7 @@ internal static partial class TableDraft
             return error;
         }
 
-        bool alone = wire.LocalIndexes is null && wire.GlobalIndexes is null;
+        bool alone = wire.LocalIndexes is null && wire.GlobalIndexes is null && wire.VectorIndexes.Count == 0;
         return alone && wire.KeySchema.Count != wire.AttributeDefinitions.Count
             ? ApiErrors.KeysAndDefinitionsDiffer
             : null;
@@ -111,7 +111,7 @@ internal static partial class TableDraft
         return CheckProjection(index.Projection!); // required by the reader
     }
 
-    private static ApiError? CheckProjection(ProjectionMember projection)
+    public static ApiError? CheckProjection(ProjectionMember projection)
     {
         if (projection.Type is null)
         {
@@ -140,6 +140,8 @@ internal static partial class TableDraft
             used.Add(key.Name);
         }
 
+        used.UnionWith(
+            wire.VectorIndexes.SelectMany(static index => index.SearchSchema, (_, one) => one.AttributeName));
         return wire.AttributeDefinitions.Count == used.Count
             ? null
             : ApiErrors.DefinitionsNotUsed(DefinedNames(wire), string.Join(", ", used));

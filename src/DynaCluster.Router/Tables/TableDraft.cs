@@ -7,7 +7,7 @@ namespace DynaCluster.Router.Tables;
 
 /// <summary>
 /// Converts a CreateTable request into a table definition for the catalog. Checks run in DynamoDB's order: throughput,
-/// table keys, local indexes, global index keys, unused attributes, global indexes.
+/// table keys, local indexes, global index keys, vector indexes, unused attributes, global indexes.
 /// </summary>
 internal static partial class TableDraft
 {
@@ -17,8 +17,8 @@ internal static partial class TableDraft
     public static Outcome<TableDefinition> Create(CreateTableWire wire)
     {
         ApiError? error = CheckThroughput(wire) ?? CheckTableKeys(wire) ?? CheckLocalIndexes(wire)
-            ?? CheckGlobalKeysDefined(wire) ?? CheckAttributesUsed(wire) ?? CheckGlobalIndexes(wire)
-            ?? CheckStream(wire.Stream);
+            ?? CheckGlobalKeysDefined(wire) ?? CheckVectorIndexes(wire) ?? CheckAttributesUsed(wire)
+            ?? CheckGlobalIndexes(wire) ?? CheckStream(wire.Stream);
         if (error is not null)
         {
             return error;
@@ -55,7 +55,7 @@ internal static partial class TableDraft
                 index, key => ToKeyType(wire.AttributeDefinitions.First(defined => defined.Name == key).Type!)));
         }
 
-        return draft;
+        return AddVectorIndexes(wire, draft) is { } conflict ? conflict : draft;
     }
 
     public static BillingMode ToBillingMode(string? word)
@@ -99,7 +99,7 @@ internal static partial class TableDraft
         return definition;
     }
 
-    private static ProjectionType ToProjectionType(ProjectionMember projection) => projection.Type switch
+    public static ProjectionType ToProjectionType(ProjectionMember projection) => projection.Type switch
     {
         "ALL" => ProjectionType.All,
         "KEYS_ONLY" => ProjectionType.KeysOnly,

@@ -63,7 +63,7 @@ internal static class TableMembers
     public static StreamMember? Of(StreamSpecification? given) => given is null ? null : new(
         given.HasStreamEnabled ? given.StreamEnabled : null, given.HasStreamViewType ? given.StreamViewType : null);
 
-    private static ProjectionMember? Of(Projection? given) => given is null ? null : new(
+    public static ProjectionMember? Of(Projection? given) => given is null ? null : new(
         given.HasProjectionType ? given.ProjectionType : null,
         ListOf(given.NonKeyAttributes, given.NonKeyAttributesIsEmpty, static name => name));
 

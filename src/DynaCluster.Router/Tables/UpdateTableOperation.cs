@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Requests;
@@ -34,7 +35,9 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
         TableDefinition? known = context.FindTable(access, wire.Value.Name)?.Definition;
         Outcome<UpdateTableChange> change = ToChange(wire.Value, known);
         ApiError? error = change.Error ?? (context.Options.IsStrict ? StrictTableRules.Check(wire.Value, known) : null)
-            ?? CheckDisassociation(change.Value) ?? StrongChanges.CheckSupport(context, change.Value, known);
+            ?? CheckDisassociation(change.Value) ?? StrongChanges.CheckSupport(context, change.Value, known)
+            ?? VectorIndexRules.CheckSupport(
+                context.Catalog.Current.Nodes.Values, context.Catalog.Current.Regions, known, change.Value);
         if (error is not null || context.IsBeingRestored(wire.Value.Name))
         {
             return error ?? ApiErrors.TableNotFound(wire.Value.Name);
@@ -60,6 +63,7 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
         if (wire.Throughput is null && wire.BillingMode is null && wire.OnDemand is null && wire.TableClass is null
             && wire.DeletionProtection is null && wire.Stream is null && wire.GlobalIndexUpdates is not { Count: > 0 }
             && wire.ReplicaUpdates is null && wire.Warm is null && wire.Encryption is null
+            && wire.VectorIndexUpdates.Count == 0
             && wire.DisassociationProtection is null && (!wire.HasEncryption || known is { Encryption: null }))
         {
             return wire.HasEncryption && context.Catalog.Current.CanEncrypt()
@@ -109,6 +113,7 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
 
         ApiError? error = CheckDefinitions(wire, context.Options.IsStrict) ?? CheckProtectionAlone(wire)
             ?? AddCapacity(wire, change) ?? AddStream(wire, change) ?? IndexChanges.Add(wire, change)
+            ?? IndexChanges.AddVectorIndex(wire, change)
             ?? (StrongChanges.Applies(wire, known)
                 ? StrongChanges.Add(wire, change)
                 : ReplicaChanges.Add(wire, change));

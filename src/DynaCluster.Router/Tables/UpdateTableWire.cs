@@ -16,6 +16,8 @@ public sealed class UpdateTableWire
 
     public List<GlobalIndexUpdateMember>? GlobalIndexUpdates { get; init; }
 
+    public IReadOnlyList<VectorIndexUpdate> VectorIndexUpdates { get; init; } = [];
+
     public List<ReplicaUpdateMember>? ReplicaUpdates { get; init; }
 
     public string? BillingMode { get; init; }
@@ -48,7 +50,7 @@ public sealed class UpdateTableWire
     /// <summary>Whether it changes anything besides the replicas and their disassociation protection.</summary>
     internal bool ChangesSettings => BillingMode is not null || Throughput is not null || OnDemand is not null
         || Warm is not null || TableClass is not null || DeletionProtection is not null || Stream is not null
-        || GlobalIndexUpdates is not null || Encryption is not null;
+        || GlobalIndexUpdates is not null || VectorIndexUpdates.Count > 0 || Encryption is not null;
 
     public static Outcome<UpdateTableWire> Of(UpdateTableInput request, RouterOptions options)
     {
@@ -68,6 +70,7 @@ public sealed class UpdateTableWire
                 request.AttributeDefinitions, request.AttributeDefinitionsIsEmpty, TableMembers.Of),
             GlobalIndexUpdates = TableMembers.ListOf(
                 request.GlobalSecondaryIndexUpdates, request.GlobalSecondaryIndexUpdatesIsEmpty, TableMembers.Of),
+            VectorIndexUpdates = request.VectorIndexUpdates,
             ReplicaUpdates = TableMembers.ListOf(
                 request.ReplicaUpdates, request.ReplicaUpdatesIsEmpty, TableMembers.Of),
             BillingMode = request.HasBillingMode ? request.BillingMode : null,
@@ -112,6 +115,7 @@ public sealed class UpdateTableWire
         TableConstraints.CheckAttributeDefinitions(AttributeDefinitions, ref constraints);
         TableConstraints.CheckBilling(BillingMode, Throughput, ref constraints);
         IndexConstraints.Check(GlobalIndexUpdates, ref constraints);
+        VectorIndexMembers.Constrain(VectorIndexUpdates, ref constraints);
         TableConstraints.CheckWarm(Warm, "", ref constraints);
         TableConstraints.CheckStream(Stream, ref constraints);
         ReplicaConstraints.Check(ReplicaUpdates, ref constraints);

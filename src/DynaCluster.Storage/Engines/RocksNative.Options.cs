@@ -178,6 +178,9 @@ internal static unsafe partial class RocksNative
     public static partial nuint rocksdb_cache_get_usage(nint cache);
 
     [LibraryImport(Library)]
+    public static partial void rocksdb_cache_set_capacity(nint cache, nuint bytes);
+
+    [LibraryImport(Library)]
     public static partial void rocksdb_cache_destroy(nint cache);
 
     [LibraryImport(Library)]

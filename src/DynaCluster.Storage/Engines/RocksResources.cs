@@ -10,6 +10,8 @@ namespace DynaCluster.Storage.Engines;
 /// </summary>
 public sealed class RocksResources : IDisposable
 {
+    private long _lentBytes;
+
     /// <param name="cacheBytes">The size of the cache for the uncompressed blocks, indexes and filters of all
     /// groups.</param>
     /// <param name="writeBufferBytes">The limit that the flusher enforces on the unflushed writes of all groups.
@@ -61,6 +63,13 @@ public sealed class RocksResources : IDisposable
     public static RocksResources For(MemoryShares memory, DiskShares? disk = null, NodeKeys? keys = null)
         => new(memory.CacheBytes, memory.WriteBufferBytes, keys) { Disk = disk ?? DiskShares.Ample };
 
+    /// <summary>Shrinks the block cache by the memory that another cache uses now.</summary>
+    public void LendCache(long bytes)
+    {
+        Volatile.Write(ref _lentBytes, bytes);
+        RocksNative.rocksdb_cache_set_capacity(Cache, (nuint)(CacheBytes - bytes));
+    }
+
     public void Dispose()
     {
         RocksNative.rocksdb_write_buffer_manager_destroy(WriteBuffers);
@@ -68,7 +77,8 @@ public sealed class RocksResources : IDisposable
     }
 
     /// <param name="bytes"><see cref="int.MaxValue"/> if there is no limit.</param>
-    internal bool HasCacheRoomFor(int bytes) => bytes < int.MaxValue && CacheUsedBytes + bytes <= CacheBytes * 0.9;
+    internal bool HasCacheRoomFor(int bytes)
+        => bytes < int.MaxValue && CacheUsedBytes + bytes <= (CacheBytes - Volatile.Read(ref _lentBytes)) * 0.9;
 
     /// <summary>
     /// Lets requests preempt compactions immediately. If compactions fall behind, writes are slowed down. Flushes keep

@@ -21,7 +21,7 @@ internal static class EntryFormat
     public const byte Format = 1;
 
     /// <summary>This build's reader version. It can read every entry whose minimum reader is not higher.</summary>
-    public const byte Reader = 9;
+    public const byte Reader = 10;
 
     /// <summary>
     /// The minimum reader for the schema of a table with a bulk import in progress. An older version would treat the
@@ -36,6 +36,10 @@ internal static class EntryFormat
     /// <summary>The minimum reader for the schema of a table with an owner. An older version would write to a mirror.
     /// </summary>
     public const byte OwnedReader = 9;
+
+    /// <summary>The minimum reader for the schema of a table with a vector index. An older version would maintain it
+    /// as a GSI (hazard V5).</summary>
+    public const byte VectorReader = 10;
 
     /// <summary>The flag of an entry that copies old images from the state.</summary>
     public const byte ReadsState = 1;

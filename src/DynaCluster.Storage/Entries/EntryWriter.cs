@@ -95,6 +95,9 @@ public sealed class EntryWriter : IDisposable
     /// <inheritdoc cref="EntryFormat.OwnedReader"/>
     public void NeedReaderOfOwners() => NeedReader(EntryFormat.OwnedReader);
 
+    /// <inheritdoc cref="EntryFormat.VectorReader"/>
+    public void NeedReaderOfVectors() => NeedReader(EntryFormat.VectorReader);
+
     public void Put(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
         => Put(family, key, default, value);
 

@@ -13,7 +13,7 @@ namespace DynaCluster.Storage.Partitions;
 public sealed record GroupMeta
 {
     private const byte Format = 1;
-    private const byte Reader = 9;
+    private const byte Reader = 10;
 
     /// <summary>
     /// The minimum reader of the state, unless an entry has required a newer one. It matters because older replicas

@@ -90,14 +90,15 @@ public sealed partial class PartitionState
             }
         }
 
-        Commit(meta, tables);
+        Commit(meta, tables, entries[..(int)(meta.AppliedIndex - _meta.AppliedIndex)], verdicts);
         if (unreadable is not null)
         {
             throw unreadable;
         }
     }
 
-    private void Commit(GroupMeta meta, GroupTables tables)
+    private void Commit(
+        GroupMeta meta, GroupTables tables, ReadOnlySpan<LogEntry> entries, ReadOnlySpan<ApplyVerdict> verdicts)
     {
         if (meta.AppliedIndex == _meta.AppliedIndex)
         {
@@ -114,7 +115,7 @@ public sealed partial class PartitionState
 
         Recent.Cover(meta.AppliedIndex);
         NextRangeEpoch = meta.RangeEpoch;
-        WriteAndServeSnapshot(meta, tables);
+        WriteAndServeSnapshot(meta, tables, entries, verdicts);
         foreach (uint table in _changed.Keys)
         {
             Changed?.Invoke(table);

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Hashing;
 using DynaCluster.Model;
+using DynaCluster.Model.Log;
 using DynaCluster.Storage.Engines;
 
 namespace DynaCluster.Storage.Partitions;
@@ -70,11 +71,13 @@ public sealed partial class PartitionState
     }
 
     /// <summary>Writes the batch, and takes the snapshot if a caller is waiting for this index.</summary>
-    private void WriteAndServeSnapshot(GroupMeta meta, GroupTables tables)
+    private void WriteAndServeSnapshot(
+        GroupMeta meta, GroupTables tables, ReadOnlySpan<LogEntry> entries, ReadOnlySpan<ApplyVerdict> verdicts)
     {
         lock (_snapshotLock)
         {
             _engine.Write(_batch);
+            NotifyWatcher(entries, verdicts);
             (_tables, _meta) = (tables, meta);
             if (_awaitedSnapshot is { } waiting && AppliedIndex >= _awaitedIndex)
             {

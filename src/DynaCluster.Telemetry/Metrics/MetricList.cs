@@ -10,7 +10,7 @@ public static class MetricList
 {
     private static readonly List<MetricDefinition> s_all = [];
 
-    public static IReadOnlyList<MetricDefinition> All => [.. s_all, .. StrongMetricList.All];
+    public static IReadOnlyList<MetricDefinition> All => [.. s_all, .. StrongMetricList.All, .. VectorMetricList.All];
 
     /// <summary>Whose instruments are exported.</summary>
     public static IReadOnlyList<string> Meters { get; } =

@@ -9,7 +9,7 @@ public static class RequestLabels
     public const string Failed = "failed";
 
     // Kinds of operations, as regular expressions.
-    public const string Reads = "GetItem|Query|Scan|BatchGetItem|TransactGetItems";
+    public const string Reads = "GetItem|Query|Scan|BatchGetItem|TransactGetItems|SearchVectors";
     public const string Writes = "PutItem|UpdateItem|DeleteItem|BatchWriteItem|TransactWriteItems|Load";
     public const string Statements = "ExecuteStatement|BatchExecuteStatement|ExecuteTransaction";
 }

@@ -77,6 +77,11 @@ internal sealed partial class ExchangeSession(HttpClient http, string endpoint) 
             {"IndexName":"by-g","KeySchema":[{"AttributeName":"g","KeyType":"HASH"}],
             "Projection":{"ProjectionType":"ALL"}}}]
             """,
+        "ones" => Join(count, static _ => """{"N":"1"}"""),
+        "unit" => """[{"N":"1"},{"N":"0"},{"N":"0"}]""",
+        "terms" => string.Join(" AND ", Enumerable.Repeat("cat <> :c", count)),
+        "cosine" => """ "DistanceFunction":"COSINE" """,
+        "keysonly" => """ "Projection":{"ProjectionType":"KEYS_ONLY"} """,
         "streamed" => """ "StreamSpecification":{"StreamEnabled":true,"StreamViewType":"KEYS_ONLY"} """,
         "arn" => (string)(await DescribeAsync(await TableAsync("users")))["TableArn"]!,
         "stream" => (string)(await DescribeAsync(await TableAsync("users")))["LatestStreamArn"]!,
@@ -116,6 +121,18 @@ internal sealed partial class ExchangeSession(HttpClient http, string endpoint) 
                 "Projection":{"ProjectionType":"INCLUDE","NonKeyAttributes":["shown"]}}],
                 "GlobalSecondaryIndexes":[{"IndexName":"global","KeySchema":[{"AttributeName":"l","KeyType":"HASH"}],
                 "Projection":{"ProjectionType":"KEYS_ONLY"}}]
+                """,
+            "shop" => """
+                "KeySchema":[{"AttributeName":"id","KeyType":"HASH"}],
+                "AttributeDefinitions":[{"AttributeName":"id","AttributeType":"S"},
+                    {"AttributeName":"tenant","AttributeType":"S"},{"AttributeName":"cat","AttributeType":"S"},
+                    {"AttributeName":"price","AttributeType":"N"}],
+                "VectorIndexes":[
+                    {"IndexName":"plain","VectorAttribute":{"AttributeName":"emb"},"Dimensions":3,$cosine,$keysonly},
+                    {"IndexName":"tenants","VectorAttribute":{"AttributeName":"emb"},"Dimensions":3,$cosine,$keysonly,
+                    "SearchSchema":[{"AttributeName":"tenant","SearchSchemaElementType":"HASH"},
+                        {"AttributeName":"cat","SearchSchemaElementType":"INLINE_FILTER"},
+                        {"AttributeName":"price","SearchSchemaElementType":"INLINE_FILTER"}]}]
                 """,
             "new" => null,
             _ => throw new ArgumentException($"exchanges.txt has the unknown variable {kind}"),

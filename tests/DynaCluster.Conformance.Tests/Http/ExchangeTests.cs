@@ -3,11 +3,12 @@ using System.Text.RegularExpressions;
 
 namespace DynaCluster.Conformance.Tests.Http;
 
-/// <summary>Runs the cases of exchanges.txt with default options and with --strict-validation.</summary>
+/// <summary>Runs the cases of the exchanges files with default options and with --strict-validation.</summary>
 public sealed class ExchangeTests(Target target, StrictServer strict) : IClassFixture<StrictServer>
 {
-    private static readonly Dictionary<string, string[]> s_cases = File
-        .ReadAllText(Path.Combine(AppContext.BaseDirectory, "Http", "exchanges.txt")).Split("\n## ").Skip(1)
+    private static readonly Dictionary<string, string[]> s_cases = Directory
+        .GetFiles(Path.Combine(AppContext.BaseDirectory, "Http"), "*exchanges.txt").Order(StringComparer.Ordinal)
+        .SelectMany(static file => File.ReadAllText(file).Split("\n## ").Skip(1))
         .Select(static text => text.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         .ToDictionary(static lines => lines[0], static lines => lines[1..]);
 

@@ -30,8 +30,7 @@ public sealed class SdkCoverageTests(Target target, StrictServer strict) : IClas
         .. typeof(IAmazonDynamoDB).GetMethods().SelectMany(static method => method.GetParameters())
             .Select(static parameter => parameter.ParameterType)
             .Where(static type => type.IsSubclassOf(typeof(AmazonDynamoDBRequest)))
-            .Select(static type => type.Name[..^"Request".Length]).Distinct()
-            .Where(static name => name != "SearchVectors"), // DynamoDB's regular endpoint does not know it either
+            .Select(static type => type.Name[..^"Request".Length]).Distinct(),
     ];
 
     [Theory]

@@ -134,7 +134,15 @@ public sealed class DerivedState(SimulatedCluster cluster)
             if (GlobalIndexKeys.StorageKey(table, index, item) is { } key)
             {
                 writer.Reset();
-                ItemExtracts.WriteProjected(table, index, item, writer);
+                if (index.Vector is null)
+                {
+                    ItemExtracts.WriteProjected(table, index, item, writer);
+                }
+                else
+                {
+                    VectorEntries.Write(table, index, item, writer);
+                }
+
                 uint group = map.GroupOf(GlobalIndexKeys.HashOf(key));
                 expected.Add($"{group} {Convert.ToHexString(key)}", Convert.ToHexString(writer.ToArray()));
             }

@@ -32,4 +32,5 @@ public enum Checker
     Regions,
     Health,
     Clones,
+    Vectors,
 }

@@ -273,6 +273,14 @@ public sealed partial class SimulatedNode
             Journal = forms.Backups?.Journal ?? new(),
             Regions = forms.Regions,
             Kinesis = new() { Endpoint = kinesis },
+            Vectors = new()
+            {
+                UncachedEntriesMax = 2,
+                PageBytes = 256,
+                SliceRowsMax = 6,
+                PendingKeysMax = int.IsOddInteger(Number) ? 1 : 100,
+                Processors = 1 + Number,
+            },
             EntrySizes = !forms.HasLargeTransactions ? EntrySizes.Default
                 : forms.CommitsInOneEntry ? LargeTransactions.Sizes with { TransactionBytes = int.MaxValue }
                 : LargeTransactions.Sizes,

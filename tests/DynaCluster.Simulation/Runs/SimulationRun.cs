@@ -53,12 +53,12 @@ public static class SimulationRun
         CachedRows? cached = cluster.Forms.Caching is null
             ? null
             : new(cluster, await CreateTableAsync(Connect(), RowTable.CreateWithFixedIndex("cached")), report);
+        VectorRows? vectors = await VectorRows.PrepareAsync(cluster, sites, report);
         Nemesis nemesis = new(cluster);
         NetworkNemesis networkNemesis = new(cluster);
-        bool isAlone = cluster.Nodes.Count == 1;
         bool isOver = false;
         Task nemeses = Task.WhenAll(
-            nemesis.RunAsync(), isAlone ? Task.CompletedTask : networkNemesis.RunAsync(),
+            nemesis.RunAsync(), cluster.Nodes.Count == 1 ? Task.CompletedTask : networkNemesis.RunAsync(),
             new NodeFaults(cluster).RunAsync(() => isOver));
         IClusterOperator keeper = IClusterOperator.Start(cluster, Connect());
         Restores? restores = cluster.Forms.Backups is null ? null : new(cluster, Connect(), report);
@@ -84,6 +84,7 @@ public static class SimulationRun
             report.Track("cached rows", [cached?.RunAsync(half)]),
             report.Track("table churn", [churn.RunAsync(operations / OperationsPerTable)]),
             report.Track("Kinesis rows", [streamed?.RunAsync(operations)]),
+            report.Track("vector rows", [vectors?.RunAsync(half)]),
             report.Track("rows", clients.Select(client => client.RunAsync(operations))),
             report.Track("counter", Start(CounterClientCount, _ => counter.RunAsync(Connect(), operations))),
             report.Track("shared rows", Start(SharingClientCount, id => shared.WorkAsync(Connect(), id, half))),
@@ -103,6 +104,7 @@ public static class SimulationRun
             [.. clients.Select(client => client.CheckAllAsync()),
             counter.CheckAllAsync(Connect()), shared.CheckAllAsync(Connect()), indexed.CheckAllAsync(Connect()),
             transfers.CheckAllAsync(Connect()), appends.CheckAllAsync(Connect())]);
+        await (vectors?.CheckAllAsync() ?? Task.CompletedTask);
         await (leases?.CheckAllAsync(Connect()) ?? Task.CompletedTask);
         await (large?.CheckAllAsync() ?? Task.CompletedTask);
         await CheckCaughtUpAsync(cluster);

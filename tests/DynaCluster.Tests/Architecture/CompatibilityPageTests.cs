@@ -14,7 +14,7 @@ public sealed partial class CompatibilityPageTests
     private static partial Regex Row { get; }
 
     [Fact]
-    public void What_the_page_calls_missing_is_refused_and_the_rest_is_served()
+    public void The_page_lists_exactly_the_operations_that_are_served()
     {
         RouterHost host = new();
         DynamoOperation[] served =
@@ -27,10 +27,6 @@ public sealed partial class CompatibilityPageTests
             .ToLookup(row => row.Groups[2].Value == "missing", row => row.Groups[1].Value);
         Assert.Equal(
             served.Select(one => one.Name).Except(["TrentService.DescribeKey"]).Order(), isMissing[false].Order());
-
-        // SearchVectors has another host: the service's ordinary endpoint does not know it either.
-        OperationTable known = new([]);
-        Assert.All(isMissing[true].Where(name => name != "SearchVectors"),
-            name => Assert.NotNull(known.Find($"DynamoDB_20120810.{name}")));
+        Assert.Empty(isMissing[true]);
     }
 }

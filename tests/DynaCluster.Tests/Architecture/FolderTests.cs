@@ -17,7 +17,7 @@ public sealed class FolderTests
         ["DynaCluster.Model"] =
         [
             "Numbers", "Time", "Errors", "Items", "Changes", "Keys", "Tables", "Files", "Encryption", "Flows", "Log",
-            "Quantities", "Topology", Root,
+            "Quantities", "Topology", "Vectors", Root,
         ],
         ["DynaCluster.Protocol"] = ["Api", "Security", "Channels", Root, "Safety"],
         ["DynaCluster.Telemetry"] = ["Metrics", "Graphs", "Alerts", "Traces", "Audit", Root],
@@ -36,13 +36,14 @@ public sealed class FolderTests
         ["DynaCluster.Node"] =
         [
             "Telemetry", "Sequencing", "Items", "Recovery", "Transactions", "Streams", "Indexes", "Expiry", "Regions",
-            "Kinesis", "Splitting", "Groups", "Hosting", "Control", "Runs", "Cluster", "Keys", "Salvage", Root,
+            "Kinesis", "Splitting", "Vectors", "Groups", "Hosting", "Control", "Runs", "Cluster", "Keys", "Salvage",
+            Root,
         ],
         ["DynaCluster.Router"] =
         [
             "Metering", "Messages", "Json", "Parameters", "Owners", "Requests", "Items", "Ranges", "Batches",
             "Transactions", "Codecs", "PartiQl", "Tags", "ResourcePolicies", "Tables", "TimeToLive", "GlobalTables",
-            "Streams",
+            "Streams", "Vectors",
             "Imports", "Recovery", "AutoScaling", "Insights", "Kinesis", "Identity", "BulkPuts", "Forwarding", "Http",
             "Grpc", "Dax", "Seeding", Root,
         ],

@@ -29,8 +29,9 @@ internal static class PolicyBed
     public static string OfSize(int size)
         => Allow(resource: Tables + new string('t', size - Allow(resource: Tables).Length));
 
-    /// <summary>Decides a GetItem of a user who has only this policy.</summary>
-    public static Verdict Decide(string policy, ConditionContext context, string resource = Tables + "orders")
+    /// <summary>Decides a request of a user who has only this policy.</summary>
+    public static Verdict Decide(
+        string policy, ConditionContext context, string resource = Tables + "orders", string action = "GetItem")
     {
         Principal user = new()
         {
@@ -38,7 +39,7 @@ internal static class PolicyBed
             Account = Account,
             Policies = [new("policy", PolicyLayer.Identity, PolicyDocument.Parse(policy, PolicyKind.Identity))],
         };
-        return new PolicyEvaluator(user, PolicyAction.Of("GetItem"), resource, null).Decide(context).Verdict;
+        return new PolicyEvaluator(user, PolicyAction.Of(action), resource, null).Decide(context).Verdict;
     }
 }
 

@@ -7,7 +7,7 @@ import { useAnswer } from './hooks.js'
 import { Grid } from './parts.js'
 import { describeKeys, indexesOf, keysOf } from './schema.js'
 import { definitionsOf, indexOf } from './table-definition.js'
-import { count } from './text.js'
+import { count, countOf } from './text.js'
 
 /** @param {{ table: TableDescription, name: string }} props */
 function Backfill({ table, name }) {
@@ -18,29 +18,43 @@ function Backfill({ table, name }) {
     ${` ${count(done)} of ${count(table.ItemCount)}`}`
 }
 
+/** @param {VectorIndexDescription} index */
+const describeVector = ({ VectorAttribute, Dimensions, DistanceFunction, SearchSchema = [] }) => [
+  `${VectorAttribute.AttributeName} (${countOf(Dimensions, 'dimension')}, ${DistanceFunction})`,
+  ...SearchSchema.map((one) => `${one.AttributeName} (${one.SearchSchemaElementType})`),
+].join(', ')
+
 /** @param {TabProps} props */
 export function Indexes({ table, reload }) {
-  /** @type {(update: object, more?: object) => Promise<void>} */
-  const change = (update, more) =>
-    dynamo('UpdateTable', { TableName: table.TableName, GlobalSecondaryIndexUpdates: [update], ...more }).then(reload)
+  /** @type {(members: object) => Promise<void>} */
+  const change = (members) => dynamo('UpdateTable', { TableName: table.TableName, ...members }).then(reload)
   const { ReadCapacityUnits = 0, WriteCapacityUnits = 0 } = table.ProvisionedThroughput ?? {}
   const blank = { reads: `${ReadCapacityUnits}`, writes: `${WriteCapacityUnits}` }
   const [draft, setDraft] = useState(/** @type {Fields} */ (blank))
   const isProvisioned = ReadCapacityUnits > 0, needs = ['dynamodb:UpdateTable', table.TableName]
   async function create() {
-    await change({ Create: indexOf(draft, isProvisioned) }, { AttributeDefinitions: definitionsOf([draft]) })
+    await change({
+      GlobalSecondaryIndexUpdates: [{ Create: indexOf(draft, isProvisioned) }],
+      AttributeDefinitions: definitionsOf([draft]),
+    })
     setDraft(blank)
   }
-  const rows = indexesOf(table).map(({ IndexName, IndexStatus, Projection, ...index }) => [
+  const indexes = [
+    ...indexesOf(table).map((index) => ({ ...index, kind: index.IndexStatus ? 'global' : 'local',
+      key: describeKeys(keysOf(table, index)), updates: 'GlobalSecondaryIndexUpdates' })),
+    ...(table.VectorIndexes ?? []).map((index) =>
+      ({ ...index, kind: 'vector', key: describeVector(index), updates: 'VectorIndexUpdates' })),
+  ]
+  const rows = indexes.map(({ IndexName, IndexStatus, Projection, ...index }) => [
     IndexName,
-    IndexStatus ? 'global' : 'local',
-    describeKeys(keysOf(table, index)),
+    index.kind,
+    index.key,
     Projection.NonKeyAttributes?.join(', ') ?? Projection.ProjectionType,
     IndexStatus === 'CREATING' ? html`<${Backfill} table=${table} name=${IndexName} />` : IndexStatus ?? 'ACTIVE',
     count(index.ItemCount ?? 0),
     IndexStatus && html`<${DialogButton} key=${IndexName} look="link bad" title="Delete ${IndexName}" verb="Delete"
-      text="Delete" needs=${needs} act=${() => change({ Delete: { IndexName } })}>
-      <p>Queries on this index will fail. The table's items are not deleted.</p>
+      text="Delete" needs=${needs} act=${() => change({ [index.updates]: [{ Delete: { IndexName } }] })}>
+      <p>${index.kind === 'vector' ? 'Searches of' : 'Queries on'} this index will fail. The table's items are not deleted.</p>
     <//>`,
   ])
   return html`

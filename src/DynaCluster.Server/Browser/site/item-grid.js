@@ -19,10 +19,11 @@ const cellOf = (value, isTtl) => value && html`<bdi class="value ${typeOf(value)
   ${isTtl && html`<span class="quiet"> ${expiryText(value)}</span>`}`
 
 /**
+ * `lead` is a first column that is not an attribute.
  * @param {{ label: string, items: Item[], columns: string[], empty?: string, ttl?: string, sorting?: Sorting,
- *   editing?: Editing }} props
+ *   editing?: Editing, lead?: { title: string, cells: string[] } }} props
  */
-export function ItemGrid({ label, items, columns, empty, ttl, sorting, editing }) {
+export function ItemGrid({ label, items, columns, empty, ttl, sorting, editing, lead }) {
   const orders = columns.map((name) =>
     name !== sorting?.name ? undefined : sorting.isDescending ? 'descending' : 'ascending')
   const head = columns.map((name) => {
@@ -31,6 +32,10 @@ export function ItemGrid({ label, items, columns, empty, ttl, sorting, editing }
       onClick=${() => sorting.toggle(name)}>${title}</button>`
   })
   const rows = items.map((item) => columns.map((name) => cellOf(own(item, name), name === ttl)))
+  if (lead) {
+    head.unshift(lead.title)
+    for (const [i, row] of rows.entries()) row.unshift(lead.cells[i])
+  }
   if (!editing) return html`<${Grid} ...${{ label, head, rows, empty, orders }} />`
 
   const { keys, chosen, choose, open } = editing

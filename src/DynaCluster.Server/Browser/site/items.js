@@ -23,6 +23,7 @@ import { useTtlAttribute } from './ttl.js'
 /** @typedef {{ text: string, item?: Item }} Outcome */
 
 const loadEditor = async () => (await import('./editor.js')).Editor
+const loadSimilar = async () => (await import('./similar.js')).Similar
 
 /** @param {{ outcome: Outcome, close: () => void }} props */
 function Confirmation({ outcome, close }) {
@@ -49,6 +50,7 @@ export function Items({ table, reload, query }) {
   const [chosen, choose] = useState(/** @type {Item[]} */ ([]))
   const [draft, setDraft] = useState(/** @type {Draft?} */ (null))
   const [outcome, setOutcome] = useState(/** @type {Outcome?} */ (null))
+  const [example, setExample] = useState(/** @type {Item?} */ (null))
   const opening = useAction(), ttl = useTtlAttribute(TableName)
   const readDenial = useDenial(['dynamodb:GetItem', TableName])
 
@@ -101,6 +103,7 @@ export function Items({ table, reload, query }) {
   return html`
     <${SearchForm} ...${{ table, search, run }} />
     ${outcome && !draft && html`<${Confirmation} outcome=${outcome} close=${() => setOutcome(null)} />`}
+    ${example && html`<${Lazy} load=${loadSimilar} table=${table} row=${example} close=${() => setExample(null)} />`}
     ${readDenial && html`<p class="quiet">Items cannot be opened. ${readDenial.reason}</p>`}
     <${Problem} error=${opening.error} />
     <${Results} name=${TableName} ...${{ reader, keys, query, ttl }}
@@ -112,6 +115,8 @@ export function Items({ table, reload, query }) {
       <//>
       ${chosen.length === 1
         && html`<${Button} needs=${put} onClick=${() => open(chosen[0], true)}>Duplicate selected<//>`}
+      ${table.VectorIndexes && html`<${Button} disabled=${chosen.length !== 1} title="Select one item first."
+        needs=${['dynamodb:GetItem', TableName]} onClick=${() => setExample(chosen[0])}>Find similar items<//>`}
     <//>
     ${reader.units > 0 && html`<${Folded} summary="Copy as AWS CLI command" content=${command} />`}
     ${draft && html`<${Lazy} load=${loadEditor} ...${{ table, ttl, saved }} item=${draft.item} isNew=${draft.isNew}

@@ -21,6 +21,9 @@ export const itemName = (keyNames, item) => keyNames.map((name) => preview(item[
 export const describeKeys = (keys) => keys.map(({ name, type }) => `${name} (${type})`).join(', ')
 /** @param {TableDescription} table */
 export const indexesOf = (table) => [...table.GlobalSecondaryIndexes ?? [], ...table.LocalSecondaryIndexes ?? []]
+/** The name of a vector index's HASH attribute. @param {VectorIndexDescription} index */
+export const hashOf = (index) =>
+  index.SearchSchema?.find((one) => one.SearchSchemaElementType === 'HASH')?.AttributeName
 
 /** @param {string} TableName */
 export const describeTable = async (TableName) => (await dynamo('DescribeTable', { TableName })).Table

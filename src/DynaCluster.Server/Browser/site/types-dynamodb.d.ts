@@ -13,10 +13,15 @@ type IndexDescription = Keyed & {
   IndexName: string, IndexStatus?: string, ItemCount?: number,
   Projection: { ProjectionType: string, NonKeyAttributes?: string[] },
 }
+type VectorIndexDescription = Omit<IndexDescription, 'KeySchema'> & {
+  VectorAttribute: { AttributeName: string }, Dimensions: number, DistanceFunction: string,
+  SearchSchema?: { AttributeName: string, SearchSchemaElementType: string }[],
+}
 type TableDescription = Keyed & {
   TableName: string, TableId: string, TableArn: string, TableStatus: string, ItemCount: number, TableSizeBytes: number,
   AttributeDefinitions: { AttributeName: string, AttributeType: KeyAttributeType }[],
   GlobalSecondaryIndexes?: IndexDescription[], LocalSecondaryIndexes?: IndexDescription[],
+  VectorIndexes?: VectorIndexDescription[],
   ProvisionedThroughput?: Throughput, Replicas?: { RegionName: string }[],
   MultiRegionConsistency?: string, GlobalTableWitnesses?: { RegionName: string }[],
   StreamSpecification?: { StreamEnabled: boolean, StreamViewType: string }, LatestStreamArn?: string,
@@ -48,6 +53,7 @@ type DynamoResponses = Record<'Scan' | 'Query' | 'ExecuteStatement', ItemPage> &
   ListBackups: { BackupSummaries?: BackupSummary[], LastEvaluatedBackupArn?: string },
   ListTables: { TableNames: string[], LastEvaluatedTableName?: string },
   ListTagsOfResource: { Tags?: Tag[], NextToken?: string },
+  SearchVectors: { SearchResults: { Item: Item, Score: number }[] },
 } & Record<
   | 'CreateTable' | 'DeleteBackup' | 'DeleteItem' | 'DeleteTable' | 'PutItem' | 'TagResource' | 'UntagResource'
   | 'UpdateContinuousBackups' | 'UpdateContributorInsights' | 'UpdateItem' | 'UpdateTable' | 'UpdateTimeToLive'

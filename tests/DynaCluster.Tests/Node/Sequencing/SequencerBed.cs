@@ -1,10 +1,13 @@
 using System.Security.Cryptography;
 using System.Text;
+using DynaCluster.Consensus;
 using DynaCluster.Expressions;
 using DynaCluster.Model;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Numbers;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Expiry;
+using DynaCluster.Node.Groups;
 using DynaCluster.Node.Items;
 using DynaCluster.Node.Regions;
 using DynaCluster.Node.Sequencing;
@@ -188,6 +191,16 @@ internal sealed class SequencerBed : IDisposable
         },
         table,
         gathered);
+
+    /// <summary>A replica whose background tasks do not run.</summary>
+    public GroupReplica CreateReplica(uint group) => new(new ReplicaIdentity(default, group, 1), Core)
+    {
+        Retention = new ChangeRetention(State, GroupClock.Of(Time)) { Confirmed = static _ => null },
+        Regions = Regions,
+        Splitter = new(Core, static () => new Random(1), static () => false),
+        VectorCodes = new(Core, new(0, static _ => { }, Time), new()),
+        Memory = new(Limits.RequestMemoryBytesMin, Time),
+    };
 
     public void Dispose()
     {

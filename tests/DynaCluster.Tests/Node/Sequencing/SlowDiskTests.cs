@@ -71,12 +71,7 @@ public sealed class SlowDiskTests
         {
             bed.Log.CommitsAtOnce = true;
             await bed.PutAsync(NodeItems.Item("a", 1));
-            GroupReplica replica = new(new ReplicaIdentity(default, 1, 1), bed.Core)
-            {
-                Retention = new ChangeRetention(bed.State, GroupClock.Of(bed.Time)) { Confirmed = static _ => null },
-                Regions = bed.Regions,
-                Splitter = new(bed.Core, static () => new Random(1), static () => false),
-            };
+            GroupReplica replica = bed.CreateReplica(1);
             Target target = new() { Group = 1, Table = bed.Definition.Id };
             TaskCompletionSource disk = new();
             (bed.Disk.Released, bed.Engine.Misses) = (disk.Task, static () => true);

@@ -48,13 +48,7 @@ internal sealed class TransactionBed : IPartitionChannel
         _beds = beds;
         _keys = [.. Enumerable.Range(1, beds.Length).Select(group => Enumerable.Range(0, 1000)
             .Select(static number => $"key-{number}").First(key => Map.GroupOf(HashOf(key)) == group))];
-        _replicas = [.. beds.Select(static (bed, at) => new GroupReplica(
-            new ReplicaIdentity(default, (uint)at + 1, 1), bed.Core)
-        {
-            Retention = new ChangeRetention(bed.State, GroupClock.Of(bed.Time)) { Confirmed = static _ => null },
-            Regions = bed.Regions,
-            Splitter = new(bed.Core, static () => new Random(1), static () => false),
-        })];
+        _replicas = [.. beds.Select(static (bed, at) => bed.CreateReplica((uint)at + 1))];
     }
 
     public static PartitionMap Map { get; } = new([(1u, 0ul), (2u, 1ul << 62), (3u, 1ul << 63)]);

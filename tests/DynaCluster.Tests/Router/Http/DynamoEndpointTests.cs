@@ -189,7 +189,7 @@ public sealed class DynamoEndpointTests
     [InlineData("DynamoDB_20111205.GetItem")]
     [InlineData("ListTables")]
     [InlineData("")]
-    [InlineData("DynamoDB_20120810.SearchVectors")]
+    [InlineData("DynamoDB_20120810.SearchImages")]
     public async Task An_unknown_target_is_an_unknown_operation(string target)
     {
         DoorAnswer answer = await _host.SendAsync(request =>

@@ -22,7 +22,7 @@ public sealed class RightsTests : IDisposable
         foreach (string target in OperationTable.Of(_bed.Router.Context).Targets)
         {
             string name = target.Split('.')[1];
-            bool reads = new[] { "Get", "Describe", "List", "Query", "Scan" }.Any(name.Contains);
+            bool reads = new[] { "Get", "Describe", "List", "Query", "Scan", "Search" }.Any(name.Contains);
             Assert.Equal((name, reads), (name, (Rights.Find(target) ?? Rights.Find(name))?.IsReadOnly));
             Assert.Equal(Unsigned, (await _bed.SendAsync(_bed.Request(null, target))).Error);
             if (Rights.Find(target) is { } other) // it is signed for its own service, which this bed does not do

@@ -113,7 +113,7 @@ public sealed class EntryTests
     public void Hazard18_an_entry_for_newer_readers_is_refused()
     {
         byte[] entry = Barrier();
-        entry[2] = 10;
+        entry[2] = EntryFormat.Reader + 1;
         Assert.Contains("Start the newer version",
             Assert.Throws<UnreadableEntryException>(() => new EntryReader(entry)).Message);
     }
