@@ -29,6 +29,7 @@ Use from outside
   local               DynamoDB Local's flags, --health, and dyna through the HTTP port.
   backups             Backups, restores and exports under kills and archive faults, also with S3. Installs SeaweedFS.
   terraform           OpenTofu with the AWS provider against three regions. Needs micromamba.
+  vectors             Vector indexes through splits, crashes, key rotation, restores, regions, seeds and dyna.
   kinesis             Kinesis destinations against kinesalite, with leader kills and outages. Needs node.
   encryption          Conformance and chaos with a master key, and kill -9 during conversions and rotations. The optional
                       argument is the minutes of chaos (0.5).
@@ -181,6 +182,9 @@ suite_lint() {
   sed -n '/^on: push/,/make test/p' docs/how-to/test-in-containers.md | actionlint -
   artifacts/python/bin/mypy --strict --cache-dir artifacts/mypy deploy/python/dynacluster deploy/release/packages.py \
     src/DynaCluster.Cli/Triggers/lambda_host.py
+  artifacts/python/bin/mypy --strict --cache-dir artifacts/mypy --ignore-missing-imports \
+    bench/DynaCluster.Bench/Vectors/faiss_peer.py
+  compile build bench/DynaCluster.Embeddings -p:RunAnalyzers=true -v q --nologo # the solution does not have it
   (cd tests/console && npm ci --no-audit --no-fund --loglevel=error >/dev/null && node_modules/.bin/tsc)
   npm ci --prefix samples/Orders --no-audit --no-fund --loglevel=error >/dev/null
   tests/console/node_modules/.bin/tsc --project samples/Orders
@@ -202,6 +206,8 @@ suite_migration() {
 suite_local() {
   run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=local
 }
+
+suite_vectors() { run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=vectors "$@"; }
 
 suite_triggers() {
   needs node npm python3

@@ -51,6 +51,7 @@ internal static class DenyRoutes
         ("Query", "", $"{Named},`KeyConditionExpression`:`pk = :k`,{Value}"),
         ("Query", "index", $"{Indexed},`KeyConditionExpression`:`v = :k`,{Value}"),
         ("Scan DescribeContributorInsights UpdateContributorInsights", "index", Indexed),
+        ("SearchVectors", "index", $"{Indexed},`TopK`:1,`SearchVector`:[]"),
         ("BatchGetItem", "", $"`RequestItems`:{{`$name`:{{`Keys`:[{Key}]}}}}"),
         ("BatchWriteItem", "", $"`RequestItems`:{{`$name`:[{{`PutRequest`:{{`Item`:{Key}}}}}]}}"),
         ("TransactGetItems", "", $"`TransactItems`:[{{`Get`:{{{Keyed}}}}}]"),

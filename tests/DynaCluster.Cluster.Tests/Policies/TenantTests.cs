@@ -38,7 +38,7 @@ public sealed class TenantTests(PolicyServer server)
 
     /// <summary>They name no partition key. RoleTests covers AssumeRole, and reflection reveals only the API.</summary>
     private const string Denied = """
-        Scan CreateTable DescribeTable ListTables UpdateTable DeleteTable DescribeLimits DescribeEndpoints
+        Scan SearchVectors CreateTable DescribeTable ListTables UpdateTable DeleteTable DescribeLimits DescribeEndpoints
         DescribeTimeToLive UpdateTimeToLive DescribeContinuousBackups UpdateContinuousBackups CreateBackup
         DescribeBackup ListBackups DeleteBackup RestoreTableFromBackup RestoreTableToPointInTime
         ExportTableToPointInTime DescribeExport ListExports ImportTable DescribeImport ListImports ListTagsOfResource

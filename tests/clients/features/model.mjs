@@ -64,7 +64,6 @@ for (const [name, service] of [['client-dynamodb', 'DynamoDB'], ['client-dynamod
   }
 
   for (const operation of Object.keys(sdk).flatMap((one) => one.match(/^([A-Z]\w+)Command$/)?.[1] ?? [])) {
-    if (operation === 'SearchVectors') continue // DynamoDB's regular endpoint does not know it either
     test(`${service} ${operation} is known with all its members and values`, async () => {
       async function send(body) {
         for (const [member, value] of Object.entries(needed[operation] ?? {})) {

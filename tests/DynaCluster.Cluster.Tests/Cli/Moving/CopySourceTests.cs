@@ -10,21 +10,25 @@ namespace DynaCluster.Cluster.Tests.Cli.Moving;
 public sealed class CopySourceTests(MovingServer target) : IClassFixture<MovingServer>
 {
     [Fact(Explicit = true)]
-    public async Task Unsupported_features_are_named_and_index_key_violations_are_copied()
+    public async Task Indexes_and_index_key_violations_are_copied_and_later_differences_are_named()
     {
         using MockTable source = new("features");
         source.Description["AttributeDefinitions"] = JsonNode.Parse("""
             [{"AttributeName":"pk","AttributeType":"N"},{"AttributeName":"v","AttributeType":"S"},
              {"AttributeName":"category","AttributeType":"S"}]
             """);
-        source.Description["VectorIndexes"] = JsonNode.Parse("""[{"IndexName":"similar"}]""");
+        source.Description["VectorIndexes"] = JsonNode.Parse("""
+            [{"IndexName":"similar","VectorAttribute":{"AttributeName":"emb"},"Dimensions":2,
+              "DistanceFunction":"COSINE","Projection":{"ProjectionType":"ALL"}}]
+            """);
         source.Description["GlobalSecondaryIndexes"] = JsonNode.Parse("""
             [{"IndexName":"by-v","KeySchema":[{"AttributeName":"v","KeyType":"HASH"}],
               "Projection":{"ProjectionType":"ALL"}}]
             """);
         source.Put(1);
         string copy = $"copy --from {source.Service.Url} features";
-        Assert.Contains("without vector indexes (similar)", (await target.RunAsync(copy)).Errors);
+        Assert.Equal(0, (await target.RunAsync(copy)).Code);
+        Assert.Contains("similar", await target.DynaAsync("table describe features"));
         source.Put(2);
         source.Stream.Disable();
         source.Description["GlobalSecondaryIndexes"] = null;

@@ -47,6 +47,39 @@ public sealed class StrongTableTests(StrongLab lab) : IClassFixture<StrongLab>
     }
 
     [Fact(Explicit = true)]
+    public async Task Every_region_searches_a_vector_index_that_was_there_before_or_is_added_later()
+    {
+        const string Table = "vectors";
+        static string Index(string name) => $$$"""
+            `VectorIndexUpdates`:[{`Create`:{`IndexName`:`{{{name}}}`,`VectorAttribute`:{`AttributeName`:`emb`},
+            `Dimensions`:1,`DistanceFunction`:`DOT_PRODUCT`,`Projection`:{`ProjectionType`:`ALL`}} }]
+            """;
+        static string Put(int key)
+            => $"`Item`:{{`pk`:{{`S`:`{key}`}},`sk`:{{`N`:`0`}},`emb`:{{`L`:[{{`N`:`{key}`}}]}}}}";
+        static Task UntilScoresAsync(StrongRegion region, string index, string scores)
+            => Eventually.IsSoAsync($"{index} in {region.Name} returns {scores}", async () =>
+            {
+                JsonNode body = (await region.CallAsync(
+                    "SearchVectors", Table, $"`IndexName`:`{index}`,`TopK`:9,`SearchVector`:[{{`N`:`1`}}]")).Body;
+                return string.Join(' ', body["SearchResults"]?.AsArray().Select(static one => one!["Score"]) ?? [])
+                    == scores ? null : body.ToJsonString();
+            });
+
+        await lab.Us.CreateAsync(Table);
+        await lab.Us.DoAsync("PutItem", Table, Put(1));
+        await lab.Us.DoAsync("UpdateTable", Table, Index("early"));
+        await UntilScoresAsync(lab.Us, "early", "1.0");
+        await lab.ConvertAsync(Table);
+        await lab.Eu.DoAsync("PutItem", Table, Put(2));
+        Assert.Contains("Invalid size", await lab.Ap.FailAsync("PutItem", Table, Put(3).Replace("[", "[{`N`:`0`},")));
+        await lab.Ap.DoAsync("UpdateTable", Table, Index("late"));
+        await Task.WhenAll(
+            from region in lab.Regions
+            from index in new[] { "early", "late" }
+            select UntilScoresAsync(region, index, "2.0 1.0"));
+    }
+
+    [Fact(Explicit = true)]
     public async Task HazardG06_every_stream_has_each_increment_of_all_regions_in_order()
     {
         const string Table = "counter";
