@@ -12,6 +12,7 @@ using DynaCluster.Bench.Expiry;
 using DynaCluster.Bench.Logs;
 using DynaCluster.Bench.Production;
 using DynaCluster.Bench.Regions;
+using DynaCluster.Bench.Vectors;
 using DynaCluster.Processes;
 
 Option<int> pairs = new("--pairs") { Description = "Number of pairs of runs.", DefaultValueFactory = _ => 5 };
@@ -278,6 +279,7 @@ RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared w
     clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog, trigger, checks,
     DiskCommand.Create(pairs, seconds, Exit, GraphFile), production.CreateProduction(seconds), production.CreateScale(),
     production.CreateRegression(seconds), production.CreateInterference(seconds),
+    VectorCommand.Create(pairs, seconds, Exit, GraphFile),
 };
 return await root.Parse(args).InvokeAsync();
 

@@ -60,10 +60,13 @@ internal sealed class Target : IAsyncDisposable
 
     /// <summary>The sum of a series of /metrics over all its labels.</summary>
     /// <param name="name">How its name begins.</param>
-    public async Task<double> MetricAsync(string name)
+    public Task<double> MetricAsync(string name) => MetricAsync(Admin, name);
+
+    /// <inheritdoc cref="MetricAsync(string)"/>
+    public static async Task<double> MetricAsync(string admin, string name)
     {
         using HttpClient http = new();
-        string text = await http.GetStringAsync(new Uri(Admin + "/metrics"));
+        string text = await http.GetStringAsync(new Uri(admin + "/metrics"));
         return text.Split('\n')
             .Where(l => l.StartsWith(name, StringComparison.Ordinal))
             .Sum(l => double.Parse(l[(l.LastIndexOf('}') + 1)..].Trim().Split(' ')[0], CultureInfo.InvariantCulture));
