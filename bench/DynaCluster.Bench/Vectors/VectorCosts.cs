@@ -17,14 +17,14 @@ internal sealed class VectorCosts(Embeddings data, int items, int pairs, TimeSpa
             & await CompareWritesAsync(server) & await CompareTenantsAsync(server) & await ComparePutsAsync(server);
     }
 
-    /// <summary>The codes of three times the items do not fit into the smallest memory limit.</summary>
+    /// <summary>The codes of six times the default items do not fit into the smallest memory limit.</summary>
     public async Task<bool> CheckMemoryAsync()
     {
         await using VectorServer server = await VectorServer.StartAsync(data, "--memory", $"{MemoryShares.LimitMin}");
         await server.CreateAsync(Table);
-        await server.LoadAsync(Table, 0, 3 * items);
+        await server.LoadAsync(Table, 0, 6 * items);
         await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => server.RepeatSearchesAsync(Table, pairs * time)));
-        double codes = await server.MetricAsync("dynacluster_vector_codes") / (3.0 * items * Embeddings.Dimensions);
+        double codes = await server.MetricAsync("dynacluster_vector_codes") / (6.0 * items * Embeddings.Dimensions);
         double ratio = (double)ProcessMeter.PeakResidentBytes(server.Id) / MemoryShares.LimitMin;
         return Footprint.Judge(
             ratio <= 1.3, $"peak memory with room for {codes:P0} of the codes: {ratio:F2} x the limit (target 1.3)");

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Runtime.Intrinsics;
 using DynaCluster.Model.Tables;
 
@@ -14,53 +15,39 @@ public static class VectorScores
     public static float Of(VectorDistance distance, ReadOnlySpan<float> query, ReadOnlySpan<float> vector)
     {
         Invariant.That(query.Length == vector.Length);
-        Sum products = default, querySquares = default, squares = default;
+        Vector256<double> products = default, querySquares = default, squares = default;
         for (int at = 0; at < query.Length; at += Step)
         {
-            Quad q = new(query[at..]), v = new(vector[at..]);
+            Vector256<double> q = Widen(query[at..]), v = Widen(vector[at..]);
             if (distance == VectorDistance.Euclidean)
             {
-                Quad difference = new(q.Low - v.Low, q.High - v.High);
-                squares.Add(difference, difference);
+                squares += (q - v) * (q - v);
                 continue;
             }
 
-            products.Add(q, v);
-            if (distance == VectorDistance.Cosine)
-            {
-                querySquares.Add(q, q);
-                squares.Add(v, v);
-            }
+            products += q * v;
+            querySquares += q * q;
+            squares += v * v;
         }
 
+        double lengths = Math.Sqrt(Total(querySquares) * Total(squares));
         double score = distance switch
         {
-            VectorDistance.Euclidean => Math.Sqrt(squares.Total),
-            VectorDistance.DotProduct => products.Total,
-            _ when querySquares.Total == 0 || squares.Total == 0 => 1,
-            _ => Math.Clamp(1 - (products.Total / Math.Sqrt(querySquares.Total * squares.Total)), 0, 2),
+            VectorDistance.Euclidean => Math.Sqrt(Total(squares)),
+            VectorDistance.DotProduct => Total(products),
+            _ => lengths == 0 ? 1 : Math.Clamp(1 - (Total(products) / lengths), 0, 2),
         };
         return (float)Math.Clamp(score, float.MinValue, float.MaxValue) + 0f;
     }
 
-    /// <summary>Four floats as doubles. Zeros follow the end of a vector.</summary>
-    private readonly record struct Quad(Vector128<double> Low, Vector128<double> High)
-    {
-        public Quad(ReadOnlySpan<float> from)
-            : this(default, default)
-            => (Low, High) = Vector128.Widen(from.Length >= Step
-                ? Vector128.Create(from)
-                : Vector128.Create(from[0], from.Length > 1 ? from[1] : 0, from.Length > 2 ? from[2] : 0, 0));
-    }
+    /// <summary>The first four floats as doubles. Zeros follow the end of a vector.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector256<double> Widen(ReadOnlySpan<float> from)
+        => Vector256.WidenLower((from.Length >= Step
+            ? Vector128.Create(from)
+            : Vector128.Create(from[0], from.Length > 1 ? from[1] : 0, from.Length > 2 ? from[2] : 0, 0))
+                .ToVector256());
 
-    private struct Sum
-    {
-        private Vector128<double> _low;
-        private Vector128<double> _high;
-
-        public readonly double Total => Vector128.Sum(_low + _high);
-
-        public void Add(Quad left, Quad right)
-            => (_low, _high) = (_low + (left.Low * right.Low), _high + (left.High * right.High));
-    }
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static double Total(Vector256<double> sums) => Vector128.Sum(sums.GetLower() + sums.GetUpper());
 }

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Numerics;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using DynaCluster.Expressions;
@@ -18,7 +19,8 @@ internal sealed class CodeSlice(CodeSpace space, VectorMemory memory, int rowsMa
 
     /// <summary>The lock is never disposed of, because a search may find the slice after it has been freed.</summary>
     private readonly ReaderWriterLockSlim _lock = new();
-    private readonly NativeBuffer _codes = new(memory);
+    private readonly NativeBuffer _highNibbles = new(memory);
+    private readonly NativeBuffer _lowNibbles = new(memory);
     private readonly NativeBuffer _terms = new(memory);
     private readonly NativeBuffer _labels = new(memory);
 
@@ -72,8 +74,7 @@ internal sealed class CodeSlice(CodeSpace space, VectorMemory memory, int rowsMa
             key.CopyTo(_text.As<byte>()[label.At..]);
             filterValues.CopyTo(_text.As<byte>()[(label.At + key.Length)..]);
             _labels.As<Label>()[row] = label;
-            _terms.As<RowTerms>()[row] =
-                space.Encode(vector, _codes.As<sbyte>().Slice(row * space.Stride, space.Stride));
+            _terms.As<RowTerms>()[row] = space.Encode(vector, RowOf(_highNibbles, row), RowOf(_lowNibbles, row));
             Count = Math.Max(Count, row + 1);
             return true;
         }
@@ -98,7 +99,7 @@ internal sealed class CodeSlice(CodeSpace space, VectorMemory memory, int rowsMa
     public int? Search(CodeQuery query, EntryScorer scorer)
     {
         _lock.EnterReadLock();
-        float[] rented = ArrayPool<float>.Shared.Rent(Count);
+        float[] rented = ArrayPool<float>.Shared.Rent(2 * Count);
         try
         {
             if (_isFreed)
@@ -107,7 +108,14 @@ internal sealed class CodeSlice(CodeSpace space, VectorMemory memory, int rowsMa
             }
 
             Span<float> bounds = rented.AsSpan(0, Count);
-            ComputeBounds(query, bounds);
+            Span<int> products = MemoryMarshal.Cast<float, int>(rented.AsSpan(Count, Count));
+            ComputeBounds(query, products, bounds);
+            if (scorer.Worst is null)
+            {
+                ScoreBest(scorer.TopK, query, scorer, bounds); // their scores rule out most other rows
+            }
+
+            TightenBounds(query, query.FloorOf(scorer.Worst), products, bounds);
             for (int count = 2 * scorer.TopK; ScoreBest(count, query, scorer, bounds); count *= 4)
             {
                 // Most searches end within the first round, which spares them from sorting all rows.
@@ -127,21 +135,51 @@ internal sealed class CodeSlice(CodeSpace space, VectorMemory memory, int rowsMa
     {
         _lock.EnterWriteLock();
         _isFreed = true;
-        _codes.Dispose();
+        _highNibbles.Dispose();
+        _lowNibbles.Dispose();
         _terms.Dispose();
         _labels.Dispose();
         _text.Dispose();
         _lock.ExitWriteLock();
     }
 
-    private void ComputeBounds(CodeQuery query, Span<float> bounds)
+    /// <returns>The first row from this one on whose bound reaches the floor, or the number of rows.</returns>
+    private static int NextCandidate(ReadOnlySpan<float> bounds, int row, float floor)
     {
-        Span<int> products = MemoryMarshal.Cast<float, int>(bounds);
-        CodeKernels.Multiply(_codes.As<sbyte>(), query.Words, products);
+        while (row + Vector<float>.Count <= bounds.Length
+            && !Vector.GreaterThanOrEqualAny(new Vector<float>(bounds[row..]), new Vector<float>(floor)))
+        {
+            row += Vector<float>.Count;
+        }
+
+        while (row < bounds.Length && !(bounds[row] >= floor))
+        {
+            row++;
+        }
+
+        return row;
+    }
+
+    private Span<ushort> RowOf(NativeBuffer nibbles, int row)
+        => nibbles.As<ushort>().Slice(row * space.Lanes, space.Lanes);
+
+    private void ComputeBounds(CodeQuery query, Span<int> products, Span<float> bounds)
+    {
+        CodeKernels.Multiply(_highNibbles.As<ushort>(), query.Words, products);
         ReadOnlySpan<RowTerms> terms = _terms.As<RowTerms>()[..bounds.Length];
         for (int row = 0; row < bounds.Length; row++)
         {
             bounds[row] = query.BoundOf(terms[row], products[row]);
+        }
+    }
+
+    /// <summary>Adds the low nibbles to the bounds that reach the floor.</summary>
+    private void TightenBounds(CodeQuery query, float floor, ReadOnlySpan<int> products, Span<float> bounds)
+    {
+        for (int row = -1, low = 0; (row = NextCandidate(bounds, row + 1, floor)) < bounds.Length;)
+        {
+            CodeKernels.Multiply(RowOf(_lowNibbles, row), query.Words, new Span<int>(ref low));
+            bounds[row] = query.BoundOf(_terms.As<RowTerms>()[row], products[row], low);
         }
     }
 
@@ -151,13 +189,8 @@ internal sealed class CodeSlice(CodeSpace space, VectorMemory memory, int rowsMa
     {
         PriorityQueue<int, float> best = new();
         float floor = query.FloorOf(scorer.Worst);
-        for (int row = 0; row < bounds.Length; row++)
+        for (int row = -1; (row = NextCandidate(bounds, row + 1, floor)) < bounds.Length;)
         {
-            if (!(bounds[row] >= floor))
-            {
-                continue;
-            }
-
             if (!scorer.Filter.IsEmpty && !ConditionEvaluator.Evaluate(scorer.Filter, FilterValuesOf(row)))
             {
                 bounds[row] = float.NaN;
@@ -196,8 +229,8 @@ internal sealed class CodeSlice(CodeSpace space, VectorMemory memory, int rowsMa
     {
         long wanted = Math.Min(rowsMax, Math.Max(FirstRows, rows + (rows / 4)));
         bool Grow(NativeBuffer buffer, long rowBytes) => buffer.TryGrow(rows * rowBytes, wanted * rowBytes, isBuilding);
-        return Grow(_codes, space.Stride) && Grow(_terms, Unsafe.SizeOf<RowTerms>())
-            && Grow(_labels, Unsafe.SizeOf<Label>())
+        return Grow(_highNibbles, space.Stride / 2) && Grow(_lowNibbles, space.Stride / 2)
+            && Grow(_terms, Unsafe.SizeOf<RowTerms>()) && Grow(_labels, Unsafe.SizeOf<Label>())
             && _text.TryGrow(textLength, Math.Max(BytesMax / 1024, textLength + (textLength / 4)), isBuilding);
     }
 

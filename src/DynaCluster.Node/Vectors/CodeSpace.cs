@@ -1,5 +1,6 @@
 using System.Numerics;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using DynaCluster.Model.Tables;
 
 namespace DynaCluster.Node.Vectors;
@@ -9,10 +10,11 @@ namespace DynaCluster.Node.Vectors;
 /// <param name="Offset">The part of the similarity that does not depend on the query. It is infinite if the row must
 /// always be scored exactly, and NaN if its entry was deleted.</param>
 /// <param name="Error">The length of the difference between the vector and its codes.</param>
-/// <param name="Length">The length of the vector that the codes stand for.</param>
-internal readonly record struct RowTerms(float Scale, float Offset, float Error, float Length)
+/// <param name="CoarseError">The same for the high nibbles of its codes alone.</param>
+/// <param name="Length">The length of the vector, plus the larger of the two errors.</param>
+internal readonly record struct RowTerms(float Scale, float Offset, float Error, float CoarseError, float Length)
 {
-    public static RowTerms Deleted => new(0, float.NaN, 0, 0);
+    public static RowTerms Deleted => new(0, float.NaN, 0, 0, 0);
 }
 
 /// <summary>A search vector, encoded for the rows of one <see cref="CodeSpace"/>.</summary>
@@ -23,10 +25,16 @@ internal readonly record struct RowTerms(float Scale, float Offset, float Error,
 internal sealed record CodeQuery(
     VectorDistance Distance, short[] Words, float Step, float Length, float Error, double Shift)
 {
-    /// <summary>No vector with these terms and this product of codes and words is more similar.</summary>
+    private readonly long _wordSum = Words.Sum(static word => word);
+
+    /// <summary>No vector with these terms and this product of high nibbles and words is more similar.</summary>
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
-    public float BoundOf(in RowTerms row, int product)
-        => (product * Step * row.Scale) + row.Offset + (row.Error * Length) + (row.Length * Error);
+    public float BoundOf(in RowTerms row, int high)
+        => BoundOf(row, unchecked((16L * high) - (CodeSpace.CoarseZero * _wordSum)), row.CoarseError);
+
+    /// <summary>The tighter bound that the product of the low nibbles allows.</summary>
+    public float BoundOf(in RowTerms row, int high, int low)
+        => BoundOf(row, (16L * high) + low - (CodeSpace.Zero * _wordSum), row.Error);
 
     /// <summary>A row whose bound is below the result has a score that is worse than this one, even after rounding.
     /// </summary>
@@ -46,19 +54,30 @@ internal sealed record CodeQuery(
         };
         return MathF.BitDecrement((float)(similarity - Shift));
     }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private float BoundOf(in RowTerms row, long product, float error)
+        => (product * Step * row.Scale) + row.Offset + (error * Length) + (row.Length * Error);
 }
 
 /// <summary>
-/// Encodes vectors as one signed byte for each dimension, relative to a centre c. The similarity of a vector x and a
+/// Encodes vectors as one byte for each dimension, relative to a centre c. The similarity of a vector x and a
 /// query q is their dot product, after normalising for COSINE, or minus half their squared distance. Either is
 /// (x - c)·(q - c), plus a term of x alone and a term of q alone. Only that product is estimated, and the
-/// Cauchy-Schwarz inequality bounds its error. Immutable.
+/// Cauchy-Schwarz inequality bounds its error. The high and the low nibbles of the codes are separate rows, because the
+/// high ones alone rule out most vectors. Immutable.
 /// </summary>
 internal sealed class CodeSpace
 {
     /// <summary>Relative to the terms of a bound, this exceeds all rounding in it and in a score (hazard V11).
     /// </summary>
     public const double Margin = 2e-6;
+
+    /// <summary>The code of 0. It is in the middle of the codes with its high nibble, so that this is exact too.
+    /// </summary>
+    public const int Zero = CoarseZero + 8;
+
+    public const int CoarseZero = 128;
 
     /// <summary>Products of two such lengths fit into a float.</summary>
     private const double SafeLengthMax = 1e15;
@@ -67,7 +86,7 @@ internal sealed class CodeSpace
     private const double Underflow = 1e-28;
 
     private readonly VectorDistance _distance;
-    private readonly double[] _centre;
+    private readonly Vector<double>[] _centre;
     private readonly double _centreLength;
 
     /// <param name="samples">The centre is their mean.</param>
@@ -75,12 +94,12 @@ internal sealed class CodeSpace
     {
         _distance = vector.Distance;
         Stride = (vector.Dimensions + CodeKernels.Block - 1) / CodeKernels.Block * CodeKernels.Block;
-        _centre = new double[Stride];
-        double[] mean = new double[Stride], sample = new double[Stride];
+        _centre = new Vector<double>[Stride / Vector<double>.Count];
+        Vector<double>[] mean = new Vector<double>[_centre.Length], sample = new Vector<double>[_centre.Length];
         foreach (float[] one in samples)
         {
             Centre(one, sample);
-            for (int i = 0; i < Stride; i++)
+            for (int i = 0; i < mean.Length; i++)
             {
                 mean[i] += sample[i] / samples.Count;
             }
@@ -90,39 +109,51 @@ internal sealed class CodeSpace
         (_centre, _centreLength) = length < SafeLengthMax / 2 ? (mean, length) : (_centre, 0);
     }
 
-    /// <summary>The codes of a row, including the zeros that follow the last dimension.</summary>
+    /// <summary>The codes of a vector, including those that fill its last block.</summary>
     public int Stride { get; }
 
+    /// <summary>The length of a row of nibbles.</summary>
+    public int Lanes => Stride / CodeKernels.NibblesPerLane;
+
     [SkipLocalsInit]
-    public RowTerms Encode(ReadOnlySpan<float> vector, Span<sbyte> codes)
+    public RowTerms Encode(ReadOnlySpan<float> vector, Span<ushort> high, Span<ushort> low)
     {
-        Span<double> centred = stackalloc double[Stride];
-        Span<double> levels = stackalloc double[Stride];
+        Span<Vector<double>> centred = stackalloc Vector<double>[_centre.Length];
+        Span<Vector<double>> levels = stackalloc Vector<double>[_centre.Length];
         Centre(vector, centred);
         double length = Math.Sqrt(Dot(centred, centred));
         if (length > SafeLengthMax)
         {
-            codes.Clear();
-            return new RowTerms(0, float.PositiveInfinity, 0, 0);
-        }
-
-        (float scale, double error) = Quantize(centred, sbyte.MaxValue, levels);
-        for (int i = 0; i < levels.Length; i++)
-        {
-            codes[i] = double.ConvertToIntegerNative<sbyte>(levels[i]);
+            high.Clear();
+            low.Clear();
+            return new RowTerms(0, float.PositiveInfinity, 0, 0, 0);
         }
 
         double offset = _distance == VectorDistance.Euclidean
             ? (Margin - 1) * length * length / 2
             : Dot(centred, _centre) + (Margin * length * _centreLength);
+        (float scale, double error) = Quantize(centred, byte.MaxValue - Zero, levels);
+        Vector<double> squares = default;
+        for (int i = 0; i < levels.Length; i++)
+        {
+            Vector<double> code = levels[i] + new Vector<double>(Zero), nibble = Vector.Floor(code * (1.0 / 16));
+            Vector<double> missed = centred[i] - (((nibble * 16) - new Vector<double>(CoarseZero)) * scale);
+            squares += missed * missed;
+            (centred[i], levels[i]) = (nibble, code - (nibble * 16)); // both buffers are reused for nibbles
+        }
+
+        CodeKernels.Pack(centred, high);
+        CodeKernels.Pack(levels, low);
+        double coarse = Math.Sqrt(Vector.Sum(squares)), longest = length + Math.Max(error, coarse);
         return new RowTerms(
-            scale, (float)(offset + Underflow), (float)(error + (Margin * length)), (float)(length + error));
+            scale, (float)(offset + Underflow), (float)(error + (Margin * longest)),
+            (float)(coarse + (Margin * longest)), (float)longest);
     }
 
     /// <returns>Null if the vector is too long for bounds in floats.</returns>
     public CodeQuery? EncodeQuery(ReadOnlySpan<float> vector)
     {
-        double[] centred = new double[Stride], levels = new double[Stride];
+        Span<Vector<double>> centred = new Vector<double>[_centre.Length], levels = new Vector<double>[_centre.Length];
         Centre(vector, centred);
         double length = Math.Sqrt(Dot(centred, centred));
         if (length > SafeLengthMax)
@@ -134,19 +165,25 @@ internal sealed class CodeSpace
         double shift = _distance == VectorDistance.Euclidean
             ? (Margin - 1) * length * length / 2
             : Dot(centred, _centre) + (_centreLength * (_centreLength + (Margin * (length + _centreLength))));
-        return new CodeQuery(
-            _distance, Array.ConvertAll(levels, static level => (short)level), step, (float)length,
-            (float)(error + (Margin * length)), shift);
+        ReadOnlySpan<double> rounded = MemoryMarshal.Cast<Vector<double>, double>(levels);
+        short[] words = new short[Stride];
+        for (int i = 0; i < words.Length; i++)
+        {
+            words[i] = (short)double.ConvertToIntegerNative<int>(rounded[i]);
+        }
+
+        return new CodeQuery(_distance, words, step, (float)length, (float)(error + (Margin * length)), shift);
     }
 
     /// <summary>Rounds the values to multiples of a scale.</summary>
     /// <returns>The scale, and the length of the rounding error.</returns>
-    private static (float Scale, double Error) Quantize(ReadOnlySpan<double> values, int levelMax, Span<double> levels)
+    private static (float Scale, double Error) Quantize(
+        ReadOnlySpan<Vector<double>> values, int levelMax, Span<Vector<double>> levels)
     {
         Vector<double> largest = default, errors = default;
-        for (int at = 0; at < values.Length; at += Vector<double>.Count)
+        foreach (Vector<double> value in values)
         {
-            largest = Vector.MaxNative(largest, Vector.Abs(new Vector<double>(values[at..])));
+            largest = Vector.MaxNative(largest, Vector.Abs(value));
         }
 
         float scale = float.Epsilon;
@@ -156,41 +193,45 @@ internal sealed class CodeSpace
         }
 
         double inverse = 1.0 / scale;
-        for (int at = 0; at < values.Length; at += Vector<double>.Count)
+        for (int i = 0; i < values.Length; i++)
         {
-            Vector<double> value = new(values[at..]), level = Vector.Round(value * inverse);
-            Vector<double> error = value - (level * scale);
-            level.CopyTo(levels[at..]);
+            Vector<double> level = levels[i] = Vector.Round(values[i] * inverse), error = values[i] - (level * scale);
             errors += error * error;
         }
 
         return (scale, Math.Sqrt(Vector.Sum(errors)));
     }
 
-    private static double Dot(ReadOnlySpan<double> left, ReadOnlySpan<double> right)
+    private static double Dot(ReadOnlySpan<Vector<double>> left, ReadOnlySpan<Vector<double>> right)
     {
         Vector<double> sum = default;
-        for (int at = 0; at < left.Length; at += Vector<double>.Count)
+        for (int i = 0; i < left.Length; i++)
         {
-            sum += new Vector<double>(left[at..]) * new Vector<double>(right[at..]);
+            sum += left[i] * right[i];
         }
 
         return Vector.Sum(sum);
     }
 
-    private void Centre(ReadOnlySpan<float> vector, Span<double> centred)
+    private void Centre(ReadOnlySpan<float> vector, Span<Vector<double>> centred)
     {
-        centred[vector.Length..].Clear();
-        for (int i = 0; i < vector.Length; i++)
+        ReadOnlySpan<Vector<float>> whole = MemoryMarshal.Cast<float, Vector<float>>(vector);
+        for (int i = 0; i < whole.Length; i++)
         {
-            centred[i] = vector[i];
+            Vector.Widen(whole[i], out centred[2 * i], out centred[(2 * i) + 1]);
+        }
+
+        Span<double> components = MemoryMarshal.Cast<Vector<double>, double>(centred);
+        for (int i = whole.Length * Vector<float>.Count; i < components.Length; i++)
+        {
+            components[i] = i < vector.Length ? vector[i] : 0;
         }
 
         double squares = _distance == VectorDistance.Cosine ? Dot(centred, centred) : 0;
         double factor = squares > 0 ? 1 / Math.Sqrt(squares) : 1;
-        for (int at = 0; at < centred.Length; at += Vector<double>.Count)
+        for (int i = 0; i < centred.Length; i++)
         {
-            ((new Vector<double>(centred[at..]) * factor) - new Vector<double>(_centre, at)).CopyTo(centred[at..]);
+            centred[i] = (centred[i] * factor) - _centre[i];
         }
     }
 }

@@ -197,6 +197,7 @@ public sealed class TenantTests(PolicyServer server)
         string stream = await server.StreamOfAsync(_table);
         string body = $$"""
             {`TableName`:`{{_table}}`,`TableArn`:`{{ArnOf(_table)}}`,`ResourceArn`:`{{ArnOf(_table)}}`,
+             `IndexName`:`by-v`,`SearchVector`:[],`TopK`:1,
              `GlobalTableName`:`{{_table}}`,`SourceTableName`:`{{_table}}`,`TargetTableName`:`copy`,
              `StreamArn`:`{{stream}}`,`ShardIterator`:`{{await server.IteratorOfAsync(stream)}}`,
              `BackupArn`:`{{await server.BackUpAsync(_table)}}`,`ShardId`:`shardId-00000000000000000001-00000001`,

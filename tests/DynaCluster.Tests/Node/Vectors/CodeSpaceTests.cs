@@ -1,3 +1,5 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
 using System.Runtime.Intrinsics.X86;
 using DynaCluster.Model.Tables;
 using DynaCluster.Model.Vectors;
@@ -8,19 +10,20 @@ namespace DynaCluster.Tests.Node.Vectors;
 public sealed class CodeSpaceTests
 {
     [Theory]
-    [InlineData(16, false)]
-    [InlineData(48, false)]
-    [InlineData(80, false)]
+    [InlineData(64, false)]
     [InlineData(384, false)]
     [InlineData(4096, false)]
     [InlineData(4096, true)]
     public void Both_kernels_compute_the_exact_products(int length, bool isExtreme)
     {
         Random random = new(length);
-        int Next(int max) => isExtreme ? -max : random.Next(-max, max + 1);
-        short[] words = [.. Enumerable.Range(0, length).Select(_ => (short)Next(CodeKernels.WordMax))];
-        sbyte[] codes = [.. Enumerable.Range(0, 7 * length).Select(_ => (sbyte)Next(sbyte.MaxValue))];
-        long[] expected = [.. codes.Chunk(length).Select(row => row.Zip(words, static (x, y) => (long)x * y).Sum())];
+        int Next(int least, int most) => isExtreme ? most : random.Next(least, most + 1);
+        short[] words =
+            [.. Enumerable.Range(0, length).Select(_ => (short)-Next(-CodeKernels.WordMax, CodeKernels.WordMax))];
+        int[] nibbles = [.. Enumerable.Range(0, 7 * length).Select(_ => Next(0, 15))];
+        long[] expected = [.. nibbles.Chunk(length).Select(row => row.Zip(words, static (x, y) => (long)x * y).Sum())];
+        ushort[] codes = new ushort[nibbles.Length / CodeKernels.NibblesPerLane];
+        CodeKernels.Pack(MemoryMarshal.Cast<double, Vector<double>>([.. nibbles.Select(one => (double)one)]), codes);
 
         int[] products = new int[expected.Length];
         CodeKernels.MultiplyPortably(codes, words, products);
@@ -43,18 +46,14 @@ public sealed class CodeSpaceTests
             RandomVectors vectors = new(seed);
             float[][] rows = [.. Enumerable.Range(0, 24).Select(_ => vectors.Next())];
             CodeSpace space = new(new VectorSchema("v", vectors.Dimensions, distance), rows[..(1 + (seed % 24))]);
-            sbyte[] codes = new sbyte[space.Stride];
-            int[] product = new int[1];
             foreach (float[] query in new[] { rows[0], vectors.Next(), vectors.Next() })
             {
                 CodeQuery? encoded = space.EncodeQuery(query);
                 foreach (float[] row in encoded is null ? [] : rows)
                 {
-                    RowTerms terms = space.Encode(row, codes);
-                    CodeKernels.Multiply(codes, encoded!.Words, product);
-                    (float bound, float floor) =
-                        (encoded.BoundOf(terms, product[0]), encoded.FloorOf(VectorScores.Of(distance, query, row)));
-                    Assert.True(bound >= floor, $"Seed {seed}: the bound {bound} is below {floor}.");
+                    (float coarse, float fine) = BoundsOf(space, encoded!, row);
+                    float floor = encoded!.FloorOf(VectorScores.Of(distance, query, row));
+                    Assert.True(coarse >= floor && fine >= floor, $"Seed {seed}: {coarse} or {fine} is below {floor}.");
                 }
             }
         }
@@ -73,14 +72,16 @@ public sealed class CodeSpaceTests
         float[] query = Next();
         CodeQuery encoded = space.EncodeQuery(query)!;
         float floor = rows.Select(row => encoded.FloorOf(VectorScores.Of(distance, query, row))).Order().ElementAt(^10);
-        (sbyte[] codes, int[] product) = (new sbyte[space.Stride], new int[1]);
-        Assert.InRange(
-            rows.Count(row =>
-            {
-                RowTerms terms = space.Encode(row, codes);
-                CodeKernels.Multiply(codes, encoded.Words, product);
-                return encoded.BoundOf(terms, product[0]) >= floor;
-            }),
-            10, 20);
+        Assert.InRange(rows.Count(row => BoundsOf(space, encoded, row).Coarse >= floor), 10, 200);
+        Assert.InRange(rows.Count(row => BoundsOf(space, encoded, row).Fine >= floor), 10, 20);
+    }
+
+    private static (float Coarse, float Fine) BoundsOf(CodeSpace space, CodeQuery query, float[] vector)
+    {
+        ushort[] nibbles = new ushort[2 * space.Lanes];
+        RowTerms terms = space.Encode(vector, nibbles.AsSpan(..space.Lanes), nibbles.AsSpan(space.Lanes..));
+        int[] products = new int[2];
+        CodeKernels.Multiply(nibbles, query.Words, products);
+        return (query.BoundOf(terms, products[0]), query.BoundOf(terms, products[0], products[1]));
     }
 }

@@ -22,7 +22,7 @@ public sealed class VectorReadTests
         for (int seed = 0; seed < 90; seed++)
         {
             RandomVectors vectors = new(seed);
-            long sliceBytes = (VectorBed.Small.SliceRowsMax * (vectors.Dimensions + 44)) + 8192;
+            long sliceBytes = (VectorBed.Small.SliceRowsMax * (vectors.Dimensions + 96)) + 8192;
             long memory = (seed % 3) switch { 0 => 0, 1 => 8192 + (2 * sliceBytes), _ => 1 << 26 };
             VectorBed.Run(VectorBed.Definition(vectors.Dimensions, distance), ScenarioAsync, memory);
 
