@@ -29,7 +29,7 @@ public sealed class TableChurn(SimulatedWorld world, Connection connection, RunR
             RowTable table = await MakeAsync(before?.Schema.Id ?? 0);
             await CheckEmptyAsync();
             await WriteAndReadAsync(table);
-            await DeleteAsync();
+            await DeleteAsync(table);
             await CheckRefusedAsync(table);
             before = table;
         }
@@ -50,11 +50,14 @@ public sealed class TableChurn(SimulatedWorld world, Connection connection, RunR
         }
     }
 
-    private async Task DeleteAsync()
+    /// <summary>A request that has timed out can arrive later. Its guard keeps it from deleting the next
+    /// table.</summary>
+    private async Task DeleteAsync(RowTable table)
     {
         while ((await LookAsync()).Find(Name) is not null)
         {
-            await ChangeAsync(new CatalogRequest { DeleteTable = new DeleteTableChange { Name = Name } });
+            await ChangeAsync(
+                new() { DeleteTable = new() { Name = Name }, Guard = new() { Name = Name, Id = table.Schema.Id } });
         }
     }
 
