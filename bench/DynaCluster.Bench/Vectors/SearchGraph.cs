@@ -27,7 +27,7 @@ internal static class SearchGraph
             <rect class="ground" width="640" height="385" rx="6"/>
             <text class="text" x="20" y="26" font-size="15" font-weight="600">Median latency of a search in ms</text>
             <text class="faint" x="20" y="46">
-              384 dimensions, 10 results; faiss in its own process on one core,
+              384 dimensions; faiss on 1 core,
               DynaCluster over HTTP on {Environment.ProcessorCount} cores
             </text>
             <text class="faint" x="{(Left + Right) / 2}" y="{Bottom + 42}" text-anchor="middle">vectors</text>
