@@ -27,6 +27,12 @@ public static class AccessCheck
                 : "The resource must be an ARN, a table's name, or *.");
         }
 
+        if (action.IsSearch && !resource.Arn.Contains("/index/", StringComparison.Ordinal))
+        {
+            return ApiErrors.Validation(
+                "SearchVectors is decided for an index. Give the resource as TABLE/index/INDEX.");
+        }
+
         ContextValue[] context = [.. request.Context, .. DefaultsOf(action, resource, request.Context)];
         Outcome<Principal> principal = FindPrincipal(request, directory, state.Time);
         Outcome<RequestFacts> facts = principal.Error is { } missing

@@ -8,6 +8,7 @@ namespace DynaCluster.Policies.Documents;
 public sealed class PolicyStatement
 {
     private static readonly PolicyAction s_scan = PolicyAction.Of("Scan");
+    private static readonly PolicyAction s_search = PolicyAction.Of("SearchVectors");
 
     private static readonly PolicyAction[] s_reads =
         [.. ((string[])["GetItem", "BatchGetItem", "Query", "PartiQLSelect"]).Select(PolicyAction.Of)];
@@ -37,9 +38,11 @@ public sealed class PolicyStatement
 
     internal bool HasResourceVariables => Array.Exists(Resources, static pattern => pattern.HasVariables);
 
-    /// <summary>Whether the statement hides items that a search would return (hazard V6).</summary>
-    private bool RestrictsReading => IsDenial && !IsNotAction && (Actions.Contains(s_scan)
-        || (Actions.Overlaps(s_reads) && Array.Exists(Conditions, static one => one.Key.IsOfItems)));
+    /// <summary>Whether the statement hides items that a search would return (hazard V6). A NotAction that names
+    /// SearchVectors exempts searches on purpose.</summary>
+    private bool RestrictsReading => IsDenial && (!IsNotAction || Actions.Contains(s_search))
+        && (Actions.Contains(s_scan)
+            || (Actions.Overlaps(s_reads) && Array.Exists(Conditions, static one => one.Key.IsOfItems)));
 
     internal bool AppliesTo(PolicyAction action) => Actions.Contains(action) || (action.IsSearch && RestrictsReading);
 

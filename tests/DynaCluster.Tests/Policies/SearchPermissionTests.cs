@@ -39,6 +39,17 @@ public sealed class SearchPermissionTests
         => Assert.Equal(
             isAllowed, Allows(Statement("Allow", "dynamodb:*"), Statement("Deny", action, resource, condition)));
 
+    [Theory]
+    [InlineData("NotAction", "DescribeTable", "Resource", Table, false)]
+    [InlineData("NotAction", "SearchVectors", "Resource", Table, true)]
+    [InlineData("Action", "*", "NotResource", Table, false)]
+    [InlineData("Action", "*", "NotResource", Index, true)]
+    public void HazardV06_A_Deny_with_exceptions_denies_a_search_unless_it_exempts_it(
+        string actions, string action, string resources, string resource, bool isAllowed)
+        => Assert.Equal(isAllowed, Allows(
+            Statement("Allow", "dynamodb:*"),
+            $$"""{"Effect":"Deny","{{actions}}":"dynamodb:{{action}}","{{resources}}":"{{resource}}"}"""));
+
     private static bool Allows(params string[] statements)
         => Decide(Document(statements), new ListedValues(), Index, "SearchVectors") == Verdict.Allow;
 }
