@@ -94,9 +94,11 @@ internal sealed class CodeSlice(CodeSpace space, VectorMemory memory, int rowsMa
         _lock.ExitWriteLock();
     }
 
-    /// <summary>Has every row scored that could still be a result, the most promising first.</summary>
+    /// <summary>Has the most promising rows scored.</summary>
+    /// <param name="unscored">Receives the keys of the other rows that could still be results. Equal scores can leave
+    /// all rows there, which are too many to read under the lock (hazard V12).</param>
     /// <returns>The number of rows; null if the slice has been freed (hazard V10).</returns>
-    public int? Search(CodeQuery query, EntryScorer scorer)
+    public int? Search(CodeQuery query, EntryScorer scorer, Queue<byte[]> unscored)
     {
         _lock.EnterReadLock();
         float[] rented = ArrayPool<float>.Shared.Rent(2 * Count);
@@ -116,9 +118,14 @@ internal sealed class CodeSlice(CodeSpace space, VectorMemory memory, int rowsMa
             }
 
             TightenBounds(query, query.FloorOf(scorer.Worst), products, bounds);
-            for (int count = 2 * scorer.TopK; ScoreBest(count, query, scorer, bounds); count *= 4)
+            ScoreBest(2 * scorer.TopK, query, scorer, bounds);
+            float floor = query.FloorOf(scorer.Worst);
+            for (int row = -1; (row = NextCandidate(bounds, row + 1, floor)) < Count;)
             {
-                // Most searches end within the first round, which spares them from sorting all rows.
+                if (Passes(scorer, row))
+                {
+                    unscored.Enqueue(KeyOf(row).ToArray());
+                }
             }
 
             return Count;
@@ -184,14 +191,13 @@ internal sealed class CodeSlice(CodeSpace space, VectorMemory memory, int rowsMa
     }
 
     /// <summary>Scores the rows with the highest bounds, and sets the bounds of finished rows to NaN.</summary>
-    /// <returns>Whether further rows could be results.</returns>
-    private bool ScoreBest(int count, CodeQuery query, EntryScorer scorer, Span<float> bounds)
+    private void ScoreBest(int count, CodeQuery query, EntryScorer scorer, Span<float> bounds)
     {
         PriorityQueue<int, float> best = new();
         float floor = query.FloorOf(scorer.Worst);
         for (int row = -1; (row = NextCandidate(bounds, row + 1, floor)) < bounds.Length;)
         {
-            if (!scorer.Filter.IsEmpty && !ConditionEvaluator.Evaluate(scorer.Filter, FilterValuesOf(row)))
+            if (!Passes(scorer, row))
             {
                 bounds[row] = float.NaN;
                 continue;
@@ -209,20 +215,19 @@ internal sealed class CodeSlice(CodeSpace space, VectorMemory memory, int rowsMa
         {
             if (bound < query.FloorOf(scorer.Worst))
             {
-                return false;
+                return;
             }
 
             scorer.Reread(KeyOf(row));
             bounds[row] = float.NaN;
         }
-
-        return best.Count == count;
     }
 
-    private MapView FilterValuesOf(int row)
+    private bool Passes(EntryScorer scorer, int row)
     {
         Label label = _labels.As<Label>()[row];
-        return new MapView(_text.As<byte>()[(label.At + label.KeyLength)..(label.At + label.Length)]);
+        return scorer.Filter.IsEmpty || ConditionEvaluator.Evaluate(
+            scorer.Filter, new MapView(_text.As<byte>()[(label.At + label.KeyLength)..(label.At + label.Length)]));
     }
 
     private bool TryGrow(int rows, long textLength, bool isBuilding)

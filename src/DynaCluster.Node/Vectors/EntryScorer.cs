@@ -59,14 +59,16 @@ internal sealed class EntryScorer : IDisposable
         }
     }
 
-    /// <summary>Does nothing if the entry no longer exists.</summary>
-    public void Reread(ReadOnlySpan<byte> key)
+    /// <returns>The size of the entry; 0 if it no longer exists.</returns>
+    public int Reread(ReadOnlySpan<byte> key)
     {
         using PooledValue? entry = _state.Read(ColumnFamily.LocalIndex, key);
         if (entry is not null)
         {
             Score(key, new MapView(entry.Memory.Span));
         }
+
+        return entry?.Memory.Length ?? 0;
     }
 
     public void Score(ReadOnlySpan<byte> key, MapView entry)

@@ -14,8 +14,6 @@ namespace DynaCluster.Node.Vectors;
 /// </summary>
 internal sealed class VectorRead
 {
-    private const int KeysPerJob = 512;
-
     private readonly GroupCore _core;
     private readonly VectorCodeCache _cache;
     private readonly VectorRange _range;
@@ -75,26 +73,34 @@ internal sealed class VectorRead
             return _range.Low;
         }
 
-        Func<bool>[] jobs =
-        [
-            .. codes.Slices.Select(slice => (Func<bool>)(() => Scan(slice, query))),
-            .. codes.Pending.Chunk(KeysPerJob).Select(keys => (Func<bool>)(() => Reread(keys))),
-        ];
         int taken = 0;
-        async Task WorkAsync()
+        async Task WorkAsync(Queue<byte[]> unscored)
         {
-            for (int job; (job = Interlocked.Increment(ref taken) - 1) < jobs.Length;)
+            while (!_hasLostCodes && (unscored.Count > 0 || Volatile.Read(ref taken) < codes.Slices.Length))
             {
                 token.ThrowIfCancellationRequested();
-                if (MustStop || !await _core.Reads.RunLargeAsync(_range.Table, jobs[job]))
+                if (MustStop || !await _core.Reads.RunLargeAsync(_range.Table, () => Step(unscored)))
                 {
                     _hasLostCodes = true;
                 }
             }
         }
 
-        int workers = _core.Reads.Large.Waiting > 0 ? 1 : Math.Min(jobs.Length, _cache.Settings.Processors);
-        await Task.WhenAll(Enumerable.Range(0, workers).Select(_ => WorkAsync())).OnContext();
+        bool Step(Queue<byte[]> unscored)
+        {
+            if (unscored.Count > 0)
+            {
+                Reread(unscored);
+                return true;
+            }
+
+            int next = Interlocked.Increment(ref taken) - 1;
+            return next >= codes.Slices.Length || Scan(codes.Slices[next], query, unscored);
+        }
+
+        int workers = _core.Reads.Large.Waiting > 0 ? 1 : Math.Min(codes.Slices.Length, _cache.Settings.Processors);
+        await Task.WhenAll(Enumerable.Range(0, workers).Select(at => WorkAsync(new(at == 0 ? codes.Pending : []))))
+            .OnContext();
         return _hasLostCodes ? _range.Low : codes.End;
     }
 
@@ -121,17 +127,24 @@ internal sealed class VectorRead
         return true;
     }
 
-    private bool Scan(CodeSlice slice, CodeQuery query)
+    private bool Scan(CodeSlice slice, CodeQuery query, Queue<byte[]> unscored)
     {
-        int? rows = slice.Search(query, _scorer);
+        int? rows = slice.Search(query, _scorer, unscored);
         Interlocked.Add(ref _codeRows, rows ?? 0);
         return rows is not null;
     }
 
-    private bool Reread(byte[][] keys)
+    /// <summary>Scores a page of entries by their keys.</summary>
+    private void Reread(Queue<byte[]> keys)
     {
-        Array.ForEach(keys, key => _scorer.Reread(key));
-        return true;
+        (int count, long bytes) = (0, 0);
+        for (; bytes < _cache.Settings.PageBytes && keys.TryDequeue(out byte[]? key); count++)
+        {
+            bytes += key.Length + _scorer.Reread(key);
+        }
+
+        Interlocked.Add(ref _entries, count);
+        Interlocked.Add(ref _entryBytes, bytes);
     }
 
     /// <returns>The key at which the next page begins.</returns>

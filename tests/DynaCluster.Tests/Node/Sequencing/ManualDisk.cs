@@ -10,11 +10,14 @@ internal sealed class ManualDisk : ReadScheduler
 
     public bool IsQueueFull { get; set; }
 
+    public int Reads { get; private set; }
+
     public override bool IsFull(uint table) => IsQueueFull;
 
     public override async Task<T> RunAsync<T>(uint table, Func<T> read)
     {
         await Released;
+        Reads++;
         return read();
     }
 }

@@ -50,10 +50,15 @@ internal sealed class VectorBed
     /// <summary>Whether the last search read codes only.</summary>
     public bool UsedOnlyCodes { get; private set; }
 
+    public int CodedRows => Cache.Find(Range)?.Slices.Sum(static slice => slice.Count) ?? 0;
+
     /// <summary>An attribute of the entries that are put from now on.</summary>
     public string Body { get; set; } = "";
 
     private GlobalIndexSchema Index => _table.GlobalIndexes[0];
+
+    private VectorRange Range
+        => new(_table.Id, Index.Vector!, KeyCodec.HashEdge(IndexId, 0), KeyCodec.TableEnd(IndexId));
 
     public static GlobalIndexDefinition Definition(int dimensions, VectorDistance distance = VectorDistance.Euclidean)
         => new()
@@ -125,8 +130,8 @@ internal sealed class VectorBed
             {
                 Target = NodeItems.Target(Group.Definition, 1),
                 Index = IndexId,
-                Low = ByteString.CopyFrom(KeyCodec.HashEdge(IndexId, 0)),
-                High = ByteString.CopyFrom(KeyCodec.TableEnd(IndexId)),
+                Low = ByteString.CopyFrom(Range.Low),
+                High = ByteString.CopyFrom(Range.High),
                 Vector = ByteString.CopyFrom(MemoryMarshal.AsBytes(query.AsSpan())),
                 TopK = (uint)top,
                 Filter = category is null ? ByteString.Empty : ByteString.CopyFrom(new ExpressionCompiler()

@@ -32,7 +32,7 @@ public sealed class VectorReadTests
                 await bed.PutAsync(Enumerable.Range(0, 150).Select(i => ($"{i}", (float[]?)vectors.Next())));
                 await bed.WarmAsync(vectors.Next());
                 await bed.AssertExactAsync(vectors.Next(), 10);
-                string state = bed.UsedOnlyCodes ? "full" : bed.Memory.UsedBytes > 0 ? "partial" : "absent";
+                string state = bed.CodedRows switch { 0 => "absent", 150 => "full", _ => "partial" };
                 seen[state] = seen.GetValueOrDefault(state) + 1;
                 for (int round = 0; round < 6; round++)
                 {
@@ -121,6 +121,19 @@ public sealed class VectorReadTests
         await bed.Group.PassAsync(VectorBed.Small.SearchTimeMax);
         release();
         AssertThrottled(await search);
+    });
+
+    [Fact]
+    public void HazardV12_Equal_scores_are_read_in_pages_and_counted() => RunWarm(async bed =>
+    {
+        bed.Body = new string('x', VectorBed.Small.PageBytes);
+        await bed.PutAsync(Line(1, 40).Select(static one => (one.Key, (float[]?)[1, 0])));
+        await bed.Group.IdleAsync();
+        int before = bed.Group.Disk.Reads;
+        VectorSearchResponse response = await bed.SearchAsync(s_origin, 1);
+        bed.AssertExact(response, s_origin, 1);
+        Assert.InRange(bed.Group.Disk.Reads - before, 30, 50);
+        Assert.InRange((int)response.ScannedBytes / bed.Body.Length, 30, 50);
     });
 
     [Fact]
