@@ -25,8 +25,9 @@ internal static class ItemRead
             return new GetResponse();
         }
 
-        int size = BilledSize.OfRead(table, new MapView(item.Span), ItemHeader.Read(stored.Memory.Span).Size);
-        var response = new GetResponse { Found = true, Size = (uint)size };
+        int size = ItemHeader.Read(stored.Memory.Span).Size;
+        int billed = BilledSize.OfRead(table, new MapView(item.Span), size);
+        var response = new GetResponse { Found = true, Size = (uint)billed, UnbilledBytes = size - billed };
         if (request.Projection.IsEmpty)
         {
             response.Item = UnsafeByteOperations.UnsafeWrap(item);

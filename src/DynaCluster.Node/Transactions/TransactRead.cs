@@ -102,7 +102,7 @@ internal sealed class TransactRead(TransactReadRequest request) : GroupWrite<Tra
         }
 
         int size = BilledSize.OfRead(_schemas?.Find(get.Target.Table), new MapView(version.Item.Span), version.Size);
-        GetResponse response = new() { Found = true, Size = (uint)size };
+        GetResponse response = new() { Found = true, Size = (uint)size, UnbilledBytes = version.Size - size };
         if (get.Projection.IsEmpty)
         {
             response.Item = ByteString.CopyFrom(version.Item.Span);

@@ -171,12 +171,13 @@ internal sealed class BatchGetItemOperation(ItemContext context)
                     return error;
                 }
 
-                if (bytes + outcome.Value.Size > Limits.BatchGetBytesMax)
+                long size = outcome.Value.Size + outcome.Value.UnbilledBytes;
+                if (bytes + size > Limits.BatchGetBytesMax)
                 {
                     continue;
                 }
 
-                bytes += outcome.Value.Size;
+                bytes += size;
                 processed++;
                 answers[i][k] = outcome.Value;
             }

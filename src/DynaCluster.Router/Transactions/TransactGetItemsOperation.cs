@@ -59,7 +59,7 @@ internal sealed class TransactGetItemsOperation(ItemContext context)
         }
 
         if (Context.Router.Options.IsStrict
-            && outcome.Value.Sum(static item => (long)item.Size) > Limits.TransactionBytesMax)
+            && outcome.Value.Sum(static item => item.Size + item.UnbilledBytes) > Limits.TransactionBytesMax)
         {
             return ApiErrors.TransactionReadsTooMuch; // without the option, only each group checks its part
         }
