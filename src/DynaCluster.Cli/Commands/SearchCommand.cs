@@ -70,7 +70,7 @@ internal sealed class SearchCommand(CliContext context)
             {
                 throw new CliException(
                     $"{e.Message.TrimEnd('.')}. `dyna table describe {ShellWord.Of(request.TableName)}` shows the "
-                        + "table's vector indexes and the attributes for --equal.",
+                        + "table's vector indexes, which must be ACTIVE, and the attributes for --equal.",
                     e);
             }
         });

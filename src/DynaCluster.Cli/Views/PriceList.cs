@@ -100,6 +100,7 @@ internal sealed class PriceList
         Backups = row.Held.BackupBytes / ByteHoursPerGbMonth * _prices[Backups],
         Recovery = row.Held.RecoveryBytes / ByteHoursPerGbMonth * _prices[Recovery],
         Streams = row.StreamReads / Million * _prices[StreamReads],
+        MustBeOnDemand = row.VectorSearchBytes + row.VectorWriteBytes > 0,
         Vectors = CostOfBytes(row.VectorSearchBytes, VectorSearches) + CostOfBytes(row.VectorWriteBytes, VectorWrites),
     };
 
@@ -168,10 +169,13 @@ internal sealed record UsageCost(double OnDemand, double? Provisioned, double? A
 
     public double Vectors { get; init; }
 
+    /// <summary>The row includes a table with a vector index, which cannot be provisioned.</summary>
+    public bool MustBeOnDemand { get; init; }
+
     public double BothModes => Storage + Backups + Recovery + Streams + Vectors;
 
     /// <summary>on-demand, provisioned or equal; null if the modes cannot be compared.</summary>
-    public string? Cheaper => Provisioned is not { } provisioned ? null
+    public string? Cheaper => MustBeOnDemand || Provisioned is not { } provisioned ? null
         : Math.Abs(OnDemand - provisioned) <= 1e-9 * provisioned ? "equal"
         : OnDemand < provisioned ? "on-demand"
         : "provisioned";

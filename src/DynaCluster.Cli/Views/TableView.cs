@@ -21,7 +21,7 @@ internal static class TableView
             .. table.GlobalSecondaryIndexes.Select(index => ("GSI", (string?)
                 $"{index.IndexName}: key {KeyOf(table, index.KeySchema)}, {index.Projection.ProjectionType}, "
                 + index.IndexStatus)),
-            .. table.VectorIndexes.Select(static index => ("Vectors", (string?)Describe(index))),
+            .. table.VectorIndexes.Select(index => ("Vectors", (string?)Describe(index, table.ItemCount))),
             .. table.LocalSecondaryIndexes.Select(index => ("LSI", (string?)
                 $"{index.IndexName}: key {KeyOf(table, index.KeySchema)}, {index.Projection.ProjectionType}")),
             ("Stream", table.StreamSpecification is { StreamEnabled: true } stream ? stream.StreamViewType : null),
@@ -42,12 +42,13 @@ internal static class TableView
         string.Join(',', keys.Select(key => key.AttributeName + ":"
             + table.AttributeDefinitions.First(one => one.AttributeName == key.AttributeName).AttributeType)));
 
-    private static string Describe(VectorIndexDescription index) => string.Join(", ", (string[])
+    private static string Describe(VectorIndexDescription index, long items) => string.Join(", ", (string[])
     [
         $"{index.IndexName}: {index.VectorAttribute.AttributeName} with {index.Dimensions} dimensions",
         index.DistanceFunction,
         .. index.SearchSchema.Select(static one => $"{one.SearchSchemaElementType} {one.AttributeName}"),
         index.Projection.ProjectionType,
         index.IndexStatus,
+        $"{index.ItemCount:N0} of {items:N0} items",
     ]);
 }

@@ -84,6 +84,7 @@ internal static class UsageView
                 + $"{money(total.OnDemand + total.BothModes)} {currency} on demand, "
                 + $"{money(provisioned + total.BothModes)} {currency} provisioned.",
             "Provisioned is what auto scaling would have needed, hour by hour, at 70 % utilization.",
+            .. total.MustBeOnDemand ? ["A table with a vector index must stay on demand."] : (string[])[],
             .. by switch
             {
                 UsageGrouping.Operation => ["Operations share provisioned capacity, so only the total compares."],

@@ -1,5 +1,7 @@
+using System.Text.RegularExpressions;
 using DynaCluster.Client;
 using DynaCluster.Cluster.Tests.Cli.Moving;
+using DynaCluster.Cluster.Tests.Fixtures;
 using DynaCluster.Processes;
 
 namespace DynaCluster.Cluster.Tests.Node.Vectors;
@@ -37,9 +39,12 @@ public sealed class VectorCommandTests(MovingServer server) : IClassFixture<Movi
         Assert.Equal(
             """{"score":4,"item":{"pk":"b","size":2}}""",
             (await server.DynaAsync("search shop near [0,0] --equal size=2 --json")).Trim());
-        Assert.Contains("EUCLIDEAN", await server.DynaAsync("table describe shop"));
+        Assert.Contains("ACTIVE, 2 of 2 items", await server.DynaAsync("table describe shop"));
         Assert.Contains("does not match vector index dimension 2", await server.DynaAsync("search shop near [0]", 1));
         Assert.Contains("must be a JSON array", await server.DynaAsync("search shop near {}", 1));
+        Assert.Contains(
+            "TABLE/index/INDEX",
+            await server.DynaAsync("policies check --user ann --action SearchVectors --resource shop", 1));
     }
 
     [Fact(Explicit = true)]
@@ -48,11 +53,14 @@ public sealed class VectorCommandTests(MovingServer server) : IClassFixture<Movi
         await using DynaClient client = new(server.Grpc);
         await VectorTable.CreateAsync(client);
         await VectorTable.CheckAsync(client, height: 0);
-        await Fixtures.Eventually.IsSoAsync("the bytes are reported", async ()
+        await Eventually.IsSoAsync("the bytes are reported", async ()
             => await server.DynaAsync($"usage --table {VectorTable.Name} --json") is var report
-                && System.Text.RegularExpressions.Regex.IsMatch(
+                && Regex.IsMatch(
                     report, $"(?s)\"vectorSearchBytes\": ?[1-9].*\"vectorWriteBytes\": ?{VectorTable.Count * 1024}\\b")
                 ? null
                 : report);
+
+        string costs = await server.DynaAsync($"usage --prices {ServerBinary.Root}/samples/prices.json");
+        Assert.Matches(@"(?s)Vectors\n.*\npoints +\S+ +\S+ +- .*must stay on demand", costs);
     }
 }
