@@ -61,6 +61,6 @@ public sealed class VectorCommandTests(MovingServer server) : IClassFixture<Movi
                 : report);
 
         string costs = await server.DynaAsync($"usage --prices {ServerBinary.Root}/samples/prices.json");
-        Assert.Matches(@"(?s)Vectors\n.*\npoints +\S+ +\S+ +- .*must stay on demand", costs);
+        Assert.Matches(@"(?s)Cost in.*\npoints +\S+ +\S+ +- .*must stay on demand", costs);
     }
 }
