@@ -119,7 +119,7 @@ internal sealed class VectorServer : IAsyncDisposable
     public Task WaitUntilIdleAsync() => WaitAsync(async () =>
     {
         TimeSpan before = Cpu;
-        await Task.Delay(500);
+        await Task.Delay(500); // the interval over which CPU time is compared
         return Cpu - before <= TimeSpan.FromMilliseconds(20);
     });
 
@@ -136,7 +136,7 @@ internal sealed class VectorServer : IAsyncDisposable
             if (perSecond > 0 && TimeSpan.FromSeconds((double)latencies.Count / perSecond) - all.Elapsed
                 is { Ticks: > 0 } pause)
             {
-                await Task.Delay(pause);
+                await Task.Delay(pause); // keeps the rate
             }
 
             TimeSpan begun = all.Elapsed;
@@ -187,7 +187,7 @@ internal sealed class VectorServer : IAsyncDisposable
 
     private static async Task WaitAsync(Func<Task<bool>> isDone)
     {
-        for (Stopwatch waited = Stopwatch.StartNew(); !await isDone(); await Task.Delay(50))
+        for (Stopwatch waited = Stopwatch.StartNew(); !await isDone(); await Task.Delay(50)) // polls
         {
             if (waited.Elapsed > TimeSpan.FromMinutes(10))
             {

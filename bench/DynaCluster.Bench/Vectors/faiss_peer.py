@@ -40,7 +40,8 @@ def time_searches(search: Callable[[Vectors, int], object], queries: Vectors) ->
         begun = time.perf_counter()
         search(queries[at : at + 1], TOP)
         latencies.append(time.perf_counter() - begun)
-    return {"CpuMs": 1000 * (time.process_time() - cpu) / len(latencies), "MedianMs": 1000 * statistics.median(latencies)}
+    cpu = time.process_time() - cpu
+    return {"CpuMs": 1000 * cpu / len(latencies), "MedianMs": 1000 * statistics.median(latencies)}
 
 
 def measure(graph: faiss.IndexHNSWFlat, flat: faiss.IndexFlatIP, queries: Vectors) -> dict[str, object]:

@@ -56,7 +56,7 @@ public sealed class VectorRows(SimulatedCluster cluster, Sites sites, RunReport 
         await rows.SettleAsync(() => Task.FromResult(new DerivedState(cluster).Compare(table.Schema)));
 
         // A replica that restarts serves its last flush for a moment, so the rows must be in every one.
-        await Task.Delay(2 * cluster.Forms.Flushing.AgeMax, cluster.World.Time);
+        await Task.Delay(2 * cluster.Forms.Flushing.AgeMax, cluster.World.Time); // until all have flushed
         return rows;
     }
 
@@ -128,7 +128,7 @@ public sealed class VectorRows(SimulatedCluster cluster, Sites sites, RunReport 
                 return;
             }
 
-            await Task.Delay(10 * s_pause, cluster.World.Time);
+            await Task.Delay(10 * s_pause, cluster.World.Time); // indexes catch up without a signal
         }
     }
 
@@ -168,7 +168,7 @@ public sealed class VectorRows(SimulatedCluster cluster, Sites sites, RunReport 
     {
         while ((await connection.CatalogAsync(0)).Find(Name)?.Definition.GlobalIndexes.Count != 3)
         {
-            await Task.Delay(s_pause * Random.Next(1, 20), cluster.World.Time);
+            await Task.Delay(s_pause * Random.Next(1, 20), cluster.World.Time); // the backfill meets other faults
             await connection.ChangeCatalogAsync(
                 new() { UpdateTable = new() { Name = Name, CreateIndex = Index(Late) } });
         }
@@ -211,7 +211,9 @@ public sealed class VectorRows(SimulatedCluster cluster, Sites sites, RunReport 
         string scan = $$"""{"TableName":"{{Name}}","ConsistentRead":true}""";
         JsonArray items = (await connections[0].ReadAsync("Scan", scan)).Body["Items"]!.AsArray();
         foreach ((Connection connection, string index, int top) in
-            from one in connections from index in new[] { Whole, Tenants, Late } from top in new[] { TopMax, 2, 5 }
+            from one in connections
+            from index in new[] { Whole, Tenants, Late }
+            from top in new[] { TopMax, 2, 5 }
             select (one, index, top))
         {
             int[] query = NextVector();
