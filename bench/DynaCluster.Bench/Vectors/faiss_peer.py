@@ -11,6 +11,7 @@ import statistics
 import sys
 import time
 from collections.abc import Callable
+from typing import TypeAlias
 
 import faiss
 import numpy as np
@@ -23,7 +24,7 @@ TIMED_SECONDS = 3
 GRAPH_RECALL = 0.99
 GRAPH_WIDTHS = [16, 32, 64, 128, 256, 512, 1024]
 
-Vectors = NDArray[np.float32]
+Vectors: TypeAlias = NDArray[np.float32]
 
 
 def read_vectors(count: int) -> Vectors:

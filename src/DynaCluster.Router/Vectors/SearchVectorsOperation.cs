@@ -43,9 +43,8 @@ internal sealed class SearchVectorsOperation(ItemContext context)
         CapacityMode capacity = WireWords.Capacity(input.ReturnConsumedCapacity, ref words);
         TableLookup table = Context.FindTable(access, ItemActions.SearchVectors, input.TableName, input.IndexName);
         Outcome<Substitutions?> substitutions = input.Expressions.Substitutions(scratch);
-        ApiError? error = table.NameError ?? CheckMembers(in input)
-            ?? (words.Error is { } unknown ? ApiErrors.Uncounted(unknown) : null)
-            ?? input.Expressions.CheckPresence(SearchVectorsInput.Kinds) ?? substitutions.Error;
+        ApiError? error = table.NameError ?? (words.Error is { } unknown ? ApiErrors.Uncounted(unknown) : null)
+            ?? CheckMembers(in input) ?? input.Expressions.CheckPresence(SearchVectorsInput.Kinds) ?? substitutions.Error;
         if (error is not null)
         {
             return error;
