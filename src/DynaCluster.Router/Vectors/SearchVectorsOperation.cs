@@ -44,7 +44,8 @@ internal sealed class SearchVectorsOperation(ItemContext context)
         TableLookup table = Context.FindTable(access, ItemActions.SearchVectors, input.TableName, input.IndexName);
         Outcome<Substitutions?> substitutions = input.Expressions.Substitutions(scratch);
         ApiError? error = table.NameError ?? (words.Error is { } unknown ? ApiErrors.Uncounted(unknown) : null)
-            ?? CheckMembers(in input) ?? input.Expressions.CheckPresence(SearchVectorsInput.Kinds) ?? substitutions.Error;
+            ?? CheckMembers(in input) ?? input.Expressions.CheckPresence(SearchVectorsInput.Kinds)
+            ?? substitutions.Error;
         if (error is not null)
         {
             return error;
