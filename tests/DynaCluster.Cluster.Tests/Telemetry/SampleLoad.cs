@@ -10,12 +10,14 @@ namespace DynaCluster.Cluster.Tests.Telemetry;
 internal sealed class SampleLoad(AmazonDynamoDBClient client)
 {
     private const string Table = RegionPair.Table;
+    private const string VectorTable = "points";
 
     private int _turn;
 
-    /// <summary>Gives the table a time to live and a global index.</summary>
+    /// <summary>Gives the table a time to live and a global index, and creates one with a vector index.</summary>
     public async Task PrepareAsync()
     {
+        await CreateVectorTableAsync();
         await client.UpdateTimeToLiveAsync(new()
         {
             TableName = Table,
@@ -44,6 +46,10 @@ internal sealed class SampleLoad(AmazonDynamoDBClient client)
         await client.PutItemAsync(Table, item);
         await client.GetItemAsync(Table, RegionPair.Key(key));
         await client.ExecuteStatementAsync(new() { Statement = $"SELECT * FROM {Table} WHERE pk = '{key}'" });
+        List<AttributeValue> vector = [new() { N = "1" }];
+        await client.PutItemAsync(VectorTable, new(RegionPair.Key(key)) { ["emb"] = new() { L = vector } });
+        await client.SearchVectorsAsync(
+            new() { TableName = VectorTable, IndexName = "near", SearchVector = vector, TopK = 1 });
         string stream = (await client.DescribeTableAsync(Table)).Table.LatestStreamArn;
         JsonNode? described = await AskStreamsAsync("DescribeStream", new() { ["StreamArn"] = stream });
         JsonNode? iterator = await AskStreamsAsync("GetShardIterator", new()
@@ -53,6 +59,25 @@ internal sealed class SampleLoad(AmazonDynamoDBClient client)
             ["ShardIteratorType"] = "LATEST",
         });
         await AskStreamsAsync("GetRecords", Assert.IsType<JsonObject>(iterator));
+    }
+
+    private async Task CreateVectorTableAsync()
+    {
+        VectorIndex index = new()
+        {
+            IndexName = "near",
+            VectorAttribute = new() { AttributeName = "emb" },
+            Dimensions = 1,
+            DistanceFunction = "EUCLIDEAN",
+            Projection = new() { ProjectionType = ProjectionType.KEYS_ONLY },
+        };
+        await client.CreateTableAsync(new CreateTableRequest(VectorTable, [new("pk", KeyType.HASH)])
+        {
+            AttributeDefinitions = [new("pk", ScalarAttributeType.S)],
+            BillingMode = BillingMode.PAY_PER_REQUEST,
+            VectorIndexes = [index],
+        });
+        await Clients.WaitForActiveAsync(client, VectorTable);
     }
 
     private async Task<JsonNode?> AskStreamsAsync(string operation, JsonObject request)
