@@ -11,6 +11,7 @@ WORKDIR /source
 COPY Directory.*.props global.json BannedSymbols.txt .editorconfig ./
 COPY proto proto
 COPY src src
+COPY deploy/prometheus/alerts.yaml deploy/prometheus/
 ARG RELEASE
 RUN for project in Server Cli; do \
       dotnet publish "src/DynaCluster.$project" -c Release --use-current-runtime -p:PublishAot=true \

@@ -53,6 +53,8 @@ Use from outside
 
 Deployment
   manifests           Render and validate the Kubernetes overlays. Needs kubectl and node.
+  production          The files of dyna cluster init with HAProxy, dyna doctor, the debug bundle, and a rewind among a
+                      million items. Needs root.
   monitoring          The alert rules and the dashboard with a real Prometheus. Needs root.
   image               Build the image from the Dockerfile and test one container. Needs a container engine.
   containers          The same, then the compose lab and the pods. With a DIRECTORY, the image takes the programs in it.
@@ -428,6 +430,13 @@ suite_faults() {
 suite_strong() {
   simulated_tests strong "$@"
   run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=strong
+}
+
+suite_production() {
+  local server
+  needs haproxy prometheus systemd-analyze
+  server=$(former_server 940faeec) || return
+  DYNA_FORMER_SERVER=$server cluster_tests -trait Suite=production "$@"
 }
 
 suite_disasters() {

@@ -187,6 +187,14 @@ groups:
         annotations:
           summary: 'The archive is {{ $value | humanizeDuration }} behind group {{ $labels.group }}.'
           runbook: docs/runbooks/archive.md
+      - alert: DynaClusterRecoveryPointOld
+        expr: 'max by (job, table) (dynacluster_recovery_point_age_seconds > dynacluster_recovery_point_age_limit_seconds)'
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Table {{ $labels.table }} has no recovery point of the last {{ $value | humanizeDuration }}.'
+          runbook: docs/runbooks/archive.md
       - alert: DynaClusterArchiveFailing
         expr: 'dynacluster_archive_failing == 1'
         for: 5m

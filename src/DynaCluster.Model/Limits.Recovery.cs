@@ -30,9 +30,19 @@ public static partial class Limits
     /// <summary>Jobs in one response of the catalog's leader.</summary>
     public const int JobPageMax = 100;
 
+    /// <summary>The changes in one response of ReadHistory, unless the caller asks for another number.</summary>
+    public const int HistoryChangesDefault = 100;
+
+    public const int HistoryChangesMax = 10_000;
+
+    /// <summary>Beyond this many bytes of items, ReadHistory leaves out the oldest changes.</summary>
+    public const int HistoryBytesMax = 4 * 1024 * 1024;
+
     public const int ScheduledBackupsKeptMax = 1000;
 
     public static readonly TimeSpan BackupIntervalMin = TimeSpan.FromMinutes(1);
+
+    public static readonly TimeSpan BackupIntervalMax = TimeSpan.FromDays(366);
 
     /// <summary>A backup whose time is not fixed within this time fails.</summary>
     public static readonly TimeSpan BackupStartDuration = TimeSpan.FromSeconds(5);

@@ -29,6 +29,7 @@ public static class FeatureLevels
         (NodeDefinition.BulkPutLevel, "bulk puts, filtered exports and the disassociation of replicas"),
         (NodeDefinition.StrongLevel, "strongly consistent global tables"),
         (NodeDefinition.VectorLevel, "vector indexes"),
+        (NodeDefinition.RewindLevel, "rewinds and default protection"),
     ];
 
     /// <summary>The level that this version supports.</summary>

@@ -40,6 +40,9 @@ public sealed partial class Job
 
     /// <summary>A version below <see cref="NodeDefinition.BulkPutLevel"/> would run the job wrongly.</summary>
     public bool NeedsBulkPutLevel => BulkPut is not null || Export?.Filter is not null;
+
+    /// <summary>The Unix time from which the job reads changes; 0 if it reads a table as of one time.</summary>
+    public long ChangesFromMs => Export?.FromMs ?? Rewind?.FromMs ?? 0;
 }
 
 /// <summary>The details of a bulk put.</summary>

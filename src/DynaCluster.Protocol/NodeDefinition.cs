@@ -55,6 +55,9 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that maintain and search vector indexes.</summary>
     public const uint VectorLevel = 18;
 
+    /// <summary>The level of versions that rewind tables and protect new ones.</summary>
+    public const uint RewindLevel = 19;
+
     public Evacuation Evacuation => Standing?.Evacuation ?? Evacuation.None;
 
     /// <summary>Whether replicas may be placed on the node.</summary>

@@ -129,6 +129,7 @@ public sealed class RegionReplicator : IAsyncDisposable
 
     private Task SurveyAsync() => RepeatAsync("survey", async () =>
     {
+        await new RewindRelease(_parts, _service.Gossip).RunAsync(_stop.Token);
         CatalogSnapshot catalog = _parts.Catalog.Current;
         if (catalog.GlobalTables.Count == 0)
         {

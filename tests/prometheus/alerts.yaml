@@ -610,3 +610,25 @@ tests:
             exp_annotations:
               summary: a has found a clone or a rollback. Run dyna status there.
               runbook: docs/runbooks/held-node.md
+
+  - name: a recovery point fires the alert only if it stays older than its own limit
+    interval: 1m
+    input_series:
+      - series: dynacluster_recovery_point_age_seconds{job="dynacluster", instance="a", table="journal"}
+        values: 0+60x60
+      - series: dynacluster_recovery_point_age_limit_seconds{job="dynacluster", instance="a", table="journal"}
+        values: 420x60
+      - series: dynacluster_recovery_point_age_seconds{job="dynacluster", instance="a", table="daily"}
+        values: 0+60x60
+      - series: dynacluster_recovery_point_age_limit_seconds{job="dynacluster", instance="a", table="daily"}
+        values: 173220x60
+    alert_rule_test:
+      - alertname: DynaClusterRecoveryPointOld
+        eval_time: 30m
+      - alertname: DynaClusterRecoveryPointOld
+        eval_time: 60m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning, table: journal }
+            exp_annotations:
+              summary: Table journal has no recovery point of the last 1h 0m 0s.
+              runbook: docs/runbooks/archive.md

@@ -4,8 +4,9 @@ namespace DynaCluster.Bench.Backups;
 internal sealed class BackupComparison(int pairs, int seconds, double gigabytes)
 {
     private const int LatencyItemsMax = 1_000_000;
+    private const int RewindItemsMax = 1_000_000;
 
-    public static string[] Parts => ["latency", "recording", "restore", "journal", "salvage"];
+    public static string[] Parts => ["latency", "recording", "restore", "journal", "salvage", "rewind"];
 
     public async Task<bool> RunAsync(string[] parts)
     {
@@ -28,6 +29,7 @@ internal sealed class BackupComparison(int pairs, int seconds, double gigabytes)
                 "latency" => new BackupLatency(pairs, seconds, Math.Min(items / 2, LatencyItemsMax)).RunAsync(),
                 "recording" => new RecordingCost(pairs, seconds).RunAsync(),
                 "journal" => JournalRestore.RunAsync(Math.Max(100, (int)(gigabytes * 1000))),
+                "rewind" => RewindSpeed.RunAsync(Math.Min(items, RewindItemsMax)),
                 "salvage" => SalvageSpeed.RunAsync(items / 2),
                 _ => RestoreSpeed.RunAsync(items),
             });

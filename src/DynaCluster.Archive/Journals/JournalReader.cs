@@ -20,6 +20,9 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
     /// <inheritdoc cref="Reading.PointInTime.IsLatest"/>
     public bool IsLatest { get; init; }
 
+    /// <inheritdoc cref="Reading.PointInTime.ExactTimes"/>
+    public IReadOnlyList<ulong> ExactTimes { get; init; } = [];
+
     /// <summary>Returns at least all changes before the time, and all that the copy may contain.</summary>
     /// <param name="skipsBefore">Files that end before this time are not read.</param>
     /// <exception cref="ArchiveDamagedException">The journal does not cover the time exactly.</exception>
@@ -36,6 +39,7 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
             throw ClockWasSetBack();
         }
 
+        CheckExactTimes(exact => clock.WasShownBefore(exact, range.StartIndex, chain[^1].To));
         long end = long.MaxValue;
         IEnumerable<JournalSplit> splits = [];
         async IAsyncEnumerable<Section> FindSectionsAsync()
@@ -69,6 +73,7 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
             {
                 AllowsInexact = AllowsInexact,
                 IsLatest = IsLatest,
+                ExactTimes = ExactTimes,
             };
             await foreach (ArchiveRecord change in reader.ReadAsync(time, skipsBefore, token))
             {
@@ -99,6 +104,16 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
         "The table cannot be restored exactly to this time, because a clock was wrong and was set back. Choose an "
         + "earlier time or the latest time, or accept an inexact result with `dyna backup restore --inexact`.");
 
+    private void CheckExactTimes(Func<ulong, bool> isInexact)
+    {
+        if (ExactTimes.FirstOrDefault(isInexact) is not 0 and var time)
+        {
+            throw new ArchiveDamagedException(
+                $"The time {ApiErrors.TimeText(HybridTime.Milliseconds(time))} is not exact, because the nodes' clocks "
+                + "disagreed then. Choose a time before or after that fault.");
+        }
+    }
+
     /// <returns>The log index at which the table's recording ends, or the highest index if it continues.</returns>
     private long Check(JournalHeader header, JournalName name, ulong time)
     {
@@ -108,6 +123,7 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
             throw ArchiveDamagedException.Damaged(name.Key);
         }
 
+        CheckExactTimes(exact => header.Inexact.Any(one => one.Low < exact && exact <= one.High));
         if (!AllowsInexact && header.Inexact.FirstOrDefault(one => one.Low < time && time <= one.High) is { } inexact)
         {
             throw new ArchiveDamagedException(ApiErrors.InexactRecoveryTime(

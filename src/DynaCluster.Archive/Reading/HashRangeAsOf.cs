@@ -49,6 +49,16 @@ public sealed class HashRangeAsOf(IReadOnlyList<TableAsOf> parts, ulong low, ulo
         ulong start, ReadOnlyMemory<byte> afterKey, CancellationToken token)
         => ReadAsync(afterKey, (part, after) => part.ReadChangesAsync(start, after, token));
 
+    /// <inheritdoc cref="TableAsOf.ReadWindowAsync"/>
+    public IAsyncEnumerable<ArchiveRecord> ReadWindowAsync(
+        ulong start, ulong end, ReadOnlyMemory<byte> afterKey, CancellationToken token)
+        => ReadAsync(afterKey, (part, after) => part.ReadWindowAsync(start, end, after, token));
+
+    /// <inheritdoc cref="TableAsOf.ReadHistoryAsync"/>
+    public IAsyncEnumerable<ArchiveRecord> ReadHistoryAsync(
+        ReadOnlyMemory<byte> key, ulong start, CancellationToken token)
+        => ReadAsync(default, (part, _) => part.ReadHistoryAsync(key, start, token));
+
     private IAsyncEnumerable<ArchiveRecord> ReadAsync(
         ReadOnlyMemory<byte> afterKey, Func<TableAsOf, ReadOnlyMemory<byte>, IAsyncEnumerable<ArchiveRecord>> read)
     {

@@ -25,6 +25,8 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
     /// <summary>The range as the manifest lists it.</summary>
     public ArchiveRange Range => range;
 
+    private PointInTime RequiredPoint => Point ?? throw new InvalidOperationException("A backup has no journal.");
+
     /// <summary>Reads every file that <see cref="ReadAsync"/> needs, and checks it.</summary>
     /// <exception cref="ArchiveDamagedException">A file is missing or damaged.</exception>
     public async Task CheckAsync(CancellationToken token)
@@ -102,7 +104,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
     public async IAsyncEnumerable<ArchiveRecord> ReadChangesAsync(
         ulong start, ReadOnlyMemory<byte> afterKey, [EnumeratorCancellation] CancellationToken token)
     {
-        PointInTime point = Point ?? throw new InvalidOperationException("A backup has no journal.");
+        PointInTime point = RequiredPoint;
         using ChangeSorter sorter = new(space, static (earlier, later) => later with { Old = earlier.Old });
         await foreach (ArchiveRecord change in ReadKeyedAsync(point, start, afterKey, token))
         {
@@ -118,6 +120,33 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
         }
     }
 
+    /// <summary>For a rewind: returns a record of <see cref="WindowChanges"/> for each key that is different at the two
+    /// ends of the window, in key order. The copy must not be newer than the window.</summary>
+    public async IAsyncEnumerable<ArchiveRecord> ReadWindowAsync(
+        ulong start, ulong end, ReadOnlyMemory<byte> afterKey, [EnumeratorCancellation] CancellationToken token)
+    {
+        PointInTime point = RequiredPoint with { ExactTimes = [start, end] };
+        using ChangeSorter sorter = new(space, WindowChanges.Combine);
+        await foreach (ArchiveRecord change in ReadKeyedAsync(point, start, afterKey, token))
+        {
+            if (change.Time >= start)
+            {
+                sorter.Add(WindowChanges.Of(change, end));
+            }
+        }
+
+        foreach (ArchiveRecord change in sorter.Read().Where(static one => !one.Old.Span.SequenceEqual(one.New.Span)))
+        {
+            yield return change;
+        }
+    }
+
+    /// <summary>Returns the changes of one key from a start time up to the point in time, in log order.</summary>
+    public IAsyncEnumerable<ArchiveRecord> ReadHistoryAsync(
+        ReadOnlyMemory<byte> key, ulong start, CancellationToken token)
+        => ReadKeyedAsync(RequiredPoint, start, default, token).Where(change
+            => change.Time >= start && change.Time < RequiredPoint.Time && change.Key.Span.SequenceEqual(key.Span));
+
     private static ReadOnlyMemory<byte> KeyOf(ReadOnlySpan<byte> image, byte[] partitionName, byte[]? sortName)
     {
         MapView item = new(image);
@@ -129,7 +158,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
 
     private async Task<ChangeSorter> SortAsync(ReadOnlyMemory<byte> afterKey, CancellationToken token)
     {
-        PointInTime point = Point ?? throw new InvalidOperationException("A backup has no journal.");
+        PointInTime point = RequiredPoint;
         ChangeSorter sorter = new(space, (earlier, later) => later.Time < point.Time ? later : earlier);
         try
         {
@@ -168,6 +197,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
         {
             AllowsInexact = point.AllowsInexact,
             IsLatest = point.IsLatest,
+            ExactTimes = point.ExactTimes,
         };
 }
 
@@ -178,4 +208,7 @@ public sealed record PointInTime(string Timeline, TableDefinition Table, ulong T
 {
     /// <summary>The time stands for the present, so it does not matter if a wrong clock has shown it before.</summary>
     public bool IsLatest { get; init; }
+
+    /// <summary>Earlier times that must be exact too.</summary>
+    public IReadOnlyList<ulong> ExactTimes { get; init; } = [];
 }

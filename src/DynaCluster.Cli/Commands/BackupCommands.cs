@@ -19,7 +19,8 @@ internal sealed class BackupCommands(CliContext context)
     public Command Create() => new("backup", "Back up and restore tables, and manage point-in-time recovery.")
     {
         CreateBackup(), List(), Show(), Delete(), new RestoreCommand(context).Create(), Protect(), Schedule(), Status(),
-        new VerifyBackupCommand(context).Create(), Cancel(), ReplaceArchive(), TakeOver(),
+        DefaultsCommand.Create(context), new VerifyBackupCommand(context).Create(), Cancel(), ReplaceArchive(),
+        TakeOver(),
     };
 
     private static async Task<int> CancelAsync(
@@ -220,7 +221,7 @@ internal sealed class BackupCommands(CliContext context)
         BackupAction action = new(context, isDestructive: true);
         Option<TimeSpan?> every = Arguments.Time(
             "--every", "s", "The interval between backups, such as 6h or 1d.", Limits.BackupIntervalMin,
-            TimeSpan.FromDays(366));
+            Limits.BackupIntervalMax);
         Option<int?> keep = Arguments.Number(
             "--keep", "N", "The number of scheduled backups to keep. Older ones are deleted.",
             1, Limits.ScheduledBackupsKeptMax);
@@ -331,7 +332,9 @@ internal sealed class BackupCommands(CliContext context)
         BackupAction action = new(context, isDestructive: true);
         Argument<string> id = new("JOB") { Description = "The job's id, from `dyna backup status`, or its ARN." };
         return action.Bind(
-            new("cancel", "Stop a running backup, restore, export or verification. A restore deletes its new table.")
+            new(
+                "cancel",
+                "Stop a running backup, restore, export, verification or rewind. A restore deletes its new table.")
             {
                 id, action.Yes,
             },

@@ -303,7 +303,8 @@ internal sealed partial class ClusterConnector
                 uint.TryParse(denied.Trailers.GetValue("dyna-error-code"), out uint code) ? code : 0,
                 denied.Status.Detail) == ErrorCode.NotAuthorized;
 
-    private ClientSecurity SecurityOf(ParseResult parsed)
+    /// <summary>The credentials and TLS settings for this cluster.</summary>
+    public ClientSecurity SecurityOf(ParseResult parsed)
     {
         string? authority = parsed.GetValue(_authority);
         string? profile = _profile is null ? null : parsed.GetValue(_profile);

@@ -112,9 +112,9 @@ internal sealed class DynaCommand
             [
                 StatusCommand.Create(context), CapacityCommands.CreateCapacity(context),
                 new UsageCommand(context).Create(), CapacityCommands.CreateHotKeys(context),
-                VerifyCommand.Create(context),
+                VerifyCommand.Create(context), DoctorCommand.Create(context), new DebugCommands(context).Create(),
             ],
-            ["status", "usage --days 7"]),
+            ["status", "doctor", "usage --days 7"]),
         new(
             "Clusters and regions",
             [

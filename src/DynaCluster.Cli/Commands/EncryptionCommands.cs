@@ -1,10 +1,10 @@
 using System.CommandLine;
 using System.Text;
 using DynaCluster.Cli.Moving;
+using DynaCluster.Cli.Security;
 using DynaCluster.Cli.Views;
 using DynaCluster.Client.Admin;
 using DynaCluster.Model.Encryption;
-using DynaCluster.Model.Files;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Cli.Commands;
@@ -18,26 +18,6 @@ internal sealed class EncryptionCommands(CliContext context)
     {
         Keygen(), Status(), Rotate(),
     };
-
-    /// <summary>It never replaces a file, which may be the only copy of a cluster's key.</summary>
-    private static void WriteNew(string path, string text)
-    {
-        FileStreamOptions options = new() { Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0 };
-        if (!OperatingSystem.IsWindows())
-        {
-            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        }
-
-        if (Path.Exists(path))
-        {
-            throw new CliException($"{path} exists and was not changed. Choose another name for a new key.");
-        }
-
-        using FileStream file = new(path, options);
-        file.Write(Encoding.ASCII.GetBytes(text + "\n"));
-        DurableFile.Sync(file.SafeFileHandle);
-        DurableFile.SyncFolder(Path.GetDirectoryName(file.Name)!); // a file is in a directory
-    }
 
     private Command Keygen()
     {
@@ -57,7 +37,7 @@ internal sealed class EncryptionCommands(CliContext context)
             }
             else
             {
-                WriteNew(path, Convert.ToHexStringLower(key));
+                NewFile.Write(path, Encoding.ASCII.GetBytes(Convert.ToHexStringLower(key) + "\n"));
             }
 
             context.Errors.WriteLine(Terminal.Plain(

@@ -1,7 +1,5 @@
 using System.CommandLine;
-using System.Text.Json;
 using DynaCluster.Protocol.Api;
-using Google.Protobuf;
 
 namespace DynaCluster.Cli.Commands;
 
@@ -39,63 +37,16 @@ internal sealed class FilterOptions
         Set(_keys, text => filter.KeyConditionExpression = text);
         Set(_filter, text => filter.FilterExpression = text);
         Set(_projection, text => filter.ProjectionExpression = text);
-        Set(_names, text => Add(filter.ExpressionAttributeNames, Parse(text), StringOf));
-        Set(_values, text => Add(filter.ExpressionAttributeValues, Parse(text), ValueOf));
+        Set(_names, text => ValueText.AddStrings(filter.ExpressionAttributeNames, text));
+        Set(_values, text => ValueText.AddTyped(filter.ExpressionAttributeValues, text));
         return filter.CalculateSize() == 0 ? null : filter;
 
         void Set(Option<string?> option, Action<string> set)
         {
-            try
+            if (parsed.GetValue(option) is { } text)
             {
-                if (parsed.GetValue(option) is { } text)
-                {
-                    set(text);
-                }
-            }
-            catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException)
-            {
-                throw new CliException($"{option.Name} is not valid. {option.Description}", e);
+                ValueText.Read(option, () => set(text));
             }
         }
-    }
-
-    private static JsonElement Parse(string text) => JsonElement.Parse(text, new() { MaxDepth = 128 });
-
-    private static string StringOf(JsonElement text) => text.GetString() ?? throw new FormatException();
-
-    private static ByteString BytesOf(JsonElement text) => ByteString.CopyFrom(text.GetBytesFromBase64());
-
-    private static void Add<T>(IDictionary<string, T> map, JsonElement members, Func<JsonElement, T> convert)
-    {
-        foreach (JsonProperty member in members.EnumerateObject())
-        {
-            map[member.Name] = convert(member.Value);
-        }
-    }
-
-    private static AttributeValue ValueOf(JsonElement typed)
-    {
-        JsonProperty only = typed.EnumerateObject().Single();
-        JsonElement value = only.Value;
-        AttributeMap map = new();
-        if (only.Name == "M")
-        {
-            Add(map.Values, value, ValueOf);
-        }
-
-        return only.Name switch
-        {
-            "S" => new() { S = StringOf(value) },
-            "N" => new() { N = StringOf(value) },
-            "B" => new() { B = BytesOf(value) },
-            "BOOL" => new() { Bool = value.GetBoolean() },
-            "NULL" => new() { Null = value.GetBoolean() },
-            "SS" => new() { Ss = new() { Values = { value.EnumerateArray().Select(StringOf) } } },
-            "NS" => new() { Ns = new() { Values = { value.EnumerateArray().Select(StringOf) } } },
-            "BS" => new() { Bs = new() { Values = { value.EnumerateArray().Select(BytesOf) } } },
-            "L" => new() { L = new() { Values = { value.EnumerateArray().Select(ValueOf) } } },
-            "M" => new() { M = map },
-            _ => throw new FormatException(),
-        };
     }
 }

@@ -4,7 +4,7 @@ using DynaCluster.Model.Quantities;
 
 namespace DynaCluster.Cli.Commands;
 
-/// <summary>The option --at, whose value is in Unix milliseconds, or 0 for the latest time.</summary>
+/// <summary>An option such as --at, whose value is in Unix milliseconds, or 0 for the latest time.</summary>
 internal static class RestoreTime
 {
     /// <summary>Earlier numbers are more likely a date or an age than Unix seconds.</summary>
@@ -12,7 +12,7 @@ internal static class RestoreTime
 
     private static readonly string[] s_forms = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF", "yyyy-MM-dd'T'HH:mm"];
 
-    public static Option<long?> Option(string purpose, TimeProvider time) => new("--at")
+    public static Option<long?> Option(string purpose, TimeProvider time, string name = "--at") => new(name)
     {
         Description = purpose + " TIME is ISO 8601 with a time zone (2030-01-02T12:00:00Z), Unix seconds, an age such "
             + "as 10m or 2h, or the word latest.",
@@ -24,14 +24,18 @@ internal static class RestoreTime
             if (parsed is null)
             {
                 result.AddError(ParseIso(text + "Z") is not null
-                    ? $"--at {text} has no time zone. Append Z for UTC, or an offset such as +02:00."
-                    : $"--at {text} is not a valid time. Use ISO 8601 with a time zone (2030-01-02T12:00:00Z), Unix "
+                    ? $"{name} {text} has no time zone. Append Z for UTC, or an offset such as +02:00."
+                    : $"{name} {text} is not a valid time. Use ISO 8601 with a time zone (2030-01-02T12:00:00Z), Unix "
                         + "seconds, an age such as 10m, or the word latest.");
             }
 
             return parsed;
         },
     };
+
+    /// <summary>Whether a valid time means the same whenever it is used.</summary>
+    public static bool IsFixed(string text)
+        => Parse(text, DateTimeOffset.MaxValue) is > 0 and var time && time == Parse(text, DateTimeOffset.UnixEpoch);
 
     /// <returns>Null if the text is not a valid time.</returns>
     internal static long? Parse(string text, DateTimeOffset now)

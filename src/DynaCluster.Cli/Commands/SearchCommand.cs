@@ -7,7 +7,6 @@ using DynaCluster.Client.Errors;
 using DynaCluster.Files.Json;
 using DynaCluster.Model;
 using DynaCluster.Protocol.Api;
-using Google.Protobuf;
 
 namespace DynaCluster.Cli.Commands;
 
@@ -99,14 +98,7 @@ internal sealed class SearchCommand(CliContext context)
             }
 
             request.ExpressionAttributeNames[$"#n{at}"] = name;
-            request.ExpressionAttributeValues[$":v{at}"] =
-                table.AttributeDefinitions.FirstOrDefault(one => one.AttributeName == name)?.AttributeType switch
-                {
-                    "N" => new AttributeValue { N = text },
-                    "B" when System.Buffers.Text.Base64.IsValid(text) => new() { B = ByteString.FromBase64(text) },
-                    "B" => throw new CliException($"{name} is a binary attribute. Give its value in Base64."),
-                    _ => new AttributeValue { S = text },
-                };
+            request.ExpressionAttributeValues[$":v{at}"] = ValueText.OfKey(table, name, text);
         }
 
         request.SearchConditionExpression = string.Join(" AND ", conditions.Select((_, at) => $"#n{at} = :v{at}"));

@@ -10,15 +10,17 @@ using Spectre.Console;
 
 namespace DynaCluster.Cli.Commands;
 
-/// <summary>dyna table list, describe, create, delete, promote and discard.</summary>
+/// <summary>dyna table, with its subcommands list, describe, create, delete, promote and discard.</summary>
 internal sealed class TableCommands(CliContext context)
 {
     private readonly Argument<string> _name = new("TABLE") { Description = "The name of the table." };
     private readonly Option<bool> _json = Arguments.Flag("--json", "Print the result as JSON.");
 
-    public Command Create() => new("table", "List, describe, create, delete and promote tables.")
+    public Command Create() => new(
+        "table", "Create, describe, rewind and delete tables, and show an item's history.")
     {
-        List(), Describe(), CreateTable(), Delete(), Promote(), Discard(),
+        List(), Describe(), CreateTable(), Delete(), new RewindCommand(context).Create(),
+        new HistoryCommand(context).Create(), Promote(), Discard(),
     };
 
     private static (string Name, string Type)[] KeysOf(string option)

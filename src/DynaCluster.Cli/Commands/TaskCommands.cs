@@ -111,8 +111,9 @@ internal sealed class TaskCommands(CliContext context)
         {
             count,
         };
-        return new Command("cluster", "Change settings of the whole cluster.")
+        return new Command("cluster", "Set up a new cluster, or change its number of replicas.")
         {
+            new InitCommand(context).Create(),
             Starting(replicas, (parsed, _) => new BeginTaskRequest
             {
                 Task = new() { Kind = ClusterTaskKind.Replicas, Replicas = parsed.GetValue(count) == "5" ? 5u : 3u },

@@ -88,6 +88,19 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
             Fail(null, $"The throughput mode was not restored: {e.Message}");
         }
 
+        try
+        {
+            if (cluster.Settings?.DefaultProtection is { } protection)
+            {
+                await session.Admin.SetDefaultProtectionAsync(protection, token);
+                report.Note(BackupView.Defaults(protection));
+            }
+        }
+        catch (AdminException e)
+        {
+            Fail(null, $"The default protection was not restored: {e.Message}");
+        }
+
         report.Add(_omitted.Of(cluster.Settings));
         if (cluster.Settings is { HasInventory: false })
         {

@@ -39,6 +39,19 @@ internal sealed class ProgressLine(TextWriter errors, TimeProvider time) : IDisp
         }
     }
 
+    /// <summary>Shows for how long a call without progress of its own has been running.</summary>
+    public async Task<T> WaitAsync<T>(string activity, Task<T> call)
+    {
+        TimeSpan step = TimeSpan.FromSeconds(1);
+        for (double begun = Seconds; await Task.WhenAny(call, Task.Delay(step, time)) != call;)
+        {
+            Show(() => $"{activity}, {Seconds - begun:F0} s so far");
+        }
+
+        Dispose();
+        return await call;
+    }
+
     /// <summary>A line that stays; it may have users' text.</summary>
     public void Say(string text)
     {

@@ -31,6 +31,7 @@ internal static class BackupHealth
         { Window.Mismatch.Length: > 0 } => $"The last verification of {table.TableName} failed. After correcting the "
             + $"cause, run `dyna backup verify --live {table.TableName}`.",
         { IsStale: true } => $"The recent changes of {table.TableName} are not known to be in the archive.",
+        { Schedule: { LastAtMs: 0, FirstAtMs: > 0 } } => null, // its first backup is not due yet
         { Schedule: not null } when latest is null => $"{table.TableName} has no scheduled backup yet.",
         { Schedule: not null } when latest.FailureMessage.Length > 0 => $"The last backup of {table.TableName} failed.",
         _ => null,

@@ -84,6 +84,7 @@ internal static class BackupView
     [
         $"Archive: {(status.Location.Length > 0 ? status.Location : "none on this node")}",
         status.Timeline.Length > 0 ? $"Cluster: {status.Timeline}" : "The cluster has not used the archive yet.",
+        Defaults(status.DefaultProtection),
         .. status.Problem.Length > 0 ? [status.Problem] : Array.Empty<string>(),
         .. status.Nodes.Where(static node => node.Problem.Length > 0)
             .Select(static node => $"Node {node.Node} cannot use the archive: {node.Problem}"),
@@ -114,6 +115,12 @@ internal static class BackupView
         ["archive"] = status.Location,
         ["cluster"] = NullIfEmpty(status.Timeline),
         ["problem"] = NullIfEmpty(status.Problem),
+        ["defaultProtection"] = status.DefaultProtection is not { } defaults ? null : new JsonObject
+        {
+            ["recoveryPeriodDays"] = defaults.RecoveryPeriodDays,
+            ["scheduleIntervalSeconds"] = defaults.Schedule.IntervalMs / 1000.0,
+            ["scheduleKeep"] = defaults.Schedule.Keep,
+        },
         ["nodes"] = ArrayOf(status.Nodes.Select(
             static node => new JsonObject { ["id"] = node.Node, ["problem"] = NullIfEmpty(node.Problem) })),
         ["tables"] = ArrayOf(status.Tables.Select(static table => new JsonObject
@@ -133,6 +140,11 @@ internal static class BackupView
             status.OpenJobs.Where(static job => job.IsActive).Select(static job => JobView.Json(job))),
         ["failedJobs"] = ArrayOf(failed.Select(static job => JobView.Json(job))),
     };
+
+    public static string Defaults(DefaultProtection? protection) => protection is null
+        ? "New tables are not protected."
+        : $"New tables get point-in-time recovery for {protection.RecoveryPeriodDays} d, and a backup "
+            + $"{Schedule(protection.Schedule)}.";
 
     public static string Schedule(BackupSchedule schedule)
         => $"every {StatusView.Duration(TimeSpan.FromMilliseconds(schedule.IntervalMs))}, keeping {schedule.Keep}";

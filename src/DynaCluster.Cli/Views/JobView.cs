@@ -44,6 +44,7 @@ internal static class JobView
         JobKind.BaseCopy when !job.BaseCopy.Compares => $"base copy of {job.Table.Name}",
         JobKind.BaseCopy => $"verification of {job.Table.Name}",
         JobKind.Verify => $"verification of a backup of {job.Table.Name}",
+        JobKind.Rewind => $"rewind of {job.Table.Name}",
         JobKind.BulkPut => $"bulk put into {job.Table.Name}",
         _ => $"job on {job.Table.Name}",
     };
@@ -60,6 +61,7 @@ internal static class JobView
             JobPhase.Checking => $"checking the files, {parts}",
             JobPhase.Comparing => $"comparing, {parts}",
             JobPhase.Cleaning => "removing its files",
+            _ when job.Rewind is not null => $"{job.Parts.Sum(static part => part.Items):N0} items, {parts}",
             _ => Progress(Bytes(job), job.ExpectedBytes, rate),
         };
     }

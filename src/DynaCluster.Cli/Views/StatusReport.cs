@@ -64,6 +64,7 @@ internal sealed record StatusReport(
         return new NodePart(said.Id, said.Zone, said.State == NodeState.Active ? "active" : "removed", node.Alive)
         {
             Silence = node.Silence.Length > 0 ? node.Silence : null,
+            Version = node.Version.Length > 0 ? node.Version : null,
             UptimeSeconds = node.UptimeMs / 1000.0,
             NodeAddress = said.NodeAddress,
             GrpcAddress = said.GrpcAddress,
@@ -201,6 +202,9 @@ internal sealed record NodePart(ulong Id, string Zone, string State, bool Alive)
 
     /// <summary>What the lab calls it; null: it is in none.</summary>
     public string? LabName { get; init; }
+
+    /// <summary>Null if the node is unreachable or older.</summary>
+    public string? Version { get; init; }
 
     public double UptimeSeconds { get; init; }
 

@@ -18,6 +18,7 @@ internal static class StatusView
                 + $"{report.Safety.Summary.EscapeMarkup()}[/]"),
             new Markup($"Cluster [bold]{report.Cluster.Id.EscapeMarkup()}[/]"),
             new Markup($"Region {report.Cluster.Region.EscapeMarkup()}, reported by node {report.Cluster.AnsweredBy}"),
+            .. Versions(report).Select(static line => new Text(line)),
             Nodes(report, time),
             .. report.Nodes.SelectMany(node => Notes(node, report)).Select(static note => new Markup(note)),
             .. FaultNotes.Of(report).Select(static note => new Text(note, new Style(Color.Yellow))),
@@ -105,6 +106,14 @@ internal static class StatusView
 
         return string.Join(", ", words);
     }
+
+    /// <summary>One line for each version, with its nodes unless all have it.</summary>
+    private static IEnumerable<string> Versions(StatusReport report) =>
+        from node in report.Nodes
+        where node.Version is not null
+        group node.Id by node.Version into same
+        let isOfAll = same.Count() == report.Nodes.Count(static node => node.Alive)
+        select $"Version {same.Key}" + (isOfAll ? "" : $" on node {string.Join(", ", same)}");
 
     private static string[] CapacityNotes(bool? isPaused) => isPaused switch
     {

@@ -108,7 +108,8 @@ public sealed partial class AdminClient
         }
     }
 
-    private async Task<ArchivePage?> ReadPageAsync(IAsyncStreamReader<ArchivePage> pages, CancellationToken token)
+    private async Task<TPage?> ReadPageAsync<TPage>(IAsyncStreamReader<TPage> pages, CancellationToken token)
+        where TPage : class
     {
         try
         {
@@ -168,5 +169,5 @@ public sealed partial class AdminClient
     }
 
     private AdminException NoBackups(RpcException failure)
-        => new($"{Endpoint}: this server does not support backups. Upgrade it.", failure);
+        => new($"{Endpoint}: this server is too old for this backup operation. Upgrade it.", failure);
 }

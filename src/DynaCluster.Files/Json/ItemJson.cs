@@ -22,14 +22,18 @@ public enum JsonStyle
 /// <summary>Writes items as JSON, with attributes sorted by name and numbers at full precision.</summary>
 public static class ItemJson
 {
-    public static string Of(AttributeMap item) => Of(new AttributeValue { M = item });
+    public static string Of(AttributeMap item, JsonStyle style = JsonStyle.Plain)
+        => TextOf(json => Write(item, style, json));
 
     public static string Of(AttributeValue value, JsonStyle style = JsonStyle.Plain)
+        => TextOf(json => Write(value, style, json));
+
+    private static string TextOf(Action<Utf8JsonWriter> write)
     {
         ArrayBufferWriter<byte> text = new();
         using (Utf8JsonWriter json = new(text, TypedJson.Writing))
         {
-            Write(value, style, json);
+            write(json);
         }
 
         return Encoding.UTF8.GetString(text.WrittenSpan);

@@ -1,14 +1,10 @@
 using System.Buffers.Binary;
 using System.Collections.Concurrent;
-using System.Globalization;
-using System.Text;
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Reading;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Running;
 using DynaCluster.Model;
-using DynaCluster.Model.Items;
-using DynaCluster.Model.Numbers;
 using DynaCluster.Model.Time;
 using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
@@ -81,23 +77,13 @@ internal sealed class RestoreHandler(JobContext context, ArchiveSources sources)
         run.CheckCount(source);
     }
 
-    private static bool HasExpired(ReadOnlySpan<byte> item, byte[] attribute, long nowSeconds)
-    {
-        Span<byte> text = stackalloc byte[NumberCodec.TextLengthMax];
-        return new MapView(item).TryGet(attribute, out AttributeView value) && value.Type == AttributeType.Number
-            && nowSeconds - double.Parse(text[..NumberCodec.Format(value.Bytes, text)], CultureInfo.InvariantCulture)
-                is >= 0 and <= Limits.TtlAgeMaxSeconds;
-    }
-
     private async Task LoadAsync(PartRun run, HashRangeAsOf source, Queue<Task> sent, CancellationToken token)
     {
         TableDefinition table = context.Catalog.Current.Find(run.Job.Restore.Target)?.Definition
             ?? throw new JobFailedException("", "The new table was deleted.");
         PartitionMap map = context.Catalog.Current.Map!; // the catalog has a table
-        byte[]? ttl = run.Job.Table.Ttl is { Status: TtlStatus.Enabled or TtlStatus.Enabling } setting
-            ? Encoding.UTF8.GetBytes(setting.Attribute)
-            : null;
-        (long nowSeconds, uint region) = (context.NowMs / 1000, RegionId.Of(context.Catalog.Current.Cluster.Region));
+        ItemExpiry expiry = new(run.Job.Table, context.NowMs);
+        uint region = RegionId.Of(context.Catalog.Current.Cluster.Region);
         ReplicatedBatchRequest? batch = null;
         long bytes = 0;
         await foreach (ArchiveRecord item in source.ReadAsync(run.Part.LastKey.Memory, token))
@@ -125,7 +111,7 @@ internal sealed class RestoreHandler(JobContext context, ArchiveSources sources)
             });
             bytes += item.Length;
             run.Count(item);
-            run.Part.ExpiredItems += ttl is not null && HasExpired(item.New.Span, ttl, nowSeconds) ? 1 : 0;
+            run.Part.ExpiredItems += expiry.HasExpired(item.New.Span) ? 1 : 0;
         }
 
         if (batch is not null)

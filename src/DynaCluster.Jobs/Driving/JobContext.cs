@@ -69,6 +69,9 @@ public sealed record JobContext
     /// <summary>Converts an encoded item to its message.</summary>
     public required Func<ReadOnlyMemory<byte>, AttributeMap> ToMessage { get; init; }
 
+    /// <summary>Validates the key of an item of a table, and returns its storage key.</summary>
+    public required Func<TableDefinition, AttributeMap, Outcome<byte[]>> ToKey { get; init; }
+
     /// <summary>Waits until this many more bytes may be copied.</summary>
     public Func<int, CancellationToken, ValueTask> Throttle { get; init; } = static (_, _) => default;
 

@@ -13,6 +13,9 @@ public sealed record JobSettings
     /// <summary>A running cluster writes a catalog file within this time.</summary>
     public TimeSpan SilenceOfStopped => (2 * Period) + (5 * Tick);
 
+    /// <summary>A journal that is further behind is late. An idle group writes a file every five intervals.</summary>
+    public TimeSpan StaleAge => (6 * Period) + TimeSpan.FromMinutes(1);
+
     /// <summary>The shortest time between two base copies of a table, and the time between sweeps of the archive.
     /// </summary>
     public TimeSpan SweepInterval { get; init; } = TimeSpan.FromHours(1);

@@ -11,7 +11,7 @@ namespace DynaCluster.Jobs.Maintenance;
 /// everything in the archive expires. That time follows the wall clock, but by at most a day per hour of the monotonic
 /// clock, so a clock that jumps ahead cannot empty the archive at once.
 /// </summary>
-internal sealed class JobExpiry(JobContext context)
+internal sealed class JobExpiry(JobContext context, RecoveryPoints points)
 {
     private const int CatchUpRate = 24;
 
@@ -39,7 +39,13 @@ internal sealed class JobExpiry(JobContext context)
             HashSet<JobId> damaged = await VerifyHandler.FindFailedAsync(context, token);
             foreach (JobKind kind in Enum.GetValues<JobKind>().Except([JobKind.Unspecified, JobKind.BulkPut]))
             {
-                foreach (Job job in Expired(await context.ListJobsAsync(kind, token), damaged, nowMs))
+                List<Job> jobs = await context.ListJobsAsync(kind, token);
+                if (kind == JobKind.Backup)
+                {
+                    points.NoteBackups(jobs.Where(job => !damaged.Contains(job.Id)));
+                }
+
+                foreach (Job job in Expired(jobs, damaged, nowMs))
                 {
                     await DeleteAsync(job, token);
                 }

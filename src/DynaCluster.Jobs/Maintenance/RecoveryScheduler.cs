@@ -8,7 +8,7 @@ namespace DynaCluster.Jobs.Maintenance;
 
 /// <summary>Begins the jobs that nobody requests: base copies, scheduled backups and the system backups of deleted
 /// tables. It also starts and restarts recovery windows. It runs on the catalog's leader.</summary>
-internal sealed class RecoveryScheduler(JobContext context)
+internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints points)
 {
     private const int BaseCopiesMax = 64;
     private const int StatusPollTicks = 10;
@@ -38,6 +38,7 @@ internal sealed class RecoveryScheduler(JobContext context)
                     static (group, epoch) => new JournalRequest { Group = group, RangeEpoch = epoch }, deadline),
                 token);
             _journals = [.. all.Select(static one => one.Response.State).OfType<JournalState>()];
+            points.NoteJournals(all.Select(static one => one.Response.State));
             await context.DelayAsync(StatusPollTicks * context.Settings.Tick, token);
         }
     }
@@ -118,6 +119,7 @@ internal sealed class RecoveryScheduler(JobContext context)
         }
 
         if (table.BackupSchedule is { } schedule && !isDeleting && !open.Any(static job => job.Backup is not null)
+            && context.NowMs >= schedule.FirstAtMs
             && HasPassed(schedule.LastAtMs, TimeSpan.FromMilliseconds(schedule.IntervalMs)))
         {
             Job backup = NewJob(JobKind.Backup, table);

@@ -22,7 +22,7 @@ internal sealed class ArchiveSources(JobContext context, ClusterArchive archive,
                 source.Directory, await Manifests.ReadAsync(archive, $"{source.Directory}/{Manifests.Backup}", token));
         }
 
-        ulong time = job.Export is { FromMs: > 0 } ? HybridTime.Of(job.Export.FromMs) : job.Time;
+        ulong time = job.ChangesFromMs > 0 ? HybridTime.Of(job.ChangesFromMs) : job.Time;
         return await BaseCopies.FindAsync(
             archive,
             new PointInTime(source.Timeline, job.Table, time),

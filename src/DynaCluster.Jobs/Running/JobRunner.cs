@@ -35,6 +35,7 @@ internal sealed class JobRunner(
         JobKind.Restore => "restore",
         JobKind.Export => "export",
         JobKind.BaseCopy => "base copy",
+        JobKind.Rewind => "rewind",
         _ => "verification",
     };
 

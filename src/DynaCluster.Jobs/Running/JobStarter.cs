@@ -14,6 +14,9 @@ namespace DynaCluster.Jobs.Running;
 /// archive for this, and so works while that is down.</summary>
 internal sealed class JobStarter(JobContext context, JournalArchiver journals, ArchiveSources sources)
 {
+    /// <summary>After this many ticks, the job shows that it waits for other regions.</summary>
+    private const int RegionWaitTicks = 15;
+
     private readonly ClockRecovery _clocks = new(context);
 
     /// <returns>The job with its time and parts.</returns>
@@ -35,6 +38,7 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
                 => new JobPart { Group = range.Group, LowHash = range.Low, HighHash = range.High }));
             await (job.Source switch
             {
+                _ when job.Rewind is not null => StartRewindAsync(next, map, token),
                 null => StartLiveAsync(next, map, token),
                 { Timeline.Length: > 0 } => StartPointInTimeAsync(next, map, token),
                 _ => Task.CompletedTask,
@@ -86,6 +90,28 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
         {
             throw new ApiException(error.Code == ErrorCode.NotOwner ? ApiErrors.OwnerChanging : error);
         }
+    }
+
+    /// <summary>The journal up to the job's time has every earlier change. A later one leaves a version timestamp after
+    /// the window, because every leader's clock has passed it and the first markers apply the rewind's schema.
+    /// </summary>
+    private async Task StartRewindAsync(Job job, PartitionMap map, CancellationToken token)
+    {
+        long begun = context.Time.GetTimestamp();
+        while (context.NowMs <= job.Rewind.ToMs + (2 * context.Clock.OffsetMax.TotalMilliseconds)
+            || context.Catalog.Current.Jobs.Any(one => one.Id.Equals(job.Id) && one.Rewind.AwaitsRegions))
+        {
+            if (job.Rewind.AwaitsRegions
+                && context.Time.GetElapsedTime(begun) > RegionWaitTicks * context.Settings.Tick)
+            {
+                throw new ApiException(ApiErrors.RewindAwaitsRegions);
+            }
+
+            await context.DelayAsync(context.Settings.Tick / 16, token);
+        }
+
+        await _clocks.SettleAsync(map, token);
+        await FixTimeAsync(job, map, token);
     }
 
     private async Task StartPointInTimeAsync(Job job, PartitionMap map, CancellationToken token)

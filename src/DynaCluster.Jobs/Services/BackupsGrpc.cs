@@ -8,8 +8,9 @@ namespace DynaCluster.Jobs.Services;
 public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
 {
     private readonly BackupsService _service;
+    private readonly JournalService _journal;
 
-    internal BackupsGrpc(BackupsService service) => _service = service;
+    internal BackupsGrpc(BackupsService service, JournalService journal) => (_service, _journal) = (service, journal);
 
     public override Task<ArchiveStatusResponse> ArchiveStatus(ArchiveStatusRequest request, ServerCallContext context)
         => request.ChecksFiles
@@ -25,6 +26,19 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
 
     public override Task<JobsResponse> SetSchedule(ScheduleChange request, ServerCallContext context)
         => _service.AskAsync(new JobRequest { Schedule = request }, context.CancellationToken);
+
+    public override Task<JobsResponse> SetDefaultProtection(DefaultProtection request, ServerCallContext context)
+        => _service.AskAsync(new JobRequest { DefaultProtection = request }, context.CancellationToken);
+
+    public override Task<JobsResponse> BeginRewind(RewindWindow request, ServerCallContext context)
+        => _journal.BeginRewindAsync(request, context.FindOrigin(), context.CancellationToken);
+
+    public override Task ReadRewind(
+        RewindWindow request, IServerStreamWriter<RewindPage> responseStream, ServerCallContext context)
+        => _journal.ReadRewindAsync(request, responseStream.WriteAsync, context.CancellationToken);
+
+    public override Task<HistoryResponse> ReadHistory(HistoryRequest request, ServerCallContext context)
+        => _journal.ReadHistoryAsync(request, context.CancellationToken);
 
     public override Task<JobsResponse> BeginVerify(BeginVerifyRequest request, ServerCallContext context)
         => _service.BeginVerifyAsync(request, context.FindOrigin(), context.CancellationToken);

@@ -23,9 +23,6 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
 
     private string Timeline => context.Catalog.Current.Recovery.Timeline;
 
-    /// <summary>An idle group writes a journal file every five intervals.</summary>
-    private TimeSpan StaleAge => (6 * context.Settings.Period) + TimeSpan.FromMinutes(1);
-
     public Task<ArchiveStatusResponse> StatusAsync(CancellationToken token) => TryAsync(
         async () =>
         {
@@ -38,6 +35,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
             {
                 Location = archive.Location,
                 Timeline = state.Timeline,
+                DefaultProtection = catalog.Cluster.DefaultProtection,
                 Problem = RecoveryFacts.CheckArchive(state, catalog.Nodes.Values)?.Message ?? "",
                 Nodes = { RecoveryFacts.StorageNodes(catalog.Nodes.Values).Select(node => Report(state, id, node.Id)) },
                 Tables =
@@ -221,7 +219,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
             },
             static refusal => new ArchivePage { Refusal = refusal }));
 
-    private static async Task<T> TryAsync<T>(Func<Task<T>> work, Func<string, T> reject)
+    internal static async Task<T> TryAsync<T>(Func<Task<T>> work, Func<string, T> reject)
     {
         try
         {
@@ -263,7 +261,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         Problem = RecoveryFacts.ProblemOf(state, archiveId, node) ?? RecoveryFacts.ReportOf(state, node)?.Problem ?? "",
     };
 
-    private Task<JobsResponse> TryAsync(Func<Task<JobRequest>> prepare, CancellationToken token) => TryAsync(
+    internal Task<JobsResponse> TryAsync(Func<Task<JobRequest>> prepare, CancellationToken token) => TryAsync(
         async () =>
         {
             JobResponse response = await context.AskCatalogAsync(await prepare(), token);
@@ -284,7 +282,8 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
             LatestMs = journals.LatestMs(earliest),
             JournalBytes = journals.BytesOf(table.Id),
             Schedule = table.BackupSchedule,
-            IsStale = earliest != 0 && context.NowMs - journals.LatestMs(earliest) > StaleAge.TotalMilliseconds,
+            IsStale = earliest != 0
+                && context.NowMs - journals.LatestMs(earliest) > context.Settings.StaleAge.TotalMilliseconds,
         };
     }
 

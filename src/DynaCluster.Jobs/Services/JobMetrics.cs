@@ -15,6 +15,7 @@ public sealed class JobMetrics(JobContext context, JobService jobs)
     [
         (JobKind.Backup, "backup"), (JobKind.Restore, "restore"), (JobKind.Export, "export"),
         (JobKind.BaseCopy, "base_copy"), (JobKind.Verify, "verify"), (JobKind.BulkPut, "bulk_put"),
+        (JobKind.Rewind, "rewind"),
     ];
 
     private CatalogSnapshot Catalog => context.Catalog.Current;
@@ -38,6 +39,11 @@ public sealed class JobMetrics(JobContext context, JobService jobs)
             : jobs.Runner.Failures.GetValueOrDefault(kind)));
         meter.Observe(MetricList.BulkPutRecords, () => Enum.GetValues<RecordOutcome>().Select(outcome => Instruments.Of(
             jobs.BulkPuts.Counts.Records.GetValueOrDefault(outcome), outcome.ToString().ToLowerInvariant())));
+        meter.Observe(OperationMetricList.RewoundItems, () => jobs.Rewinds.RestoredItems);
+        meter.Observe(OperationMetricList.RecoveryPointAge, () => jobs.Points.Ages()
+            .Select(static point => Instruments.Of(point.Seconds, point.Table)));
+        meter.Observe(OperationMetricList.RecoveryPointLimit, () => jobs.Points.Ages()
+            .Select(static point => Instruments.Of(point.LimitSeconds, point.Table)));
         meter.Observe(MetricList.RecoveryVerifiedAge, () => Verified.Select(table => Instruments.Of(
             Math.Max(0, context.NowMs - table.RecoveryWindow.VerifiedAtMs) / 1000.0, table.Name)));
         meter.Observe(MetricList.RecoveryMismatch, () => Verified

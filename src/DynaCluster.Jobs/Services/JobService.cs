@@ -22,6 +22,8 @@ public sealed class JobService
         Sources = new ArchiveSources(context, Archive, Journals);
         Sweeper = new ArchiveSweeper(context, Archive, guard);
         CopyHandler copies = new(context, Archive, guard, Journals, Sources);
+        Rewinds = new RewindHandler(context, Sources);
+        Points = new RecoveryPoints(context);
         Runner = new JobRunner(
             context,
             Archive,
@@ -34,11 +36,13 @@ public sealed class JobService
                 [JobKind.Restore] = new RestoreHandler(context, Sources),
                 [JobKind.Export] = new ExportHandler(context, Archive, guard, Sources),
                 [JobKind.Verify] = new VerifyHandler(context, Sources),
+                [JobKind.Rewind] = Rewinds,
             });
         BulkPuts = new BulkPutRunner(context);
         Service = new BackupsService(context, Archive, Sources);
         Keys = new ArchiveKeyService(context, Archive);
-        Grpc = new BackupsGrpc(Service);
+        Journal = new JournalService(context, Sources, Service);
+        Grpc = new BackupsGrpc(Service, Journal);
         Driver = new JobDriver(
             context,
             [
@@ -48,8 +52,8 @@ public sealed class JobService
                 Runner.Tasks,
                 new ImportRunner(context).Tasks,
                 BulkPuts.Tasks,
-                new RecoveryScheduler(context).Tasks,
-                new JobExpiry(context).Tasks,
+                new RecoveryScheduler(context, Points).Tasks,
+                new JobExpiry(context, Points).Tasks,
                 new RetainedRulesExpiry(context).Tasks,
                 Sweeper.Tasks,
                 new ArchiveEncryptor(context, Archive, guard).Tasks,
@@ -63,6 +67,12 @@ public sealed class JobService
     public BackupsGrpc Grpc { get; }
 
     internal BackupsService Service { get; }
+
+    internal JournalService Journal { get; }
+
+    internal RewindHandler Rewinds { get; }
+
+    internal RecoveryPoints Points { get; }
 
     internal ClusterArchive Archive { get; }
 

@@ -77,6 +77,7 @@ internal sealed class LostSettings(ArchivedCatalog lost, CatalogSnapshot own)
         {
             Throughput = lost.Cluster.Throughput,
             Replicas = lost.Cluster.Replicas,
+            DefaultProtection = lost.Cluster.DefaultProtection,
             Regions = { inventory.Regions },
             HasInventory = lost.Inventory is not null,
             LacksAuthentication = inventory.CredentialsRequired && !own.Identities.CredentialsRequired,
@@ -137,7 +138,7 @@ internal sealed class LostSettings(ArchivedCatalog lost, CatalogSnapshot own)
         StreamTags = { StreamTagsOf(last) },
         TtlAttribute = SharedSettings.ExpiryAttribute(last) ?? "",
         RecoveryPeriodDays = last.RecoveryPeriodDays,
-        BackupSchedule = last.BackupSchedule is { } schedule ? new(schedule) { LastAtMs = 0 } : null,
+        BackupSchedule = last.BackupSchedule is { } schedule ? new(schedule) { LastAtMs = 0, FirstAtMs = 0 } : null,
     };
 
     private TableDefinition DraftOf(TableDefinition last, string name)

@@ -18,6 +18,7 @@ internal static class ArchivedCatalogs
             || one.Identities.Revision != other.Identities.Revision
             || one.Cluster.Encryption?.Generation != other.Cluster.Encryption?.Generation
             || one.Cluster.Throughput != other.Cluster.Throughput || one.Cluster.Replicas != other.Cluster.Replicas
+            || !Equals(one.Cluster.DefaultProtection, other.Cluster.DefaultProtection)
             || !one.Regions.SequenceEqual(other.Regions) || !one.Streams.SequenceEqual(other.Streams);
 
     public static async Task<ArchivedCatalog> CreateAsync(

@@ -71,6 +71,12 @@ public sealed class TableSchema
     /// <summary>The generation of the table's recording for backups; 0 if it is not being recorded.</summary>
     public uint Recording { get; init; }
 
+    /// <summary>Identifies the table's running rewind; 0 if there is none.</summary>
+    public uint Rewind { get; init; }
+
+    /// <summary>Whether a deleted key keeps the version timestamp of its delete.</summary>
+    public bool KeepsTombstones => Replication is not null || Rewind != 0;
+
     /// <summary>The attributes that the table's key and its indexes name, UTF-8, ascending.</summary>
     public IReadOnlyList<ReadOnlyMemory<byte>> IndexedNames => _indexedNames ??= FindIndexedNames();
 

@@ -117,6 +117,12 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
         => new TaskAdmin(parts, context.FindOrigin())
             .ChangeAsync(new TopologyChange { Cancel = request.Id }, context.CancellationToken);
 
+    public override Task<InspectNodesResponse> InspectNodes(InspectNodesRequest request, ServerCallContext context)
+        => new NodeInspections(parts).InspectAsync(request, context.CancellationToken);
+
+    public override Task<SetLogLevelResponse> SetLogLevel(SetLogLevelRequest request, ServerCallContext context)
+        => new NodeInspections(parts).SetLogLevelAsync(request, context.CancellationToken);
+
     private static string NoGroup(uint group) => $"there is no group {group}";
 
     /// <returns>The reason why leadership was not transferred; empty on success.</returns>
@@ -190,6 +196,9 @@ internal sealed record AdminServiceParts(
     public bool RequiresCredentials { get; init; }
 
     public required Func<CancellationToken, Task<ArchiveKeyUse>> SurveyArchiveKeys { get; init; }
+
+    /// <summary>Inspects this node.</summary>
+    public required Func<NodeInspectionRequest, Task<NodeInspection>> InspectAsync { get; init; }
 
     public required LastHeard Heard { get; init; }
 

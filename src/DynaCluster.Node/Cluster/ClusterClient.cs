@@ -73,6 +73,10 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
         _node.EncryptionAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, AnswerDuration,
         token);
 
+    /// <inheritdoc cref="HelloAsync"/>
+    public Task<NodeInspection> InspectAsync(NodeInspectionRequest request, CancellationToken token)
+        => CallAsync(_node.InspectAsync, request, Limits.ClusterJoinDuration, token);
+
     public Task<TransferResponse> TransferLeadershipAsync(
         Guid cluster, uint group, ulong replica, CancellationToken token)
         => CallAsync(

@@ -146,6 +146,10 @@ public sealed partial class ClusterNode : IAsyncDisposable
     public Func<CancellationToken, Task<ArchiveKeyUse>> SurveyArchiveKeys { get; set; } = static _
         => Task.FromResult(new ArchiveKeyUse { Problem = "The node is starting. Run the command again." });
 
+    /// <summary>Set by the server, which knows the settings, the metrics and the log.</summary>
+    public Func<NodeInspectionRequest, Task<NodeInspection>> InspectAsync { get; set; }
+        = static _ => Task.FromResult(new NodeInspection());
+
     /// <inheritdoc cref="DiskNode.Transfers"/>
     public TransferThrottle Transfers => _disk.Transfers;
 
@@ -168,6 +172,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
     private AdminServiceParts AdminParts => new(Identity, _catalog, _clients, Partitions, _settings.Time)
     {
         SurveyArchiveKeys = token => SurveyArchiveKeys(token),
+        InspectAsync = request => InspectAsync(request),
         Heard = _heard,
         Guard = _guard,
         Events = _events,
@@ -355,7 +360,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         NodeStatus status = NodeStatuses.Of(Identity.Node, Host, _fitness, _readiness, _heard);
         status.UptimeMs = (long)_settings.Time.GetElapsedTime(_startedAt).TotalMilliseconds;
         status.StoresSetAside = (uint)_disk.StoresSetAside;
-        status.DaxAddress = Dax.OwnAddress;
+        (status.DaxAddress, status.Version) = (Dax.OwnAddress, _settings.Version);
         return _meter.Complete(status);
     }
 
@@ -374,6 +379,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Status = ReportStatus,
         History = History,
         Encryption = Encryption.Survey,
+        InspectAsync = request => InspectAsync(request),
         TransferAsync = Host.TransferLeadershipAsync,
         DigestAsync = Host.Digests.ComputeAsync,
         RecordVerdict = Host.Digests.Record,

@@ -83,6 +83,12 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
         return Task.FromResult(new NodeEncryption(parts.Encryption()) { Node = parts.Identity.Node });
     }
 
+    public override Task<NodeInspection> Inspect(NodeInspectionRequest request, ServerCallContext context)
+    {
+        Check(request.ClusterId);
+        return parts.InspectAsync(request);
+    }
+
     public override async Task<TransferResponse> TransferLeadership(
         TransferRequest request, ServerCallContext context)
     {
@@ -159,6 +165,9 @@ internal sealed record ClusterServiceParts(NodeIdentity Identity, CatalogView Vi
     public required MetricHistory History { get; init; }
 
     public Func<NodeEncryption> Encryption { get; init; } = static () => new();
+
+    public Func<NodeInspectionRequest, Task<NodeInspection>> InspectAsync { get; init; }
+        = static _ => Task.FromResult(new NodeInspection());
 
     /// <summary>Transfers a group's leadership. It returns null if the node has no replica of the group.</summary>
     public required Func<uint, ulong, CancellationToken, Task<TransferOutcome?>> TransferAsync { get; init; }

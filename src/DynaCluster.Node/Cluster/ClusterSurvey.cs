@@ -75,6 +75,7 @@ internal sealed class ClusterSurvey(
         {
             Definition = node,
             Alive = true,
+            Version = reported.Version,
             Load = reported.Load,
             UptimeMs = reported.UptimeMs,
             CatalogRevision = reported.CatalogRevision,

@@ -241,6 +241,7 @@ public sealed class DiskNode : IAsyncDisposable
         DataGroups = _identity.DataGroups,
         RequiresCredentials = settings.RequiresCredentials,
         Throughput = settings.Throughput,
+        DefaultProtection = settings.DefaultProtection,
         First = _identity.Node == FounderId ? parts.Definition : null,
         Replicas = [.. Enumerable.Range(0, _identity.DataGroups + 1).Select(static group => (uint)group)
             .Union(folders.Groups).Select(group => FindReplica(group, folders)).OfType<ReplicaPlacement>()],

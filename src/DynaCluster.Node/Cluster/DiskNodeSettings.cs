@@ -59,6 +59,12 @@ public sealed record DiskNodeSettings
     /// <summary>The throughput mode of a cluster that this node creates.</summary>
     public Protocol.ThroughputMode Throughput { get; init; }
 
+    /// <inheritdoc cref="NodeSettings.DefaultProtection"/>
+    public Protocol.DefaultProtection? DefaultProtection { get; init; }
+
+    /// <summary>The version of the program.</summary>
+    public string Version { get; init; } = "";
+
     /// <summary>The host name that other nodes use for this one; null to use the address that it listens on.</summary>
     public string? AdvertisedHost { get; init; }
 

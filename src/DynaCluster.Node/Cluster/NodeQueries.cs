@@ -1,5 +1,6 @@
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using Grpc.Core;
 
 namespace DynaCluster.Node.Cluster;
 
@@ -71,6 +72,23 @@ internal sealed record NodeQueries(NodeIdentity Identity, CatalogSnapshot Catalo
         }
 
         return new NodeEncryption { Node = node.Id, Silence = silence, MasterKeys = { node.MasterKeys } };
+    }
+
+    public async Task<NodeInspection> InspectAsync(ulong node, NodeInspectionRequest request, CancellationToken token)
+    {
+        try
+        {
+            NodeInspection found = await To(node)
+                .InspectAsync(new(request) { ClusterId = ClusterClient.NameOf(Identity.Cluster) }, token);
+            return found.Node == node
+                ? found
+                : new NodeInspection { Node = node, Silence = $"node {found.Node} now responds at its address" };
+        }
+        catch (IOException e)
+        {
+            bool isOlder = e.InnerException is RpcException { StatusCode: StatusCode.Unimplemented };
+            return new NodeInspection { Node = node, Silence = isOlder ? "its version is too old" : e.Message };
+        }
     }
 
     public async Task<ReplicaDigest> DigestAsync(

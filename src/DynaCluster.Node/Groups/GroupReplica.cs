@@ -154,6 +154,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         BackfillRequest backfill => ReadAsync(backfill.Table, backfill, (_, query) => ReportBackfill(query)),
         ReplicationRequest replication => AnswerAsync(Regions.AnswerAsync(replication, token).AsTask()),
         JournalRequest journal => AnswerAsync(GroupJournal.AnswerAsync(core, journal, token)),
+        RewindRequest rewind => AnswerAsync(Sequencer.SubmitAsync(new RewindWrite(rewind)).WaitAsync(token)),
         ItemPageRequest page => ReadPageAsync(page, token),
         WatchRequest watch => WatchAsync(watch, token),
         SplitRequest split => AnswerAsync(Splitter.AnswerAsync(split.Split).WaitAsync(token)),

@@ -359,7 +359,7 @@ public sealed class NodeHost : IAsyncDisposable
             ClusterDefinition cluster = ClusterDefinitions.Create(
                 _settings.ClusterId, _settings.Region, _settings.Account, _settings.DataGroups,
                 _parts.Time.GetUtcNow());
-            cluster.Throughput = _settings.Throughput;
+            (cluster.Throughput, cluster.DefaultProtection) = (_settings.Throughput, _settings.DefaultProtection);
             CatalogAnswer answer = await _catalog.DecideAsync(
                 (edit, _, _) =>
                 {

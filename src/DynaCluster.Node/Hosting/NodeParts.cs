@@ -125,6 +125,9 @@ public sealed record NodeSettings
     /// <inheritdoc cref="RequiresCredentials"/>
     public ThroughputMode Throughput { get; init; }
 
+    /// <summary>Of a cluster that this node creates; null for none.</summary>
+    public DefaultProtection? DefaultProtection { get; init; }
+
     /// <summary>The number of data groups that the cluster was created with.</summary>
     public required int DataGroups { get; init; }
 

@@ -7,6 +7,7 @@ using DynaCluster.Model.Time;
 using DynaCluster.Node.Expiry;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Indexes;
+using DynaCluster.Node.Items;
 using DynaCluster.Node.Kinesis;
 using DynaCluster.Node.Recovery;
 using DynaCluster.Node.Regions;
@@ -34,8 +35,8 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
 
     private static readonly SchemaEffect[] s_schemaEffects =
     [
-        ExpiryGenerations.Change, ShippingPositions.Change, StreamShards.Change, JournalRecords.Change,
-        KinesisFeeds.Change,
+        ExpiryGenerations.Change, ShippingPositions.Change, Tombstones.Change, StreamShards.Change,
+        JournalRecords.Change, KinesisFeeds.Change,
     ];
 
     private readonly Lock _randomLock = new();

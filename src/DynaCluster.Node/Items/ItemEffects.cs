@@ -40,20 +40,25 @@ internal static class ItemEffects
     }
 
     /// <summary>Stages the delete of an item that does not exist here. In a global table, an older write of the item
-    /// may still be on its way, so the delete leaves a tombstone and is sent to the other regions.</summary>
-    /// <returns>False if the table is not replicated, so that the delete has no effect.</returns>
+    /// may still be on its way, so the delete leaves a tombstone and is sent to the other regions. A running
+    /// rewind needs the tombstone too.</summary>
+    /// <returns>False if the table keeps no tombstones, so that the delete has no effect.</returns>
     public static bool StageAbsentDelete(Evaluation evaluation, in ItemVersion replaced, in ItemImages images)
     {
-        if (evaluation.Schema.Replication is null)
+        if (!evaluation.Schema.KeepsTombstones)
         {
             return false;
         }
 
         VersionStamp stamp = evaluation.NextStamp(replaced.Stamp);
-        evaluation.Scratch.Reset();
-        ItemExtracts.WriteStoredKey(evaluation.Schema, images.Key, evaluation.Scratch);
-        ChangeHead head = new(ChangeFlags.Unchanged | ChangeFlags.KeysOnly, evaluation.Schema.Version, stamp);
-        evaluation.PutChange(ChangeRecord.Write(head, evaluation.Scratch.ToArray(), default));
+        if (evaluation.Schema.Replication is not null)
+        {
+            evaluation.Scratch.Reset();
+            ItemExtracts.WriteStoredKey(evaluation.Schema, images.Key, evaluation.Scratch);
+            ChangeHead head = new(ChangeFlags.Unchanged | ChangeFlags.KeysOnly, evaluation.Schema.Version, stamp);
+            evaluation.PutChange(ChangeRecord.Write(head, evaluation.Scratch.ToArray(), default));
+        }
+
         Tombstones.Stage(evaluation, images, replaced.Stamp, stamp);
         return true;
     }

@@ -132,12 +132,6 @@ internal static class ShippingPositions
                 writer.Put(ColumnFamily.Meta, key, begun.ToByteArray());
             }
         }
-
-        if (before?.Replication is not null && after.Replication is null)
-        {
-            writer.DeleteRange(
-                ColumnFamily.LocalIndex, TombstoneKeys.Edge(after.Id, []), KeyCodec.TableEnd(after.Id));
-        }
     }
 
     private static ShippingRecord Begin(DestinationSchema destination, LeaderEpoch epoch, uint table, long index)

@@ -32,7 +32,7 @@ internal sealed class TombstonePurger(GroupCore core, RegionBounds bounds)
                 _horizons.TryRemove(table, out _);
                 _purged.Remove(table);
             }
-            else if (horizon > hold && horizon - hold > _purged.GetValueOrDefault(table))
+            else if (schema.Rewind == 0 && horizon > hold && horizon - hold > _purged.GetValueOrDefault(table))
             {
                 await PurgeAsync(schema, horizon - hold, token);
             }

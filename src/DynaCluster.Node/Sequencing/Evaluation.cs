@@ -217,7 +217,7 @@ internal sealed class Evaluation(PartitionState state, GroupClock time, Random r
     public ItemVersion ReadVersion(ReadOnlySpan<byte> key, in PrefetchedVersion prefetched)
     {
         ItemVersion version = ReadItem(key, prefetched.Item);
-        return version.Item.IsEmpty && Schema.Replication is not null
+        return version.Item.IsEmpty && Schema.KeepsTombstones
             ? ItemVersion.Of(Read(RecordKind.Tombstone, TombstoneKeys.Of(key), prefetched.Tombstone))
             : version;
     }

@@ -22,7 +22,7 @@ internal readonly record struct PrefetchedVersion(Prefetched Item, Prefetched To
             state.Read(ColumnFamily.Meta, MetaKeys.Of(RecordKind.ItemCollection, schema.Id, partition))?.Dispose();
         }
 
-        return item.Value is null && schema is { Replication: not null }
+        return item.Value is null && schema is { KeepsTombstones: true }
             ? new PrefetchedVersion(
                 item, new Prefetched(tag, state.Read(ColumnFamily.LocalIndex, TombstoneKeys.Of(key))))
             : new PrefetchedVersion(item, default);

@@ -51,6 +51,11 @@ internal sealed record SchemaChange
             writer.NeedReaderOfVectors();
         }
 
+        if (definition.Recording is { Rewind: not 0 })
+        {
+            writer.NeedReaderOfRewinds();
+        }
+
         if (definition.Recording is not null)
         {
             writer.NeedReader(RecordKind.Recording.ReaderNeeded()); // an older leader would record nothing

@@ -75,6 +75,23 @@ public static class RecoveryFacts
                 : ApiErrors.InvalidRecoveryTime(isExport, earliest == 0 ? latest : earliest, latest);
     }
 
+    /// <returns>The error unless the table's journal can be read now.</returns>
+    public static ApiError? CheckJournal(TableDefinition table)
+        => table.RecoveryPeriodDays == 0 ? ApiErrors.JournalMissing(table.Name)
+        : table.RecoveryWindow is not { CopiedAtMs: > 0 } ? ApiErrors.JournalIncomplete(table.Name)
+        : null;
+
+    /// <returns>The error unless the journal has the whole window, and a rewind is exact for the table.</returns>
+    public static ApiError? CheckRewind(TableDefinition table, RewindJob window, DateTimeOffset now)
+    {
+        (long earliest, long latest) = (EarliestMs(table, now), now.ToUnixTimeMilliseconds() + 1);
+        return table.Global?.Ownership is not null || table.IsReadOnly ? ApiErrors.RewindOfStrongTable
+            : CheckJournal(table) is { } error ? error
+            : window.FromMs >= window.ToMs ? ApiErrors.WindowEmpty
+            : window.FromMs < earliest || window.ToMs > latest ? ApiErrors.WindowNotRecorded(earliest, latest)
+            : null;
+    }
+
     /// <summary>The draft of a table that is restored from this one. It has the keys, indexes, capacity and encryption
     /// settings, which are what DynamoDB restores.</summary>
     public static TableDefinition DraftOf(TableDefinition source, string name)

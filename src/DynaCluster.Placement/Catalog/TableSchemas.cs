@@ -21,6 +21,7 @@ public static class TableSchemas
             .Where(index => index.Status != IndexStatus.Deleting && !definition.Loading).Select(GlobalIndex)],
         IsLoading = definition.Loading,
         Recording = definition.Recording is { IsActive: true } recording ? recording.Generation : 0,
+        Rewind = definition.Recording?.Rewind ?? 0,
         Stream = definition.Stream is { } stream
             ? new StreamSchema(stream.Id, stream.Label, (StreamImages)stream.View)
             : null,

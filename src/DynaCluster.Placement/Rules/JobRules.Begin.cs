@@ -32,6 +32,7 @@ public sealed partial class JobRules
         int limit = job.Restore is null ? Limits.JobsOfKindMax : Limits.RestoresMax;
         ApiError? error = job.Source switch
         {
+            _ when job.Rewind is not null => BeginRewind(job),
             null => ReadLiveTable(job),
             { IsLost: true } => null, // the caller has read the definition from the archive
             { Backup: not null } => ReadBackup(job),
@@ -85,6 +86,8 @@ public sealed partial class JobRules
     {
         { Export.ClientToken.Length: > 0 } => other.Export.ClientToken == job.Export.ClientToken,
         { Backup.IsSystem: true } => other.Backup.IsSystem && other.Table.Id == job.Table.Id,
+        { Rewind: { } rewind } => other.Table.Id == job.Table.Id
+            && (other.Rewind.FromMs, other.Rewind.ToMs) == (rewind.FromMs, rewind.ToMs),
         _ => false,
     };
 

@@ -35,6 +35,8 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
             JobRequest.ActionOneofCase.RetentionTimeMs => SetRetentionTime(request.RetentionTimeMs),
             JobRequest.ActionOneofCase.TwinTimeline => SetTwin(request.TwinTimeline),
             JobRequest.ActionOneofCase.Retirement => AddRetirement(request.Retirement),
+            JobRequest.ActionOneofCase.RegionsArrived => NoteRegionsArrived(request.RegionsArrived),
+            JobRequest.ActionOneofCase.DefaultProtection => SetDefaultProtection(request.DefaultProtection),
             _ => ApiErrors.NodesKnowNoBackups, // an action of a newer version
         };
         Save();
@@ -85,6 +87,7 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
                 SetRecording(table, isNeeded);
             }
 
+            EndFinishedRewind(table);
             if (!table.Equals(edit.FindTable(table.Name)))
             {
                 edit.Store(table);
@@ -205,11 +208,11 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
     private void EndWindow(TableDefinition table, string reason)
     {
         table.RecoveryWindow = null;
-        foreach (Job copy in Open.Where(job => job is { IsActive: true, BaseCopy: not null }).ToArray())
+        foreach (Job job in Open.FindAll(one => one.IsActive && one.Table.Id == table.Id))
         {
-            if (copy.Table.Id == table.Id)
+            if (job.BaseCopy is not null || job.Rewind is not null)
             {
-                Fail(copy, "", reason);
+                Fail(job, "", reason);
             }
         }
     }
@@ -235,6 +238,12 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
         return new JobResponse();
     }
 
+    private static ApiError? CheckSchedule(BackupSchedule? schedule)
+        => schedule is { Keep: >= 1 and <= Limits.ScheduledBackupsKeptMax }
+            && schedule.IntervalMs >= Limits.BackupIntervalMin.TotalMilliseconds
+            ? null
+            : ApiErrors.ScheduleInvalid;
+
     private Outcome<JobResponse> ChangeSchedule(ScheduleChange change)
     {
         if (FindTable(change.TableName) is not { Status: TableStatus.Active or TableStatus.Updating } table
@@ -249,18 +258,12 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
             return new JobResponse();
         }
 
-        if (schedule.IntervalMs < Limits.BackupIntervalMin.TotalMilliseconds
-            || schedule.Keep is < 1 or > Limits.ScheduledBackupsKeptMax)
+        if ((CheckSchedule(schedule) ?? UseArchive()) is { } error)
         {
-            return ApiErrors.ScheduleInvalid;
+            return error;
         }
 
-        if (UseArchive() is { } unavailable)
-        {
-            return unavailable;
-        }
-
-        table.BackupSchedule = new BackupSchedule(schedule) { LastAtMs = table.BackupSchedule?.LastAtMs ?? 0 };
+        table.BackupSchedule = new(schedule) { LastAtMs = table.BackupSchedule?.LastAtMs ?? 0, FirstAtMs = 0 };
         return new JobResponse();
     }
 }

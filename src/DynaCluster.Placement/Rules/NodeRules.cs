@@ -211,6 +211,8 @@ public static partial class NodeRules
             id => edit.FindJob(id) is { NeedsBulkPutLevel: true }) => ApiErrors.NodeLacksBulkPuts,
         < NodeDefinition.StrongLevel when edit.ReadCounters().HasUsedStrongTables => ApiErrors.NodeLacksStrongTables,
         < NodeDefinition.VectorLevel when edit.ReadCounters().HasUsedVectorIndexes => ApiErrors.NodeLacksVectorIndexes,
+        < NodeDefinition.RewindLevel when edit.ReadCounters().HasUsedRewinds
+            || edit.FindCluster()?.DefaultProtection is not null => ApiErrors.NodeLacksRewinds,
         _ => null,
     };
 

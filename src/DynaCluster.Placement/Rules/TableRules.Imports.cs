@@ -105,7 +105,11 @@ public static partial class TableRules
         CatalogEdit edit, TableDefinition table, RestoreSettings settings, DateTimeOffset now)
     {
         table.DeletionProtection = settings.DeletionProtection;
-        (table.RecoveryPeriodDays, table.BackupSchedule) = (settings.RecoveryPeriodDays, settings.BackupSchedule);
+
+        // The table keeps the cluster's default protection for what the lost table did not have.
+        table.RecoveryPeriodDays =
+            settings.RecoveryPeriodDays > 0 ? settings.RecoveryPeriodDays : table.RecoveryPeriodDays;
+        table.BackupSchedule = settings.BackupSchedule ?? table.BackupSchedule;
         if (settings.Stream is not null)
         {
             CatalogCounters counters = edit.ReadCounters();

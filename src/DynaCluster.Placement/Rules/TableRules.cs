@@ -68,6 +68,7 @@ public static partial class TableRules
             BeginStream(edit, table, stream.View, counters, now);
         }
 
+        JobRules.ProtectNewTable(edit, table, now, random);
         edit.Store(table);
         edit.Store(counters);
         return change.ResourcePolicy.Length > 0

@@ -15,6 +15,7 @@ internal static class ActionTargets
     {
         ("dynamodb", var name) => OfDynamoDb(name),
         ("dynacluster", "BeginLoad" or "DescribeLoad" or "Load" or "NoteLoad" or "VerifyTable") => [Table],
+        ("dynacluster", "BeginRewind" or "ReadHistory" or "ReadRewind") => [Table],
         ("dynacluster", "HotKeys") => [Table, Index],
         ("dynacluster", "BeginRestore" or "BeginVerify" or "CancelJob" or "ReadArchive") => [Table, Backup, "*"],
         ("dynacluster", "SetSchedule") => [Table, "*"],

@@ -60,6 +60,7 @@ public sealed class PolicyAction
         ("dynamodb", "BulkPutItems CancelBulkOperation DescribeBulkOperation ListBulkOperations", 16),
         ("dynamodb", "DisassociateTableReplica StartBulkOperation", 16),
         ("dynacluster", "PromoteTable DiscardTable", 17),
+        ("dynacluster", "BeginRewind InspectNodes ReadHistory ReadRewind SetDefaultProtection SetLogLevel", 19),
         ("iam", IamNames, 0), ("kinesis", "DescribeStream DescribeStreamSummary PutRecord PutRecords", 0),
         ("dax", "BatchGetItem BatchWriteItem ConditionCheckItem DeleteItem GetItem PutItem Query Scan UpdateItem", 0),
     }.SelectMany(static service => service.All.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
@@ -87,7 +88,7 @@ public sealed class PolicyAction
     /// <summary>Whether a Deny of Scan on the table denies this action too.</summary>
     public bool CopiesItems => Name is "dynamodb:RestoreTableFromBackup" or "dynamodb:RestoreTableToPointInTime"
         or "dynacluster:BeginRestore" or "dynacluster:ReadArchive" or "dynacluster:VerifyTable"
-        or "dynacluster:HotKeys";
+        or "dynacluster:HotKeys" or "dynacluster:ReadRewind";
 
     /// <summary>A search reads any item of its index, and has no keys or attributes that a condition could test.
     /// </summary>

@@ -33,6 +33,10 @@ internal sealed class TableMerge(GlobalTable own, IReadOnlyDictionary<uint, Glob
         return Pairs().Select(pair => Find(pair.Source, pair.Destination)?.Floor ?? 0).DefaultIfEmpty(0UL).Min();
     }
 
+    /// <summary>This region has all writes of the others with a version timestamp up to this time.</summary>
+    public ulong IncomingFloor() => Pairs().Where(pair => pair.Destination.RegionId == own.OwnRegion)
+        .Select(pair => Find(pair.Source, pair.Destination)?.Floor ?? 0).DefaultIfEmpty(ulong.MaxValue).Min();
+
     /// <summary>
     /// Whether all groups of every region know of the replica. Only then is every accepted write sure to reach it,
     /// either through the copy or through the change log.

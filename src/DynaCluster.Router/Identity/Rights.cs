@@ -197,6 +197,8 @@ public static class Rights
         Operator("Admin/BeginTask", s_clusterChange, WholeRequest),
         Operator("Admin/CancelTask", s_clusterChange, WholeRequest),
         Operator("Admin/ConfirmNode", s_clusterChange, WholeRequest),
+        Operator("Admin/InspectNodes", s_clusterRead with { Category = AuditCategory.Notable }, WholeRequest),
+        Operator("Admin/SetLogLevel", s_clusterChange, WholeRequest),
         Bridged("RegionAdmin/RegionStatus", s_clusterRead, Resources),
         Bridged("RegionAdmin/VerifyTable", s_read, Resources),
         Bridged("RegionAdmin/AddRegion", s_clusterChange, WholeRequest),
@@ -215,7 +217,12 @@ public static class Rights
         Operator("Backups/RetireCluster", s_clusterChange, WholeRequest),
         Operator("Backups/ReplaceArchive", s_clusterChange, WholeRequest),
         Operator("Backups/TakeOverArchive", Needing(s_clusterChange, "dynacluster:RotateDataKeys"), WholeRequest),
+        Operator("Backups/SetDefaultProtection", s_clusterChange, WholeRequest),
         Operator("Backups/BeginRestore", s_change, WholeRequest),
+        Operator("Backups/BeginRewind", s_change, WholeRequest),
+        Operator("Backups/ReadRewind", s_export, WholeRequest),
+        Operator("Backups/ReadHistory", s_export, Part<HistoryRequest>(static history
+            => new HistoryRequest(history) { Key = null })),
         Operator("Backups/ReadArchive", s_export, Part<ArchiveSelection>(static selection
             => new ArchiveSelection(selection) { Filter = WithoutValues(selection.Filter) })),
         Operator("Backups/RestoreIdentities", Needing(s_secretChange, "dynacluster:ImportIdentities"), WholeRequest),

@@ -24,6 +24,7 @@ internal sealed class JobDemands(JobCatalog jobs, string action)
             (BeginVerifyRequest, var backup) => OnBackup(backup, "DescribeBackup"),
             (_, { Backup: not null } backup) => OnBackup(backup, "DeleteBackup"),
             (_, { Restore: { } restore }) => On(restore.TargetName, "DeleteTable"),
+            (_, { Rewind: not null } rewind) => On(rewind.Table.Name, "dynacluster:BeginRewind", rewind.Table.Id),
             (_, { Export: not null } export) =>
             [
                 .. On(export.Table.Name, "ExportTableToPointInTime", export.Table.Id),

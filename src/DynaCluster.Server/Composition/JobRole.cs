@@ -70,6 +70,7 @@ internal sealed class JobRole : IAsyncDisposable
                 IsEncrypted = setup.Keys.Master.Primary != 0,
             },
             ToMessage = static item => ItemMessageWriter.Map(new MapView(item.Span)),
+            ToKey = static (table, key) => JournalDemands.StorageKeyOf(TableSchemas.From(table), key),
             Throttle = async (bytes, token) =>
             {
                 await setup.Capacity.WaitWhileStrainedAsync(token);

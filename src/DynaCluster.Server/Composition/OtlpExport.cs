@@ -26,7 +26,7 @@ internal sealed class OtlpExport : IDisposable
 
     private OtlpExport(ServerOptions options, ExportFailures failures, bool hasTraces, bool hasMetrics)
     {
-        _failures = failures;
+        (_failures, HasMetrics) = (failures, hasMetrics);
         _sdk = OpenTelemetrySdk.Create(sdk =>
         {
             sdk.UseOtlpExporter().ConfigureResource(process => process
@@ -48,6 +48,8 @@ internal sealed class OtlpExport : IDisposable
             }
         });
     }
+
+    public bool HasMetrics { get; }
 
     /// <summary>Before the doors are built.</summary>
     /// <returns>Null: nothing is asked for.</returns>

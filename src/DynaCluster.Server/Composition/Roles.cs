@@ -30,6 +30,7 @@ using DynaCluster.Routing;
 using DynaCluster.Routing.Caching;
 using DynaCluster.Routing.Items;
 using DynaCluster.Server.Folders;
+using DynaCluster.Server.Logging;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
 using DynaCluster.Storage.Disks;
@@ -61,7 +62,8 @@ public static class Roles
             NodePort = new IPEndPoint(options.GrpcBind, options.NodePort ?? ServerOptions.NodePortDefault),
             IsNodePortFixed = options.NodePort is not null,
             Entry = new ClusterEntrySettings(
-                options.Join, options.Bootstrap, options.Groups ?? ServerOptions.GroupsDefault),
+                options.Join, options.Bootstrap || BootstrapFile.Exists(options),
+                options.Groups ?? ServerOptions.GroupsDefault),
             Zone = options.Zone,
             StretchZones = options.Stretch,
             Site = options.Site,
@@ -75,6 +77,9 @@ public static class Roles
             KeyringFile = secrets.KeyringFile,
             RequiresCredentials = options.Auth == Protocol.AuthMode.On,
             Throughput = options.Throughput ?? Protocol.ThroughputMode.Off,
+            DefaultProtection =
+                options is { ProtectsNewTables: true, HoldsLevel: false } ? Protocol.DefaultProtection.Standard : null,
+            Version = ServerVersion.Text,
             HoldsLevel = options.HoldsLevel,
             MapsOnFirstCall = (options.IsEphemeral || options.Local is not null) && options.Join.Count == 0,
             Identified = identity =>

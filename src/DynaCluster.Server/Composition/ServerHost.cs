@@ -25,6 +25,7 @@ using DynaCluster.Router.Seeding;
 using DynaCluster.Routing.Caching;
 using DynaCluster.Routing.Items;
 using DynaCluster.Server.Folders;
+using DynaCluster.Server.Inspection;
 using DynaCluster.Server.Listeners;
 using DynaCluster.Server.Logging;
 using DynaCluster.Server.Options;
@@ -39,12 +40,14 @@ namespace DynaCluster.Server.Composition;
 /// DynamoDB listener, gRPC listener, replicator. To stop, it drains the API listeners and then stops the other
 /// components in reverse order.
 /// </summary>
-public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : IAsyncDisposable
+public sealed class ServerHost(ServerOptions options, ProcessLog processLog) : IAsyncDisposable
 {
     private static readonly TimeSpan s_statusDelay = TimeSpan.FromSeconds(5);
 
-    private readonly ILogger _log = ConsoleLogging.CreateServerLogger(logging, options.LogLevel);
-    private readonly ILogger _startupLog = ConsoleLogging.CreateStartupLogger(logging);
+    private readonly ILoggerFactory _logging = processLog.Logging;
+    private readonly ILogger _log = ConsoleLogging.CreateServerLogger(processLog.Logging, processLog.Level);
+    private readonly ILogger _startupLog = ConsoleLogging.CreateStartupLogger(processLog.Logging);
+    private readonly MetricsEndpoint _metrics = new(TimeProvider.System);
     private readonly TaskCompletionSource<string> _stop = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _starting = new();
     private readonly Meter _meter = new("DynaCluster.Server");
@@ -94,9 +97,10 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
 
         string reason = await _stop.Task;
+        TimeSpan delay = _ready && !_restarts ? options.StopDelay : TimeSpan.Zero;
         _ready = false;
         _log.Stopping(reason);
-        await (_dax?.LeaveAsync() ?? Task.CompletedTask);
+        await Task.WhenAll(_dax?.LeaveAsync() ?? Task.CompletedTask, Task.Delay(delay, TimeProvider.System));
         Task stopping = DisposeAsync().AsTask();
         TimeSpan limit = (_restarts ? 5 : 1) * Limits.StopDuration; // no supervisor waits for the end of a restart
         if (await Task.WhenAny(stopping, Task.Delay(limit, TimeProvider.System)) != stopping)
@@ -129,6 +133,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
     private async Task StartAsync(CancellationToken token)
     {
+        _startupLog.Starting(ServerVersion.Text);
         _components.AddDisposable(_starting);
         _components.AddDisposable(_meter);
         _seed = Seed.Read(options.Seeds, new(Roles.RouterOptionsOf(options), options.SeedParameters, _log.SeedWarning));
@@ -145,7 +150,9 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         ComponentStack outlivesNode = _components.Reserve(); // the node writes to the audit log until it has stopped
         SiteGuard site = new(options, _log);
         ClusterNode node = _node = _components.Add(await Roles.OpenNodeAsync(
-            options, folder, _grpcPort.EndPoint.Port, secrets, kinesis, site, Restart, logging, random, token));
+            options, folder, _grpcPort.EndPoint.Port, secrets, kinesis, site, Restart, _logging, random, token));
+        BootstrapFile.Remove(options, _log);
+        node.InspectAsync = new NodeInspector(options, processLog, node, secrets, _metrics).InspectAsync;
         KeyEditor keys = Roles.CreateKeys(options, node, secrets, random);
         AuditLog audit = outlivesNode.AddDisposable(Roles.CreateAudit(options, node, keys.State, _meter, random));
         node.Host.Audit = audit;
@@ -157,9 +164,9 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             new(secrets.Node, options.TakesClearText) { AsksForCredentials = () => gate.Mode == AuthMode.On };
         GatewayCall gateways = _components.AddDisposable(Roles.CreateGateways(node, trust)).CallAsync;
         RouterContext router =
-            Roles.CreateRouter(options, node, stores, StartCache(node, random), gateways, logging, random);
+            Roles.CreateRouter(options, node, stores, StartCache(node, random), gateways, _logging, random);
         CapacityTasks capacity = StartCapacity(node, random);
-        JobSetup setup = new(folder, stores, capacity, logging, random) { Keys = secrets.Keys, Identities = keys };
+        JobSetup setup = new(folder, stores, capacity, _logging, random) { Keys = secrets.Keys, Identities = keys };
         JobRole jobs = _components.Add(new JobRole(options, node, router, setup, Fail));
         jobs.Start();
         await StartKeyTasksAsync(keyTasks, node, folder, keys, secrets).WaitAsync(token);
@@ -170,7 +177,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             options.RoutesByRegion ? Roles.CreateForwarder(router, gate, trust) : null);
         if (options.IsReplicator)
         {
-            _replicator = _components.Add(Roles.CreateReplicator(node, trust, gateways, logging, random));
+            _replicator = _components.Add(Roles.CreateReplicator(node, trust, gateways, _logging, random));
             services.Add(new(
                 () => [Regions.Descriptor, RegionAdmin.Descriptor], _replicator.AddServices,
                 RegionReplicator.MapServices));
@@ -181,13 +188,19 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         await jobs.WaitForFirstReportAsync(token);
         string? endpoint = await OpenApisAsync(operators, secrets, gate, router, services);
         WebApplication listener = GrpcListener.Build(
-            _grpcPort, logging, services, secrets, new CallGate(gate, options.TakesClearText), options.DefersGrpc,
+            _grpcPort, _logging, services, secrets, new CallGate(gate, options.TakesClearText), options.DefersGrpc,
             _sharedPort);
         string grpc = await StartApiAsync(listener, _grpcPort.EndPoint, OptionTable.GrpcPort.Name);
         _replicator?.Start();
         node.History.Start();
         _ready = true;
         WarnIfNodePortIsOpen(node, gate, secrets);
+        Announce(node, gate, endpoint, grpc, admin);
+    }
+
+    /// <param name="endpoint">Null if the node is no router.</param>
+    private void Announce(ClusterNode node, Gatekeeper gate, string? endpoint, string grpc, string admin)
+    {
         if (endpoint is not null)
         {
             new Announcement(options, _startupLog, _log).Make(endpoint, grpc, admin, _daxUrl, gate.Mode == AuthMode.On);
@@ -222,7 +235,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         }
 
         RouterContext router =
-            Roles.CreateRouter(options, node, stores, cache: null, GatewayCalls.None, logging, new Random());
+            Roles.CreateRouter(options, node, stores, cache: null, GatewayCalls.None, _logging, new Random());
         Gatekeeper gate = new(keys.State, router.Options) { Audit = audit };
         GrpcListenerService[] services =
         [
@@ -230,7 +243,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
             GrpcListenerService.Of(new OperatorInterceptor(router)),
         ];
         WebApplication listener = GrpcListener.Build(
-            port, logging, services, secrets, new CallGate(gate, options.TakesClearText) { IsStarting = true },
+            port, _logging, services, secrets, new CallGate(gate, options.TakesClearText) { IsStarting = true },
             mapsOnFirstCall: true);
         try
         {
@@ -271,7 +284,7 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         KeyringSynchronizer synchronizer = new(keys, secrets.FirstKey, _log, Fail);
         tasks.Start(new FolderGuard(node.Host.Catalog, folder, Fail));
         tasks.Start(synchronizer);
-        tasks.Start(new EncryptionConverter(node, secrets.Keys, keys, logging.CreateLogger("DynaCluster.Node"), Fail));
+        tasks.Start(new EncryptionConverter(node, secrets.Keys, keys, _logging.CreateLogger("DynaCluster.Node"), Fail));
         return synchronizer.Settled;
     }
 
@@ -289,21 +302,31 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
     private CapacityTasks StartCapacity(ClusterNode node, Random random)
     {
-        if (options.Throughput is { } wanted && node.Host.Catalog.Current.Cluster.Throughput is var mode
-            && mode != wanted)
+        WarnOfCreationOptions(node.Host.Catalog.Current.Cluster);
+        CapacityTasks capacity = _components.Add(Roles.CreateCapacity(node, _logging, random, Fail));
+        capacity.Start();
+        return capacity;
+    }
+
+    /// <summary>These options take effect only when a cluster is created.</summary>
+    private void WarnOfCreationOptions(ClusterDefinition cluster)
+    {
+        if (options.Throughput is { } wanted && cluster.Throughput is var mode && mode != wanted)
         {
             _log.ThroughputDiffers(mode.ToString().ToLowerInvariant(), wanted.ToString().ToLowerInvariant());
         }
 
-        CapacityTasks capacity = _components.Add(Roles.CreateCapacity(node, logging, random, Fail));
-        capacity.Start();
-        return capacity;
+        if (options.ProtectsNewTables && cluster.DefaultProtection is null)
+        {
+            _log.ProtectionDiffers();
+        }
     }
 
     /// <returns>Where it listens.</returns>
     private async Task<string> OpenAdminListenerAsync(ServerSecrets secrets)
     {
         _meter.Observe(MetricList.Ready, () => WhyNotReady() is null ? 1 : 0);
+        _meter.Observe(OperationMetricList.BuildInfo, static () => [Instruments.Of(1, ServerVersion.Text)]);
         _meter.Observe(MetricList.HeapLimit, static () => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
         ReservedPort port = _components.AddDisposable(ReservedPort.Take(
             options.AdminBind, options.AdminPort, ServerOptions.AdminPortDefault, OptionTable.AdminPort.Name));
@@ -314,7 +337,8 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
 
         AdminAddress address = new(
             new(Loopback.InPlaceOfAny(options.AdminBind), port.EndPoint.Port), RandomNumberGenerator.GetHexString(16));
-        WebApplication admin = AdminListener.Build(options, port, address.Process, logging, secrets, WhyNotReady);
+        WebApplication admin =
+            AdminListener.Build(options, port, address.Process, _logging, secrets, WhyNotReady, _metrics);
         _components.OnStop(async () => await HttpHost.StopAsync(admin));
         address.TryWrite(options.Data);
         return await HttpHost.StartAsync(admin, port.EndPoint, OptionTable.AdminPort.Name, OptionTable.AdminBind.Name);
@@ -357,12 +381,12 @@ public sealed class ServerHost(ServerOptions options, ILoggerFactory logging) : 
         {
             DaxListener dax = _dax = new DaxListener(options, _node!); // it has started
             _apiDrains.Add(async () => await dax.DisposeAsync());
-            _daxUrl = await dax.StartAsync(router, operations, gate, logging, secrets.ForClients);
+            _daxUrl = await dax.StartAsync(router, operations, gate, _logging, secrets.ForClients);
         }
 
         DatabaseReset? reset = options.IsEphemeral ? new(router, operations, seeder) : null;
-        WebApplication listener =
-            DynamoListener.Build(options, logging, secrets, endpoint, WhyNotReady, grpc, _sharedPort, reset);
+        WebApplication listener = DynamoListener.Build(
+            options, _logging, secrets, endpoint, WhyNotReady, grpc, _sharedPort, reset, _starting.Token);
         string url = await StartApiAsync(listener, new IPEndPoint(options.Bind, options.Port), OptionTable.Port.Name);
 
         // Kestrel does not know about the TLS of a LoopConnection.

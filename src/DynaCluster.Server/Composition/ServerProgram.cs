@@ -51,13 +51,13 @@ public static class ServerProgram
                 DurableFile.SyncNothing();
             }
 
+            (LogLevelSwitch level, RecentEvents recent) = (new(options.LogLevel), new(TimeProvider.System));
             using ILoggerFactory logging = ConsoleLogging.Create(
-                isTerminal: !Console.IsOutputRedirected, toStandardError: options.IsChild, level: options.LogLevel);
-            using OtlpExport? export = OtlpExport.Start(
-                options, ConsoleLogging.CreateServerLogger(logging, options.LogLevel));
+                isTerminal: !Console.IsOutputRedirected, toStandardError: options.IsChild, level, recent);
+            using OtlpExport? export = OtlpExport.Start(options, ConsoleLogging.CreateServerLogger(logging, level));
             while (true)
             {
-                await using ServerHost host = new(options, logging);
+                await using ServerHost host = new(options, new(logging, level, recent, export?.HasMetrics == true));
                 if (await host.RunAsync() is { } exitCode)
                 {
                     return exitCode;

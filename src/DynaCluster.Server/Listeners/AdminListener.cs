@@ -24,7 +24,7 @@ public static class AdminListener
     /// <param name="process">The id in the data directory's <see cref="AdminAddress"/>.</param>
     public static WebApplication Build(
         ServerOptions options, ReservedPort port, string process, ILoggerFactory logging, ServerSecrets secrets,
-        Func<string?> whyNotReady)
+        Func<string?> whyNotReady, MetricsEndpoint endpoint)
     {
         AdminHosts hosts = new(options.AdminBind, options.Host);
         WebApplicationBuilder builder = HttpHost.CreateBuilder(
@@ -51,7 +51,7 @@ public static class AdminListener
                 : AskForTokenAsync(context));
         }
 
-        door.UseOpenTelemetryPrometheusScrapingEndpoint("/metrics");
+        endpoint.AddTo(door);
         door.Run(context =>
         {
             context.Response.Headers[AdminAddress.HeaderName] = process;

@@ -24,7 +24,8 @@ public static class DynamoListener
 
     public static WebApplication Build(
         ServerOptions options, ILoggerFactory logging, ServerSecrets secrets, DynamoEndpoint endpoint,
-        Func<string?> whyNotReady, GrpcLocation grpc, SharedPort? shared, DatabaseReset? reset)
+        Func<string?> whyNotReady, GrpcLocation grpc, SharedPort? shared, DatabaseReset? reset,
+        CancellationToken stopping)
     {
         IPEndPoint address = new(options.Bind, options.Port);
         WebApplication app = HttpHost.BuildForRequests(address, logging, secrets.ForClients, shared);
@@ -40,6 +41,11 @@ public static class DynamoListener
             context.Response.Headers[GrpcLocation.HeaderName] = grpc.Format();
             return AdminListener.AnswerReadinessAsync(context, whyNotReady());
         });
+        if (options.StopDelay > TimeSpan.Zero)
+        {
+            app.Use((context, next) => CloseIfStoppingAsync(context, next, stopping));
+        }
+
         IReadOnlyList<IPNetwork> proxies = options.Security.Proxies;
         if (options.HttpRequiresTls)
         {
@@ -77,6 +83,17 @@ public static class DynamoListener
             ? ResetAsync(context, reset, endpoint.Gate?.Mode)
             : endpoint.HandleAsync(context));
         return app;
+    }
+
+    /// <summary>A client that is told to reconnect does not send a request just as its connection is closed.</summary>
+    private static Task CloseIfStoppingAsync(HttpContext context, RequestDelegate next, CancellationToken stopping)
+    {
+        if (stopping.IsCancellationRequested)
+        {
+            context.Response.Headers.Connection = "close";
+        }
+
+        return next(context);
     }
 
     /// <summary>Test tools and health checks for DynamoDB Local wait for its status 400.</summary>

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Console;
+using Microsoft.Extensions.Options;
 
 namespace DynaCluster.Server.Logging;
 
@@ -8,11 +9,14 @@ public static class ConsoleLogging
     private const string ServerCategory = "DynaCluster.Server";
 
     /// <param name="toStandardError">Standard output is for something else.</param>
-    /// <param name="level">The value of --log-level.</param>
-    public static ILoggerFactory Create(bool isTerminal, bool toStandardError, LogLevel level)
+    /// <param name="recent">Also gets the events.</param>
+    public static ILoggerFactory Create(
+        bool isTerminal, bool toStandardError, LogLevelSwitch level, RecentEvents recent)
         => LoggerFactory.Create(logging =>
         {
-            AddFilters(logging, level);
+            logging.AddProvider(recent);
+            logging.Services.AddSingleton<IOptionsChangeTokenSource<LoggerFilterOptions>>(level);
+            logging.Services.Configure<LoggerFilterOptions>(filters => AddFilters(filters, level.Level));
             logging.Services.Configure<ConsoleLoggerOptions>(console => console.LogToStandardErrorThreshold =
                 toStandardError ? LogLevel.Trace : LogLevel.None);
             if (isTerminal)
@@ -36,12 +40,12 @@ public static class ConsoleLogging
     public static ILogger CreateStartupLogger(ILoggerFactory logging) => logging.CreateLogger(ServerCategory);
 
     /// <summary>The logger for all other events in <see cref="ServerEvents"/>.</summary>
-    public static ILogger CreateServerLogger(ILoggerFactory logging, LogLevel level)
+    public static ILogger CreateServerLogger(ILoggerFactory logging, LogLevelSwitch level)
         => new LevelFilter(logging.CreateLogger(ServerCategory), level);
 
-    private static void AddFilters(ILoggingBuilder logging, LogLevel level)
+    private static void AddFilters(LoggerFilterOptions logging, LogLevel level)
     {
-        logging.SetMinimumLevel(level > LogLevel.Information ? level : LogLevel.Information);
+        logging.MinLevel = level > LogLevel.Information ? level : LogLevel.Information;
         logging.AddFilter("DynaCluster", level);
         logging.AddFilter(ServerCategory, level < LogLevel.Information ? level : LogLevel.Information);
         // The framework's own life-cycle lines repeat what ServerEvents says better.

@@ -13,6 +13,23 @@ internal static partial class ServerEvents
     public static partial void Listening(
         this ILogger logger, string endpoint, string grpc, string admin, string data);
 
+    [LoggerMessage(EventName = "Starting", Level = LogLevel.Information, Message = "Starting DynaCluster {Version}")]
+    public static partial void Starting(this ILogger logger, string version);
+
+    [LoggerMessage(EventName = "LogLevelChanged", Level = LogLevel.Information,
+        Message = "An operator has set the log level to {Level}. It holds until the process restarts")]
+    public static partial void LogLevelChanged(this ILogger logger, LogLevel level);
+
+    [LoggerMessage(EventName = "BootstrapFileKept", Level = LogLevel.Warning,
+        Message = "Cannot delete {File}, which lets this node create a new cluster if all nodes lose their data. "
+            + "Delete it yourself. Reason: {Reason}")]
+    public static partial void BootstrapFileKept(this ILogger logger, string file, string reason);
+
+    [LoggerMessage(EventName = "ProtectionDiffers", Level = LogLevel.Warning,
+        Message = "The cluster does not protect new tables, because --protect-new-tables takes effect only when a "
+            + "cluster is created. To turn that on, run: dyna backup defaults --on")]
+    public static partial void ProtectionDiffers(this ILogger logger);
+
     [LoggerMessage(EventId = 2, EventName = "FirstTable", Level = LogLevel.Information,
         Message = "To create a first table, run: {Command}")]
     public static partial void FirstTable(this ILogger logger, string command);

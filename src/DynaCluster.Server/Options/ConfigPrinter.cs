@@ -94,6 +94,13 @@ public static class ConfigPrinter
         }
 
         writer.WriteBoolean(OptionTable.Bootstrap.Name, options.Bootstrap);
+        if (options.BootstrapFile is { } file)
+        {
+            writer.WriteString(OptionTable.BootstrapFile.Name, file);
+        }
+
+        writer.WriteBoolean(OptionTable.ProtectNewTables.Name, options.ProtectsNewTables);
+        writer.WriteNumber(OptionTable.StopDelay.Name, (decimal)options.StopDelay.TotalSeconds);
     }
 
     private static void WriteResources(Utf8JsonWriter writer, ServerOptions options)

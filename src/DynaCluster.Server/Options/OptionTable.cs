@@ -189,6 +189,18 @@ public static class OptionTable
         new("bootstrap", "", "Creates a new cluster if the data directory is empty and every node in --join reports "
             + "that it belongs to none. Without --join, a node with an empty data directory always creates a cluster.");
 
+    public static readonly OptionDefinition BootstrapFile =
+        new("bootstrap-file", "FILE", "Acts as --bootstrap while this file exists. The node deletes the file as soon "
+            + "as it belongs to a cluster, so it never creates a second one. Requires --join.");
+
+    public static readonly OptionDefinition ProtectNewTables =
+        new("protect-new-tables", "", "Makes a new cluster give every new table point-in-time recovery for 35 days, "
+            + "and a daily backup of which 7 are kept. For an existing cluster, use dyna backup defaults.");
+
+    public static readonly OptionDefinition StopDelay =
+        new("stop-delay", "TIME", "How long the node still serves requests after SIGTERM, while /readyz returns 503, "
+            + "so that a load balancer can move its clients first: 0 to 5m. Default: 0.");
+
     public static readonly OptionDefinition TtlSweepInterval =
         new("ttl-sweep-interval", "TIME", "The interval between checks for expired items, for example 500ms. Default: "
             + "3s.");
@@ -292,13 +304,17 @@ public static class OptionTable
     public static OptionSection Encryption { get; } =
         new("Encryption at rest", [MasterKey, KmsKeys, AllowPlainArchive]);
 
-    public static OptionSection Cluster { get; } =
-        new("Cluster", [Zone, Stretch, Roles, Join, Bootstrap, Throughput, ClockOffsetMax, Site, HoldLevel]);
+    public static OptionSection Cluster { get; } = new(
+        "Cluster",
+        [
+            Zone, Stretch, Roles, Join, Bootstrap, BootstrapFile, Throughput, ProtectNewTables, ClockOffsetMax, Site,
+            HoldLevel,
+        ]);
 
     /// <summary>The settings by subject, as in --help and docs/reference/configuration.md.</summary>
     public static IReadOnlyList<OptionSection> Sections { get; } =
     [
-        new("General", [Config, LogLevel, SlowRequestTime]),
+        new("General", [Config, LogLevel, SlowRequestTime, StopDelay]),
         new("Storage", [Data, Groups, DiskReserve, Memory]),
         new("Backups, exports and imports", [Archive, JournalInterval, Buckets, S3Endpoint, S3Region, S3Credentials]),
         new("Kinesis destinations", [KinesisEndpoint, KinesisRegion, KinesisCredentials, KinesisBacklog]),

@@ -82,6 +82,7 @@ public sealed partial class OptionsBinder(OptionValues values)
         }
 
         options = WithStretch(WithKinesis(WithResources(WithBackups(options, workingFolder))));
+        options = WithLifeCycle(options, workingFolder);
         CheckDoors(options);
         if (!options.IsStorage && options.Join.Count == 0)
         {

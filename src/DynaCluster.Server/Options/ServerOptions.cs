@@ -116,6 +116,15 @@ public sealed record ServerOptions
 
     public required bool Bootstrap { get; init; }
 
+    /// <summary>A full path, or null.</summary>
+    public string? BootstrapFile { get; init; }
+
+    /// <summary>A cluster that this node creates has default protection.</summary>
+    public bool ProtectsNewTables { get; init; }
+
+    /// <summary>For how long the server still serves requests after a signal.</summary>
+    public TimeSpan StopDelay { get; init; }
+
     public required string Region { get; init; }
 
     public required string Account { get; init; }

@@ -51,6 +51,9 @@ public sealed class ServerSecrets : IAsyncDisposable
 
     public string? MetricsToken { get; }
 
+    /// <summary>Until the first certificate expires; null without certificates.</summary>
+    public double? CertificateSecondsLeft => _watches.Min(static watch => (double?)watch.SecondsLeft);
+
     /// <summary>Null: all ports speak clear text.</summary>
     public NodeCertificates? Node => _watches.FirstOrDefault()?.Certificates;
 

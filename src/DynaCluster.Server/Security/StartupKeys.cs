@@ -30,7 +30,11 @@ internal static class StartupKeys
                 CheckStoreKey(folder, master);
             }
 
-            WarnOfExposedKeys(options, log);
+            foreach ((string file, string directory) in FindExposedKeys(options))
+            {
+                log.MasterKeyExposed(file, directory);
+            }
+
             return keys;
         }
         catch (MasterKeyException e)
@@ -55,6 +59,15 @@ internal static class StartupKeys
         }
     }
 
+    /// <summary>The files of master keys that are inside a directory which they encrypt.</summary>
+    public static IEnumerable<(string File, string Directory)> FindExposedKeys(ServerOptions options)
+        => from path in options.Security.MasterKeys.Select(MasterKeySource.PathOf).OfType<string>()
+           let exposed = new[] { options.Data, options.Backups.ArchiveDirectory }.OfType<string>().FirstOrDefault(folder
+               => path.StartsWith(
+                   Path.TrimEndingDirectorySeparator(folder) + Path.DirectorySeparatorChar, StringComparison.Ordinal))
+           where exposed is not null
+           select (path, exposed);
+
     private static void CheckStoreKey(string folder, MasterKeys master)
     {
         try
@@ -64,20 +77,6 @@ internal static class StartupKeys
         catch (MasterKeyException e) when (e.IsDamage)
         {
             // The node repairs the store from another replica, or rejects the start if there is none.
-        }
-    }
-
-    private static void WarnOfExposedKeys(ServerOptions options, ILogger log)
-    {
-        foreach (string path in options.Security.MasterKeys.Select(MasterKeySource.PathOf).OfType<string>())
-        {
-            if (new[] { options.Data, options.Backups.ArchiveDirectory }.OfType<string>().FirstOrDefault(folder
-                => path.StartsWith(
-                    Path.TrimEndingDirectorySeparator(folder) + Path.DirectorySeparatorChar, StringComparison.Ordinal))
-                is { } exposed)
-            {
-                log.MasterKeyExposed(path, exposed);
-            }
         }
     }
 }

@@ -21,7 +21,7 @@ internal static class EntryFormat
     public const byte Format = 1;
 
     /// <summary>This build's reader version. It can read every entry whose minimum reader is not higher.</summary>
-    public const byte Reader = 10;
+    public const byte Reader = 11;
 
     /// <summary>
     /// The minimum reader for the schema of a table with a bulk import in progress. An older version would treat the
@@ -40,6 +40,10 @@ internal static class EntryFormat
     /// <summary>The minimum reader for the schema of a table with a vector index. An older version would maintain it
     /// as a GSI (hazard V5).</summary>
     public const byte VectorReader = 10;
+
+    /// <summary>The minimum reader for the schema of a table that is being rewound. An older version would keep no
+    /// tombstones (hazard X11).</summary>
+    public const byte RewindReader = 11;
 
     /// <summary>The flag of an entry that copies old images from the state.</summary>
     public const byte ReadsState = 1;

@@ -98,6 +98,9 @@ public sealed class EntryWriter : IDisposable
     /// <inheritdoc cref="EntryFormat.VectorReader"/>
     public void NeedReaderOfVectors() => NeedReader(EntryFormat.VectorReader);
 
+    /// <inheritdoc cref="EntryFormat.RewindReader"/>
+    public void NeedReaderOfRewinds() => NeedReader(EntryFormat.RewindReader);
+
     public void Put(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
         => Put(family, key, default, value);
 

@@ -13,7 +13,6 @@ namespace DynaCluster.Storage.Partitions;
 public sealed record GroupMeta
 {
     private const byte Format = 1;
-    private const byte Reader = 10;
 
     /// <summary>
     /// The minimum reader of the state, unless an entry has required a newer one. It matters because older replicas
@@ -99,12 +98,12 @@ public sealed record GroupMeta
             return Empty;
         }
 
-        if (bytes.Length < 2 || bytes[1] > Reader)
+        if (bytes.Length < 2 || bytes[1] > EntryFormat.Reader)
         {
             throw new NewerStateException(
-                $"The state of group {group} was written in format {(bytes.Length > 0 ? bytes[0] : 0)} by a newer "
-                + $"version, but this build reads only formats up to {Reader}. Start the newer version of dynacluster "
-                + "on this data directory.");
+                $"The state of group {group} was written in format {(bytes.Length > 1 ? bytes[1] : 0)} by a newer "
+                + $"version, but this build reads only formats up to {EntryFormat.Reader}. Start the newer version of "
+                + "dynacluster on this data directory.");
         }
 
         Invariant.That(bytes.Length >= BytesMin);

@@ -1,5 +1,6 @@
 using DynaCluster.Telemetry.Metrics;
 using static DynaCluster.Telemetry.Metrics.MetricList;
+using static DynaCluster.Telemetry.Metrics.OperationMetricList;
 using static DynaCluster.Telemetry.Metrics.StrongMetricList;
 
 namespace DynaCluster.Telemetry.Alerts;
@@ -178,6 +179,12 @@ public static class AlertList
                 + $"> on (job) group_left () max by (job) (5 * {JournalInterval} + 300)",
             Minutes = 10,
             Summary = "The archive is {{ $value | humanizeDuration }} behind group {{ $labels.group }}.",
+        },
+        new("RecoveryPointOld", "A table's newest recovery point is older than its settings allow.", ArchivePage)
+        {
+            Condition = $"max by (job, table) ({RecoveryPointAge} > {RecoveryPointLimit})",
+            Minutes = 30,
+            Summary = "Table {{ $labels.table }} has no recovery point of the last {{ $value | humanizeDuration }}.",
         },
         new("ArchiveFailing", "A node cannot read or write the archive while backups need it.", ArchivePage)
         {

@@ -10,7 +10,8 @@ public static class MetricList
 {
     private static readonly List<MetricDefinition> s_all = [];
 
-    public static IReadOnlyList<MetricDefinition> All => [.. s_all, .. StrongMetricList.All, .. VectorMetricList.All];
+    public static IReadOnlyList<MetricDefinition> All
+        => [.. s_all, .. StrongMetricList.All, .. VectorMetricList.All, .. OperationMetricList.All];
 
     /// <summary>Whose instruments are exported.</summary>
     public static IReadOnlyList<string> Meters { get; } =

@@ -17,12 +17,13 @@ internal static class DenyRoutes
     public const string Unrelated = """
         RemoveNode TransferLeadership ReleaseTransaction BeginTask CancelTask ReplaceArchive SetThroughputMode
         ConfirmNode RetireCluster GetCallerIdentity GetSessionToken DescribeKey ServerReflectionInfo
+        SetLogLevel SetDefaultProtection
         DescribeBulkOperation CancelBulkOperation Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
         """;
 
     /// <summary>They show names, settings and counts of all tables, but must show nothing of their items.</summary>
     public const string Listings = """
-        ListBulkOperations
+        ListBulkOperations InspectNodes
         ListTables ListGlobalTables DescribeEndpoints DescribeLimits DescribePartitions DescribeScalableTargets
         DescribeScalingActivities DescribeScalingPolicies DescribeScheduledActions ClusterStatus MetricHistory
         VerifyGroup ListTransactions EncryptionStatus RegionStatus ArchiveStatus ListJobs ListLostClusters
@@ -46,7 +47,7 @@ internal static class DenyRoutes
     /// </summary>
     public static (string Operations, string Kinds, string Members)[] All { get; } =
     [
-        ("GetItem UpdateItem DeleteItem", "", Keyed),
+        ("GetItem UpdateItem DeleteItem ReadHistory", "", Keyed),
         ("PutItem", "", $"{Named},`Item`:{Key}"),
         ("Query", "", $"{Named},`KeyConditionExpression`:`pk = :k`,{Value}"),
         ("Query", "index", $"{Indexed},`KeyConditionExpression`:`v = :k`,{Value}"),
@@ -81,7 +82,7 @@ internal static class DenyRoutes
         ("BeginRestore", "backup", "`Source`:{`Backup`:{$job}},`TargetName`:`new`"),
         ("CancelJob", "backup", "$job"),
         ("SetSchedule", "backup", $"{Named},`Schedule`:{{`IntervalMs`:60000,`Keep`:1}}"),
-        ("ReadArchive", "", Named),
+        ("ReadArchive BeginRewind ReadRewind", "", Named),
         ("BeginRestore", "", $"`Source`:{{{Named}}},`TargetName`:`new`"),
         ("BeginVerify", "", "`LiveTable`:`$name`"),
         ("RestoreTableToPointInTime", "", "`SourceTableName`:`$name`,`TargetTableName`:`new`"),

@@ -33,8 +33,8 @@ public sealed class TenantTests(PolicyServer server)
         ReplicaPolicy CallGateway Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
         """;
 
-    /// <summary>They read no items. ConsoleOperationTests covers their permissions.</summary>
-    private const string Previews = "CheckPermission ExplainStatement";
+    /// <summary>The first two read no items. ConsoleOperationTests and JournalPermissionTests cover them.</summary>
+    private const string Previews = "CheckPermission ExplainStatement ReadHistory";
 
     /// <summary>They name no partition key. RoleTests covers AssumeRole, and reflection reveals only the API.</summary>
     private const string Denied = """
@@ -57,6 +57,7 @@ public sealed class TenantTests(PolicyServer server)
         AssumeRole ServerReflectionInfo ConfirmNode RejoinRegion RetireCluster PromoteTable DiscardTable
         DescribeKinesisStreamingDestination DisableKinesisStreamingDestination EnableKinesisStreamingDestination
         UpdateKinesisStreamingDestination StartBulkPutItems DescribeBulkOperation ListBulkOperations CancelBulkOperation
+        InspectNodes SetLogLevel SetDefaultProtection BeginRewind ReadRewind
         """;
 
     private static readonly string[] s_statements =

@@ -36,6 +36,8 @@ public sealed class RegionServer(string name, params string[] options) : IAsyncD
         _server = null;
     }
 
+    public string Endpoint => Running.Endpoint;
+
     public AdminClient Operate() => new(Address);
 
     /// <returns>What it measures, as Prometheus reads it.</returns>

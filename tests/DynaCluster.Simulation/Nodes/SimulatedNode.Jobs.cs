@@ -1,8 +1,12 @@
 using DynaCluster.Archive.Reading;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Services;
+using DynaCluster.Model.Items;
 using DynaCluster.Node.Hosting;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Router.Messages;
+using DynaCluster.Router.Requests;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Worlds;
 
@@ -58,7 +62,8 @@ public sealed partial class SimulatedNode
             Store = _cluster.Archive.Open(time),
             IsArchiveNamed = true,
             SortSpace = SortSpace,
-            ToMessage = static _ => throw new SimulationException("The simulator reads encoded items only."),
+            ToMessage = static item => ItemMessageWriter.Map(new MapView(item.Span)),
+            ToKey = static (table, key) => JournalDemands.StorageKeyOf(TableSchemas.From(table), key),
             Settings = forms.Jobs,
             Time = _cluster.Forms.HasFaultyNodes ? host.Clock : time,
             Clock = host.Clock,

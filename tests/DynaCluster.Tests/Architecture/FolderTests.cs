@@ -55,8 +55,11 @@ public sealed class FolderTests
             "Services", "Salvage", Root,
         ],
         ["DynaCluster.Server"] =
-            ["Logging", "Options", "Folders", "Security", "Browser", "Listeners", "Composition", "Salvage", Root],
-        ["DynaCluster.Cli"] = ["Security", "Lab", "Views", "Moving", "Triggers", "Commands", Root],
+        [
+            "Logging", "Options", "Folders", "Security", "Browser", "Listeners", "Inspection", "Composition", "Salvage",
+            Root,
+        ],
+        ["DynaCluster.Cli"] = ["Security", "Setup", "Lab", "Views", "Doctor", "Moving", "Triggers", "Commands", Root],
     };
 
     [Fact]

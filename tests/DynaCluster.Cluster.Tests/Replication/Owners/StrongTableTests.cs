@@ -47,6 +47,20 @@ public sealed class StrongTableTests(StrongLab lab) : IClassFixture<StrongLab>
     }
 
     [Fact(Explicit = true)]
+    public async Task A_rewind_is_rejected()
+    {
+        const string Table = "rewound";
+        await CreateAsync(Table);
+        string now = $"{TimeProvider.System.GetUtcNow().ToUnixTimeSeconds()}";
+
+        (int code, string output) = await lab.Cli.RunAsync(
+            "table", "rewind", Table, "--from", "1700000000", "--to", now, "--apply", "--allow-global", "--region",
+            lab.Eu.Name);
+
+        Assert.True(code == 1 && output.Contains("cannot be rewound", StringComparison.Ordinal), output);
+    }
+
+    [Fact(Explicit = true)]
     public async Task Every_region_searches_a_vector_index_that_was_there_before_or_is_added_later()
     {
         const string Table = "vectors";

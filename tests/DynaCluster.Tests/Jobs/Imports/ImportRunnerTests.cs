@@ -212,6 +212,7 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
         IsArchiveNamed = false,
         SortSpace = new SortSpace(static () => new MemoryStream()),
         ToMessage = static _ => new(),
+        ToKey = static (_, _) => throw new NotSupportedException(),
         Buckets = _bed.Buckets,
         LoadRows = static (_, _, _) => default,
         Time = _time,

@@ -53,7 +53,8 @@ internal sealed class SequencerBed : IDisposable
             InFlight = InFlight,
             Definitions = id => id == Definition.Id ? Definition : null,
             Backlog = Backlog,
-            SchemaEffects = [ExpiryGenerations.Change, ShippingPositions.Change, StreamShards.Change],
+            SchemaEffects =
+                [ExpiryGenerations.Change, ShippingPositions.Change, Tombstones.Change, StreamShards.Change],
             Region = region,
             ClockOffsetMax = Limits.ClockOffsetMax,
             GatheredOperations = pace.Gathered,

@@ -19,7 +19,7 @@ public sealed class ConsoleLoggingTests
         using ILoggerFactory logging = Create(level);
         Assert.Equal(level, Lowest(logging.CreateLogger("DynaCluster.Node")));
         Assert.Equal(level, Lowest(logging.CreateLogger("DynaCluster.Consensus.Links.PeerLinks")));
-        Assert.Equal(level, Lowest(ConsoleLogging.CreateServerLogger(logging, level)));
+        Assert.Equal(level, Lowest(ConsoleLogging.CreateServerLogger(logging, new(level))));
     }
 
     [Theory]
@@ -55,8 +55,26 @@ public sealed class ConsoleLoggingTests
         Assert.Equal(expected, Lowest(logging.CreateLogger(category)));
     }
 
-    private static ILoggerFactory Create(LogLevel level)
-        => ConsoleLogging.Create(isTerminal: false, toStandardError: false, level: level);
+    [Fact]
+    public void A_new_level_applies_to_the_loggers_that_exist()
+    {
+        LogLevelSwitch level = new(LogLevel.Warning);
+        using ILoggerFactory logging = Create(level);
+        ILogger[] loggers =
+            [logging.CreateLogger("DynaCluster.Node"), ConsoleLogging.CreateServerLogger(logging, level)];
+
+        foreach (LogLevel next in (LogLevel[])[LogLevel.Debug, LogLevel.Error, LogLevel.Information])
+        {
+            level.Set(next);
+
+            Assert.Equal([next, next], loggers.Select(Lowest));
+        }
+    }
+
+    private static ILoggerFactory Create(LogLevel level) => Create(new LogLevelSwitch(level));
+
+    private static ILoggerFactory Create(LogLevelSwitch level)
+        => ConsoleLogging.Create(isTerminal: false, toStandardError: false, level, new(TimeProvider.System));
 
     private static LogLevel Lowest(ILogger logger)
         => Enum.GetValues<LogLevel>().First(level => level == LogLevel.None || logger.IsEnabled(level));

@@ -1,0 +1,33 @@
+using System.IO.Hashing;
+using DynaCluster.Archive.Formats;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Archive.Reading;
+
+/// <summary>
+/// Reduces a key's changes from the start of a time window on to one record. Its images are those at the two ends of
+/// the window. Its time holds flags, and its index a digest of the first new image after the window.
+/// </summary>
+public static class WindowChanges
+{
+    private const ulong InWindow = 1;
+    private const ulong AfterWindow = 2;
+
+    /// <summary>What the journal says about the key. It does not know about TTL.</summary>
+    public static RewindOutcome OutcomeOf(in ArchiveRecord reduced)
+        => (reduced.Time & AfterWindow) == 0 ? RewindOutcome.Pending
+        : reduced.Index == DigestOf(reduced.Old) ? RewindOutcome.Restored
+        : RewindOutcome.ChangedLater;
+
+    /// <returns>A record that has its own memory.</returns>
+    internal static ArchiveRecord Of(in ArchiveRecord change, ulong windowEnd) => change.Time < windowEnd
+        ? new ArchiveRecord(change.Key, change.New.ToArray()) { Old = change.Old.ToArray(), Time = InWindow }
+        : new ArchiveRecord(change.Key, default) { Time = AfterWindow, Index = DigestOf(change.New) };
+
+    internal static ArchiveRecord Combine(ArchiveRecord earlier, ArchiveRecord later)
+        => (earlier.Time & AfterWindow) != 0 ? earlier
+        : (later.Time & InWindow) != 0 ? later with { Old = earlier.Old }
+        : earlier with { Time = InWindow | AfterWindow, Index = later.Index };
+
+    private static long DigestOf(ReadOnlyMemory<byte> image) => unchecked((long)XxHash3.HashToUInt64(image.Span));
+}

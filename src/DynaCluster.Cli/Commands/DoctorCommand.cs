@@ -1,0 +1,61 @@
+using System.CommandLine;
+using DynaCluster.Cli.Doctor;
+using DynaCluster.Cli.Views;
+using DynaCluster.Client.Admin;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Cli.Commands;
+
+/// <summary>dyna doctor: checks whether a cluster is ready for production.</summary>
+internal static class DoctorCommand
+{
+    private const int HasProblems = 3;
+
+    public static Command Create(CliContext context)
+    {
+        Option<bool> json = CapacityCommands.JsonOption();
+        ClusterConnector connector = new(context);
+        Command command = new(
+            "doctor",
+            "Check the nodes, their security and the protection of the tables, and print a remedy for each finding. "
+            + $"Exit with {HasProblems} if there is a problem.")
+        {
+            json,
+        };
+        connector.AddTo(command);
+        command.SetAction(async (parsed, token) =>
+        {
+            (AdminClient opened, ClusterStatusResponse status) = await connector.OpenAsync(parsed, token);
+            using AdminClient client = opened;
+            ClusterFacts facts = await new ClusterInspection(connector, parsed, context.Time)
+                .CollectAsync(client, status, withDetails: false, token);
+            facts = facts with { BackupProblems = await CheckBackupsAsync(client, status, token) };
+            List<Finding> findings = facts.Examine(context.Time);
+            context.WriteLines(parsed.GetValue(json)
+                ? [CapacityText.Indented(DoctorView.Json(findings))]
+                : DoctorView.Lines(findings, facts.Nodes.Count()));
+            return findings.TrueForAll(static finding => finding.IsAdvice) ? CliExitCodes.Done : HasProblems;
+        });
+        return command;
+    }
+
+    private static async Task<List<string>> CheckBackupsAsync(
+        AdminClient client, ClusterStatusResponse status, CancellationToken token)
+    {
+        if (status.Groups.Any(static group => group.LeaderNode == 0))
+        {
+            return ["The backups were not checked, because a group has no leader."];
+        }
+
+        try
+        {
+            ArchiveStatusResponse archive = await client.CheckArchiveAsync(token);
+            return BackupHealth.Problems(
+                archive, archive.Timeline.Length == 0 ? [] : await client.ListJobsAsync(JobKind.Backup, null, token));
+        }
+        catch (AdminException e)
+        {
+            return [$"The backups were not checked: {e.Message}"];
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using System.CommandLine;
+using DynaCluster.Cli.Moving;
+using DynaCluster.Cli.Views;
+using DynaCluster.Client.Admin;
+using DynaCluster.Model;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Cli.Commands;
+
+/// <summary>dyna table rewind: previews and undoes the writes of a time window.</summary>
+internal sealed class RewindCommand(CliContext context)
+{
+    private const string Warning = "A rewind undoes every write in the window, including good ones.";
+
+    private readonly BackupAction _action = new(context, isDestructive: true);
+    private readonly Argument<string> _table = new("TABLE") { Description = "The name of the table." };
+    private readonly Option<long?> _from = RestoreTime.Option("The start of the window.", context.Time, "--from");
+    private readonly Option<long?> _to = RestoreTime.Option("The end of the window, exclusive.", context.Time, "--to");
+
+    private readonly Option<bool> _apply = Arguments.Flag(
+        "--apply", "Run the rewind after the preview. Both times must then be dates or Unix seconds.");
+
+    private readonly Option<bool> _global = Arguments.Flag(
+        "--allow-global", "Rewind a global table, although that can win over a write that is still on its way from "
+        + "another region.");
+
+    private readonly Option<bool> _list = Arguments.Flag(
+        "--list", "List the keys of all items that the window has changed, not only of those that are left alone.");
+
+    public Command Create()
+    {
+        (_from.Required, _to.Required) = (true, true);
+        Command command = new(
+            "rewind",
+            "Undo the writes of a time window in place, while the table serves requests. Items that were written again "
+            + "later are left alone and listed. Without --apply, only a preview is shown.")
+        {
+            _table, _from, _to, _apply, _global, _list, _action.Json,
+        };
+        command.Validators.Add(result =>
+        {
+            if (result.GetValue(_apply) && new[] { _from, _to }.Any(option
+                => result.GetResult(option) is { Tokens: [var time] } && !RestoreTime.IsFixed(time.Value)))
+            {
+                result.AddError("--apply needs fixed times, so that it undoes the window that you have previewed. "
+                    + "Run the command without --apply, which prints them.");
+            }
+        });
+        return _action.Bind(command, RunAsync);
+    }
+
+    private static async Task<bool> ShowAsync(
+        BackupSession session, RewindWindow window, RewindView view, CancellationToken token)
+    {
+        bool isGlobal = false;
+        await using IAsyncEnumerator<RewindPage> pages =
+            session.Admin.ReadRewindAsync(window, token).GetAsyncEnumerator(token);
+        while (await session.Progress.WaitAsync("Reading the journal", pages.MoveNextAsync().AsTask()))
+        {
+            isGlobal |= pages.Current.IsGlobal;
+            pages.Current.Entries.ToList().ForEach(view.Add);
+        }
+
+        view.End(window);
+        return isGlobal;
+    }
+
+    private async Task<int> RunAsync(ParseResult parsed, BackupSession session, CancellationToken token)
+    {
+        long nowMs = context.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        RewindWindow window = new()
+        {
+            TableName = parsed.GetRequiredValue(_table),
+            FromMs = parsed.GetValue(_from) is > 0 and long from ? from : nowMs,
+            ToMs = parsed.GetValue(_to) is > 0 and long to ? to : nowMs,
+            AllowsGlobal = parsed.GetValue(_global),
+        };
+        if (parsed.GetValue(_apply))
+        {
+            return await ApplyAsync(parsed, session, window, token);
+        }
+
+        RewindView view = ViewOf(parsed, isDone: false);
+        bool isGlobal = await ShowAsync(session, window, view, token);
+        context.Errors.WriteLine(view.Pending == 0
+            ? "There is nothing to undo."
+            : $"Nothing has been changed. {Warning} --list shows their keys.\nTo rewind, run this with the same "
+                + $"connection options:\n  dyna table rewind {ShellWord.Of(window.TableName)} "
+                + $"--from {JobView.Time(window.FromMs)} --to {JobView.Time(window.ToMs)} --apply"
+                + (isGlobal ? " --allow-global" : ""));
+        return CliExitCodes.Done;
+    }
+
+    private async Task<int> ApplyAsync(
+        ParseResult parsed, BackupSession session, RewindWindow window, CancellationToken token)
+    {
+        await ShowAsync(session, window, new RewindView(context.Errors, isJson: false, isDone: false), token);
+        context.Errors.WriteLine(Warning);
+        _action.Connector.AnnounceWrites();
+        Job job = await session.Admin.BeginRewindAsync(window, token);
+        session.Progress.Say($"Started the {JobView.Title(job)} as job {job.Id.Name}. It continues if dyna stops, and "
+            + "the same command waits for it again.");
+        if (await session.WaitForEndAsync(job, token) is { Phase: not JobPhase.Completed } failed)
+        {
+            throw new CliException($"{BackupSession.FailureOf(failed)} Some items may be restored already. The same "
+                + "command shows them, and restores the rest.");
+        }
+
+        try
+        {
+            await ShowAsync(session, window, ViewOf(parsed, isDone: true), token);
+            return CliExitCodes.Done;
+        }
+        catch (AdminException e)
+        {
+            throw new CliException(
+                $"The rewind is complete, but its report is not. Run the command again. {e.Message}", e);
+        }
+    }
+
+    private RewindView ViewOf(ParseResult parsed, bool isDone)
+        => new(context.Output, parsed.GetValue(_action.Json), isDone)
+        {
+            ListsSkipped = true,
+            ListsOthers = parsed.GetValue(_list),
+        };
+}

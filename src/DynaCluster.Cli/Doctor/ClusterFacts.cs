@@ -1,0 +1,28 @@
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Cli.Doctor;
+
+/// <summary>What the checks of `dyna doctor` examine.</summary>
+internal sealed record ClusterFacts(ClusterStatusResponse Status, InspectNodesResponse Inspection)
+{
+    /// <summary>What `dyna backup status --check` would report.</summary>
+    public IReadOnlyList<string> BackupProblems { get; init; } = [];
+
+    /// <summary>The nodes that have responded.</summary>
+    public IEnumerable<NodeInspection> Nodes => Inspection.Nodes.Where(static node => node.Silence.Length == 0);
+
+    public IEnumerable<NodeDefinition> StorageNodes => Status.Nodes.Select(static node => node.Definition)
+        .Where(static node => node is { State: NodeState.Active, Storage: true });
+
+    /// <returns>Empty if the option is not set.</returns>
+    public static string SettingOf(NodeInspection node, string option) => node.Settings.GetValueOrDefault(option, "");
+
+    public bool IsStorage(NodeInspection node) => StorageNodes.Any(one => one.Id == node.Node);
+
+    /// <summary>All findings, with the advice last.</summary>
+    public List<Finding> Examine(TimeProvider time) =>
+    [
+        .. new ClusterChecks(this, time).All().Concat(new NodeChecks(this).All()).OfType<Finding>()
+            .OrderBy(static finding => finding.IsAdvice),
+    ];
+}

@@ -1,0 +1,50 @@
+using System.Text.Json.Nodes;
+using DynaCluster.Cli.Views;
+
+namespace DynaCluster.Cli.Doctor;
+
+/// <summary>The findings as text and as JSON. JSON members are never removed.</summary>
+internal static class DoctorView
+{
+    private const int TablesShownMax = 10;
+
+    public static IEnumerable<string> Lines(IReadOnlyList<Finding> findings, int nodes)
+    {
+        int problems = findings.Count(static finding => !finding.IsAdvice);
+        return
+        [
+            .. findings.SelectMany(static finding => (string[])
+            [
+                $"{(finding.IsAdvice ? "advice" : "PROBLEM")} {finding.Check}{Subject(finding)}",
+                $"  {finding.Problem}", $"  Remedy: {finding.Remedy}", "",
+            ]).Select(Terminal.Plain),
+            $"Checked {nodes} node{(nodes == 1 ? "" : "s")}: "
+                + (problems == 0 ? "no problems." : problems == 1 ? "1 problem." : $"{problems} problems.")
+                + " The production checklist has what only you can decide.",
+        ];
+    }
+
+    public static JsonObject Json(IReadOnlyList<Finding> findings) => new()
+    {
+        ["passed"] = findings.All(static finding => finding.IsAdvice),
+        ["findings"] = CapacityText.Array(findings.Where(static finding => !finding.IsAdvice).Select(Json)),
+        ["advice"] = CapacityText.Array(findings.Where(static finding => finding.IsAdvice).Select(Json)),
+    };
+
+    private static JsonObject Json(Finding finding) => new()
+    {
+        ["check"] = finding.Check,
+        ["problem"] = finding.Problem,
+        ["remedy"] = finding.Remedy,
+        ["nodes"] = CapacityText.Ids(finding.Nodes),
+        ["tables"] = CapacityText.Array(finding.Tables.Select(static table => (JsonNode)table)),
+    };
+
+    private static string Subject(Finding finding) => finding switch
+    {
+        { Nodes: [_, ..] nodes } => $" (node{(nodes.Count > 1 ? "s" : "")} {string.Join(", ", nodes)})",
+        { Tables: [_, ..] tables } => $" ({string.Join(", ", tables.Take(TablesShownMax))}"
+            + (tables.Count > TablesShownMax ? $" and {tables.Count - TablesShownMax} more; see --json)" : ")"),
+        _ => "",
+    };
+}

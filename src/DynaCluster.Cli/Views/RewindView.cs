@@ -1,0 +1,84 @@
+using System.Text.Json;
+using DynaCluster.Files.Json;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Cli.Views;
+
+/// <summary>
+/// The preview or the report of a rewind, as text or as one JSON object. Items are written as they arrive, so a long
+/// list takes no memory. JSON members are never removed.
+/// </summary>
+/// <param name="isDone">The rewind has run, so an item that the journal still shows as unchanged was written again.
+/// </param>
+internal sealed class RewindView(TextWriter output, bool isJson, bool isDone)
+{
+    private const string ToRestore = "to-restore";
+    private const string Restored = "restored";
+    private const string ChangedLater = "changed-later";
+    private const string Expired = "expired";
+
+    private readonly Dictionary<(string Outcome, WindowEffect Effect), long> _counts = [];
+    private bool _hasItems;
+
+    public bool ListsSkipped { private get; init; }
+
+    public bool ListsOthers { private get; init; }
+
+    public long Pending => Count(ToRestore);
+
+    public void Add(RewindEntry entry)
+    {
+        string outcome = entry.Outcome switch
+        {
+            RewindOutcome.Pending when !isDone => ToRestore,
+            RewindOutcome.Restored => Restored,
+            RewindOutcome.Expired => Expired,
+            _ => ChangedLater,
+        };
+        _counts[(outcome, entry.Effect)] = _counts.GetValueOrDefault((outcome, entry.Effect)) + 1;
+        if (!(outcome is ChangedLater or Expired ? ListsSkipped : ListsOthers))
+        {
+            return;
+        }
+
+        string key = ItemJson.Of(entry.Key, JsonStyle.Typed);
+        string effect = entry.Effect.ToString().ToLowerInvariant();
+        string before = _hasItems ? ",\n" : "{\"items\":[\n";
+        output.Write(isJson
+            ? before + $$"""{"key":{{key}},"effect":"{{effect}}","outcome":"{{outcome}}"}"""
+            : Terminal.Plain($"{outcome,-13}  {effect,-7}  {key}") + "\n");
+        _hasItems = true;
+    }
+
+    public void End(RewindWindow window)
+    {
+        (string from, string to) = (JobView.Time(window.FromMs), JobView.Time(window.ToMs));
+        if (isJson)
+        {
+            output.WriteLine($$"""
+                {{(_hasItems ? "\n]" : "{\"items\":[]")}},
+                "table":"{{JsonEncodedText.Encode(window.TableName)}}","from":"{{from}}","to":"{{to}}",
+                "applied":{{(isDone ? "true" : "false")}},"toRestore":{{Pending}},"restored":{{Count(Restored)}},
+                "changedLater":{{Count(ChangedLater)}},"expired":{{Count(Expired)}}}
+                """);
+            return;
+        }
+
+        long Of(WindowEffect effect) => _counts.Where(one => one.Key.Effect == effect).Sum(static one => one.Value);
+        (long Items, string Meaning)[] rows =
+        [
+            (Pending, "will be put back as they were before"),
+            (Count(Restored), isDone ? "are restored" : "are already restored"),
+            (Count(ChangedLater), "were written again later, and are left alone"),
+            (Count(Expired), "are left alone, because TTL would delete what they were before"),
+        ];
+        output.WriteLine($"From {from} to {to}, {window.TableName} had {Of(WindowEffect.Created):N0} items created, "
+            + $"{Of(WindowEffect.Changed):N0} changed and {Of(WindowEffect.Deleted):N0} deleted.");
+        foreach ((long items, string meaning) in rows.Where(static row => row.Items > 0))
+        {
+            output.WriteLine($"{items,12:N0} {meaning}");
+        }
+    }
+
+    private long Count(string outcome) => _counts.Where(one => one.Key.Outcome == outcome).Sum(static one => one.Value);
+}

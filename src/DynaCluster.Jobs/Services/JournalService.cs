@@ -1,0 +1,158 @@
+using System.Buffers.Binary;
+using DynaCluster.Archive.Formats;
+using DynaCluster.Archive.Reading;
+using DynaCluster.Jobs.Backups;
+using DynaCluster.Jobs.Driving;
+using DynaCluster.Jobs.Running;
+using DynaCluster.Model;
+using DynaCluster.Model.Errors;
+using DynaCluster.Model.Time;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
+using DynaCluster.Protocol.Api;
+
+namespace DynaCluster.Jobs.Services;
+
+/// <summary>The calls behind `dyna table rewind` and `dyna table history`. No job pins the files that they read.
+/// </summary>
+internal sealed class JournalService(JobContext context, ArchiveSources sources, BackupsService backups)
+{
+    private static readonly long s_historyPeriodMs = (long)TimeSpan.FromDays(1).TotalMilliseconds;
+
+    public Task<JobsResponse> BeginRewindAsync(RewindWindow window, RequestOrigin? origin, CancellationToken token)
+        => backups.TryAsync(
+            async () =>
+            {
+                TableDefinition table = await FindTableAsync(window.TableName, token);
+                Job job = new() { Id = context.NewId(JobKind.Rewind), Rewind = JobOf(window), Origin = origin };
+                job.Table = new TableDefinition { Name = table.Name, Id = table.Id };
+
+                // An older leader of the catalog would take the job for a backup.
+                return context.Catalog.Current.Reaches(NodeDefinition.RewindLevel)
+                    ? new JobRequest { Begin = new BeginJob { Job = job } }
+                    : throw new ApiException(ApiErrors.NodesKnowNoRewinds);
+            },
+            token);
+
+    public async Task ReadRewindAsync(RewindWindow window, Func<RewindPage, Task> send, CancellationToken token)
+        => await send(await BackupsService.TryAsync(
+            async () =>
+            {
+                Job job = JobUpTo(0, await FindTableAsync(window.TableName, token));
+                job.Rewind = JobOf(window);
+                ThrowIfAny(RecoveryFacts.CheckRewind(job.Table, job.Rewind, context.Time.GetUtcNow()));
+                await send(new RewindPage { IsGlobal = job.Table.IsGlobal() });
+                (RewindPage page, int bytes) = (new(), 0);
+                HashRangeAsOf source = await sources.OpenAsync(job, 0, ulong.MaxValue, token);
+                await foreach ((ArchiveRecord change, RewindOutcome outcome) in
+                    RewindHandler.ReadAsync(context, job, source, default, token))
+                {
+                    page.Entries.Add(EntryOf(job.Table, change, outcome));
+                    if ((bytes += change.Key.Length) >= Limits.ArchivePageBytes)
+                    {
+                        await send(page);
+                        (page, bytes) = (new(), 0);
+                    }
+                }
+
+                return page;
+            },
+            static refusal => new RewindPage { Refusal = refusal }));
+
+    public Task<HistoryResponse> ReadHistoryAsync(HistoryRequest request, CancellationToken token)
+        => BackupsService.TryAsync(
+            async () =>
+            {
+                TableDefinition table = await FindTableAsync(request.TableName, token);
+                Outcome<byte[]> key = context.ToKey(table, request.Key ?? new AttributeMap());
+                ThrowIfAny(key.Error ?? RecoveryFacts.CheckJournal(table));
+                HistoryResponse history = PeriodOf(request, table);
+                Job job = JobUpTo(history.ToMs, table);
+                job.Export = new ExportJob { FromMs = history.FromMs }; // it reads what an incremental export would
+                job.Source.AllowsInexact = true;
+                ReadOnlyMemory<byte> rest = key.Value.AsMemory(sizeof(uint));
+                ulong hash = BinaryPrimitives.ReadUInt64BigEndian(rest.Span);
+                HashRangeAsOf source = await sources.OpenAsync(job, hash, hash, token);
+                await KeepLatestAsync(
+                    source.ReadHistoryAsync(rest, HybridTime.Of(history.FromMs), token), request.Limit, history);
+                return history;
+            },
+            static refusal => new HistoryResponse { Refusal = refusal });
+
+    private static RewindJob JobOf(RewindWindow window)
+        => new() { FromMs = window.FromMs, ToMs = window.ToMs, AllowsGlobal = window.AllowsGlobal };
+
+    private static void ThrowIfAny(ApiError? error)
+    {
+        if (error is not null)
+        {
+            throw new ApiException(error);
+        }
+    }
+
+    private async Task<TableDefinition> FindTableAsync(string name, CancellationToken token)
+    {
+        await context.AskCatalogAsync(new JobRequest { Query = new JobQuery() }, token); // it updates this node's copy
+        return name != SystemTables.AttributeLists
+            && context.Catalog.Current.Find(name)?.Definition is { Status: not TableStatus.Deleting } table
+            ? table
+            : throw new ApiException(ApiErrors.BackupTableNotFound(name));
+    }
+
+    /// <param name="timeMs">0 for the present.</param>
+    private Job JobUpTo(long timeMs, TableDefinition table) => new()
+    {
+        Table = table,
+        Time = HybridTime.Of(timeMs == 0 ? context.NowMs + 1 : timeMs),
+        Source = new JobSource { Timeline = context.Catalog.Current.Recovery.Timeline, IsLatest = true },
+    };
+
+    private RewindEntry EntryOf(TableDefinition table, ArchiveRecord change, RewindOutcome outcome)
+    {
+        AttributeMap item = context.ToMessage(change.New.IsEmpty ? change.Old : change.New);
+        AttributeMap key = new();
+        foreach (KeyAttribute attribute in new[] { table.PartitionKey, table.SortKey }.OfType<KeyAttribute>())
+        {
+            key.Values[attribute.Name] = item.Values[attribute.Name];
+        }
+
+        WindowEffect effect = change.Old.IsEmpty ? WindowEffect.Created
+            : change.New.IsEmpty ? WindowEffect.Deleted
+            : WindowEffect.Changed;
+        return new RewindEntry { Key = key, Effect = effect, Outcome = outcome };
+    }
+
+    private HistoryResponse PeriodOf(HistoryRequest request, TableDefinition table)
+    {
+        (long earliest, long latest) = (RecoveryFacts.EarliestMs(table, context.Time.GetUtcNow()), context.NowMs + 1);
+        long to = request.ToMs == 0 ? latest : Math.Min(request.ToMs, latest);
+        ThrowIfAny(request is { FromMs: not 0, ToMs: not 0 } && request.FromMs >= request.ToMs ? ApiErrors.WindowEmpty
+            : to <= earliest || request.FromMs >= latest ? ApiErrors.WindowNotRecorded(earliest, latest)
+            : request.Limit > Limits.HistoryChangesMax
+                ? ApiErrors.Validation($"The limit must be at most {Limits.HistoryChangesMax}.")
+            : null);
+        long from = request.FromMs == 0 ? to - s_historyPeriodMs : request.FromMs;
+        return new HistoryResponse { FromMs = Math.Max(from, earliest), ToMs = to };
+    }
+
+    private async Task KeepLatestAsync(IAsyncEnumerable<ArchiveRecord> changes, uint limit, HistoryResponse history)
+    {
+        Queue<ArchiveRecord> latest = new();
+        long bytes = 0;
+        await foreach (ArchiveRecord change in changes)
+        {
+            latest.Enqueue(change with { Old = change.Old.ToArray(), New = change.New.ToArray() });
+            bytes += change.New.Length;
+            while (latest.Count > (limit == 0 ? Limits.HistoryChangesDefault : limit) || bytes > Limits.HistoryBytesMax)
+            {
+                bytes -= latest.Dequeue().New.Length;
+                history.Omitted++;
+            }
+        }
+
+        AttributeMap? MessageOf(ReadOnlyMemory<byte> image) => image.IsEmpty ? null : context.ToMessage(image);
+        history.Before = MessageOf(latest.FirstOrDefault().Old);
+        history.Changes.Add(latest.Select(change
+            => new HistoryEntry { TimeMs = HybridTime.Milliseconds(change.Time), Item = MessageOf(change.New) }));
+    }
+}

@@ -1,0 +1,50 @@
+namespace DynaCluster.Model.Errors;
+
+/// <summary>Errors of rewinds, item histories and default protection.</summary>
+public static partial class ApiErrors
+{
+    public static ApiError NodesKnowNoRewinds { get; } = Validation(
+        "Rewinds and default protection are not supported until every node runs this version, without --hold-level. "
+        + "See `dyna status`.");
+
+    public static ApiError NodeLacksRewinds { get; } = Validation(
+        "The cluster has rewound a table or protects new tables, but this node does not advertise support for that. "
+        + "Run a newer version on the node, without --hold-level.");
+
+    public static ApiError DefaultProtectionOfStretch { get; } = Validation(
+        "A stretch cluster has no default protection. Turn it on in the regions, which protect their replicas.");
+
+    public static ApiError RecoveryPeriodInvalid { get; } = Validation(
+        $"The recovery period must be from 1 to {Limits.RecoveryPeriodDaysMax} days.");
+
+    public static ApiError WindowEmpty { get; } = Validation("The time of --from must be before that of --to.");
+
+    public static ApiError RewindOfStrongTable { get; } = Validation(
+        "A strongly consistent global table, or a read-only replica of one, cannot be rewound. Restore it into a new "
+        + "table with `dyna backup restore`, and copy the items that you need.");
+
+    public static ApiError RewindOfGlobalTable { get; } = Validation(
+        "The table has replicas in other regions, so a rewind can win over a write that is still on its way from "
+        + "there. To accept that, run the rewind with --allow-global.");
+
+    public static ApiError RewindEnded { get; } = Validation("The rewind has ended or was cancelled.");
+
+    public static ApiError RewindAwaitsRegions { get; } = Unavailable(
+        "The writes of the other regions have not all arrived. See `dyna region status`.");
+
+    public static ApiError RewindAwaitsLock { get; } = Unavailable(
+        "A transaction has locked an item. See `dyna transaction list`.");
+
+    public static ApiError RewindInUse(string table, string job) => Validation(
+        $"Another rewind of {table} is running. Wait for it, or stop it with `dyna backup cancel {job}`.");
+
+    public static ApiError JournalMissing(string table) => Validation(
+        $"Table {table} has no journal, because its point-in-time recovery is off. To record changes from now on, run "
+        + $"`dyna backup protect {table}`.");
+
+    public static ApiError JournalIncomplete(string table) => Validation(
+        $"The first base copy of {table} is not complete. Retry when `dyna backup status` shows restorable times.");
+
+    public static ApiError WindowNotRecorded(long earliestMs, long latestMs) => Validation(
+        $"The journal reaches from {TimeText(earliestMs)} to {TimeText(latestMs)}. Choose times in between.");
+}

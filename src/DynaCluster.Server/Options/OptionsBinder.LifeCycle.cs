@@ -1,0 +1,26 @@
+namespace DynaCluster.Server.Options;
+
+public sealed partial class OptionsBinder
+{
+    /// <summary>The options for creating a cluster and for stopping a node.</summary>
+    private ServerOptions WithLifeCycle(ServerOptions options, string workingFolder)
+    {
+        options = options with
+        {
+            BootstrapFile = PathOf(OptionTable.BootstrapFile, workingFolder),
+            ProtectsNewTables = Flag(OptionTable.ProtectNewTables),
+            StopDelay = Time(OptionTable.StopDelay, TimeSpan.Zero, TimeSpan.Zero, TimeSpan.FromMinutes(5)),
+        };
+        if (options is { BootstrapFile: not null } and ({ Bootstrap: true } or { Join.Count: 0 }))
+        {
+            _faults.Add("--bootstrap-file has an effect only with --join and without --bootstrap. Change those.");
+        }
+
+        if (options is { ProtectsNewTables: true, Stretch.Count: > 0 })
+        {
+            _faults.Add("A stretch cluster has no default protection. Remove --protect-new-tables.");
+        }
+
+        return options;
+    }
+}

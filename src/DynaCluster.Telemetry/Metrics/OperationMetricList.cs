@@ -1,0 +1,29 @@
+using static DynaCluster.Telemetry.Metrics.MetricKind;
+
+namespace DynaCluster.Telemetry.Metrics;
+
+/// <summary>The part of <see cref="MetricList"/> that describes versions, recovery points and rewinds.</summary>
+public static class OperationMetricList
+{
+    public static IReadOnlyList<MetricDefinition> All
+        => [BuildInfo, RecoveryPointAge, RecoveryPointLimit, RewoundItems];
+
+    public static MetricDefinition BuildInfo { get; } = new(
+        Gauge, "dynacluster.build.info", "{node}", "Always 1. The label has the version and the commit.", "version");
+
+    public static MetricDefinition RecoveryPointAge { get; } = new(
+        Gauge, "dynacluster.recovery.point_age", "s",
+        "Age of the newest time to which the archive alone restores the table, or of the table if there is none. The "
+            + "catalog's leader reports it, and sees a new backup within `--journal-interval`.", "table");
+
+    public static MetricDefinition RecoveryPointLimit { get; } = new(
+        Gauge, "dynacluster.recovery.point_age_limit", "s",
+        "What that age should not exceed: six journal intervals and a minute with point-in-time recovery, two backup "
+            + "intervals more with only a schedule, and otherwise 26 hours.", "table");
+
+    public static MetricDefinition RewoundItems { get; } = new(
+        Counter, "dynacluster.rewind.restored", "{item}", "Items that this node's parts of rewinds have restored.")
+    {
+        IsObserved = true,
+    };
+}

@@ -1,0 +1,142 @@
+using System.Globalization;
+using Amazon.DynamoDBv2;
+using DynaCluster.Cluster.Tests.Cli.Doctor;
+using DynaCluster.Cluster.Tests.Cli.Lab;
+using DynaCluster.Cluster.Tests.Fixtures;
+using DynaCluster.Processes;
+
+namespace DynaCluster.Cluster.Tests.Cli.Setup;
+
+[Trait("Suite", "production")]
+[Collection<ExclusiveCollection>]
+public sealed class GeneratedClusterTests
+{
+    private const string Table = "orders";
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact(Explicit = true)]
+    public async Task The_doctor_finds_only_the_machine_and_a_rolling_restart_fails_no_request()
+    {
+        await using GeneratedCluster cluster = await GeneratedCluster.CreateAsync();
+        await cluster.StartAllAsync();
+        cluster.StartProgram("haproxy", "-f", cluster.At("haproxy/haproxy.cfg"));
+        cluster.StartProgram(
+            "prometheus", "--config.file", cluster.At("prometheus/prometheus.yml"), "--storage.tsdb.path",
+            cluster.At("tsdb"));
+        using AmazonDynamoDBClient client = cluster.CreateClient(cluster.LoadBalancer);
+        await Eventually.IsSoAsync("HAProxy listens", async () => await client.ListTablesAsync(Token) is not null);
+        await Clients.CreateTableAsync(client, Table);
+
+        DoctorReport report = null!;
+        await Eventually.IsSoAsync("Prometheus has scraped the nodes, and the table has a base copy", async ()
+            => !(report = new(await cluster.RunAsync("doctor", "--json"))).Checks.Overlaps(["monitoring", "backups"]));
+        Assert.Equal((await ProblemsOfMachineAsync(cluster.At(""))).Order(), report.Problems);
+
+        using CancellationTokenSource done = new();
+        SteadyLoad load = new(client, Table, callers: 4);
+        Task running = load.RunAsync(done.Token);
+        for (int node = 0; node < cluster.Hosts.Length; node++)
+        {
+            int before = load.Requests;
+            await cluster.KillAsync(node, Signals.Terminate);
+            cluster.Start(node);
+            await cluster.WaitUntilWholeAsync();
+            Assert.InRange(load.Requests, before + 10, int.MaxValue);
+        }
+
+        await done.CancelAsync();
+        await running;
+        TestContext.Current.TestOutputHelper?.WriteLine(load.Summary());
+        Assert.Empty(load.Failures);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task The_first_node_rejoins_after_the_loss_of_its_disk_and_never_creates_a_cluster()
+    {
+        await using GeneratedCluster cluster = await GeneratedCluster.CreateAsync();
+        await cluster.StartAllAsync();
+        await cluster.DynaAsync("table", "create", Table, "--key", "pk");
+        await cluster.DynaAsync("query", $"INSERT INTO {Table} VALUE {{'pk': 'kept'}}");
+        string bootstrap = cluster.At($"nodes/{cluster.Hosts[0]}/bootstrap");
+        Assert.False(File.Exists(bootstrap));
+
+        // A reinstallation brings the file back. The node must not use it while the others are down.
+        await Task.WhenAll(cluster.KillAsync(0), cluster.KillAsync(1), cluster.KillAsync(2));
+        Directory.Delete(cluster.DiskOf(0), recursive: true);
+        await File.WriteAllTextAsync(bootstrap, "", Token);
+        int logged = cluster.LogOf("node0").Length;
+        cluster.Start(0);
+        await Eventually.IsSoAsync(
+            "it waits", () => Task.FromResult(cluster.LogOf("node0")[logged..].Contains("JoinWaits")));
+        cluster.Start(1);
+        cluster.Start(2);
+        await cluster.WaitUntilWholeAsync();
+
+        using AmazonDynamoDBClient client = cluster.CreateClient(cluster.Hosts[0]);
+        await Eventually.IsSoAsync("it serves the item", async ()
+            => (await client.GetItemAsync(Table, new() { ["pk"] = new("kept") }, true, Token)).IsItemSet);
+        new DoctorReport(await cluster.RunAsync("doctor", "--json")).AssertLacks("unchecked-node replicas join");
+        Assert.False(File.Exists(bootstrap));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Systemd_accepts_the_units_and_the_script_installs_one_node_once()
+    {
+        Assert.SkipUnless(Environment.IsPrivilegedProcess, "needs root");
+        using TemporaryFolder folder = new();
+        await LabCli.RunInAsync(
+            folder.Path, "cluster", "init", "files", "--hosts", "db1,db2,db3", "--zones", "a,b,c", "--archive",
+            "/mnt/archive", "--binary", "/bin/true");
+
+        // The script changes a copy of /etc, and calls a systemctl that only prints its arguments.
+        await File.WriteAllTextAsync(
+            Path.Combine(folder.Path, "try.sh"),
+            """
+            set -eu
+            for unit in files/nodes/*/dynacluster.service; do systemd-analyze verify "$unit"; done
+            cp -a /etc etc && mount --bind etc /etc && mount -t tmpfs tmpfs /mnt && mount -t tmpfs tmpfs /var/log
+            mkdir bin && ln -s /bin/echo bin/systemctl && PATH=$PWD/bin:$PATH
+            install() { sh "files/nodes/$1/install.sh" >output 2>&1 || true; sed 's/[,.] .*//' output; }
+            install db1
+            mkdir -m 777 /mnt/archive
+            install db1
+            rm /etc/dynacluster/bootstrap
+            install db1 | tail -n 1
+            install db2
+            stat -c '%U %a %n' /etc/dynacluster /etc/dynacluster/master.key
+            test ! -e /etc/dynacluster/bootstrap
+            cmp files/nodes/db1/dynacluster.service /etc/systemd/system/dynacluster.service
+            """,
+            Token);
+
+        Assert.Equal(
+            """
+            The user dynacluster cannot write to /mnt/archive
+            daemon-reload
+            enable --now dynacluster
+            The node is starting
+            The node is starting
+            /etc/dynacluster has another dynacluster.json
+            dynacluster 700 /etc/dynacluster
+            dynacluster 600 /etc/dynacluster/master.key
+            """,
+            await Shell.MustAsync($"cd {folder.Path} && unshare --mount sh try.sh"));
+    }
+
+    /// <summary>Asks other programs than the server.</summary>
+    private static async Task<IEnumerable<string>> ProblemsOfMachineAsync(string path)
+    {
+        string[] disk = (await Shell.MustAsync($"df --output=fstype,size,avail {path} | tail -n 1"))
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        static double Number(string text) => double.Parse(text, CultureInfo.InvariantCulture);
+        string?[] problems =
+        [
+            "shared-machine", "shared-disk", "archive-disk",
+            Number(await Shell.MustAsync("ulimit -Hn")) < 65_536 ? "open-files" : null,
+            disk[0] is "overlay" or "tmpfs" ? "file-system" : null,
+            Number(disk[2]) < 0.1 * Number(disk[1]) ? "disk-space" : null,
+        ];
+        return problems.OfType<string>();
+    }
+}

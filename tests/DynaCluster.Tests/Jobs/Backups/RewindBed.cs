@@ -1,0 +1,78 @@
+using DynaCluster.Protocol;
+using DynaCluster.Simulation.Workloads;
+using DynaCluster.Tests.Node.Items;
+
+namespace DynaCluster.Tests.Jobs.Backups;
+
+/// <summary>Rewinds and histories of the table of a <see cref="RecoveryBed"/>.</summary>
+internal static class RewindBed
+{
+    extension(RecoveryBed bed)
+    {
+        public Task ReachRewindLevelAsync() => bed.Client.ChangeAsync(
+            BackupClient.Registration(0, NodeDefinition.RewindLevel),
+            static catalog => catalog.Reaches(NodeDefinition.RewindLevel));
+
+        /// <summary>Gives the table a journal, and the items key-0 to key-19 the value 1.</summary>
+        public async Task PrepareRewindAsync()
+        {
+            await bed.ReachRewindLevelAsync();
+            await bed.FillAsync(1);
+            await bed.ProtectAsync();
+        }
+
+        /// <summary>A time between all earlier writes and all later ones.</summary>
+        public async Task<long> MarkTimeAsync()
+        {
+            await bed.PassAsync(0.01);
+            long timeMs = bed.Cluster.World.Time.GetUtcNow().ToUnixTimeMilliseconds();
+            await bed.PassAsync(0.01);
+            return timeMs;
+        }
+
+        public async Task<RewindWindow> WindowAsync(Func<Task> writes)
+        {
+            long fromMs = await bed.MarkTimeAsync();
+            await writes();
+            return new RewindWindow { TableName = RecoveryBed.Name, FromMs = fromMs, ToMs = await bed.MarkTimeAsync() };
+        }
+
+        public Task<JobsResponse> BeginRewindAsync(RewindWindow window)
+            => bed.Node.Serving!.Jobs!.Journal.BeginRewindAsync(window, null, default);
+
+        public async Task<Job> WaitForRewindAsync(JobsResponse begun)
+        {
+            Assert.Equal("", begun.Refusal);
+            Job job = await bed.Client.WaitAsync(new JobResponse { Job = begun.Jobs[0] });
+            await bed.Client.UntilAsync(_ => bed.Table.Recording is { Rewind: 0, IsSettled: true });
+            return job;
+        }
+
+        public async Task RewindAsync(RewindWindow window)
+        {
+            Job job = await bed.WaitForRewindAsync(await bed.BeginRewindAsync(window));
+            Assert.Equal((JobPhase.Completed, ""), (job.Phase, job.FailureMessage));
+        }
+
+        /// <returns>"KEY EFFECT OUTCOME" for each item, in alphabetical order, or else the error.</returns>
+        public async Task<string[]> PreviewAsync(RewindWindow window)
+        {
+            List<string> lines = [];
+            await bed.Node.Serving!.Jobs!.Journal.ReadRewindAsync(
+                window,
+                page =>
+                {
+                    lines.AddRange(page.Refusal.Length > 0
+                        ? [page.Refusal]
+                        : page.Entries.Select(static one => $"{one.Key.Values["pk"].S} {one.Effect} {one.Outcome}"));
+                    return Task.CompletedTask;
+                },
+                default);
+            return [.. lines.Order(StringComparer.Ordinal)];
+        }
+
+        /// <returns>The encoded item in hexadecimal; null if it does not exist.</returns>
+        public async Task<string?> FindAsync(string key) => (await bed.ReadAsync()).GetValueOrDefault(
+            Convert.ToHexString(NodeItems.StorageKey(bed.Table, NodeItems.Key(key)).AsSpan(sizeof(uint))));
+    }
+}
