@@ -11,6 +11,8 @@ internal static class DoctorCommand
 {
     private const int HasProblems = 3;
 
+    private static readonly TimeSpan s_archivePatience = TimeSpan.FromMinutes(1);
+
     public static Command Create(CliContext context)
     {
         Option<bool> json = CapacityCommands.JsonOption();
@@ -29,7 +31,7 @@ internal static class DoctorCommand
             using AdminClient client = opened;
             ClusterFacts facts = await new ClusterInspection(connector, parsed, context.Time)
                 .CollectAsync(client, status, withDetails: false, token);
-            facts = facts with { BackupProblems = await CheckBackupsAsync(client, status, token) };
+            facts = facts with { BackupProblems = await CheckBackupsAsync(client, facts, context.Time, token) };
             List<Finding> findings = facts.Examine(context.Time);
             context.WriteLines(parsed.GetValue(json)
                 ? [CapacityText.Indented(DoctorView.Json(findings))]
@@ -40,18 +42,29 @@ internal static class DoctorCommand
     }
 
     private static async Task<List<string>> CheckBackupsAsync(
-        AdminClient client, ClusterStatusResponse status, CancellationToken token)
+        AdminClient client, ClusterFacts facts, TimeProvider time, CancellationToken token)
     {
-        if (status.Groups.Any(static group => group.LeaderNode == 0))
+        const string Unchecked = "The backups were not checked, because";
+        if (facts.Status.Groups.Any(static group => group.LeaderNode == 0))
         {
-            return ["The backups were not checked, because a group has no leader."];
+            return [$"{Unchecked} a group has no leader."];
+        }
+
+        if (facts.Nodes.Any(static node => node.FileProblem.Length > 0))
+        {
+            return [$"{Unchecked} a node cannot examine its files."];
         }
 
         try
         {
-            ArchiveStatusResponse archive = await client.CheckArchiveAsync(token);
+            ArchiveStatusResponse archive =
+                await client.CheckArchiveAsync(token).WaitAsync(s_archivePatience, time, token);
             return BackupHealth.Problems(
                 archive, archive.Timeline.Length == 0 ? [] : await client.ListJobsAsync(JobKind.Backup, null, token));
+        }
+        catch (TimeoutException)
+        {
+            return [$"{Unchecked} the archive took over a minute. `dyna backup status --check` waits longer."];
         }
         catch (AdminException e)
         {

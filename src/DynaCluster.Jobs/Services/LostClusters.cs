@@ -135,8 +135,10 @@ internal sealed partial class LostClusters(ClusterArchive archive, CatalogSnapsh
         cluster.Problems.Add(catalog.SalvageWarnings);
         cluster.HasIdentities = catalog.Identities is { Records.Count: > 0 };
 
-        // A table that was created after the last catalog file is known only from its backups.
-        foreach (TableDefinition table in cluster.Backups.Reverse().Select(static job => job.Table)
+        // A table that was created after the last catalog file is known only from its backups. A restore to a point in
+        // time needs that file.
+        foreach (TableDefinition table in cluster.Backups.Reverse()
+            .Select(static job => new TableDefinition(job.Table) { RecoveryWindow = null })
             .Where(table => table.CreatedAtMs >= catalog.WrittenAtMs && catalog.Tables.All(one => one.Id != table.Id))
             .UnionBy(catalog.Tables, static table => table.Name)
             .Where(static table => table.Status != TableStatus.Deleting))

@@ -48,11 +48,10 @@ public sealed class RecoveryPointTests : IDisposable
             await lost.Client.CreateAsync("orders", count: 5, amount: 1);
             await lost.Client.BackUpAsync("orders");
             timeline = (await lost.Client.StatusAsync()).Timeline;
-            await Eventually.IsSoAsync("the archive has the table's definition", async () =>
-            {
-                await using BackupCluster reader = await BackupCluster.StartAsync(1, 1, "--archive", _archive.Path);
-                return (await DynaAsync(reader, "backup list --lost")).Contains("orders");
-            });
+            await using BackupCluster reader = await BackupCluster.StartAsync(1, 1, "--archive", _archive.Path);
+            await Eventually.IsSoAsync("the archive has the setting", async ()
+                => (await reader.Client.Service.ListLostClustersAsync(new())).Clusters
+                    .Any(static one => one.Settings?.DefaultProtection is not null));
         }
 
         await using BackupCluster cluster = await BackupCluster.StartAsync(1, 1, "--archive", _archive.Path);

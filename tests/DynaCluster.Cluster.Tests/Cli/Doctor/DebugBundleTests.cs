@@ -37,7 +37,7 @@ public sealed class DebugBundleTests
         await Task.WhenAll(cluster.KillAsync(1), cluster.KillAsync(2));
         Dictionary<string, string> rest = await CollectAsync(cluster, "rest.tar.gz", "1 of 3 nodes");
 
-        string version = (string)JsonNode.Parse(whole["nodes/3/node.json"])!["version"]!;
+        string version = ((string)JsonNode.Parse(whole["nodes/3/node.json"])!["version"]!).Split('+')[^1];
         Assert.All(
             ["status.json", "nodes/1/metrics.txt", "nodes/2/log.jsonl"], file => Assert.Contains(version, whole[file]));
         Assert.Contains("\"LogLevel\":\"Debug\"", whole["nodes/2/log.jsonl"]);

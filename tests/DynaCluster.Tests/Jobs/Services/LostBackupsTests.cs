@@ -1,6 +1,7 @@
 using DynaCluster.Cli.Moving;
 using DynaCluster.Protocol;
 using DynaCluster.Tests.Archive;
+using DynaCluster.Tests.Node.Items;
 
 namespace DynaCluster.Tests.Jobs.Services;
 
@@ -31,6 +32,25 @@ public sealed class LostBackupsTests
         RestorePlan plan = await PlanAsync(bed);
         Assert.Equal(older.Id, Assert.Single(plan.Steps).Source.Backup);
         Assert.Contains(newer.Id.Name, Assert.Single(plan.Outdated).Reason);
+    });
+
+    [Fact]
+    public void A_protected_table_that_no_catalog_file_has_is_restored_from_its_backup() => RecoveryBed.Run(async bed =>
+    {
+        await bed.BackUpAsync();
+        await bed.PassAsync(3);
+        string catalogs = bed.Catalog.Recovery.Timeline + "/catalog/";
+        KeyValuePair<string, byte[]>[] before = [.. bed.Archive.Files.Where(file => file.Key.Contains(catalogs))];
+        await bed.Client.ChangeAsync(
+            new() { CreateTable = new() { Draft = NodeItems.Draft("late") } },
+            static catalog => catalog.Find("late")?.Definition.Status == TableStatus.Active);
+        await bed.ProtectAsync("late");
+        Job backup = await bed.Client.WaitAsync(await bed.Client.BeginBackupAsync("late"));
+        await LoseAsync(bed);
+        Array.ForEach(bed.FilesWith(catalogs), file => bed.Archive.Files.Remove(file));
+        Array.ForEach(before, file => bed.Archive.Files.Add(file.Key, file.Value));
+
+        Assert.Equal(backup.Id, (await PlanAsync(bed)).Steps.Single(step => step.Table.Name == "late").Source.Backup);
     });
 
     private static async Task LoseAsync(RecoveryBed bed)
