@@ -6,7 +6,7 @@ namespace DynaCluster.Archive.Reading;
 
 /// <summary>
 /// Reduces a key's changes from the start of a time window on to one record. Its images are those at the two ends of
-/// the window. Its time holds flags, and its index a digest of the first new image after the window.
+/// the window. Its time holds flags, and its index a digest of the last new image after the window.
 /// </summary>
 public static class WindowChanges
 {
@@ -19,13 +19,16 @@ public static class WindowChanges
         : reduced.Index == DigestOf(reduced.Old) ? RewindOutcome.Restored
         : RewindOutcome.ChangedLater;
 
+    public static bool IsDeletedLater(in ArchiveRecord reduced)
+        => (reduced.Time & AfterWindow) != 0 && reduced.Index == DigestOf(default);
+
     /// <returns>A record that has its own memory.</returns>
     internal static ArchiveRecord Of(in ArchiveRecord change, ulong windowEnd) => change.Time < windowEnd
         ? new ArchiveRecord(change.Key, change.New.ToArray()) { Old = change.Old.ToArray(), Time = InWindow }
         : new ArchiveRecord(change.Key, default) { Time = AfterWindow, Index = DigestOf(change.New) };
 
     internal static ArchiveRecord Combine(ArchiveRecord earlier, ArchiveRecord later)
-        => (earlier.Time & AfterWindow) != 0 ? earlier
+        => (earlier.Time & AfterWindow) != 0 ? earlier with { Index = later.Index }
         : (later.Time & InWindow) != 0 ? later with { Old = earlier.Old }
         : earlier with { Time = InWindow | AfterWindow, Index = later.Index };
 

@@ -219,7 +219,9 @@ internal sealed partial class ClusterConnector
                     + $"DynaCluster. Specify the gRPC port, usually {Endpoint.UsualPort}: --endpoint {Endpoint.Form}",
                 { Http: not null } node => $"dyna cannot reach the gRPC port of {node}: {last!.Message} If the ports "
                     + $"are mapped, publish the gRPC port too and specify it: --endpoint {Endpoint.Form}",
-                _ => last!.Message // there was one
+                _ when last!.InnerException is RpcException { StatusCode: StatusCode.Cancelled } // there was one
+                    => $"{last.Message} (If the server is starting or waits to join a cluster, its log says why.)",
+                _ => last.Message
                     + " (Start the server, or specify its HTTP or gRPC address with --endpoint.)",
             },
             last!);

@@ -58,17 +58,19 @@ internal sealed class HistoryCommand(CliContext context)
             };
             HistoryResponse history =
                 await session.Progress.WaitAsync("Reading the journal", session.Admin.ReadHistoryAsync(request, token));
-            return _action.Print(parsed, Json(history), Lines(history));
+            return _action.Print(parsed, Json(history), Lines(request, history));
         });
         return command;
     }
 
-    private static IEnumerable<string> Lines(HistoryResponse history)
+    private static IEnumerable<string> Lines(HistoryRequest request, HistoryResponse history)
     {
         string period = $"from {JobView.Time(history.FromMs)} to {JobView.Time(history.ToMs)}";
+        long wantedMs = request.FromMs != 0 ? request.FromMs : history.ToMs - TimeSpan.MillisecondsPerDay;
+        string further = history.FromMs > wantedMs ? "The journal begins there." : "--from searches further back.";
         static string Line(string time, AttributeMap? item, string absent)
             => $"{time,-24}  {(item is null ? absent : ItemJson.Of(item, JsonStyle.Marked))}";
-        return history.Changes.Count == 0 ? [$"The item did not change {period}. --from searches further back."] :
+        return history.Changes.Count == 0 ? [$"The item did not change {period}. {further}"] :
         [
             $"The item's changes {period}"
                 + (history.Omitted == 0 ? ":" : $", without the first {history.Omitted:N0} (see --to and --limit):"),

@@ -75,10 +75,10 @@ internal sealed class InitCommand(CliContext context)
         string before = plan.IsArchiveInS3
             ? $"put the bucket's credentials into {folder}/nodes/*/environment"
             : $"mount the archive at {plan.Archive}";
-        IEnumerable<string> installs = plan.Hosts.Select(host
+        IEnumerable<string> installs = plan.Hosts.Select((host, at)
             => $"     scp -r {folder}/nodes/{ClusterPlan.FolderOf(host)} "
             + $"{(ClusterPlan.IsIPv6(host) ? $"'[{host}]'" : host)}: && ssh -t {host} sudo sh "
-            + $"{ClusterPlan.FolderOf(host)}/install.sh");
+            + $"{ClusterPlan.FolderOf(host)}/install.sh{(at == 0 ? " --new-cluster" : "")}");
         string endpoints = string.Join(
             ',', plan.Hosts.Take(3).Select(static host => ClusterPlan.AddressOf(host, ClusterPlan.GrpcPort)));
         string balancer = ClusterPlan.AddressOf(plan.LoadBalancer ?? "127.0.0.1", ClusterPlan.HttpPort);
@@ -89,7 +89,7 @@ internal sealed class InitCommand(CliContext context)
               {folder}/secrets/{ClusterFiles.MasterKey}  Without it, the data and all backups are lost.
               {folder}/secrets/certs/ca.key  It issues certificates that give access to everything.
               {folder}/secrets/{ClusterFiles.AdminKey}  The access key of the administrator.
-            The directories in {folder}/nodes are secret too. Each reinstalls its machine.
+            The directories in {folder}/nodes are secret too. Each reinstalls its machine, without --new-cluster.
 
             1. Put the server at {plan.Binary} on each host, and {before}.
                Then install the nodes. The cluster forms when all of them run.

@@ -11,6 +11,7 @@ namespace DynaCluster.Cli.Commands;
 internal sealed class RewindCommand(CliContext context)
 {
     private const string Warning = "A rewind undoes every write in the window, including good ones.";
+    private const string Repeated = "This window has been rewound, and is not rewound again.";
 
     private readonly BackupAction _action = new(context, isDestructive: true);
     private readonly Argument<string> _table = new("TABLE") { Description = "The name of the table." };
@@ -49,20 +50,17 @@ internal sealed class RewindCommand(CliContext context)
         return _action.Bind(command, RunAsync);
     }
 
-    private static async Task<bool> ShowAsync(
+    private static async Task ShowAsync(
         BackupSession session, RewindWindow window, RewindView view, CancellationToken token)
     {
-        bool isGlobal = false;
         await using IAsyncEnumerator<RewindPage> pages =
             session.Admin.ReadRewindAsync(window, token).GetAsyncEnumerator(token);
         while (await session.Progress.WaitAsync("Reading the journal", pages.MoveNextAsync().AsTask()))
         {
-            isGlobal |= pages.Current.IsGlobal;
-            pages.Current.Entries.ToList().ForEach(view.Add);
+            view.Add(pages.Current);
         }
 
         view.End(window);
-        return isGlobal;
     }
 
     private async Task<int> RunAsync(ParseResult parsed, BackupSession session, CancellationToken token)
@@ -80,35 +78,31 @@ internal sealed class RewindCommand(CliContext context)
             return await ApplyAsync(parsed, session, window, token);
         }
 
-        RewindView view = ViewOf(parsed, isDone: false);
-        bool isGlobal = await ShowAsync(session, window, view, token);
-        context.Errors.WriteLine(view.Pending == 0
-            ? "There is nothing to undo."
+        RewindView view = ViewOf(parsed);
+        await ShowAsync(session, window, view, token);
+        context.Errors.WriteLine(view.IsDone ? Repeated
+            : view.Pending == 0 ? "There is nothing to undo."
             : $"Nothing has been changed. {Warning} --list shows their keys.\nTo rewind, run this with the same "
                 + $"connection options:\n  dyna table rewind {ShellWord.Of(window.TableName)} "
                 + $"--from {JobView.Time(window.FromMs)} --to {JobView.Time(window.ToMs)} --apply"
-                + (isGlobal ? " --allow-global" : ""));
+                + (view.IsGlobal ? " --allow-global" : ""));
         return CliExitCodes.Done;
     }
 
     private async Task<int> ApplyAsync(
         ParseResult parsed, BackupSession session, RewindWindow window, CancellationToken token)
     {
-        await ShowAsync(session, window, new RewindView(context.Errors, isJson: false, isDone: false), token);
-        context.Errors.WriteLine(Warning);
-        _action.Connector.AnnounceWrites();
-        Job job = await session.Admin.BeginRewindAsync(window, token);
-        session.Progress.Say($"Started the {JobView.Title(job)} as job {job.Id.Name}. It continues if dyna stops, and "
-            + "the same command waits for it again.");
-        if (await session.WaitForEndAsync(job, token) is { Phase: not JobPhase.Completed } failed)
+        RewindView preview = new(context.Errors, isJson: false);
+        await ShowAsync(session, window, preview, token);
+        context.Errors.WriteLine(preview.IsDone ? Repeated : Warning);
+        if (!preview.IsDone)
         {
-            throw new CliException($"{BackupSession.FailureOf(failed)} Some items may be restored already. The same "
-                + "command shows them, and restores the rest.");
+            await RewindAsync(session, window, token);
         }
 
         try
         {
-            await ShowAsync(session, window, ViewOf(parsed, isDone: true), token);
+            await ShowAsync(session, window, ViewOf(parsed), token);
             return CliExitCodes.Done;
         }
         catch (AdminException e)
@@ -118,8 +112,21 @@ internal sealed class RewindCommand(CliContext context)
         }
     }
 
-    private RewindView ViewOf(ParseResult parsed, bool isDone)
-        => new(context.Output, parsed.GetValue(_action.Json), isDone)
+    private async Task RewindAsync(BackupSession session, RewindWindow window, CancellationToken token)
+    {
+        _action.Connector.AnnounceWrites();
+        Job job = await session.Admin.BeginRewindAsync(window, token);
+        session.Progress.Say($"Started the {JobView.Title(job)} as job {job.Id.Name}. It continues if dyna stops, and "
+            + "the same command waits for it again.");
+        if (await session.WaitForEndAsync(job, token) is { Phase: not JobPhase.Completed } failed)
+        {
+            throw new CliException($"{BackupSession.FailureOf(failed)} Some items may be restored already. The same "
+                + "command shows them, and restores the rest.");
+        }
+    }
+
+    private RewindView ViewOf(ParseResult parsed)
+        => new(context.Output, parsed.GetValue(_action.Json))
         {
             ListsSkipped = true,
             ListsOthers = parsed.GetValue(_list),

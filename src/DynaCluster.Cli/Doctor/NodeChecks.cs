@@ -122,8 +122,8 @@ internal sealed class NodeChecks(ClusterFacts facts)
             "join",
             node => When(
                 node.MayCreateCluster && facts.StorageNodes.Count() > 1,
-                "After the loss of its disk, the node would create a new, empty cluster."),
-            "Add --join with the addresses of other nodes, and restart the node."),
+                "After the loss of its disk, the node could create a new, empty cluster."),
+            "Delete the file of its --bootstrap-file. If it has no --join, restart it with that option."),
         .. Check(
             "hold-level",
             static node => When(IsOn(node, "hold-level"), "--hold-level keeps newer features off."),

@@ -61,7 +61,7 @@ internal sealed partial record ClusterPlan(IReadOnlyList<string> Hosts, IReadOnl
 
     private static bool IsHost(string host) => Name.IsMatch(host) && Uri.CheckHostName(host) switch
     {
-        UriHostNameType.Dns => true,
+        UriHostNameType.Dns => !host.Split('.')[^1].All(char.IsAsciiDigit), // or it is a mistyped address
         UriHostNameType.IPv4 => IPAddress.Parse(host).ToString() == host && host != "0.0.0.0",
         UriHostNameType.IPv6 => !IPAddress.Parse(host).Equals(IPAddress.IPv6Any),
         _ => false,

@@ -8,14 +8,13 @@ namespace DynaCluster.Cli.Views;
 /// The preview or the report of a rewind, as text or as one JSON object. Items are written as they arrive, so a long
 /// list takes no memory. JSON members are never removed.
 /// </summary>
-/// <param name="isDone">The rewind has run, so an item that the journal still shows as unchanged was written again.
-/// </param>
-internal sealed class RewindView(TextWriter output, bool isJson, bool isDone)
+internal sealed class RewindView(TextWriter output, bool isJson)
 {
     private const string ToRestore = "to-restore";
     private const string Restored = "restored";
     private const string ChangedLater = "changed-later";
     private const string Expired = "expired";
+    private const string DeletedByTtl = "deleted-by-ttl";
 
     private readonly Dictionary<(string Outcome, WindowEffect Effect), long> _counts = [];
     private bool _hasItems;
@@ -24,30 +23,17 @@ internal sealed class RewindView(TextWriter output, bool isJson, bool isDone)
 
     public bool ListsOthers { private get; init; }
 
+    /// <summary>The rewind has run, so an item that the journal still shows as unchanged was written again.</summary>
+    public bool IsDone { get; private set; }
+
+    public bool IsGlobal { get; private set; }
+
     public long Pending => Count(ToRestore);
 
-    public void Add(RewindEntry entry)
+    public void Add(RewindPage page)
     {
-        string outcome = entry.Outcome switch
-        {
-            RewindOutcome.Pending when !isDone => ToRestore,
-            RewindOutcome.Restored => Restored,
-            RewindOutcome.Expired => Expired,
-            _ => ChangedLater,
-        };
-        _counts[(outcome, entry.Effect)] = _counts.GetValueOrDefault((outcome, entry.Effect)) + 1;
-        if (!(outcome is ChangedLater or Expired ? ListsSkipped : ListsOthers))
-        {
-            return;
-        }
-
-        string key = ItemJson.Of(entry.Key, JsonStyle.Typed);
-        string effect = entry.Effect.ToString().ToLowerInvariant();
-        string before = _hasItems ? ",\n" : "{\"items\":[\n";
-        output.Write(isJson
-            ? before + $$"""{"key":{{key}},"effect":"{{effect}}","outcome":"{{outcome}}"}"""
-            : Terminal.Plain($"{outcome,-13}  {effect,-7}  {key}") + "\n");
-        _hasItems = true;
+        (IsDone, IsGlobal) = (IsDone || page.IsComplete, IsGlobal || page.IsGlobal);
+        page.Entries.ToList().ForEach(Add);
     }
 
     public void End(RewindWindow window)
@@ -58,8 +44,9 @@ internal sealed class RewindView(TextWriter output, bool isJson, bool isDone)
             output.WriteLine($$"""
                 {{(_hasItems ? "\n]" : "{\"items\":[]")}},
                 "table":"{{JsonEncodedText.Encode(window.TableName)}}","from":"{{from}}","to":"{{to}}",
-                "applied":{{(isDone ? "true" : "false")}},"toRestore":{{Pending}},"restored":{{Count(Restored)}},
-                "changedLater":{{Count(ChangedLater)}},"expired":{{Count(Expired)}}}
+                "applied":{{(IsDone ? "true" : "false")}},"toRestore":{{Pending}},"restored":{{Count(Restored)}},
+                "changedLater":{{Count(ChangedLater)}},"expired":{{Count(Expired)}},
+                "deletedByTtl":{{Count(DeletedByTtl)}}}
                 """);
             return;
         }
@@ -68,9 +55,10 @@ internal sealed class RewindView(TextWriter output, bool isJson, bool isDone)
         (long Items, string Meaning)[] rows =
         [
             (Pending, "will be put back as they were before"),
-            (Count(Restored), isDone ? "are restored" : "are already restored"),
+            (Count(Restored), IsDone ? "are restored" : "are already restored"),
             (Count(ChangedLater), "were written again later, and are left alone"),
             (Count(Expired), "are left alone, because TTL would delete what they were before"),
+            (Count(DeletedByTtl), "have expired since, and stay deleted unless --to is after their deletion"),
         ];
         output.WriteLine($"From {from} to {to}, {window.TableName} had {Of(WindowEffect.Created):N0} items created, "
             + $"{Of(WindowEffect.Changed):N0} changed and {Of(WindowEffect.Deleted):N0} deleted.");
@@ -78,6 +66,31 @@ internal sealed class RewindView(TextWriter output, bool isJson, bool isDone)
         {
             output.WriteLine($"{items,12:N0} {meaning}");
         }
+    }
+
+    private void Add(RewindEntry entry)
+    {
+        string outcome = entry.Outcome switch
+        {
+            RewindOutcome.Pending when !IsDone => ToRestore,
+            RewindOutcome.Restored => Restored,
+            RewindOutcome.Expired => Expired,
+            RewindOutcome.DeletedByTtl => DeletedByTtl,
+            _ => ChangedLater,
+        };
+        _counts[(outcome, entry.Effect)] = _counts.GetValueOrDefault((outcome, entry.Effect)) + 1;
+        if (!(outcome is ToRestore or Restored ? ListsOthers : ListsSkipped))
+        {
+            return;
+        }
+
+        string key = ItemJson.Of(entry.Key, JsonStyle.Typed);
+        string effect = entry.Effect.ToString().ToLowerInvariant();
+        string before = _hasItems ? ",\n" : "{\"items\":[\n";
+        output.Write(isJson
+            ? before + $$"""{"key":{{key}},"effect":"{{effect}}","outcome":"{{outcome}}"}"""
+            : Terminal.Plain($"{outcome,-14}  {effect,-7}  {key}") + "\n");
+        _hasItems = true;
     }
 
     private long Count(string outcome) => _counts.Where(one => one.Key.Outcome == outcome).Sum(static one => one.Value);

@@ -34,11 +34,15 @@ internal sealed class RewindHandler(JobContext context, ArchiveSources sources) 
     {
         ItemExpiry expiry = new(context.Catalog.Current.Find(job.Table.Id)?.Definition ?? job.Table, context.NowMs);
         (ulong start, ulong end) = (HybridTime.Of(job.Rewind.FromMs), HybridTime.Of(job.Rewind.ToMs));
-        return context.PaceAsync(source.ReadWindowAsync(start, end, afterKey, token), token).Select(change => (
-            change,
-            WindowChanges.OutcomeOf(change) is var outcome and not RewindOutcome.Pending ? outcome
-            : expiry.HasExpired(change.Old.Span) ? RewindOutcome.Expired
-            : RewindOutcome.Pending));
+        return context.PaceAsync(source.ReadWindowAsync(start, end, afterKey, token), token)
+            .Select(change => (change, WindowChanges.OutcomeOf(change) switch
+            {
+                RewindOutcome.Pending when expiry.HasExpired(change.Old.Span) => RewindOutcome.Expired,
+                RewindOutcome.ChangedLater
+                    when WindowChanges.IsDeletedLater(change) && expiry.HasExpired(change.New.Span)
+                    => RewindOutcome.DeletedByTtl,
+                var outcome => outcome,
+            }));
     }
 
     public override async Task RunPartAsync(PartRun run, CancellationToken token)

@@ -29,7 +29,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
 
                 // An older leader of the catalog would take the job for a backup.
                 return context.Catalog.Current.Reaches(NodeDefinition.RewindLevel)
-                    ? new JobRequest { Begin = new BeginJob { Job = job } }
+                    ? new JobRequest { Begin = new BeginJob { Job = await FindSameAsync(job, token) ?? job } }
                     : throw new ApiException(ApiErrors.NodesKnowNoRewinds);
             },
             token);
@@ -41,7 +41,8 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
                 Job job = JobUpTo(0, await FindTableAsync(window.TableName, token));
                 job.Rewind = JobOf(window);
                 ThrowIfAny(RecoveryFacts.CheckRewind(job.Table, job.Rewind, context.Time.GetUtcNow()));
-                await send(new RewindPage { IsGlobal = job.Table.IsGlobal() });
+                bool isComplete = await FindSameAsync(job, token) is { Phase: JobPhase.Completed };
+                await send(new RewindPage { IsGlobal = job.Table.IsGlobal(), IsComplete = isComplete });
                 (RewindPage page, int bytes) = (new(), 0);
                 HashRangeAsOf source = await sources.OpenAsync(job, 0, ulong.MaxValue, token);
                 await foreach ((ArchiveRecord change, RewindOutcome outcome) in
@@ -98,6 +99,14 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
             ? table
             : throw new ApiException(ApiErrors.BackupTableNotFound(name));
     }
+
+    /// <summary>A window is not rewound twice. The second job would lack the tombstones of the first, and revive the
+    /// items that were deleted again while that one ran (hazard X11).</summary>
+    private async Task<Job?> FindSameAsync(Job job, CancellationToken token)
+        => !context.Catalog.Current.Reaches(NodeDefinition.RewindLevel) ? null
+        : (await context.ListJobsAsync(JobKind.Rewind, token)).Find(other
+            => (other.IsActive || other.Phase == JobPhase.Completed) && other.Table.Id == job.Table.Id
+                && (other.Rewind.FromMs, other.Rewind.ToMs) == (job.Rewind.FromMs, job.Rewind.ToMs));
 
     /// <param name="timeMs">0 for the present.</param>
     private Job JobUpTo(long timeMs, TableDefinition table) => new()

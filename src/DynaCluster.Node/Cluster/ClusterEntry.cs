@@ -86,7 +86,8 @@ public sealed class ClusterEntry(
         Guid incarnation, CancellationToken token)
     {
         bool allKnowNone = true;
-        string reason = "no other node belongs to a cluster yet";
+        string reason = "no other node belongs to a cluster yet. A new cluster needs one node with --bootstrap, or "
+            + "with the file of its --bootstrap-file";
         foreach (string seed in settings.Seeds.Where(seed => seed != self.NodeAddress))
         {
             try

@@ -3,6 +3,7 @@ using DynaCluster.Model.Encryption;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
+using DynaCluster.Server.Folders;
 using DynaCluster.Server.Listeners;
 using DynaCluster.Server.Logging;
 using DynaCluster.Server.Options;
@@ -44,7 +45,7 @@ internal sealed class NodeInspector(
                 options.Auth == AuthMode.On || node.Host.Catalog.Current.Identities.CredentialsRequired,
             HasSupervisor = Environment.ProcessId == 1
                 || s_supervisorVariables.Any(static name => Environment.GetEnvironmentVariable(name) is [_, ..]),
-            MayCreateCluster = options.Join.All(seed => seed == node.Address),
+            MayCreateCluster = options.Join.All(seed => seed == node.Address) || BootstrapFile.Exists(options),
             ExportsMetrics = log.ExportsMetrics,
             Metrics = request.WithDetails ? await metrics.ReadAsync() : "",
             Events = { request.WithDetails ? log.Recent.Read() : [] },

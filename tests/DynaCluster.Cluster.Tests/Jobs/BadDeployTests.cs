@@ -195,13 +195,14 @@ public sealed partial class BadDeployTests : IAsyncDisposable
         await using DynaCluster.Client.DynaClient client = new(region.Address);
         string arn = (await region.Client.DescribeTableAsync(Table, Token)).Table.LatestStreamArn;
         LineageReader stream = new(client, arn);
+        (Dictionary<int, int> latest, Dictionary<int, int> right) = ([], Expected(Tagged));
         await Eventually.IsSoAsync($"the stream in {region.Name} ends with the right items", async () =>
         {
             await stream.PollAsync();
-            ILookup<string, int?> changes = stream.Changes.ToLookup(static one => one.Key, static one => one.Amount);
-            Dictionary<int, int> expected = Expected(Tagged);
-            return s_victims.All(key => changes.Contains($"{key}")
-                && (changes[$"{key}"].Last() ?? 0) == expected.GetValueOrDefault(key));
+            stream.Changes.ForEach(change => latest[Number(change.Key)] = change.Amount ?? 0);
+            stream.Changes.Clear();
+            return s_victims.Where(key => latest.GetValueOrDefault(key, int.MinValue) != right.GetValueOrDefault(key))
+                .Select(key => $"{key} is wrong or missing among {latest.Count} keys").FirstOrDefault();
         });
     }
 }

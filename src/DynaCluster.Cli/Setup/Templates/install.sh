@@ -1,5 +1,6 @@
 #!/bin/sh
-# Installs and starts the node @HOST@. Run it as root on that machine. It never changes an existing installation.
+# Installs and starts the node @HOST@. Run it as root on that machine. It keeps an existing installation.
+# With --new-cluster, the first node may create an empty cluster. Never use that option to replace a machine.
 set -eu
 cd "$(dirname "$0")"
 binary='@BINARY@'
@@ -12,6 +13,11 @@ fail() {
   exit 1
 }
 
+case "$*" in
+  "") ;;
+  --new-cluster) [ -e bootstrap ] || fail "Only the first of the hosts creates the cluster. Omit --new-cluster here." ;;
+  *) fail "usage: install.sh [--new-cluster]" ;;
+esac
 [ "$(id -u)" = 0 ] || fail "Run this script as root."
 [ -x "$binary" ] || fail "$binary does not exist. Unpack a release of DynaCluster there, and run this script again."
 
@@ -28,7 +34,7 @@ if [ -e "$target" ]; then
 else
   rm -rf "$target.new"
   (umask 077 && cp -R . "$target.new")
-  rm "$target.new/install.sh" "$target.new/dynacluster.service"
+  rm -f "$target.new/install.sh" "$target.new/dynacluster.service" "$target.new/bootstrap"
   chown -R dynacluster: "$target.new"
   sync
   mv "$target.new" "$target"
@@ -36,5 +42,9 @@ fi
 
 [ -e "$unit" ] || install -m 0644 dynacluster.service "$unit"
 systemctl daemon-reload
+if [ $# -gt 0 ]; then
+  install -m 0600 -o dynacluster bootstrap "$target/bootstrap"
+  systemctl try-restart dynacluster # a waiting node looks for the file only when it starts
+fi
 systemctl enable --now dynacluster
 echo "The node is starting, which 'journalctl -u dynacluster' shows. Delete $PWD, because it has secrets."

@@ -61,7 +61,7 @@ public sealed class GeneratedClusterTests
         string bootstrap = cluster.At($"nodes/{cluster.Hosts[0]}/bootstrap");
         Assert.False(File.Exists(bootstrap));
 
-        // A reinstallation brings the file back. The node must not use it while the others are down.
+        // Even with the file, the node must not create a cluster while the others are down.
         await Task.WhenAll(cluster.KillAsync(0), cluster.KillAsync(1), cluster.KillAsync(2));
         Directory.Delete(cluster.DiskOf(0), recursive: true);
         await File.WriteAllTextAsync(bootstrap, "", Token);
@@ -78,6 +78,8 @@ public sealed class GeneratedClusterTests
             => (await client.GetItemAsync(Table, new() { ["pk"] = new("kept") }, true, Token)).IsItemSet);
         new DoctorReport(await cluster.RunAsync("doctor", "--json")).AssertLacks("unchecked-node replicas join");
         Assert.False(File.Exists(bootstrap));
+        await File.WriteAllTextAsync(bootstrap, "", Token);
+        new DoctorReport(await cluster.RunAsync("doctor", "--json")).AssertHas("join");
     }
 
     [Fact(Explicit = true)]
@@ -97,15 +99,16 @@ public sealed class GeneratedClusterTests
             for unit in files/nodes/*/dynacluster.service; do systemd-analyze verify "$unit"; done
             cp -a /etc etc && mount --bind etc /etc && mount -t tmpfs tmpfs /mnt && mount -t tmpfs tmpfs /var/log
             mkdir bin && ln -s /bin/echo bin/systemctl && PATH=$PWD/bin:$PATH
-            install() { sh "files/nodes/$1/install.sh" >output 2>&1 || true; sed 's/[,.] .*//' output; }
+            install() { sh "files/nodes/$1/install.sh" ${2:-} >output 2>&1 || true; sed 's/[,.] .*//' output; }
             install db1
             mkdir -m 777 /mnt/archive
             install db1
-            rm /etc/dynacluster/bootstrap
-            install db1 | tail -n 1
+            test ! -e /etc/dynacluster/bootstrap
+            install db1 --new-cluster
+            install db2 --new-cluster
             install db2
             stat -c '%U %a %n' /etc/dynacluster /etc/dynacluster/master.key
-            test ! -e /etc/dynacluster/bootstrap
+            test -e /etc/dynacluster/bootstrap
             cmp files/nodes/db1/dynacluster.service /etc/systemd/system/dynacluster.service
             """,
             Token);
@@ -116,7 +119,11 @@ public sealed class GeneratedClusterTests
             daemon-reload
             enable --now dynacluster
             The node is starting
+            daemon-reload
+            try-restart dynacluster
+            enable --now dynacluster
             The node is starting
+            Only the first of the hosts creates the cluster
             /etc/dynacluster has another dynacluster.json
             dynacluster 700 /etc/dynacluster
             dynacluster 600 /etc/dynacluster/master.key

@@ -89,6 +89,7 @@ public sealed class ClusterFilesTests : IDisposable
         ClusterPlan[] plans =
         [
             s_plan with { Hosts = ["db1", "db2"] }, s_plan with { Hosts = ["db1", "db2", "db1"] },
+            s_plan with { Hosts = ["db1", "db2", "10.0.0.300"] },
             s_plan with { Zones = ["a", "b", "a"] }, s_plan with { Archive = "/data/archive" },
         ];
 

@@ -55,6 +55,7 @@ public sealed class RewindTests
         Assert.Equal(good, await bed.RestoreAsync());
         await bed.RewindAsync(rewind);
         Assert.Equal(bad, await bed.ReadAsync());
+        Assert.All(await bed.PreviewAsync(deploy), static line => Assert.EndsWith("ChangedLater", line));
     });
 
     [Theory]
@@ -92,7 +93,8 @@ public sealed class RewindTests
             await bed.PrepareRewindAsync();
             RewindRequest? batch = null;
             bed.Sent = request => batch = request as RewindRequest ?? batch;
-            JobsResponse begun = await BeginHeldAsync(bed, await bed.WindowAsync(() => bed.DeleteAsync("key-0")));
+            RewindWindow window = await bed.WindowAsync(() => bed.DeleteAsync("key-0"));
+            JobsResponse begun = await BeginHeldAsync(bed, window);
             Assert.True(!isRepeated || (await bed.Client.AskAsync(batch!)).Restored == 1);
 
             await bed.DeleteAsync("key-0");
@@ -104,6 +106,7 @@ public sealed class RewindTests
             Assert.Equal(0, CountTombstones(bed));
             batch!.Target.SchemaVersion = bed.Table.Version;
             Assert.Equal(ApiErrors.RewindEnded.Message, (await bed.Client.AskAsync(batch)).Error?.Message);
+            await bed.RewindAsync(window);
             Assert.Null(await bed.FindAsync("key-0"));
         });
 
@@ -126,18 +129,23 @@ public sealed class RewindTests
     });
 
     [Fact]
-    public void An_image_that_TTL_would_delete_is_not_restored() => RecoveryBed.Run(async bed =>
+    public void What_TTL_would_delete_or_has_deleted_is_listed() => RecoveryBed.Run(async bed =>
     {
         await bed.PrepareRewindAsync();
         await bed.Client.ChangeAsync(
             new() { UpdateTtl = new() { Table = RecoveryBed.Name, Attribute = "v", Enabled = true } },
             _ => bed.Table.Ttl is not null);
-        await bed.PutAsync(Item("key-0", (await bed.MarkTimeAsync() / 1000) - 60));
-        RewindWindow window = await bed.WindowAsync(() => bed.FillAsync(2, count: 2));
+        long past = (await bed.MarkTimeAsync() / 1000) - 60;
+        await bed.PutAsync(Item("key-0", past));
+        RewindWindow window = await bed.WindowAsync(() => Task.WhenAll(
+            bed.FillAsync(2, count: 2), bed.PutAsync(Item("key-2", past))));
+        await bed.DeleteAsync("key-2"); // as TTL would
 
         await bed.RewindAsync(window);
 
-        Assert.Equal(["key-0 Changed Expired", "key-1 Changed Restored"], await bed.PreviewAsync(window));
+        Assert.Equal(
+            ["key-0 Changed Expired", "key-1 Changed Restored", "key-2 Changed DeletedByTtl"],
+            await bed.PreviewAsync(window));
         Assert.Equal(Convert.ToHexString(Item("key-0", 2)), await bed.FindAsync("key-0"));
     });
 
