@@ -21,7 +21,7 @@ internal static class RewindSpeed
         await BackupDataset.ImportAsync(ours, items);
         await DynaAsync(ours, $"backup protect {Table}");
         await BackupRequests.WaitUntilAsync("the table has a base copy", async ()
-            => (await Shell.RunAsync($"{CommandOf(ours)} table history {Table} any")).ExitCode == 0);
+            => (await Shell.RunAsync(CommandOf(ours, $"table history {Table} any"))).ExitCode == 0);
         string from = await MarkTimeAsync();
         await DeployAsync(requests, items);
         string to = await MarkTimeAsync();
@@ -42,11 +42,10 @@ internal static class RewindSpeed
             & Footprint.Judge(restored == Victims, $"the rewind has restored {restored} of {Victims} items");
     }
 
-    private static string CommandOf(Target target)
-        => $"'{Path.Combine(ServerBinary.OutputOf("src/DynaCluster.Cli"), "dyna")}' --endpoint {target.Grpc}";
+    private static string CommandOf(Target target, string words)
+        => $"'{Path.Combine(ServerBinary.OutputOf("src/DynaCluster.Cli"), "dyna")}' {words} --endpoint {target.Grpc}";
 
-    private static Task<string> DynaAsync(Target target, string words)
-        => Shell.MustAsync($"{CommandOf(target)} {words}");
+    private static Task<string> DynaAsync(Target target, string words) => Shell.MustAsync(CommandOf(target, words));
 
     private static async Task<string> MarkTimeAsync()
     {
