@@ -50,11 +50,11 @@ public sealed class TableChurn(SimulatedWorld world, Connection connection, RunR
         }
     }
 
-    /// <summary>A request that has timed out can arrive later. Its guard keeps it from deleting the next
-    /// table.</summary>
+    /// <summary>A request that has timed out can arrive later. A late creation may have made the next table
+    /// already, and the guard keeps a late deletion from hitting that one.</summary>
     private async Task DeleteAsync(RowTable table)
     {
-        while ((await LookAsync()).Find(Name) is not null)
+        while ((await LookAsync()).Find(Name)?.Schema.Id == table.Schema.Id)
         {
             await ChangeAsync(
                 new() { DeleteTable = new() { Name = Name }, Guard = new() { Name = Name, Id = table.Schema.Id } });
