@@ -36,8 +36,8 @@ public static class AdminListener
                 .AddMeter([.. MetricList.Meters])
                 .SetExemplarFilter(Spans.IsOn ? ExemplarFilterType.TraceBased : ExemplarFilterType.AlwaysOff)
                 .AddPrometheusExporter());
-        WebApplication door = builder.Build();
-        door.Use((context, next) => TlsListener.IsEncrypted(context) ? next(context)
+        WebApplication app = builder.Build();
+        app.Use((context, next) => TlsListener.IsEncrypted(context) ? next(context)
             : !options.Insecure && !IsOfThisMachine(context.Connection)
                 ? WriteAsync(context, StatusCodes.Status403Forbidden, ApiErrors.TlsRequired.Message)
             : hosts.Allow(context.Request.Host.Host) ? next(context)
@@ -45,14 +45,14 @@ public static class AdminListener
         if (secrets.MetricsToken is { } token)
         {
             byte[] wanted = HashOf("Bearer " + token);
-            door.Use((context, next) => context.Request.Path.Value is "/healthz" or "/readyz"
+            app.Use((context, next) => context.Request.Path.Value is "/healthz" or "/readyz"
                 || CryptographicOperations.FixedTimeEquals(HashOf(context.Request.Headers.Authorization), wanted)
                 ? next(context)
                 : AskForTokenAsync(context));
         }
 
-        endpoint.AddTo(door);
-        door.Run(context =>
+        endpoint.AddTo(app);
+        app.Run(context =>
         {
             context.Response.Headers[AdminAddress.HeaderName] = process;
             return context.Request.Path.Value switch
@@ -63,7 +63,7 @@ public static class AdminListener
                     context, StatusCodes.Status404NotFound, "Not found. Use /metrics, /healthz or /readyz."),
             };
         });
-        return door;
+        return app;
     }
 
     /// <param name="whyNot">Null: it is ready.</param>
