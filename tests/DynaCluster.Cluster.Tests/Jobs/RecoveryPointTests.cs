@@ -61,6 +61,39 @@ public sealed class RecoveryPointTests : IDisposable
         Assert.Equal(defaults, await DynaAsync(cluster, "backup defaults"));
     }
 
+    [Fact(Explicit = true)]
+    public async Task Seeded_and_imported_tables_get_the_default_protection()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        using TemporaryFolder folder = new();
+        Directory.CreateDirectory($"{folder.Path}/buckets/rows");
+        await File.WriteAllTextAsync($"{folder.Path}/buckets/rows/a.csv", "pk\n1\n", token);
+        await using ServerProcess server = await ServerProcess.StartAsync($"{folder.Path}/data",
+        [
+            "--groups", "1", "--disk-reserve", "0", "--archive", _archive.Path, "--protect-new-tables",
+            "--buckets", $"{folder.Path}/buckets", "--seed", Path.Combine(ServerBinary.Root, "samples", "seed"),
+        ]);
+        using BackupClient client = new(server.Endpoint, new Uri(server.Grpc).Authority);
+        await client.Sdk.ImportTableAsync(
+            new()
+            {
+                InputFormat = "CSV",
+                S3BucketSource = new() { S3Bucket = "rows" },
+                TableCreationParameters = new()
+                {
+                    TableName = "imported",
+                    BillingMode = "PAY_PER_REQUEST",
+                    KeySchema = [new("pk", "HASH")],
+                    AttributeDefinitions = [new("pk", "S")],
+                },
+            },
+            token);
+
+        await client.WaitUntilArchivedAsync("songs-dev");
+        await client.WaitUntilArchivedAsync("imported");
+        Assert.All((await client.StatusAsync()).Tables, static table => Assert.Equal(7, table.Schedule.Keep));
+    }
+
     private async Task<string> DynaAsync(BackupCluster cluster, string words)
     {
         (int code, string output) = await LabCli.RunInAsync(
