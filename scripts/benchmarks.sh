@@ -36,7 +36,7 @@ usage: ./dev bench NAME [options]
   catalog   The cost of creating a table with 10 and with 2,500 tables.
   metering  The cost of counting and admitting a GetItem. Needs wrk.
   overload  Five times the load that three nodes can serve, and its effect on a quiet table.
-  auth      The cost of signatures, TLS and policies for GetItem. Needs wrk.
+  auth      The cost of signatures, TLS, policies and web identities for GetItem. Needs wrk.
   encryption  The cost of encryption at rest for GetItem, PutItem, Query and Scan. Needs wrk.
   cache     Hits, misses and memory of a router with --cache, and the cost for PutItem. Needs wrk.
   trace     The cost of tracing for GetItem, off and on. Needs wrk.

@@ -30,6 +30,7 @@ Use from outside
   backups             Backups, restores and exports under kills and archive faults, also with S3. Installs SeaweedFS.
   terraform           OpenTofu with the AWS provider against three regions. Needs micromamba.
   vectors             Vector indexes through splits, crashes, key rotation, restores, regions, seeds and dyna.
+  identity            Three SDKs with the token of a service account. Installs kube-apiserver and etcd. Needs node.
   kinesis             Kinesis destinations against kinesalite, with leader kills and outages. Needs node.
   encryption          Conformance and chaos with a master key, and kill -9 during conversions and rotations. The optional
                       argument is the minutes of chaos (0.5).
@@ -210,6 +211,14 @@ suite_local() {
 }
 
 suite_vectors() { run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=vectors "$@"; }
+
+suite_identity() {
+  needs node npm artifacts/python/bin/python
+  from_conda kube-apiserver kubernetes-server=1.34.3 || return
+  from_conda etcd etcd || return
+  npm ci --prefix tests/clients --no-audit --no-fund --loglevel=error >/dev/null
+  cluster_tests -trait Suite=identity "$@"
+}
 
 suite_triggers() {
   needs node npm python3

@@ -27,7 +27,9 @@ internal static class PolicyCost
         """;
 
     /// <returns>The median, in microseconds.</returns>
-    public static double Measure(bool hasConditions)
+    /// <param name="session">Null for a user. Otherwise a session whose tag or subject is "tenant-0123456789".</param>
+    /// <param name="variable">The policy variable that has the tenant.</param>
+    public static double Measure(bool hasConditions, SessionToken? session = null, string variable = "aws:username")
     {
         using TemporaryFolder folder = new();
         TableDefinition definition = new()
@@ -42,7 +44,10 @@ internal static class PolicyCost
         user.InlinePolicies["own"] = $$$"""
             {"Version": "2012-10-17", "Statement": {"Effect": "Allow", "Action": ["dynamodb:*Item", "dynamodb:Query"],
               "Resource": "arn:aws:dynamodb:*:*:table/items" {{{(hasConditions ? TenantConditions : "")}}} }}
-            """;
+            """.Replace("aws:username", variable, StringComparison.Ordinal);
+        AccessRecord[] records =
+            [user, new(user) { Kind = AccessKind.Role }, new() { Kind = AccessKind.Provider, Name = "issuer.example" }];
+        session?.MergeFrom(new SessionToken { Kind = AccessKind.Role, Name = user.Name, Id = user.Id });
         CatalogView view = new();
         view.Advance(new CatalogSnapshot
         {
@@ -50,12 +55,13 @@ internal static class PolicyCost
             Cluster = new ClusterDefinition { Region = "us-east-1", Account = "000000000000" },
             Tables = CatalogTables.Empty.With([], [table]),
             Identities = new Identities { Users = { new UserDefinition { Name = user.Name, Id = user.Id } } },
-            Access = AccessRecords.Empty.With([], [user]),
+            Access = AccessRecords.Empty.With([], records),
         });
         AccessState state = new(
             view, new Keyring(Path.Combine(folder.Path, "keyring")), AuthMode.On, TimeProvider.System);
         AccessDirectory directory = state.DirectoryOf(view.Current);
-        Caller caller = new("", directory.FindUser(user.Name)!, directory); // it was just stored
+        Caller caller = new(
+            "", session is null ? directory.FindUser(user.Name)! : directory.PrincipalOf(session).Value, directory);
         Permit permit = Rights.All["GetItem"];
         using ItemWriter value = new();
         value.String(Encoding.UTF8.GetBytes(user.Name));

@@ -32,11 +32,12 @@ internal static class SecurityComparison
         }
 
         Workload load = new("get", Connections: 64) { RequestFile = Path.Combine(folder.Path, "requests") };
+        string RequestsOf(AccessCredentials signer)
+            => string.Concat(Enumerable.Range(0, load.Pool).Select(n => RequestOf(signer, n * Keys / load.Pool)));
         List<double[]> all = [];
         for (int round = 0; round <= rounds; round++)
         {
-            await File.WriteAllTextAsync(load.RequestFile, string.Concat(
-                Enumerable.Range(0, load.Pool).Select(n => RequestOf(key, n * Keys / load.Pool))));
+            await File.WriteAllTextAsync(load.RequestFile, RequestsOf(key));
             double[] cpu = new double[targets.Length];
             foreach (int at in Enumerable.Range(round, targets.Length).Select(turn => turn % targets.Length))
             {
@@ -55,7 +56,8 @@ internal static class SecurityComparison
         Console.WriteLine($"policy without conditions: {plain * 1000:F0} ns, {plain / get:P2} of a signed GetItem "
             + $"(target {PlainPolicyBar:P0}); with conditions: {conditional * 1000:F0} ns, {conditional / get:P2} "
             + $"(target {ConditionalPolicyBar:P0})");
-        return Median(1) <= SignatureBar && plain / get <= PlainPolicyBar && conditional / get <= ConditionalPolicyBar;
+        return await WebIdentityCost.RunAsync(signed, key, RequestsOf, rounds, seconds)
+            && Median(1) <= SignatureBar && plain / get <= PlainPolicyBar && conditional / get <= ConditionalPolicyBar;
     }
 
     private static string RequestOf(AccessCredentials key, int n) => Wrk.SignedRequest(

@@ -33,6 +33,21 @@ public static partial class Limits
     public const int GroupsOfUserMax = 10;
     public const int IdentityTagsMax = 50;
     public const int NetworkRangesMax = 50;
+    public const int PolicyVersionsMax = 5;
+    public const int AccessPathLengthMax = 512;
+    public const int AccessDescriptionLengthMax = 1_000;
+
+    /// <summary>Of an issuer's URL, an audience and a subject.</summary>
+    public const int ClaimLengthMax = 255;
+    public const int AudiencesMax = 100;
+    public const int ConsoleRolesMax = 20;
+    public const int WebTokenLengthMax = 20_000;
+
+    /// <summary>Of a provider's discovery document, and of its keys.</summary>
+    public const int ProviderResponseBytesMax = 256 * 1024;
+
+    /// <summary>The tokens of one provider that a node holds while it fetches the keys.</summary>
+    public const int WaitingWebTokensMax = 256;
 
     public const int SessionSecondsMin = 15 * 60;
     public const int SessionSecondsDefault = 3_600;

@@ -30,6 +30,7 @@ public static class FeatureLevels
         (NodeDefinition.StrongLevel, "strongly consistent global tables"),
         (NodeDefinition.VectorLevel, "vector indexes"),
         (NodeDefinition.RewindLevel, "rewinds and default protection"),
+        (NodeDefinition.IamLevel, "web identities and the IAM API"),
     ];
 
     /// <summary>The level that this version supports.</summary>

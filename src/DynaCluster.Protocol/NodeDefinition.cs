@@ -58,6 +58,9 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that rewind tables and protect new ones.</summary>
     public const uint RewindLevel = 19;
 
+    /// <summary>The level of versions that know providers, paths and policy versions, and serve the IAM API.</summary>
+    public const uint IamLevel = 20;
+
     public Evacuation Evacuation => Standing?.Evacuation ?? Evacuation.None;
 
     /// <summary>Whether replicas may be placed on the node.</summary>

@@ -3,7 +3,7 @@ using DynaCluster.Protocol.Security;
 
 namespace DynaCluster.Processes;
 
-/// <summary>Asks a server's Security Token Service for temporary credentials.</summary>
+/// <summary>Calls a server's Security Token Service and its IAM API.</summary>
 public static class StsClient
 {
     public static Task<AccessCredentials> AssumeRoleAsync(
@@ -12,18 +12,36 @@ public static class StsClient
             endpoint, key, "AssumeRole",
             [("RoleArn", $"arn:aws:iam::000000000000:role/{role}"), ("RoleSessionName", "test"), .. more]);
 
+    public static Task<AccessCredentials> AssumeWithTokenAsync(string endpoint, string role, string token) => CallAsync(
+        endpoint, null, "AssumeRoleWithWebIdentity", ("RoleArn", $"arn:aws:iam::000000000000:role/{role}"),
+        ("RoleSessionName", "test"), ("WebIdentityToken", token));
+
+    /// <param name="key">Null for an unsigned request.</param>
     /// <exception cref="HttpRequestException">The request was rejected. The message is the response.</exception>
     public static async Task<AccessCredentials> CallAsync(
-        string endpoint, AccessCredentials key, string action, params (string Name, string Value)[] fields)
+        string endpoint, AccessCredentials? key, string action, params (string Name, string Value)[] fields)
     {
-        using HttpClient http = new(new RequestSigner(key, new SocketsHttpHandler()) { Service = "sts" });
-        using FormUrlEncodedContent form = new(fields.Concat([("Action", action), ("Version", "2011-06-15")])
-            .Select(static field => KeyValuePair.Create(field.Item1, field.Item2)));
+        Func<string, string> value =
+            await PostAsync(endpoint, key, "sts", [("Action", action), ("Version", "2011-06-15"), .. fields]);
+        return new AccessCredentials(value("AccessKeyId"), value("SecretAccessKey")).WithSession(value("SessionToken"));
+    }
+
+    /// <returns>Finds the text of an element of the response by its name.</returns>
+    /// <inheritdoc cref="CallAsync" path="/exception"/>
+    public static Task<Func<string, string>> IamAsync(
+        string endpoint, AccessCredentials key, string action, params (string Name, string Value)[] fields)
+        => PostAsync(endpoint, key, "iam", [("Action", action), ("Version", "2010-05-08"), .. fields]);
+
+    private static async Task<Func<string, string>> PostAsync(
+        string endpoint, AccessCredentials? key, string service, (string Name, string Value)[] fields)
+    {
+        using HttpClient http =
+            key is null ? new() : new(new RequestSigner(key, new SocketsHttpHandler()) { Service = service });
+        using FormUrlEncodedContent form = new(fields.Select(static one => KeyValuePair.Create(one.Name, one.Value)));
         using HttpResponseMessage response = await http.PostAsync(endpoint, form);
         string xml = await response.Content.ReadAsStringAsync();
-        string Value(string name) => XDocument.Parse(xml).Descendants().Single(one => one.Name.LocalName == name).Value;
         return response.IsSuccessStatusCode
-            ? new AccessCredentials(Value("AccessKeyId"), Value("SecretAccessKey")).WithSession(Value("SessionToken"))
+            ? name => XDocument.Parse(xml).Descendants().Single(one => one.Name.LocalName == name).Value
             : throw new HttpRequestException(xml);
     }
 }

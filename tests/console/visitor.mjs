@@ -17,8 +17,9 @@ const browser = await chromium.launch({
 })
 after(() => browser.close())
 
-/** Every visit fails on a script's error, a breach of the page's policy, or a request to another host. */
-export async function visit(t, url, hand = 'mouse', options = {}) {
+/** Every visit fails on a script's error, a breach of the page's policy, or a request to another host than
+ * the origin in `provider`. */
+export async function visit(t, url, hand = 'mouse', { provider, ...options } = {}) {
   const context = await browser.newContext({
     colorScheme: hand === 'mouse' ? 'light' : 'dark', viewport: { width: 1180, height: 640 }, ignoreHTTPSErrors: true,
     ...options,
@@ -29,8 +30,8 @@ export async function visit(t, url, hand = 'mouse', options = {}) {
   page.on('pageerror', (error) => faults.push(error.stack))
   page.on('console', (line) => /Content Security|Trusted/.test(line.text()) && faults.push(line.text()))
   page.on('request', (request) => {
-    if (new URL(request.url()).origin !== new URL(url).origin) faults.push(request.url())
-    if (request.method() === 'POST') visitor.calls.push(request.headers()['x-amz-target'].split('.')[1])
+    if (![new URL(url).origin, provider].includes(new URL(request.url()).origin)) faults.push(request.url())
+    if (request.method() === 'POST') visitor.calls.push(request.headers()['x-amz-target']?.split('.')[1] ?? 'form')
   })
   t.after(async () => {
     await context.close()

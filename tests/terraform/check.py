@@ -9,7 +9,7 @@ import traceback
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from lab import HOME, OTHER, THIRD, Lab, start
+from lab import HOME, OTHER, THIRD, Lab, start, start_trio
 from tofu import Workspace
 
 HERE = Path(__file__).resolve().parent
@@ -70,6 +70,22 @@ def strong(lab: Lab) -> None:
     tofu.destroy()
 
 
+def identities(lab: Lab) -> None:
+    with start_trio(lab.directory / "trio") as (proxy, credentials):
+        tofu = workspace(lab, "identities", proxy.url)
+        tofu.environment["AWS_SHARED_CREDENTIALS_FILE"] = str(credentials)
+        tofu.apply()
+        tofu.expect_empty_plan()
+        tofu.variables["round"] = "2"
+        tofu.apply()
+        tofu.expect_empty_plan()
+        # The provider cannot import the first. The force_ settings of the others exist only in the configuration.
+        tofu.reimport("aws_iam_policy_attachment.", updated=("aws_iam_role.orders", "aws_iam_user.app"))
+        tofu.expect_empty_plan()
+        tofu.destroy()
+        assert not proxy.faults, proxy.faults
+
+
 def manual(lab: Lab) -> None:
     """The configuration of the how-to page, without the proxy and moto."""
     blocks = re.findall(r"```hcl\n(.*?)```", (ROOT / "docs/how-to/terraform.md").read_text(), re.DOTALL)
@@ -77,6 +93,7 @@ def manual(lab: Lab) -> None:
     tofu.apply()
     tofu.expect_empty_plan()
     assert regions_with_recovery(lab, "sessions") == [OTHER]
+    assert lab.client("iam").list_role_policies(RoleName="orders")["PolicyNames"] == ["orders"]
     tofu.destroy()
 
 
@@ -111,7 +128,7 @@ def first_record(lab: Lab, stream: str) -> bytes:
 
 
 def main(names: list[str]) -> int:
-    cases = {case.__name__: case for case in (everything, today, manual, strong)}
+    cases = {case.__name__: case for case in (everything, today, manual, strong, identities)}
     if not set(names) <= cases.keys():
         sys.exit(f"usage: tests/terraform/run [{' | '.join(cases)}]...")
 

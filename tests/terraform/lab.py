@@ -57,6 +57,20 @@ def isolate_clients(secrets: Path, proxy: Proxy) -> None:
 
 
 @contextlib.contextmanager
+def start_trio(directory: Path) -> Iterator[tuple[Proxy, Path]]:
+    """Another cluster, of three nodes. Yields a proxy that alternates among them, and the administrator's key."""
+    base = BASE_PORT + 2000
+    secrets = directory / "secrets"
+    with contextlib.ExitStack() as stack:
+        proxy = stack.enter_context(Proxy([base + 1, base + 2, base + 3], secrets / "ca.crt", moto_port=0))
+        threading.Thread(target=proxy.serve_forever, daemon=True).start()
+        stack.callback(proxy.shutdown)
+        stack.callback(dyna, "lab", "down", "--dir", directory)
+        dyna(*f"lab up --auth --port {base}".split(), "--dir", directory, "--server", os.environ["DYNACLUSTER_SERVER"])
+        yield proxy, secrets / "credentials"
+
+
+@contextlib.contextmanager
 def start(directory: Path) -> Iterator[Lab]:
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
     with contextlib.ExitStack() as stack:
@@ -66,7 +80,7 @@ def start(directory: Path) -> Iterator[Lab]:
         moto_port = moto.get_host_and_port()[1]
 
         secrets = directory / "lab" / HOME / "secrets"
-        proxy = stack.enter_context(Proxy(PORTS[HOME], secrets / "ca.crt", moto_port))
+        proxy = stack.enter_context(Proxy([PORTS[HOME]], secrets / "ca.crt", moto_port))
         threading.Thread(target=proxy.serve_forever, daemon=True).start()
         stack.callback(proxy.shutdown)
         isolate_clients(secrets, proxy)

@@ -2,6 +2,7 @@
 
 import http.client
 import http.server
+import itertools
 import re
 import ssl
 from pathlib import Path
@@ -10,16 +11,16 @@ MOTO_SERVICES = {"kms", "kinesis", "s3"}
 
 
 class Proxy(http.server.ThreadingHTTPServer):
-    """Passes requests on unchanged, so that their signatures stay valid.
+    """Passes requests on unchanged, so that their signatures stay valid. Each goes to the next node.
 
     It is also the HTTP proxy of all clients, and in that role rejects and records every request for another host.
     """
 
     request_queue_size = 256
 
-    def __init__(self, lab_port: int, authority: Path, moto_port: int) -> None:
+    def __init__(self, lab_ports: list[int], authority: Path, moto_port: int) -> None:
         super().__init__(("127.0.0.1", 0), Handler)
-        self.lab_port, self.authority, self.moto_port = lab_port, authority, moto_port
+        self.lab_ports, self.authority, self.moto_port = itertools.cycle(lab_ports), authority, moto_port
         self.url = f"http://127.0.0.1:{self.server_port}"
         self.faults: list[str] = []
 
@@ -27,7 +28,7 @@ class Proxy(http.server.ThreadingHTTPServer):
         if service in MOTO_SERVICES:
             return http.client.HTTPConnection("127.0.0.1", self.moto_port, timeout=60)
         tls = ssl.create_default_context(cafile=self.authority)
-        return http.client.HTTPSConnection("127.0.0.1", self.lab_port, timeout=60, context=tls)
+        return http.client.HTTPSConnection("127.0.0.1", next(self.lab_ports), timeout=60, context=tls)
 
 
 class Handler(http.server.BaseHTTPRequestHandler):

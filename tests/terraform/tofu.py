@@ -14,11 +14,14 @@ TOOLS = Path(sys.prefix)
 # The attributes that form a resource's import id, where that is not its id.
 SCALING_TARGET = ["service_namespace", "resource_id", "scalable_dimension"]
 IMPORT_IDS = {"aws_appautoscaling_target": SCALING_TARGET, "aws_appautoscaling_policy": [*SCALING_TARGET, "name"]}
+IMPORT_IDS |= {f"aws_iam_{kind}_policy_attachment": [kind, "policy_arn"] for kind in ("user", "group", "role")}
+IMPORT_IDS["aws_iam_user_group_membership"] = ["user", "groups"]
 
 
 class Workspace:
     def __init__(self, directory: Path, configuration: str, **variables: str) -> None:
         self.directory, self.variables = directory, variables
+        self.environment: dict[str, str] = {}
         directory.mkdir()
         (directory / "main.tf").write_text(configuration)
 
@@ -60,7 +63,8 @@ class Workspace:
         assert set(re.findall(r"# (\S+) will be updated", output)) == set(updated), output
 
     def _run(self, *arguments: str) -> str:
-        environment = os.environ | {f"TF_VAR_{name}": value for name, value in self.variables.items()}
+        variables = {f"TF_VAR_{name}": value for name, value in self.variables.items()}
+        environment = os.environ | self.environment | variables
         started = time.monotonic()
         result = subprocess.run(
             [TOOLS / "bin/tofu", *arguments, "-no-color", "-input=false", "-compact-warnings", "-parallelism=32"],
@@ -82,5 +86,7 @@ class Workspace:
 def import_block(address: str, instance: dict[str, Any]) -> str:
     attributes = instance["attributes"]
     key = f'["{instance["index_key"]}"]' if "index_key" in instance else ""
-    name = "/".join(attributes[part] for part in IMPORT_IDS.get(address.split(".")[0], ["id"]))
-    return f'import {{\n  to = {address}{key}\n  id = "{name}@{attributes["region"]}"\n}}\n'
+    parts = [attributes[part] for part in IMPORT_IDS.get(address.split(".")[0], ["id"])]
+    name = "/".join("/".join(part) if isinstance(part, list) else part for part in parts)
+    region = f"@{attributes['region']}" if "region" in attributes else ""
+    return f'import {{\n  to = {address}{key}\n  id = "{name}{region}"\n}}\n'

@@ -18,7 +18,7 @@ internal sealed class IdentityCommands(CliContext context, AccessKind kind)
         {
             AccessKind.User => "Manage users and their permissions.",
             AccessKind.Group => "Manage groups, which give their policies to several users.",
-            _ => "Manage roles, which users assume to get temporary credentials.",
+            _ => "Manage roles, which users and workloads assume to get temporary credentials.",
         })
         {
             Edit(AccessAction.Create, "create", $"Create a {word}. It has no permissions other than those given."),
@@ -91,7 +91,8 @@ internal sealed class IdentityCommands(CliContext context, AccessKind kind)
             HelpName = "FILE",
             Required = true,
         };
-        Command command = new("export", "Write all users, keys, groups, roles, policies and networks to a file.")
+        Command command = new(
+            "export", "Write all users, keys, groups, roles, policies, providers and networks to a file.")
         {
             file,
         };

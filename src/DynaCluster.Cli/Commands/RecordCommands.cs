@@ -5,16 +5,18 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Cli.Commands;
 
-/// <summary>The commands that users, groups, roles, policies and networks share.</summary>
+/// <summary>The commands that users, groups, roles, policies, networks and providers share.</summary>
 internal sealed class RecordCommands(CliContext context, AccessKind kind)
 {
     public AccessRunner Run { get; } = new(context);
 
     public string Word { get; } = kind.ToString().ToLowerInvariant();
 
-    public Argument<string> Name { get; } = new("NAME")
+    public Argument<string> Name { get; } = new(kind == AccessKind.Provider ? "URL" : "NAME")
     {
-        Description = $"Name of the {kind.ToString().ToLowerInvariant()}.",
+        Description = kind == AccessKind.Provider
+            ? "URL of the issuer, exactly as in the claim iss of its tokens."
+            : $"Name of the {kind.ToString().ToLowerInvariant()}.",
     };
 
     public Command List(string description) => Run.Bind(
@@ -57,7 +59,11 @@ internal sealed class RecordCommands(CliContext context, AccessKind kind)
         });
     }
 
-    private string NameOf(ParseResult parsed) => kind == AccessKind.Policy
-        ? RecordOptions.PolicyName(parsed.GetRequiredValue(Name))
-        : parsed.GetRequiredValue(Name);
+    private string NameOf(ParseResult parsed) => (kind, parsed.GetRequiredValue(Name)) switch
+    {
+        (AccessKind.Policy, var name) => RecordOptions.PolicyName(name),
+        (AccessKind.Provider, var url) when url.Split("://", 2) is ["https", var issuer] => issuer,
+        (AccessKind.Provider, var arn) when arn.Split(":oidc-provider/", 2) is [_, var issuer] => issuer,
+        (_, var name) => name,
+    };
 }

@@ -38,13 +38,14 @@ internal sealed class RecordOptions(AccessKind kind)
         => text.StartsWith("arn:", StringComparison.Ordinal) ? text[(text.LastIndexOf('/') + 1)..] : text;
 
     /// <param name="path">A file, or - for standard input.</param>
-    public static string ReadDocument(string path)
+    /// <param name="wanted">What the file should contain.</param>
+    public static string ReadDocument(string path, string wanted = "a JSON policy")
     {
         using TextReader reader = path == "-" ? Console.In : new StreamReader(path);
         char[] text = new char[DocumentLengthMax];
         int length = reader.ReadBlock(text);
         return length is 0 or DocumentLengthMax
-            ? throw new CliException($"{path} is {(length == 0 ? "empty" : "too large")}. Specify a JSON policy.")
+            ? throw new CliException($"{path} is {(length == 0 ? "empty" : "too large")}. Specify {wanted}.")
             : new string(text, 0, length);
     }
 

@@ -4,7 +4,8 @@ using Spectre.Console.Rendering;
 
 namespace DynaCluster.Cli.Views;
 
-/// <summary>Displays users, groups, roles, policies and networks, and the explanation of a decision.</summary>
+/// <summary>Displays users, groups, roles, policies, networks and providers, and the explanation of a decision.
+/// </summary>
 internal static class IdentityView
 {
     public static IRenderable Of(AccessKind kind, IReadOnlyList<AccessRecord> records)
@@ -30,8 +31,9 @@ internal static class IdentityView
         ? TextOf(record.Document)
         : string.Join('\n', (IEnumerable<string>)
         [
-            $"ARN: arn:aws:iam::{account}:{record.Kind.ToString().ToLowerInvariant()}/{record.Name}",
-            .. FieldsOf(record).Prepend((Label: "Id", Value: record.Id)).Where(static field => field.Value.Length > 0)
+            $"ARN: {record.ArnIn(account)}",
+            .. FieldsOf(record).Prepend((Label: "Id", Value: record.Id))
+                .Append((Label: "Description", Value: record.Description)).Where(static field => field.Value.Length > 0)
                 .Select(static field => $"{field.Label}: {field.Value}"),
             .. record.Document.Length > 0 ? [$"\nTrust policy:\n{TextOf(record.Document)}"] : (string[])[],
             .. record.InlinePolicies.Select(static one => $"\nInline policy {one.Key}:\n{TextOf(one.Value)}"),
@@ -74,6 +76,14 @@ internal static class IdentityView
             AccessKind.Policy => record.ChangedAtMs == 0
                 ? [("Changed", "built in"), ("Uses", "")]
                 : [("Changed", JobView.Time(record.ChangedAtMs)), ("Uses", $"{record.References}")],
+            AccessKind.Provider =>
+            [
+                ("Audiences", string.Join(", ", record.Audiences)),
+                ("Keys", record.SigningKeys.Length > 0 ? "stored"
+                    : record.Authority.Length > 0 ? "fetched, with a stored CA"
+                    : "fetched"),
+                ("Console client", record.ConsoleClient), ("Console roles", string.Join(", ", record.ConsoleRoles)),
+            ],
             _ => [("Ranges", string.Join(", ", record.Ranges))],
         };
     }

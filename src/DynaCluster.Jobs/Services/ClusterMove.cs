@@ -26,6 +26,11 @@ internal sealed class ClusterMove(ClusterDefinition from, ClusterDefinition to)
             moved.InlinePolicies[name] = Policy(document);
         }
 
+        foreach (PolicyVersion version in moved.Versions)
+        {
+            version.Document = Policy(version.Document);
+        }
+
         return moved;
     }
 
@@ -83,7 +88,7 @@ internal sealed class ClusterMove(ClusterDefinition from, ClusterDefinition to)
     /// <summary>Other values, such as leading keys and tags, are the user's data.</summary>
     private string Value(string key, string value) => key.ToLowerInvariant() switch
     {
-        "resource" or "notresource" or "aws" or "aws:principalarn" => Arn(value),
+        "resource" or "notresource" or "aws" or "federated" or "aws:principalarn" => Arn(value),
         "aws:principalaccount" or "aws:resourceaccount" => Account(value),
         "aws:requestedregion" => Region(value),
         _ => value,

@@ -113,8 +113,12 @@ internal sealed class LostSettings(ArchivedCatalog lost, CatalogSnapshot own)
     }
 
     private bool IsEquivalent(AccessRecord user, AccessRecord present)
-        => present.Equals(new AccessRecord(user) { Id = present.Id, ChangedAtMs = present.ChangedAtMs })
-            && lost.Identities.Keys.Where(key => key.User == user.Name).All(HasKey);
+        => present.Equals(new AccessRecord(user)
+        {
+            Id = present.Id,
+            CreatedAtMs = present.CreatedAtMs,
+            ChangedAtMs = present.ChangedAtMs,
+        }) && lost.Identities.Keys.Where(key => key.User == user.Name).All(HasKey);
 
     private bool HasKey(ExportedKey key) => AccessRules.FindKey(own.Identities, key.KeyId) is var (user, found)
         && user.Name == key.User && found.Disabled == key.Disabled;

@@ -64,10 +64,10 @@ internal static class ArchivedCatalogs
     public static IEnumerable<TableDefinition> AwaitingSystemBackup(this CatalogSnapshot catalog) => catalog.Jobs
         .Where(static job => job is { Backup.IsSystem: true, Phase: JobPhase.Running }).Select(static job => job.Table);
 
-    /// <summary>The users, groups, roles, policies and networks.</summary>
+    /// <summary>The users, groups, roles, policies, networks and providers.</summary>
     public static IEnumerable<AccessRecord> IdentitiesOf(CatalogSnapshot catalog) => catalog.Identities.Users
         .Select(user => catalog.Access.Find(AccessKind.User, user.Name) ?? AccessRules.RecordOf(user))
-        .Concat(new[] { AccessKind.Group, AccessKind.Role, AccessKind.Policy, AccessKind.Network }
+        .Concat(new[] { AccessKind.Group, AccessKind.Role, AccessKind.Policy, AccessKind.Network, AccessKind.Provider }
             .SelectMany(catalog.Access.Of));
 
     public static IdentityName NameOf(AccessRecord record) => new()

@@ -45,7 +45,7 @@ public static partial class ApiErrors
         $"An access key ID must have 1 to {Limits.KeyTextLengthMax} characters, each a letter, a digit, _ or -. Its "
         + $"secret must have {Limits.SecretLengthMin} to {Limits.KeyTextLengthMax} ASCII characters and no spaces.");
 
-    public static ApiError TooManyUsers { get; } = LimitExceeded(
+    public static ApiError TooManyUsers { get; } = AccessLimitExceeded(
         $"A cluster can have at most {Limits.UsersMax} users. Delete one with `dyna users delete` first.");
 
     public static ApiError NodeChecksNoCredentials { get; } = Validation(
@@ -105,13 +105,13 @@ public static partial class ApiErrors
         + "to all of the user's keys. Omit --policy, or change the user with `dyna users update`.");
 
     public static ApiError TooManyKeys(string user)
-        => LimitExceeded(
+        => AccessLimitExceeded(
             $"The user {user} has {Limits.KeysOfUserMax} access keys, which is the maximum. Delete one first.");
 
     public static ApiError KeyExists(string key)
         => ResourceInUse($"The access key {key} already exists with a different user or secret. Delete it first.");
 
-    public static ApiError KeyNotFound { get; } = ResourceNotFound(
+    public static ApiError KeyNotFound { get; } = NoSuchEntity(
         "There is no access key with this ID. Run `dyna keys list` to see all keys.");
 
     public static ApiError NodesCheckNoCredentials(IEnumerable<ulong> nodes) => Validation(

@@ -17,7 +17,7 @@ public static partial class ApiErrors
         "The cluster has policies, but this node does not advertise support for them. Run a newer version on the node, "
         + "without --hold-level.");
 
-    public static ApiError AccessStoreFull { get; } = LimitExceeded(
+    public static ApiError AccessStoreFull { get; } = AccessLimitExceeded(
         $"Users, groups, roles, networks and policies can take at most {Limits.AccessBytesMax >> 20} MiB together. "
         + "Delete unused ones first.");
 
@@ -33,7 +33,8 @@ public static partial class ApiErrors
 
     public static ApiError StsActionUnknown { get; } = new(
         "InvalidAction", 400,
-        "The supported actions of the Security Token Service are AssumeRole, GetCallerIdentity and GetSessionToken.");
+        "The supported actions of the Security Token Service are AssumeRole, AssumeRoleWithWebIdentity, "
+        + "GetCallerIdentity and GetSessionToken.");
 
     public static ApiError SessionTooLarge { get; } = new(
         "PackedPolicyTooLarge", 400, "The session policies and tags are too large. Shorten or remove some of them.");
@@ -61,20 +62,24 @@ public static partial class ApiErrors
         + $"{string.Join(", ", nodes)} with this version and without --hold-level, or leave that part out.");
 
     /// <param name="kind">Such as user or role.</param>
-    public static ApiError AccessRecordMissing(string kind, string name) => ResourceNotFound(
+    public static ApiError AccessRecordMissing(string kind, string name) => NoSuchEntity(
         $"There is no such {kind}: {name}. `dyna {(kind == "policy" ? "policie" : kind)}s list` shows all of them.");
 
     public static ApiError AccessRecordExists(string kind, string name)
-        => ResourceInUse($"The {kind} {name} already exists. Update or delete it, or choose another name.");
+        => ResourceInUse($"The {kind} {name} already exists. Update or delete it, or choose another name.") with
+        {
+            Code = ErrorCode.EntityAlreadyExists,
+        };
 
     public static ApiError AccessRecordDiffers(string kind, string name) => ResourceInUse(
         $"This cluster has another {kind} with the name {name}. Delete it, or remove it from the file.");
 
-    public static ApiError AccessRecordInUse(string kind, string name, uint references) => ResourceInUse(
+    public static ApiError AccessRecordInUse(string kind, string name, uint references) => DeleteConflict(
         $"The {kind} {name} is still used {references} time{(references == 1 ? "" : "s")}. Remove it from its users"
         + (kind == "policy" ? ", groups and roles" : "") + " first.");
 
-    public static ApiError PolicyInvalid(string policy, string reason) => Validation($"{policy} is invalid: {reason}.");
+    public static ApiError PolicyInvalid(string policy, string reason)
+        => Validation(ErrorCode.MalformedPolicyDocument, $"{policy} is invalid: {reason}.");
 
     public static ApiError ResourcePolicyInvalid(string reason)
         => InvalidParameter($"Invalid policy document: {reason}");

@@ -71,4 +71,15 @@ public enum ErrorCode : uint
 
     /// <summary>The table is sealed or a mirror here. Nothing was changed. The router looks for its owner.</summary>
     NotOwner = 24,
+
+    /// <summary>An identity, a policy or a key, or a part of one, does not exist.</summary>
+    NoSuchEntity = 25,
+    EntityAlreadyExists = 26,
+
+    /// <summary>An identity or a policy is still in use.</summary>
+    DeleteConflict = 27,
+
+    /// <summary>A limit on identities, policies or keys.</summary>
+    AccessLimitExceeded = 28,
+    MalformedPolicyDocument = 29,
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Audit;
 using Google.Protobuf;
@@ -27,7 +28,8 @@ internal sealed class CatalogAudit(CatalogView view)
         }
         else if (request.Identity is { } change)
         {
-            Note(request.Origin, "dynacluster", null, ParametersOf(change));
+            bool isOfIam = PolicyAction.Find($"iam:{request.Origin?.Operation}") is not null;
+            Note(request.Origin, isOfIam ? "iam" : "dynacluster", null, ParametersOf(change));
         }
         else
         {

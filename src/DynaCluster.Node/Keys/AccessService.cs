@@ -20,7 +20,8 @@ internal sealed class AccessService(KeyEditor editor) : Access.AccessBase
         bool isNew = request.KeyId.Length == 0 && request.Secret.Length == 0;
         AccessCredentials key = isNew ? AccessCredentials.Create() : new(request.KeyId, request.Secret);
         AddKeyChange change = new() { User = request.User, Policy = request.Policy };
-        ApiError? error = await editor.AddAsync(key, change, context.FindOrigin(), context.CancellationToken);
+        ApiError? error =
+            await editor.AddAsync(key, change, context.FindOrigin(), context.CancellationToken, request.NeedsUser);
         if (error is not null || AccessRules.FindKey(editor.Identities, key.KeyId) is not var (user, stored))
         {
             return await RespondAsync(error ?? ApiErrors.KeyNotFound, context);
@@ -33,13 +34,13 @@ internal sealed class AccessService(KeyEditor editor) : Access.AccessBase
     }
 
     public override Task<AccessChangeResponse> DisableKey(KeyRequest request, ServerCallContext context)
-        => ChangeAsync(new IdentityChange { DisableKey = request.KeyId }, context);
+        => ChangeAsync(new IdentityChange { DisableKey = request.KeyId, Owner = request.User }, context);
 
     public override Task<AccessChangeResponse> EnableKey(KeyRequest request, ServerCallContext context)
-        => ChangeAsync(new IdentityChange { EnableKey = request.KeyId }, context);
+        => ChangeAsync(new IdentityChange { EnableKey = request.KeyId, Owner = request.User }, context);
 
     public override Task<AccessChangeResponse> DeleteKey(KeyRequest request, ServerCallContext context)
-        => ChangeAsync(new IdentityChange { DeleteKey = request.KeyId }, context);
+        => ChangeAsync(new IdentityChange { DeleteKey = request.KeyId, Owner = request.User }, context);
 
     public override Task<AccessChangeResponse> RequireCredentials(
         RequireCredentialsRequest request, ServerCallContext context)
@@ -64,17 +65,24 @@ internal sealed class AccessService(KeyEditor editor) : Access.AccessBase
             return new AccessChangeResponse { Refusal = "Use ImportIdentities to import identities and keys." };
         }
 
-        AccessChangeResponse response =
-            await ChangeAsync(new IdentityChange { Access = new AccessChanges { Changes = { request } } }, context);
-        if (response.Refusal.Length == 0 && request.Action is AccessAction.Create or AccessAction.Update)
+        if (request is { Strict: true, Action: AccessAction.Create, Record: { } created } && Directory.All(created.Kind)
+            .FirstOrDefault(one => one.Name.Equals(created.Name, StringComparison.OrdinalIgnoreCase)) is { } taken)
         {
-            response.Warnings.Add(new PolicyWarnings(Directory, editor.State.Time).Of(request.Record));
-        }
-        else if (response.Refusal.Length == 0 && request.Record.Kind == AccessKind.Network)
-        {
-            response.Warnings.Add(PolicyWarnings.OfDeletedNetwork(request.Record.Name, editor.State.Catalog.Current));
+            return await RespondAsync(
+                ApiErrors.AccessRecordExists(AccessRecords.WordOf(taken.Kind), taken.Name), context);
         }
 
+        AccessChangeResponse response =
+            await ChangeAsync(new IdentityChange { Access = new AccessChanges { Changes = { request } } }, context);
+        PolicyWarnings warnings = new(Directory, editor.State.Time);
+        response.Warnings.Add(response.Refusal.Length > 0 ? [] : (request.Action, request.Record.Kind) switch
+        {
+            (_, AccessKind.Provider) => warnings.OfProvider(request.Record),
+            (AccessAction.Create or AccessAction.Update or AccessAction.AddVersion, _) => warnings.Of(request.Record),
+            (_, AccessKind.Network)
+                => PolicyWarnings.OfDeletedNetwork(request.Record.Name, editor.State.Catalog.Current),
+            _ => [],
+        });
         return response;
     }
 
@@ -132,6 +140,7 @@ internal sealed class AccessService(KeyEditor editor) : Access.AccessBase
                 Refusal = error.Type == ApiErrors.InternalFailure.Type
                     ? "The outcome of the change is unknown. List the keys or identities to see whether it was made."
                     : error.Message,
+                RefusalCode = (uint)(error.Status == 503 ? ErrorCode.NotApplied : error.Code),
             };
         }
 

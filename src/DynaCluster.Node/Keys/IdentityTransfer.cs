@@ -13,17 +13,22 @@ internal sealed class IdentityTransfer(KeyEditor editor)
 {
     private const uint Format = 1;
 
+    /// <summary>The format of an export that older versions would misread (hazard I16).</summary>
+    private const uint IamFormat = 2;
+
     /// <summary>An import is stored in several log entries of about this size.</summary>
     private const int BatchBytes = 256 * 1024;
 
     /// <summary>The order of an import. A record refers only to records of earlier kinds.</summary>
     private static readonly AccessKind[] s_order =
-        [AccessKind.Network, AccessKind.Policy, AccessKind.Group, AccessKind.User, AccessKind.Role];
+    [
+        AccessKind.Network, AccessKind.Provider, AccessKind.Policy, AccessKind.Group, AccessKind.User, AccessKind.Role,
+    ];
 
     /// <param name="secretOf">Returns null if the secret is lost.</param>
     public static IdentityExport Export(CatalogSnapshot catalog, Func<AccessKeyDefinition, string?> secretOf) => new()
     {
-        Format = Format,
+        Format = s_order.SelectMany(catalog.Access.Of).Any(static one => one.NeedsIamLevel()) ? IamFormat : Format,
         Records =
         {
             s_order.SelectMany(kind
@@ -64,7 +69,9 @@ internal sealed class IdentityTransfer(KeyEditor editor)
                 Record = record,
                 Keys = { record.Kind == AccessKind.User ? sealedKeys[record.Name] : [] },
             })];
-        ApiError? error = DryRun(changes);
+        ApiError? error = DryRun(changes) ?? (export.Records.Any(static record => record.NeedsIamLevel())
+            ? AccessRules.CheckIamLevel(editor.State.Catalog.Current.Nodes.Values)
+            : null);
         foreach (AccessChanges batch in Batches(changes))
         {
             error ??= await editor.ChangeAsync(new IdentityChange { Access = batch }, origin, token);
@@ -84,10 +91,10 @@ internal sealed class IdentityTransfer(KeyEditor editor)
     {
         HashSet<string> users =
             [.. export.Records.Where(static one => one.Kind == AccessKind.User).Select(static one => one.Name)];
-        return export.Format != Format
+        return export.Format is not (Format or IamFormat)
                 ? ApiErrors.Validation(
-                    $"The file has format {export.Format}, but this version reads format {Format}. Use a file from "
-                    + "`dyna users export`, and the version that wrote it or a later one.")
+                    $"The file has format {export.Format}, but this version reads {Format} and {IamFormat}. Use a file "
+                    + "from `dyna users export`, and the version that wrote it or a later one.")
             : Array.Find(keys, key => !users.Contains(key.User)) is { } stray
                 ? ApiErrors.Validation($"The file has a key of the user {stray.User}, but not that user.")
             : keys.Select(key => editor.CheckKey(new AccessCredentials(key.KeyId, key.Secret)))

@@ -55,9 +55,11 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
     /// Adds an access key. Adding an existing key again is allowed, and restores its secret if that was lost.
     /// </summary>
     /// <param name="change">The change, whose key this method fills in.</param>
+    /// <param name="needsUser">The user must exist already.</param>
     /// <returns>Null on success.</returns>
     internal async Task<ApiError?> AddAsync(
-        AccessCredentials key, AddKeyChange change, RequestOrigin? origin, CancellationToken token)
+        AccessCredentials key, AddKeyChange change, RequestOrigin? origin, CancellationToken token,
+        bool needsUser = false)
     {
         Outcome<ulong> sealing = (CheckKey(key) ?? CheckLevel()) is { } error ? error : await SealingKeyAsync(token);
         if (sealing.Error is not null)
@@ -66,7 +68,7 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
         }
 
         change.Key = state.Keyring.Seal(key, sealing.Value);
-        return await ChangeAsync(new IdentityChange { AddKey = change }, origin, token);
+        return await ChangeAsync(new() { AddKey = change, Owner = needsUser ? change.User : "" }, origin, token);
     }
 
     /// <returns>Why the key cannot be added; null if it can.</returns>
@@ -110,6 +112,10 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
     /// <returns>Null on success; this node's copy of the catalog then shows the change.</returns>
     internal async Task<ApiError?> ChangeAsync(IdentityChange change, RequestOrigin? origin, CancellationToken token)
         => CheckLevel() ?? (change.Access is null ? null : AccessRules.CheckLevel(state.Catalog.Current.Nodes.Values))
+            ?? (AccessRules.NeedsIamLevel(change)
+                ? AccessRules.CheckIamLevel(state.Catalog.Current.Nodes.Values)
+                : null)
+            ?? await PrepareSessionsAsync(change.Access, token)
             ?? (await catalog.ChangeCatalogAsync(new CatalogRequest { Identity = change, Origin = origin }, token))
                 .Error;
 
@@ -150,6 +156,21 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
     /// request.
     /// </summary>
     private ApiError? CheckLevel() => AccessRules.CheckCredentialsLevel(state.Catalog.Current.Nodes.Values);
+
+    /// <summary>The sessions of a provider need a sealing key, which otherwise comes with the first access key.
+    /// </summary>
+    private async Task<ApiError?> PrepareSessionsAsync(AccessChanges? changes, CancellationToken token)
+    {
+        if (Identities.SealingKey != 0 || changes?.Changes.Any(static one
+            => one is { Action: AccessAction.Create or AccessAction.Import, Record.Kind: AccessKind.Provider }) != true)
+        {
+            return null;
+        }
+
+        Outcome<ulong> sealing = await SealingKeyAsync(token);
+        changes.SealingKey = sealing.Error is null ? sealing.Value : 0;
+        return sealing.Error;
+    }
 
     private async Task<Outcome<ulong>> ShareAsync(ulong key, CancellationToken token)
         => await ExchangeKeyringsAsync(token) is { Length: > 0 } failures ? ApiErrors.KeyringNotShared(failures) : key;

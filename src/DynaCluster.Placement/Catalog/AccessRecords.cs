@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using DynaCluster.Policies.Documents;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Catalog;
 
-/// <summary>The catalog's users, groups, roles, policies, networks and resource policies. Immutable. The records are
-/// shared and must not be modified.</summary>
+/// <summary>The catalog's users, groups, roles, policies, networks, providers and resource policies. Immutable. The
+/// records are shared and must not be modified.</summary>
 public sealed class AccessRecords
 {
     private readonly ImmutableDictionary<(AccessKind, string), AccessRecord> _records;
@@ -29,6 +30,14 @@ public sealed class AccessRecords
 
     /// <summary>The word for a kind in messages.</summary>
     public static string WordOf(AccessKind kind) => kind.ToString().ToLowerInvariant();
+
+    /// <summary>The kind of record that a user, role, session or provider in a policy stands for.</summary>
+    public static AccessKind KindOf(PrincipalName principal) => principal.Kind switch
+    {
+        PrincipalKind.User => AccessKind.User,
+        PrincipalKind.Federated => AccessKind.Provider,
+        _ => AccessKind.Role,
+    };
 
     public AccessRecord? Find(AccessKind kind, string name) => _records.GetValueOrDefault((kind, name));
 

@@ -51,6 +51,10 @@ public enum CatalogRecord : byte
 
     /// <summary>Followed by the UTC day and the table's id, both u32 big-endian.</summary>
     Usage = 16,
+
+    /// <summary>Alone, it marks that the identities need <see cref="NodeDefinition.IamLevel"/>. Followed by the kind u8
+    /// and a name in upper case, it reserves all spellings of a name that the IAM API has created.</summary>
+    Iam = 17, // equals RecordKinds.IamRecordMark
 }
 
 /// <summary>Keys of the catalog's records.</summary>
@@ -83,6 +87,11 @@ public static class CatalogKeys
 
     public static byte[] Access(AccessKind kind, string name)
         => [(byte)CatalogRecord.Access, unchecked((byte)kind), .. Encoding.UTF8.GetBytes(name)];
+
+    public static ReadOnlySpan<byte> IamMark => [(byte)CatalogRecord.Iam];
+
+    public static byte[] IamName(AccessKind kind, string name)
+        => [.. IamMark, unchecked((byte)kind), .. Encoding.UTF8.GetBytes(name.ToUpperInvariant())];
 
     public static byte[] ImportJob(uint id) => Numbered(CatalogRecord.ImportJob, id);
 

@@ -63,7 +63,7 @@ public static class AccessCheck
     {
         Principal principal = caller.Principal;
         AccessResource identity = resource.Arn == "*" ? new(caller.Directory.IdentityArn(default, null)) : resource;
-        if ((action.ChangesIdentities ? PolicyAction.DenyOnly["iam"] : [])
+        if ((action.ChangesIdentities ? PolicyAction.IamWrites : [])
             .FirstOrDefault(one => !identity.Decide(principal, one, facts).IsAllowed) is { } veto)
         {
             (action, resource) = (veto, identity);

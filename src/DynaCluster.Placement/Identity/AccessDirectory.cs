@@ -74,6 +74,7 @@ public sealed class AccessDirectory(CatalogSnapshot catalog)
     /// <summary>The policies are those of this revision, not those of the time when the token was issued.</summary>
     public Outcome<Principal> PrincipalOf(SessionToken session)
         => Find(session.Kind, session.Name) is not { } record || record.Id != session.Id ? ApiErrors.UnknownKey
+            : session.WebIdentity is { } web && !HasProviderOf(web) ? ApiErrors.UnknownKey // hazard I9
             : session.Generation < record.SessionGeneration ? ApiErrors.SessionRevoked
             : PrincipalOf(record, session);
 
@@ -87,11 +88,13 @@ public sealed class AccessDirectory(CatalogSnapshot catalog)
             PrincipalIds = record.PrincipalIds,
         };
 
-    /// <summary>The ARN of a user, group, role or policy; for anything else, one that stands for all of them.</summary>
-    public string IdentityArn(AccessKind kind, string? name) => $"arn:aws:iam::{Account}:"
-        + (kind is >= AccessKind.User and <= AccessKind.Policy && name is { Length: > 0 }
-            ? $"{AccessRecords.WordOf(kind)}/{name}"
-            : "*");
+    /// <summary>The ARN of a user, group, role, policy or provider; for anything else, one that stands for all of them.
+    /// </summary>
+    /// <param name="path">Applies if there is no such record yet. Otherwise the stored one does (hazard I14).</param>
+    public string IdentityArn(AccessKind kind, string? name, string path = "")
+        => kind is (>= AccessKind.User and <= AccessKind.Policy) or AccessKind.Provider && name is { Length: > 0 }
+            ? (_records.Find(kind, name) ?? new AccessRecord { Kind = kind, Name = name, Path = path }).ArnIn(Account)
+            : $"arn:aws:iam::{Account}:*";
 
     public static AttachedPolicy TrustOf(AccessRecord role)
         => new($"trust policy of {role.Name}", PolicyLayer.Trust, Compile(role.Document, PolicyKind.Trust))
@@ -102,7 +105,10 @@ public sealed class AccessDirectory(CatalogSnapshot catalog)
     /// <summary>Whether a user or role that a stored policy names still exists with the same id.</summary>
     public bool Has(PrincipalName principal, AccessRecord policy)
         => !policy.PrincipalIds.TryGetValue(principal.Arn, out string? id)
-            || Find(principal.Kind == PrincipalKind.User ? AccessKind.User : AccessKind.Role, principal.Name)?.Id == id;
+            || Find(AccessRecords.KindOf(principal), principal.Name)?.Id == id;
+
+    public bool TrustsDeletedProvider(AccessRecord role, string issuer) => role.PrincipalIds.Keys
+        .Select(PrincipalName.ParseFederated).Any(provider => provider?.Name == issuer && !Has(provider, role));
 
     /// <returns>The name of the narrowest network that contains the address, or null.</returns>
     public string? NetworkOf(IPAddress? address)
@@ -145,6 +151,9 @@ public sealed class AccessDirectory(CatalogSnapshot catalog)
         ? PolicyDocument.DenyAll
         : s_compiled.GetValue(text, _ => PolicyDocument.ParseStored(text, kind));
 
+    private bool HasProviderOf(WebIdentity web) => Find(AccessKind.Provider, web.Provider) is { } provider
+        && (provider.Id, provider.SessionGeneration) == (web.ProviderId, web.ProviderGeneration);
+
     private Principal PrincipalOf(AccessRecord record, SessionToken? session)
     {
         List<AttachedPolicy> policies = [.. PoliciesOf(record)];
@@ -172,6 +181,12 @@ public sealed class AccessDirectory(CatalogSnapshot catalog)
             Account = Account,
             Name = record.Name,
             Id = record.Id,
+            Path = record.Path is ['/', .. var path] ? path : "",
+            Claims = session?.WebIdentity is not { } web ? null : new Dictionary<string, string[]>
+            {
+                [$"{web.Provider}:sub"] = [web.Subject],
+                [$"{web.Provider}:aud"] = [web.Audience],
+            },
             SessionName = session?.SessionName ?? "",
             IssuedAt = session is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(session.IssuedAtMs),
             Tags = [.. session?.Tags ?? [], .. record.Tags],

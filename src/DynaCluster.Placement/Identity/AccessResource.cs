@@ -52,10 +52,16 @@ public sealed record AccessResource(string Arn)
                 => OfTable(parts[1..], catalog, directory),
             [_, "aws", "iam", "", var account, var path] when account == directory.Account
                 && path.Split('/') is ["role", .., var name]
-                => OfRole(name, directory),
-            [_, "aws", "iam", "", _, var path] when path.Split('/') is ["user", var name] => new AccessResource(text)
+                => OfRole(name, $"arn:aws:iam::{account}:{path}", directory),
+            [_, "aws", "iam", "", _, var path] => new AccessResource(text)
             {
-                Tags = InheritedRules.TagsOf(directory.Find(AccessKind.User, name)?.Tags ?? []),
+                Tags = InheritedRules.TagsOf(path.Split('/') switch
+                {
+                    ["user", .., var name] => directory.Find(AccessKind.User, name)?.Tags,
+                    ["policy", .., var name] => directory.Find(AccessKind.Policy, name)?.Tags,
+                    ["oidc-provider", .. var url] => directory.Find(AccessKind.Provider, string.Join('/', url))?.Tags,
+                    _ => null,
+                } ?? []),
             },
             _ => new AccessResource(text),
         };
@@ -111,10 +117,10 @@ public sealed record AccessResource(string Arn)
     }
 
     /// <summary>A role that does not exist trusts nobody.</summary>
-    private static AccessResource OfRole(string name, AccessDirectory directory)
+    private static AccessResource OfRole(string name, string arn, AccessDirectory directory)
     {
         AccessRecord? role = directory.Find(AccessKind.Role, name);
-        return new AccessResource($"arn:aws:iam::{directory.Account}:role/{name}")
+        return new AccessResource(role?.ArnIn(directory.Account) ?? arn)
         {
             Role = role,
             Policy = role is null

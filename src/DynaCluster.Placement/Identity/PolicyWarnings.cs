@@ -35,6 +35,22 @@ public sealed class PolicyWarnings(AccessDirectory directory, TimeProvider time)
             : [$"{count} stored policies still name the network {name}. No request comes from it any more."];
     }
 
+    /// <param name="given">The name of a provider that has been changed or deleted, and its new audiences.</param>
+    public IEnumerable<string> OfProvider(AccessRecord given) =>
+    [
+        .. from role in directory.All(AccessKind.Role)
+           where directory.TrustsDeletedProvider(role, given.Name)
+           select $"The role {role.Name} trusts a deleted provider with this URL. To make it trust a new one, store "
+               + "its trust policy again.",
+        .. from other in given.Audiences.Count > 0 ? directory.All(AccessKind.Provider) : []
+           where other.Name != given.Name
+               && other.Name.TrimEnd('/').Equals(given.Name.TrimEnd('/'), StringComparison.OrdinalIgnoreCase)
+           select $"{other.Name} is another provider. Policies that name it do not apply to this one.",
+        .. from audience in given.Audiences
+           where audience == "sts.amazonaws.com"
+           select $"Tokens for {audience} are also valid at AWS. Use an audience that only this cluster has.",
+    ];
+
     /// <inheritdoc cref="DenyAdvice.Of" path="/param"/>
     public IEnumerable<string> Of(PolicyDocument document, string? owner)
         => document.Warnings
@@ -48,7 +64,7 @@ public sealed class PolicyWarnings(AccessDirectory directory, TimeProvider time)
     private IEnumerable<string> OfPrincipals(AttachedPolicy policy)
         => from statement in policy.Document.Statements
            from name in statement.Principals
-           let kind = name.Kind == PrincipalKind.User ? AccessKind.User : AccessKind.Role
+           let kind = AccessRecords.KindOf(name)
            where statement.IsDenial && policy.PrincipalIds?.GetValueOrDefault(name.Arn) is { } id
                && directory.Find(kind, name.Name)?.Id != id
            select $"Statement {statement.Label}: The Deny for {name.Arn} can never match, because that principal was "

@@ -69,6 +69,7 @@ public sealed class RequestFacts(Principal principal, AccessDirectory directory,
             ConditionName.PrincipalTag => One(FindPrincipalTag(key.Tag)),
             ConditionName.ResourceTag => TagValues(ResourceTags, key.Tag),
             ConditionName.ScalingNamespace => One(IsOfScaling ? "dynamodb" : null),
+            ConditionName.Claim => principal.Claims?.GetValueOrDefault(key.Tag) ?? [],
             _ => [],
         };
 

@@ -7,7 +7,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Rules;
 
-/// <summary>Validates a user, group, role, policy or network on its own.</summary>
+/// <summary>Validates a user, group, role, policy, network or provider on its own.</summary>
 public static class AccessRecordChecks
 {
     private const int TagKeyLengthMax = 128;
@@ -19,7 +19,10 @@ public static class AccessRecordChecks
     public static bool IsName(string name, int lengthMax) => name.Length > 0 && name.Length <= lengthMax
         && name.All(static c => char.IsAsciiLetterOrDigit(c) || "+=,.@_-".Contains(c));
 
-    /// <returns>What is wrong with the tags of a user, role or session; null if nothing is.</returns>
+    public static bool IsPath(string path) => path is "/" or ['/', _, .., '/']
+        && path.Length <= Limits.AccessPathLengthMax && path.All(static c => c is > ' ' and <= '~');
+
+    /// <returns>What is wrong with the tags of an identity, a policy or a session; null if nothing is.</returns>
     public static string? CheckTags(ICollection<KeyValuePair<string, string>> tags)
         => tags.Count > Limits.IdentityTagsMax ? $"There can be at most {Limits.IdentityTagsMax} tags."
             : tags.Any(static tag => tag.Key.Length is 0 or > TagKeyLengthMax || tag.Value.Length > TagValueLengthMax
@@ -48,14 +51,24 @@ public static class AccessRecordChecks
             $"{record.Name} is a built-in policy, which cannot be changed. Choose another name."),
         AccessKind.Group or AccessKind.Policy or AccessKind.Network
             => CheckName(AccessRecords.WordOf(record.Kind), record.Name, Limits.AccessNameLengthMax),
-        _ => ApiErrors.Validation("The kind must be a user, group, role, policy or network."),
+        AccessKind.Provider => ProviderChecks.CheckIssuer(record.Name) is { } why ? ApiErrors.Validation(why) : null,
+        _ => ApiErrors.Validation("The kind must be a user, group, role, policy, network or provider."),
     };
 
     internal static ApiError? Check(AccessRecord record)
-        => (CheckFields(record) ?? CheckCounts(record) ?? CheckTags(record.Tags)) is { } reason
-            ? ApiErrors.Validation(reason)
+        => CheckFields(record) is { } misplaced ? ApiErrors.Validation(misplaced)
+            : CheckCounts(record) is { } limit
+                ? ApiErrors.Validation(limit) with { Code = ErrorCode.AccessLimitExceeded }
+            : (CheckValues(record) ?? CheckTags(record.Tags) ?? ProviderChecks.Check(record)) is { } reason
+                ? ApiErrors.Validation(reason)
             : record.InlinePolicies.Keys.Select(static name => CheckName("policy", name, Limits.AccessNameLengthMax))
-                .Concat(DocumentsOf(record).Select(CheckDocument)).FirstOrDefault(static error => error is not null);
+                .Concat(DocumentsOf(record).Concat(OtherVersionsOf(record)).Select(CheckDocument))
+                .FirstOrDefault(static error => error is not null);
+
+    private static IEnumerable<(string, string, PolicyKind)> OtherVersionsOf(AccessRecord policy)
+        => from version in policy.Versions
+           where version.Number != policy.DefaultVersion
+           select ($"Version {version.Number} of the policy {policy.Name}", version.Document, PolicyKind.Identity);
 
     private static ApiError? CheckName(string word, string name, int lengthMax) => IsName(name, lengthMax)
         ? null
@@ -88,7 +101,13 @@ public static class AccessRecordChecks
             ("policies", record.Policies.Count + record.InlinePolicies.Count > 0,
                 isPrincipal || kind == AccessKind.Group, false),
             ("a permissions boundary", record.Boundary.Length > 0, isPrincipal, false),
-            ("tags", record.Tags.Count > 0, isPrincipal, false),
+            ("tags", record.Tags.Count > 0, isPrincipal || kind is AccessKind.Policy or AccessKind.Provider, false),
+            ("a path", record.Path.Length > 0, isPrincipal || kind is AccessKind.Group or AccessKind.Policy, false),
+            ("a description", record.Description.Length > 0, kind is AccessKind.Role or AccessKind.Policy, false),
+            ("versions", record.Versions.Count + record.DefaultVersion > 0, kind == AccessKind.Policy, false),
+            ("the settings of a provider", record.Audiences.Count + record.Thumbprints.Count + record.Authority.Length
+                + record.SigningKeys.Length + record.ConsoleClient.Length + record.ConsoleRoles.Count > 0,
+                kind == AccessKind.Provider, false),
             ("groups", record.Groups.Count > 0, kind == AccessKind.User, false),
         ];
         return fields.Where(static field => field.IsSet ? !field.IsAllowed : field is (_, _, true, true))
@@ -105,7 +124,8 @@ public static class AccessRecordChecks
             AccessKind.Role => (Limits.TrustPolicySizeMax, Limits.RoleInlinePoliciesSizeMax),
             _ => (Limits.ManagedPolicySizeMax, 0),
         };
-        return PolicyDocument.SizeOf(record.Document) > documentMax
+        return record.Versions.Select(static one => one.Document).Append(record.Document).Max(PolicyDocument.SizeOf)
+                > documentMax
                 ? $"The policy has more than {documentMax} characters without whitespace. Split or shorten it."
             : record.InlinePolicies.Values.Sum(PolicyDocument.SizeOf) > inlineMax
                 ? $"The inline policies have more than {inlineMax} characters without whitespace. Store them with "
@@ -116,9 +136,28 @@ public static class AccessRecordChecks
                 ? $"A user can be in at most {Limits.GroupsOfUserMax} groups."
             : record.Ranges.Count > Limits.NetworkRangesMax
                 ? $"A network can have at most {Limits.NetworkRangesMax} ranges."
-            : record.CalculateSize() > RecordBytesMax ? "The policies have too much whitespace. Remove some of it."
-            : record.Ranges.FirstOrDefault(static range => AddressRange.Parse(range) is null) is { } invalid
+            : record.Versions.Count > Limits.PolicyVersionsMax
+                ? $"A policy can have at most {Limits.PolicyVersionsMax} versions. Delete one first."
+            : record.CalculateSize() <= RecordBytesMax ? null
+            : record.Kind == AccessKind.Provider ? $"The keys and CAs have more than {RecordBytesMax >> 10} KiB."
+            : "The policies have too much whitespace. Remove some of it.";
+    }
+
+    private static bool AreVersionsConsistent(AccessRecord policy)
+        => PolicyVersions.Of(policy).ConvertAll(static version => version.Number) is var numbers
+            && numbers.Contains(PolicyVersions.DefaultOf(policy)) && numbers[^1] <= Math.Max(1, policy.LastVersion)
+            && numbers.SequenceEqual(numbers.Distinct().Order());
+
+    private static string? CheckValues(AccessRecord record)
+        => record.Ranges.FirstOrDefault(static range => AddressRange.Parse(range) is null) is { } invalid
                 ? $"{invalid} is not an IP address or a CIDR range, such as 10.0.0.0/16."
+            : record.Path.Length > 0 && !IsPath(record.Path)
+                ? $"A path must begin and end with a slash, and have at most {Limits.AccessPathLengthMax} ASCII "
+                    + "characters without spaces."
+            : record.Description.Length > Limits.AccessDescriptionLengthMax
+                || record.Description.Any(static c => char.IsControl(c) && c is not ('\t' or '\r' or '\n'))
+                ? $"A description can have {Limits.AccessDescriptionLengthMax} characters, and no control characters."
+            : !AreVersionsConsistent(record) ? "The policy's versions are inconsistent. Export the identities again."
             : record is
             {
                 Kind: AccessKind.Role, MaxSessionSeconds: < Limits.SessionSecondsDefault
@@ -126,5 +165,4 @@ public static class AccessRecordChecks
             }
                 ? "The maximum session duration must be 1 to 12 hours."
             : null;
-    }
 }

@@ -82,7 +82,7 @@ public sealed partial class AccessRules
             return Create(record);
         }
 
-        record.Id = NewId("AIDA");
+        record.Id = NewId(PrefixOf(AccessKind.User));
         ApiError? error = Register(record);
         FindUser(record.Name)?.Policies.Add(policy);
         return error;

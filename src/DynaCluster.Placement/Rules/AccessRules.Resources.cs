@@ -130,6 +130,11 @@ public sealed partial class AccessRules
             return invalid;
         }
 
+        if (FindUnregistered(document.Value) is { } unregistered)
+        {
+            return ApiErrors.ResourcePolicyInvalid(unregistered);
+        }
+
         AccessRecord? before = FindStored(kind, name);
         AccessRecord record = new()
         {
@@ -149,14 +154,14 @@ public sealed partial class AccessRules
             ? ApiErrors.PolicyInvalid("The trust policy", reason)
             : null;
 
-    /// <summary>Notes the ids of the users and roles that a policy names.</summary>
+    /// <summary>Notes the ids of the users, roles and providers that a policy names.</summary>
     /// <returns>Why a principal is invalid; null if none is.</returns>
     private string? ResolvePrincipals(AccessRecord record, PolicyDocument document)
     {
         record.PrincipalIds.Clear();
         foreach (PrincipalName principal in document.Principals.Where(static one => one.Kind != PrincipalKind.Everyone))
         {
-            if (principal.Account != edit.Account)
+            if (principal.Account.Length > 0 && principal.Account != edit.Account)
             {
                 return $"{principal.Arn} is not in this cluster's account, {edit.Account} ({principal.Position})";
             }
@@ -166,7 +171,7 @@ public sealed partial class AccessRules
                 continue;
             }
 
-            AccessKind kind = principal.Kind == PrincipalKind.User ? AccessKind.User : AccessKind.Role;
+            AccessKind kind = AccessRecords.KindOf(principal);
             if (Find(kind, principal.Name) is not { } named)
             {
                 return $"There is no {AccessRecords.WordOf(kind)} {principal.Name}. Create it first "

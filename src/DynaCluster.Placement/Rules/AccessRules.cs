@@ -8,9 +8,9 @@ using DynaCluster.Protocol.Security;
 namespace DynaCluster.Placement.Rules;
 
 /// <summary>
-/// The catalog's rules for users, keys, groups, roles, policies and networks. An instance evaluates one change. It
-/// stores what has changed only at the end, so one rule can build on another. The caller discards all changes if a rule
-/// returns an error.
+/// The catalog's rules for users, keys, groups, roles, policies, networks and providers. An instance evaluates one
+/// change. It stores what has changed only at the end, so one rule can build on another. The caller discards all
+/// changes if a rule returns an error.
 /// </summary>
 public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Random random)
 {
@@ -42,7 +42,8 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
     public ApiError? Apply(IdentityChange change)
     {
         _all.CredentialsRequired |= change.RequireCredentials;
-        return CheckCredentialsLevel(edit.ReadNodes()) ?? change.ChangeCase switch
+        _needsIamLevel = NeedsIamLevel(change);
+        return CheckCredentialsLevel(edit.ReadNodes()) ?? CheckOwner(change) ?? change.ChangeCase switch
         {
             IdentityChange.ChangeOneofCase.AddKey => AddKey(change.AddKey),
             IdentityChange.ChangeOneofCase.DisableKey => DisableKey(change.DisableKey, true),
@@ -51,11 +52,25 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             IdentityChange.ChangeOneofCase.Invite => Invite(change.Invite),
             IdentityChange.ChangeOneofCase.RequireCredentials => null,
             IdentityChange.ChangeOneofCase.Reseal => CheckLevel(edit.ReadNodes()) ?? Reseal(change.Reseal),
-            IdentityChange.ChangeOneofCase.Access
-                => change.Access.Changes.Select(Apply).FirstOrDefault(static error => error is not null),
+            IdentityChange.ChangeOneofCase.Access => Apply(change.Access),
             _ => ApiErrors.OperationNotSupported("This change to users or access keys"),
         } ?? Save();
     }
+
+    /// <summary>The beginning of the ids of a kind, as in IAM.</summary>
+    public static string PrefixOf(AccessKind kind) => kind switch
+    {
+        AccessKind.User => "AIDA",
+        AccessKind.Group => "AGPA",
+        AccessKind.Role => "AROA",
+        AccessKind.Policy => "ANPA",
+        _ => "OIDC",
+    };
+
+    private static bool NeedsId(AccessRecord record)
+        => record.Kind is AccessKind.User or AccessKind.Role or AccessKind.Provider;
+
+    private static string PathOf(AccessRecord given) => given.Path == "/" ? "" : given.Path;
 
     private static IEnumerable<(AccessKind Kind, string Name)> ReferencesOf(AccessRecord? record) => record is null
         ? []
@@ -63,6 +78,12 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             .Where(static name => !ManagedPolicies.Documents.ContainsKey(name))
             .Select(static name => (AccessKind.Policy, name))
             .Concat(record.Groups.Select(static name => (AccessKind.Group, name)));
+
+    private ApiError? Apply(AccessChanges all)
+    {
+        _all.SealingKey = _all.SealingKey == 0 ? all.SealingKey : _all.SealingKey;
+        return all.Changes.Select(Apply).FirstOrDefault(static error => error is not null);
+    }
 
     private ApiError? Apply(AccessChange change)
     {
@@ -81,13 +102,18 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
 
         string word = AccessRecords.WordOf(given.Kind);
         AccessRecord? known = Find(given.Kind, given.Name);
-        return (change.Action, known) switch
+        return (change.Strict ? CheckStrict(change, known) : null) ?? (change.Action, known) switch
         {
             (AccessAction.Import, _) => Import(change, known),
-            (AccessAction.Create, null) => Create(given),
+            (AccessAction.Create, null) => Create(given, change.Strict),
             (AccessAction.Create, _) => ApiErrors.AccessRecordExists(word, given.Name),
             (_, null) => ApiErrors.AccessRecordMissing(word, given.Name),
-            (AccessAction.Update, _) => Update(known, given, change.Removed ?? new AccessRecord()),
+            (AccessAction.Update, _) when given.Path.Length > 0 && PathOf(given) != known.Path
+                => ApiErrors.Validation($"The path of a {word} cannot be changed. Create another {word}."),
+            (AccessAction.Update, _)
+                => AccessRecordEdits.Remove(known, change.Removed ?? new(), change.Strict) ?? Update(known, given),
+            (AccessAction.AddVersion or AccessAction.DeleteVersion or AccessAction.SetDefaultVersion,
+                { Kind: AccessKind.Policy }) => ChangeVersions(change, known),
             (AccessAction.Delete, { References: > 0 })
                 => ApiErrors.AccessRecordInUse(word, known.Name, known.References),
             (AccessAction.Delete, _) => Delete(known),
@@ -97,45 +123,52 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
         };
     }
 
-    private ApiError? Create(AccessRecord given)
+    private ApiError? Create(AccessRecord given, bool isStrict = false)
     {
-        AccessRecord record = new() { Kind = given.Kind, Name = given.Name };
-        if (given.Kind is AccessKind.User or AccessKind.Role)
+        AccessRecord record = new()
         {
-            record.Id = NewId(given.Kind == AccessKind.User ? "AIDA" : "AROA");
-            record.MaxSessionSeconds = given.Kind == AccessKind.Role ? Limits.SessionSecondsDefault : 0;
-        }
+            Kind = given.Kind,
+            Name = given.Name,
+            Path = PathOf(given),
+            MaxSessionSeconds = given.Kind == AccessKind.Role ? Limits.SessionSecondsDefault : 0,
+            CreatedAtMs = isStrict || given.NeedsIamLevel() ? now.ToUnixTimeMilliseconds() : 0,
+            Id = NeedsId(given) || (isStrict && given.Kind != AccessKind.Network) ? NewId(PrefixOf(given.Kind)) : "",
+        };
 
         // It is stored first, so that a role can trust itself.
-        return Register(record) ?? Put(record) ?? Update(record.Clone(), given, new AccessRecord());
+        return Register(record) ?? Put(record) ?? Update(record.Clone(), given);
     }
 
-    private ApiError? Update(AccessRecord record, AccessRecord given, AccessRecord removed)
+    private ApiError? Update(AccessRecord record, AccessRecord given)
     {
-        ApiError? error = AccessRecordEdits.Remove(record, removed);
         AccessRecordEdits.Add(record, given);
-        error ??= AccessRecordChecks.Check(record) ?? CheckActions(given);
+        ApiError? error = AccessRecordChecks.Check(record) ?? CheckActions(given);
         if (error is null && record.Kind == AccessKind.Role && given.Document.Length > 0)
         {
             error = ResolveTrust(record);
         }
 
-        return error ?? Put(record);
+        return error ?? CheckIssuers(given) ?? Put(record);
     }
 
     private ApiError? Import(AccessChange change, AccessRecord? known)
     {
         AccessRecord record = new(change.Record) { References = known?.References ?? 0 };
-        bool needsId = record.Kind is AccessKind.User or AccessKind.Role;
         if (known is not null)
         {
-            record.ChangedAtMs = known.ChangedAtMs;
+            (record.ChangedAtMs, record.SessionGeneration) = (known.ChangedAtMs, known.SessionGeneration);
+        }
+        else if (NeedsId(record))
+        {
+            // The id may have existed here, with later generations. Their sessions must not come back.
+            record.SessionGeneration = Math.Max(record.SessionGeneration, (uint)now.ToUnixTimeSeconds()) + 1;
         }
 
         return (known is null ? Register(record)
                 : known.Equals(record) ? null
                 : ApiErrors.AccessRecordDiffers(AccessRecords.WordOf(record.Kind), record.Name))
-            ?? (needsId != record.Id.Length is > 0 and <= Limits.KeyTextLengthMax
+            ?? (record.Id.Length > (record.Kind == AccessKind.Network ? 0 : Limits.KeyTextLengthMax)
+                || (NeedsId(record) && record.Id.Length == 0)
                 ? ApiErrors.Validation($"{record.Name} has an invalid id. Export the identities again.")
                 : null)
             ?? AccessRecordChecks.Check(record)
@@ -150,7 +183,11 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
         .Select(one => CheckActions(PolicyDocument.Parse(one.Text, one.Kind)))
         .FirstOrDefault(static error => error is not null);
 
-    private ApiError? CheckActions(PolicyDocument document) => CheckLevel(edit.ReadNodes(), document);
+    private ApiError? CheckActions(PolicyDocument document)
+    {
+        _needsIamLevel |= document.Level >= NodeDefinition.IamLevel;
+        return CheckLevel(edit.ReadNodes(), document);
+    }
 
     private ApiError? Delete(AccessRecord record)
     {
@@ -159,6 +196,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             _all.Users.Remove(FindUser(record.Name));
         }
 
+        ReleaseName(record);
         return Put(record.Kind, record.Name, null);
     }
 
@@ -248,7 +286,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             edit.Store(_all);
         }
 
-        return error ?? (counters.AccessBytes > Math.Max(bytesBefore, Limits.AccessBytesMax)
+        return error ?? MarkIamLevel() ?? (counters.AccessBytes > Math.Max(bytesBefore, Limits.AccessBytesMax)
             ? ApiErrors.AccessStoreFull
             : null);
     }

@@ -213,6 +213,8 @@ public static partial class NodeRules
         < NodeDefinition.VectorLevel when edit.ReadCounters().HasUsedVectorIndexes => ApiErrors.NodeLacksVectorIndexes,
         < NodeDefinition.RewindLevel when edit.ReadCounters().HasUsedRewinds
             || edit.FindCluster()?.DefaultProtection is not null => ApiErrors.NodeLacksRewinds,
+        < NodeDefinition.IamLevel when edit.Find(CatalogKeys.IamMark, IdentityName.Parser) is not null
+            => ApiErrors.NodeLacksIam,
         _ => null,
     };
 

@@ -16,6 +16,7 @@ public static class ReplicaDeletion
     {
         Requester requester = new() { Arn = principal.Arn };
         foreach (string name in ConditionKey.Spellings.Order(StringComparer.Ordinal)
+            .Concat(principal.Claims?.Keys ?? [])
             .Concat(principal.Tags.Select(static tag => $"aws:PrincipalTag/{tag.Key}")))
         {
             if (ConditionKey.Find(name) is { Name: not ConditionName.RequestedRegion } key

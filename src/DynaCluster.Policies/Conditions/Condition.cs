@@ -33,8 +33,11 @@ internal sealed record Condition(ConditionOperator Operator, ConditionKey Key, s
 
         if (values.Count == 0)
         {
-            return Operator is { IfExists: true } or { Quantifier: Quantifier.ForAllValues }
-                or { Quantifier: Quantifier.None, IsNegated: true };
+            // Any name can be a claim, so a misspelled one must not help the caller (hazard I6).
+            return Key.Name == ConditionName.Claim
+                ? isDenial
+                : Operator is { IfExists: true } or { Quantifier: Quantifier.ForAllValues }
+                    or { Quantifier: Quantifier.None, IsNegated: true };
         }
 
         bool needsAll = Operator.Quantifier == Quantifier.None

@@ -77,7 +77,7 @@ internal sealed record ConditionOperator(string Text, OperandKind Kind, string R
 
     /// <summary>Whether a value of the key can have this operator's type.</summary>
     public bool Fits(ConditionKey key) => key.Name is ConditionName.Foreign or ConditionName.PrincipalTag
-        or ConditionName.ResourceTag or ConditionName.RequestTag || Kind switch
+        or ConditionName.ResourceTag or ConditionName.RequestTag or ConditionName.Claim || Kind switch
         {
             OperandKind.IpAddress => key.Name is ConditionName.SourceIp or ConditionName.VpcSourceIp,
             OperandKind.Date

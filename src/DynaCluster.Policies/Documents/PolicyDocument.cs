@@ -48,6 +48,9 @@ public sealed class PolicyDocument
     /// <summary>The actions of DynamoDB or DynaCluster that an Allow names, and that do not exist.</summary>
     public IReadOnlyList<string> UnknownActions { get; internal init; } = [];
 
+    /// <summary>The keys ISSUER:CLAIM of its conditions and variables.</summary>
+    public IReadOnlyCollection<string> Claims { get; internal init; } = [];
+
     public IEnumerable<PrincipalName> Principals => Statements.SelectMany(static statement => statement.Principals);
 
     /// <exception cref="PolicyException">The document is invalid, or uses something that is not supported.</exception>

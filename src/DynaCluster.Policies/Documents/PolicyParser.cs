@@ -19,6 +19,9 @@ internal sealed class PolicyParser(PolicyKind kind)
     /// <summary>The feature level that accepts unknown actions in an Allow, and the key of auto scaling.</summary>
     private const uint TolerantLevel = 12;
 
+    /// <summary>The feature level that accepts claims, and Federated and Service principals.</summary>
+    private const uint WebIdentityLevel = 20;
+
     /// <summary>Operations that have no action of their own, which policies often list all the same.</summary>
     private static readonly string[] s_compositeOperations =
     [
@@ -28,7 +31,9 @@ internal sealed class PolicyParser(PolicyKind kind)
 
     private readonly List<string> _warnings = [];
     private readonly List<string> _unknownActions = [];
+    private readonly HashSet<string> _claims = [];
     private bool _hasVariables;
+    private bool _hasProvider;
     private uint _level;
 
     public PolicyDocument Parse(PolicyNode root)
@@ -42,7 +47,9 @@ internal sealed class PolicyParser(PolicyKind kind)
         };
         HashSet<string> ids = [];
         List<PolicyStatement> statements = [];
-        foreach (PolicyNode node in Required(root, "Statement").AsList())
+        IReadOnlyList<PolicyNode> nodes = Required(root, "Statement").AsList();
+        _hasProvider = nodes.Any(static node => node["Principal"]?["Federated"] is not null);
+        foreach (PolicyNode node in nodes)
         {
             statements.Add(ParseStatement(node, statements.Count + 1));
             if (node["Sid"] is { Text.Length: > 0 } id && !ids.Add(id.Text))
@@ -51,10 +58,17 @@ internal sealed class PolicyParser(PolicyKind kind)
             }
 
             _warnings.AddRange(PolicyAdvice.Of(statements[^1], statements[^1].IsNotAction)
+                .Concat(CheckProviders(statements[^1], node))
                 .Select(advice => $"Statement {statements[^1].Label}: {advice}"));
         }
 
-        return new(statements) { Warnings = _warnings, Level = _level, UnknownActions = _unknownActions };
+        return new(statements)
+        {
+            Warnings = _warnings,
+            Level = _level,
+            UnknownActions = _unknownActions,
+            Claims = _claims,
+        };
     }
 
     public static bool IsComposite(string action) => s_compositeOperations
@@ -80,26 +94,14 @@ internal sealed class PolicyParser(PolicyKind kind)
         }
     }
 
-    private static List<PrincipalName> ParsePrincipals(PolicyNode node)
-    {
-        if (node.Kind == JsonTokenType.StartObject && node.Children.Find(static one => one.Name != "AWS") is { } other)
-        {
-            throw new PolicyException(
-                $"{other.Name} principals are not supported. Name users and roles under AWS", other.Position)
-            {
-                IsOfPrincipal = true,
-            };
-        }
-
-        IReadOnlyList<PolicyNode> names = node.Text == "*" ? [node] : Required(node.AsObject(), "AWS").AsList();
-        return [.. names.Select(static name => PrincipalName.Parse(name.AsString()) is { } parsed
-            ? parsed with { Position = name.Position }
-            : throw new PolicyException(
-                "A principal must be *, the account, or the ARN of a user, role or role session", name.Position)
-            {
-                IsOfPrincipal = true,
-            })];
-    }
+    /// <returns>Warnings.</returns>
+    private static IEnumerable<string> CheckProviders(PolicyStatement statement, PolicyNode node)
+        => FederatedTrust.FindUnrestricted(statement).Select(issuer => issuer == WebClaims.GitHub
+            ? throw node.Fault(
+                $"Any repository on GitHub could assume the role. Add a condition on {issuer}:sub that names the "
+                + "owner, such as StringLike with repo:OWNER/*")
+            : $"Every token that {issuer} issues for this cluster can assume the role. To limit that, add a condition "
+                + $"on {issuer}:sub.");
 
     private PolicyStatement ParseStatement(PolicyNode node, int number)
     {
@@ -126,9 +128,16 @@ internal sealed class PolicyParser(PolicyKind kind)
         (string Text, PolicyAction[] Actions)[] entries = ParseActions(Either(node, "Action"), effect.Text == "Deny");
         FrozenSet<PolicyAction> actions = entries.SelectMany(static entry => entry.Actions).ToFrozenSet();
 
-        // An unknown action may exist in a later version, which must still accept the statement's keys.
-        bool isForeign = _unknownActions.Count == unknownBefore
-            && actions.All(static action => action.IsDenyOnly || action.Service == "s3");
+        PrincipalElement principals = kind == PolicyKind.Identity
+            ? PrincipalElement.None
+            : PrincipalElement.Parse(Required(node, "Principal"), kind);
+        _level = Math.Max(_level, principals.IsExternal ? WebIdentityLevel : 0);
+
+        // An unknown action may exist in a later version, which must still accept the statement's keys. Likewise,
+        // stored policies have AssumeRoleWithWebIdentity with any key, but without a provider (hazard I11).
+        bool isForeign = principals is { IsExternal: true, Names: [] }
+            || (_unknownActions.Count == unknownBefore && !_hasProvider && actions.All(static action
+                => action.IsDenyOnly || action.Service == "s3" || action == PolicyAction.AssumeWithWebIdentity));
         return new PolicyStatement
         {
             Label = node["Sid"]?.AsString() is { Length: > 0 } id ? id : $"{number}",
@@ -138,7 +147,7 @@ internal sealed class PolicyParser(PolicyKind kind)
             Actions = actions,
             Entries = entries,
             IsNotAction = node["NotAction"] is not null,
-            Principals = kind == PolicyKind.Identity ? [] : ParsePrincipals(Required(node, "Principal")),
+            Principals = principals.Names,
             Resources = kind == PolicyKind.Trust ? [] : [.. Either(node, "Resource").AsList().Select(ParseResource)],
             IsNotResource = node["NotResource"] is not null,
             Conditions = [.. node["Condition"]?.AsObject().Children.SelectMany(
@@ -218,6 +227,11 @@ internal sealed class PolicyParser(PolicyKind kind)
         }
 
         Template template = Template.Parse(text);
+        foreach (ConditionKey variable in template.Variables)
+        {
+            NoteClaim(variable);
+        }
+
         return template.Outline.InnerLengthMax <= InnerSegmentLengthMax ? template : throw new FormatException(
             $"A pattern can have at most {InnerSegmentLengthMax} characters between two wildcards or variables");
     }
@@ -252,8 +266,23 @@ internal sealed class PolicyParser(PolicyKind kind)
         ConditionKey key = ConditionKey.Find(text) ?? throw node.Fault($"The condition key {text} is not supported" + (
             text.Equals("aws:SourceVpc", StringComparison.OrdinalIgnoreCase)
                 ? ". Use aws:SourceVpce with the name of a network"
+                : text.StartsWith("https://", StringComparison.Ordinal) ? ". Leave out https://"
                 : ""));
         _level = Math.Max(_level, key.Name == ConditionName.ScalingNamespace ? TolerantLevel : 0);
+        return Compile(node, () => NoteClaim(key));
+    }
+
+    /// <exception cref="FormatException">It is a claim that this kind of policy cannot see.</exception>
+    private ConditionKey NoteClaim(ConditionKey key)
+    {
+        if (key.Name == ConditionName.Claim && _claims.Add(key.Tag))
+        {
+            _level = kind == PolicyKind.Trust || WebClaims.IsOfSession(key.Tag)
+                ? Math.Max(_level, WebIdentityLevel)
+                : throw new FormatException(
+                    $"Only a trust policy can use {key.Text}. A session keeps the claims sub and aud, and its tags");
+        }
+
         return key;
     }
 
@@ -267,12 +296,12 @@ internal sealed class PolicyParser(PolicyKind kind)
             return enclosing;
         }
 
-        if (ConditionKey.Find(text) is { Name: not ConditionName.ScalingNamespace } key)
+        if (ConditionKey.Find(text) is { Name: not (ConditionName.ScalingNamespace or ConditionName.Claim) } key)
         {
             return key;
         }
 
-        if (actions.Count > 0)
+        if (actions.Any(static action => action.Service != "sts"))
         {
             _warnings.Add(actions.Any(static action => action.IsDenyOnly)
                 ? $"The condition key {text} is not evaluated, so the Deny applies regardless of it ({node.Position})."

@@ -1,3 +1,5 @@
+using DynaCluster.Policies.Vocabulary;
+
 namespace DynaCluster.Policies.Documents;
 
 public enum PrincipalKind
@@ -7,11 +9,14 @@ public enum PrincipalKind
     User,
     Role,
     Session,
+
+    /// <summary>The holder of a token from an OpenID Connect provider.</summary>
+    Federated,
 }
 
 /// <summary>A value of a statement's Principal element.</summary>
 /// <param name="Arn">In its normal form, or a star.</param>
-/// <param name="Name">The user or role, without a path.</param>
+/// <param name="Name">The user or role without a path, or the issuer of a provider.</param>
 public sealed record PrincipalName(PrincipalKind Kind, string Arn, string Account, string Name, string Session = "")
 {
     private const int AccountDigits = 12;
@@ -20,7 +25,7 @@ public sealed record PrincipalName(PrincipalKind Kind, string Arn, string Accoun
     public string Position { get; init; } = "";
 
     /// <returns>Null if the text names no principal.</returns>
-    public static PrincipalName? Parse(string text) => text.Split(':') switch
+    public static PrincipalName? Parse(string text) => text.Split(':', 6) switch
     {
         ["*"] => new(PrincipalKind.Everyone, text, "", ""),
         [var account] when IsAccount(account) => Parse($"arn:aws:iam::{account}:root"),
@@ -34,6 +39,17 @@ public sealed record PrincipalName(PrincipalKind Kind, string Arn, string Accoun
                     => new(PrincipalKind.Session, text, account, role, session),
                 _ => null,
             },
+        _ => null,
+    };
+
+    /// <param name="text">The ARN of a provider, or its issuer alone, which has no account.</param>
+    /// <returns>Null if the text names no provider.</returns>
+    public static PrincipalName? ParseFederated(string text) => text.Split(':', 6) switch
+    {
+        ["arn", "aws", "iam", "", var account, var resource]
+            when IsAccount(account) && resource.Split('/', 2) is ["oidc-provider", not "" and var issuer]
+            => new(PrincipalKind.Federated, text, account, issuer),
+        [not "arn", ..] when WebClaims.StartsWithIssuer(text) => new(PrincipalKind.Federated, text, "", text),
         _ => null,
     };
 

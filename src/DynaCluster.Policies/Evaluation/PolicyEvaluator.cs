@@ -103,6 +103,10 @@ public sealed class PolicyEvaluator
             PolicyLayer.Session => Grants.Session,
             _ => statement.Principals.Aggregate(default(Grants), (grants, name) => grants | name.Kind switch
             {
+                PrincipalKind.Federated => Is(name) ? Grants.Caller : 0,
+
+                // Policies that trust everyone were written for signed requests (hazard I4).
+                _ when principal.Kind == PrincipalKind.Federated && !statement.IsDenial => 0,
                 PrincipalKind.Everyone => Grants.Caller,
                 PrincipalKind.Account => Grants.Account,
                 PrincipalKind.User when Is(name) => Grants.Caller,

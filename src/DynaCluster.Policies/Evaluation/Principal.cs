@@ -21,19 +21,26 @@ public sealed record AttachedPolicy(string Name, PolicyLayer Layer, PolicyDocume
     public IReadOnlyDictionary<string, string>? PrincipalIds { get; init; }
 }
 
-/// <summary>The root, a user or a role session, with the policies that are attached to it. Immutable.</summary>
+/// <summary>The root, a user, a role session or a web identity, with the policies that are attached to it. Immutable.
+/// </summary>
 public sealed class Principal
 {
-    /// <summary>Account for the root, User, or Session.</summary>
+    /// <summary>Account for the root, User, Session, or Federated.</summary>
     public required PrincipalKind Kind { get; init; }
 
     public required string Account { get; init; }
 
-    /// <summary>The name of the user or role.</summary>
+    /// <summary>The name of the user, role or provider.</summary>
     public string Name { get; init; } = "";
 
-    /// <summary>The id of the user or role, which is never reused.</summary>
+    /// <summary>The id of the user, role or provider, which is never reused.</summary>
     public string Id { get; init; } = "";
+
+    /// <summary>Empty, or the path of the user or role without its first slash.</summary>
+    public string Path { get; init; } = "";
+
+    /// <summary>By ISSUER:CLAIM. Null unless the principal is a web identity, or a session of one.</summary>
+    public IReadOnlyDictionary<string, string[]>? Claims { get; init; }
 
     /// <summary>Empty unless the principal is a role session.</summary>
     public string SessionName { get; init; } = "";
@@ -54,8 +61,9 @@ public sealed class Principal
     public string IdentityArn => field ??= $"arn:aws:iam::{Account}:" + Kind switch
     {
         PrincipalKind.Account => "root",
-        PrincipalKind.User => $"user/{Name}",
-        _ => $"role/{Name}",
+        PrincipalKind.User => $"user/{Path}{Name}",
+        PrincipalKind.Federated => $"oidc-provider/{Name}",
+        _ => $"role/{Path}{Name}",
     };
 
     /// <summary>The value of aws:userid.</summary>

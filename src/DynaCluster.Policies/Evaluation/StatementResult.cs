@@ -27,6 +27,14 @@ public sealed record StatementResult(AttachedPolicy Policy, PolicyStatement Stat
                        ? "it names the account, which leaves the decision to identity-based policies"
                    : null);
 
+    /// <summary>The keys of the conditions that keep the policy's Allow statements from applying to a principal.
+    /// </summary>
+    public static IEnumerable<string> UnmetKeysOf(
+        Principal principal, PolicyAction action, AttachedPolicy policy, ConditionContext context)
+        => policy.Document.Statements.Where(statement => !statement.IsDenial && statement.AppliesTo(action)
+                && PolicyEvaluator.GrantsOf(principal, policy, statement) != 0)
+            .Select(statement => statement.FindUnmet(action, context)?.Key.Text).OfType<string>().Distinct();
+
     private static string Describe(PolicyAction action, Condition condition, ConditionContext context)
         => $"{condition.Operator.Text} {condition.Key.Text} [{string.Join(", ", condition.Values)}] is false for "
             + (action.IsSearch && condition.Key.IsOfItems ? "every search, because a search can return any item"

@@ -20,6 +20,8 @@ internal sealed class Template
 
     public bool HasVariables { get; }
 
+    public IEnumerable<ConditionKey> Variables => _parts.Select(static part => part.Variable).OfType<ConditionKey>();
+
     /// <summary>The pattern with a star in place of each variable.</summary>
     public Glob Outline { get; }
 

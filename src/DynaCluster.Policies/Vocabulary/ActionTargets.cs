@@ -10,6 +10,14 @@ internal static class ActionTargets
     private const string Index = Table + "/index/#", Backup = Table + "/backup/#", Iam = "arn:aws:iam::@:";
     private const string GlobalTable = "arn:aws:dynamodb::#:global-table/#", AllTables = "arn:aws:dynamodb:#:#:table/*";
 
+    /// <summary>Each without and with a path.</summary>
+    private static readonly string[] s_identities =
+    [
+        .. from type in (string[])["user", "group", "role", "policy", "oidc-provider"]
+           from rest in (string[])["/#", "/#/%"]
+           select Iam + type + rest,
+    ];
+
     /// <returns>The shapes of the resources; none if no operation needs the action.</returns>
     public static string[] ResourcesOf(PolicyAction action) => (action.Service, NameOf(action)) switch
     {
@@ -23,8 +31,8 @@ internal static class ActionTargets
             => ["arn:aws:application-autoscaling:!:@:scalable-target/#"],
         ("s3", "ListBucket") => ["arn:aws:s3:::#"],
         ("s3", _) => ["arn:aws:s3:::#/%"],
-        ("sts", _) => [Role],
-        ("iam", _) => [Iam + "user/#", Iam + "group/#", Role, Iam + "policy/#"],
+        ("sts", _) => [Role, Role + "/%"],
+        ("iam", _) => s_identities,
         ("kinesis", _) => ["arn:#:kinesis:#:#:stream/#"],
         ("dax", _) => ["arn:aws:dax:!:@:%", Table, Index],
         _ => ["*"],
@@ -61,7 +69,7 @@ internal static class ActionTargets
             ConditionName.PrincipalType => ["Account", "AssumedRole", "User"],
             ConditionName.ResourceTag => If(
                 action.Service is not ("s3" or "kinesis") && ResourcesOf(action) is not ["*" or AllTables]),
-            ConditionName.RequestTag or ConditionName.TagKeys => If(action.Service == "sts"
+            ConditionName.RequestTag or ConditionName.TagKeys => If(action.Service is "sts" or "iam"
                 || (action.Service == "dynamodb" && name is "CreateTable" or "ImportTable" or "PutResourcePolicy"
                     or "TagResource" or "UntagResource" or "UpdateTable")),
             ConditionName.ExternalId or ConditionName.RoleSessionName => If(action.Service == "sts"),

@@ -43,6 +43,9 @@ public enum ConditionName
     BucketPrefix,
     ScalingNamespace,
 
+    /// <summary>A claim of a web identity token.</summary>
+    Claim,
+
     /// <summary>A key of another service, in a statement about that service. No request has it.</summary>
     Foreign,
 }
@@ -95,18 +98,20 @@ public sealed record ConditionKey(ConditionName Name, string Text)
     /// <summary>The supported keys. Those of tags end with a slash.</summary>
     public static IReadOnlyList<string> Spellings => s_names.Keys;
 
-    /// <summary>The key of the tag that this key names; empty for other keys.</summary>
+    /// <summary>The key of the tag that this key names, or ISSUER:CLAIM; empty for other keys.</summary>
     public string Tag { get; private init; } = "";
 
     /// <summary>Its values are known only after the request's keys and expressions have been parsed.</summary>
     public bool IsOfItems => Name <= ConditionName.ConditionCheck;
 
-    /// <summary>Ignores case. Returns null if the key is not supported.</summary>
+    /// <summary>Ignores case, except in claims. Returns null if the key is not supported.</summary>
     public static ConditionKey? Find(string text)
     {
         int tagAt = text.IndexOf('/', StringComparison.Ordinal) + 1;
         return tagAt < text.Length && s_names.TryGetValue(tagAt == 0 ? text : text[..tagAt], out ConditionName name)
             ? new ConditionKey(name, text) { Tag = tagAt == 0 ? "" : text[tagAt..] }
+            : WebClaims.IssuersOf(text).Any(WebClaims.StartsWithIssuer)
+                ? new ConditionKey(ConditionName.Claim, text) { Tag = WebClaims.Normalize(text) }
             : null;
     }
 }

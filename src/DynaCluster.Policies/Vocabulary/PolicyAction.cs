@@ -38,7 +38,7 @@ public sealed class PolicyAction
         PutScheduledAction RegisterScalableTarget TagResource UntagResource
         """;
 
-    /// <summary>IAM's writes to users, keys, groups, roles and policies.</summary>
+    /// <summary>IAM's writes to users, keys, groups, roles, policies and providers.</summary>
     private const string IamNames = """
         AddUserToGroup AttachGroupPolicy AttachRolePolicy AttachUserPolicy CreateAccessKey CreateGroup CreatePolicy
         CreatePolicyVersion CreateRole CreateUser DeleteAccessKey DeleteGroup DeleteGroupPolicy DeletePolicy
@@ -47,12 +47,26 @@ public sealed class PolicyAction
         PutGroupPolicy PutRolePermissionsBoundary PutRolePolicy PutUserPermissionsBoundary PutUserPolicy
         RemoveUserFromGroup SetDefaultPolicyVersion TagPolicy TagRole TagUser UntagPolicy UntagRole UntagUser
         UpdateAccessKey UpdateAssumeRolePolicy UpdateRole UpdateRoleDescription
+        AddClientIDToOpenIDConnectProvider CreateOpenIDConnectProvider DeleteOpenIDConnectProvider
+        RemoveClientIDFromOpenIDConnectProvider TagOpenIDConnectProvider UntagOpenIDConnectProvider
+        UpdateOpenIDConnectProviderThumbprint
+        """;
+
+    /// <summary>The actions of the IAM API that change nothing here.</summary>
+    private const string IamReadNames = """
+        DeleteLoginProfile GetAccessKeyLastUsed GetGroup GetGroupPolicy GetOpenIDConnectProvider GetPolicy
+        GetPolicyVersion GetRole GetRolePolicy GetUser GetUserPolicy ListAccessKeys ListAttachedGroupPolicies
+        ListAttachedRolePolicies ListAttachedUserPolicies ListEntitiesForPolicy ListGroupPolicies ListGroups
+        ListGroupsForUser ListInstanceProfilesForRole ListMFADevices ListOpenIDConnectProviderTags
+        ListOpenIDConnectProviders ListPolicies ListPolicyTags ListPolicyVersions ListRolePolicies ListRoleTags
+        ListRoles ListSSHPublicKeys ListServiceSpecificCredentials ListSigningCertificates ListUserPolicies
+        ListUserTags ListUsers ListVirtualMFADevices
         """;
 
     private static readonly FrozenDictionary<string, PolicyAction> s_byName = new (string Id, string All, uint Level)[]
     {
         ("dynamodb", DynamoDbNames, 0), ("dynacluster", OperatorNames, 0), ("s3", "GetObject ListBucket PutObject", 0),
-        ("sts", "AssumeRole TagSession", 0), ("application-autoscaling", ScalingNames, 0),
+        ("sts", "AssumeRole AssumeRoleWithWebIdentity TagSession", 0), ("application-autoscaling", ScalingNames, 0),
         ("dynacluster", "CapacityStatus HeatMap HotKeys SetThroughputMode Usage", 7),
         ("dynacluster", "EncryptionStatus RotateDataKeys", 8),
         ("dynacluster", "BeginTask CancelTask", 11),
@@ -61,9 +75,10 @@ public sealed class PolicyAction
         ("dynamodb", "DisassociateTableReplica StartBulkOperation", 16),
         ("dynacluster", "PromoteTable DiscardTable", 17),
         ("dynacluster", "BeginRewind InspectNodes ReadHistory ReadRewind SetDefaultProtection SetLogLevel", 19),
-        ("iam", IamNames, 0), ("kinesis", "DescribeStream DescribeStreamSummary PutRecord PutRecords", 0),
+        ("iam", IamNames, 0), ("iam", IamReadNames, 0),
+        ("kinesis", "DescribeStream DescribeStreamSummary PutRecord PutRecords", 0),
         ("dax", "BatchGetItem BatchWriteItem ConditionCheckItem DeleteItem GetItem PutItem Query Scan UpdateItem", 0),
-    }.SelectMany(static service => service.All.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries)
+    }.SelectMany(static service => Words(service.All)
             .Select(name => new PolicyAction(service.Id, name) { Level = service.Level }))
         .ToFrozenDictionary(static action => action.Name, StringComparer.OrdinalIgnoreCase);
 
@@ -76,6 +91,12 @@ public sealed class PolicyAction
     /// <summary>The other actions, by service, each in the order of their names.</summary>
     public static ILookup<string, PolicyAction> DenyOnly { get; } = s_byName.Values.Where(static one => one.IsDenyOnly)
         .OrderBy(static one => one.Name, StringComparer.Ordinal).ToLookup(static one => one.Service);
+
+    /// <summary>In the order of their names.</summary>
+    public static IReadOnlyList<PolicyAction> IamWrites { get; } =
+        [.. DenyOnly["iam"].Intersect(Words(IamNames).Select(static name => Of("iam:" + name)))];
+
+    public static PolicyAction AssumeWithWebIdentity { get; } = Of("sts:AssumeRoleWithWebIdentity");
 
     /// <summary>No request needs an Allow of it. Only a Deny whose Action names its service applies to it.</summary>
     public bool IsDenyOnly { get; }
@@ -110,4 +131,7 @@ public sealed class PolicyAction
     public static PolicyAction Of(string name) => s_byName[name.Contains(':') ? name : "dynamodb:" + name];
 
     public override string ToString() => Name;
+
+    private static string[] Words(string names)
+        => names.Split([' ', '\r', '\n'], StringSplitOptions.RemoveEmptyEntries);
 }

@@ -3,6 +3,7 @@ using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
+using DynaCluster.Router.Iam;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
@@ -12,7 +13,7 @@ using Microsoft.AspNetCore.WebUtilities;
 
 namespace DynaCluster.Router.Http;
 
-/// <summary>Authentication, and the Security Token Service, whose requests SDKs send to the same endpoint.</summary>
+/// <summary>Authentication, and the requests for STS and IAM, which SDKs send to the same endpoint.</summary>
 public sealed partial class DynamoEndpoint
 {
     private const string FormType = "application/x-www-form-urlencoded";
@@ -28,50 +29,67 @@ public sealed partial class DynamoEndpoint
     /// address: after DNS rebinding, a web page's GET has no Origin header, but has the page's name as its host.
     /// </summary>
     private bool IsStsQuery(HttpRequest request)
-        => HttpMethods.IsGet(request.Method) && request.Query["Version"] == StsAnswer.Version
+        => HttpMethods.IsGet(request.Method) && request.Query["Version"] == QueryProtocol.Sts.Version
             && (Gate?.Mode == AuthMode.On || request.Host.Host == "localhost"
                 || IPAddress.TryParse(request.Host.Host, out _));
 
-    /// <returns>The request's parameters; null if it is not for the Security Token Service.</returns>
-    private static IQueryCollection? FindStsFields(HttpRequest request, RequestBody body)
+    private static bool IsForm(HttpRequest request)
+        => request.ContentType?.StartsWith(FormType, StringComparison.OrdinalIgnoreCase) == true;
+
+    /// <returns>The request's service and parameters; null if it is for neither STS nor IAM.</returns>
+    private static (QueryProtocol, IQueryCollection)? FindQuery(HttpRequest request, RequestBody body)
     {
-        IQueryCollection fields = HttpMethods.IsPost(request.Method)
-            && body.Length is > 0 and <= Limits.KeptBufferBytesMax
-            && request.ContentType?.StartsWith(FormType, StringComparison.OrdinalIgnoreCase) == true
+        bool isPost = HttpMethods.IsPost(request.Method);
+        IQueryCollection fields = isPost && body.Length is > 0 and <= Limits.KeptBufferBytesMax && IsForm(request)
             ? new QueryCollection(QueryHelpers.ParseQuery(Encoding.UTF8.GetString(body.Span)))
             : request.Query;
-        return fields["Version"] == StsAnswer.Version ? fields : null;
+        return fields["Version"] == QueryProtocol.Sts.Version ? (QueryProtocol.Sts, fields)
+            : isPost && fields["Version"] == QueryProtocol.Iam.Version ? (QueryProtocol.Iam, fields)
+            : null;
     }
 
-    private Task HandleStsAsync(HttpContext context, IQueryCollection fields, RequestBody body)
+    private static Task RespondAsync(HttpContext context, QueryProtocol protocol, string action, Outcome<string> result)
     {
-        Permit? known = Rights.Find(Rights.StsPrefix + fields["Action"]);
+        string id = context.Response.Headers["x-amzn-RequestId"].ToString();
+        (int status, string xml) = result.Error is { } error
+            ? protocol.Respond(error, id)
+            : protocol.Respond(action, result.Value, id);
+        context.Response.ContentType = "text/xml";
+        context.Response.Headers.CacheControl = "no-store";
+        return SendTextAsync(context, status, xml);
+    }
+
+    private async Task HandleQueryAsync(
+        HttpContext context, QueryProtocol protocol, IQueryCollection fields, Exchange exchange)
+    {
+        bool isIam = protocol == QueryProtocol.Iam;
+        Permit? known = isIam ? Rights.OfIam($"{fields["Action"]}") : Rights.Find(Rights.StsPrefix + fields["Action"]);
         Permit permit = known ?? Permit.Unlisted("Unknown") with
         {
-            Service = "sts",
+            Service = protocol.Service,
             Scope = PermitScope.Open,
             Category = AuditCategory.Read,
         };
         SignatureClaim? claim =
-            Gate is { Mode: not AuthMode.Off } ? Gate.InspectSts(context.Request) : default(SignatureClaim?);
-        Outcome<RequestAccess> access = Admit(context, permit, claim, body);
+            Gate is { Mode: not AuthMode.Off } ? Gate.Inspect(context.Request, protocol) : default(SignatureClaim?);
+        Outcome<RequestAccess> access = Admit(context, permit, claim, exchange.Body);
         Outcome<string> result;
         if (access.Error is { } rejection)
         {
             result = rejection;
         }
+        else if (isIam)
+        {
+            IamCall call = new(_iam, permit.Operation, fields);
+            ApiError? error = await _pipeline.RunAsync(call, access.Value, exchange.Begin(_options.RequestDeadline));
+            result = error is null ? call.Result : error;
+        }
         else
         {
-            result = known is null ? ApiErrors.StsActionUnknown : _tokens.Run(fields, access.Value);
+            result = known is null ? ApiErrors.StsActionUnknown : await _tokens.RunAsync(fields, access.Value);
             access.Value.Report(result.Error);
         }
 
-        string id = context.Response.Headers["x-amzn-RequestId"].ToString();
-        (int status, string xml) = result.Error is { } error
-            ? StsAnswer.Of(error, id)
-            : StsAnswer.Of(permit.Operation, result.Value, id);
-        context.Response.ContentType = "text/xml";
-        context.Response.Headers.CacheControl = "no-store";
-        return SendTextAsync(context, status, xml);
+        await RespondAsync(context, protocol, permit.Operation, result);
     }
 }

@@ -28,16 +28,16 @@ public sealed partial class DynamoEndpoint
             });
         }
 
-        // The Security Token Service has no target, and stores nothing.
+        // STS and IAM have no target, and STS stores nothing.
         string target = TargetOf(request);
-        bool isSts = target.Length == 0;
-        ApiError? error = await forwarder.ForwardAsync(
-            context, region, isRead: isSts || PermitOf(_operations.Find(target)).IsReadOnly, isSmall);
-        if (error is not null && isSts)
+        QueryProtocol? protocol = target.Length > 0 ? null
+            : SignatureFields.Of(request).Scope.Contains("/iam/", StringComparison.Ordinal) ? QueryProtocol.Iam
+            : QueryProtocol.Sts;
+        bool isRead = protocol == QueryProtocol.Sts || PermitOf(_operations.Find(target)).IsReadOnly;
+        ApiError? error = await forwarder.ForwardAsync(context, region, isRead, isSmall);
+        if (error is not null && protocol is not null)
         {
-            (int status, string xml) = StsAnswer.Of(error, response.Headers["x-amzn-RequestId"].ToString());
-            response.ContentType = "text/xml";
-            await SendTextAsync(context, status, xml);
+            await RespondAsync(context, protocol, "", error);
         }
         else if (error is not null)
         {

@@ -5,8 +5,10 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.AutoScaling;
 using DynaCluster.Router.Forwarding;
+using DynaCluster.Router.Iam;
 using DynaCluster.Router.Identity;
 using DynaCluster.Router.Json;
+using DynaCluster.Router.Providers;
 using DynaCluster.Router.Requests;
 using DynaCluster.Router.Tables;
 using DynaCluster.Telemetry.Audit;
@@ -29,6 +31,7 @@ public sealed partial class DynamoEndpoint
     private readonly OperationTable _operations;
     private readonly RequestPipeline _pipeline;
     private readonly TokenService _tokens;
+    private readonly IamService _iam;
     private readonly RouterOptions _options;
     private readonly CatalogView _catalog;
     private readonly RequestIds _requestIds;
@@ -43,9 +46,12 @@ public sealed partial class DynamoEndpoint
     public DynamoEndpoint(RouterContext context, OperationTable operations)
     {
         ArgumentNullException.ThrowIfNull(context);
+        ArgumentNullException.ThrowIfNull(operations);
         _operations = operations;
         _pipeline = new RequestPipeline(context);
-        _tokens = new TokenService(context.Options, context.Time);
+        Providers = new ProviderDirectory(context);
+        _tokens = new TokenService(context.Options, Providers, context.Time);
+        _iam = new IamService(context, operations.Operators?.Identities);
         _options = context.Options;
         _catalog = context.Catalog;
         _requestIds = new RequestIds(context.Random);
@@ -56,6 +62,8 @@ public sealed partial class DynamoEndpoint
 
     /// <summary>Authenticates callers; null if there is no authentication.</summary>
     public Gatekeeper? Gate { get; init; }
+
+    public ProviderDirectory Providers { get; }
 
     public async Task HandleAsync(HttpContext context)
     {
@@ -131,7 +139,11 @@ public sealed partial class DynamoEndpoint
         AuthMode mode = Gate?.Mode ?? AuthMode.Off;
         SignatureClaim? claim = mode == AuthMode.Off ? null : Gate?.Inspect(request, TargetOf(request));
         ApiError? bodyError;
-        if (mode == AuthMode.On && claim?.Error is { } signatureError && !BodyReader.IsSmall(request))
+        if (type is null && IsForm(request) && request.ContentLength > Limits.KeptBufferBytesMax)
+        {
+            bodyError = ApiErrors.FormTooLarge;
+        }
+        else if (mode == AuthMode.On && claim?.Error is { } signatureError && !BodyReader.IsSmall(request))
         {
             bodyError = request.ContentLength > Limits.RequestBodyBytesMax
                 ? ApiErrors.BodyTooLarge
@@ -154,9 +166,9 @@ public sealed partial class DynamoEndpoint
         }
 
         if ((type is null || !HttpMethods.IsPost(request.Method))
-            && FindStsFields(request, exchange.Body) is { } fields)
+            && FindQuery(request, exchange.Body) is var (protocol, fields))
         {
-            await HandleStsAsync(context, fields, exchange.Body);
+            await HandleQueryAsync(context, protocol, fields, exchange);
             return;
         }
 
@@ -184,6 +196,10 @@ public sealed partial class DynamoEndpoint
         if (error.Status == StatusCodes.Status413PayloadTooLarge)
         {
             await SendTextAsync(context, error.Status, "");
+        }
+        else if (error == ApiErrors.FormTooLarge)
+        {
+            await RespondAsync(context, QueryProtocol.Iam, "", error); // clients of STS read it too
         }
         else
         {

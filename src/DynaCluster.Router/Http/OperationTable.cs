@@ -32,6 +32,7 @@ public sealed class OperationTable
             byTarget[operation.Name] = operation;
         }
 
+        Operators = operators;
         _byTarget = byTarget.ToFrozenDictionary(StringComparer.Ordinal);
 
         // Operations that share a type of response have no gRPC method.
@@ -39,6 +40,9 @@ public sealed class OperationTable
             .DistinctBy(static one => one.ResponseType) // only operations without a gRPC method share a type
             .ToFrozenDictionary(static one => one.ResponseType!); // selected above
     }
+
+    /// <summary>Null if the HTTP API has no operator methods.</summary>
+    internal OperatorBridge? Operators { get; }
 
     internal IEnumerable<string> Targets => _byTarget.Keys;
 

@@ -26,6 +26,7 @@ public sealed class OperatorBridge : ServiceBinderBase
         ArgumentNullException.ThrowIfNull(services);
         _authorizer = new OperatorAuthorizer(router);
         Operations = [new CheckPermissionOperation(), new ExplainStatementOperation(new ItemContext(router))];
+        Identities = services.Access;
         Admin.BindService(this, services.Cluster);
         Access.BindService(this, services.Access);
         RegionAdmin.BindService(this, services.Regions);
@@ -34,6 +35,9 @@ public sealed class OperatorBridge : ServiceBinderBase
     }
 
     internal List<DynamoOperation> Operations { get; }
+
+    /// <summary>The service behind the IAM API, or null.</summary>
+    internal Access.AccessBase? Identities { get; }
 
     public override void AddMethod<TRequest, TResponse>(
         Method<TRequest, TResponse> method, UnaryServerMethod<TRequest, TResponse>? handler)
@@ -90,36 +94,6 @@ public sealed class OperatorBridge : ServiceBinderBase
             response.Json.WriteRawValue(formatter.Format(result), skipInputValidation: true);
             return null;
         }
-    }
-
-    /// <summary>A call context without metadata: the HTTP endpoint has already authorized the caller.</summary>
-    private sealed class BridgedCall(string name, CancellationToken token) : ServerCallContext
-    {
-        protected override string MethodCore => name;
-
-        protected override string HostCore => "";
-
-        protected override string PeerCore => "";
-
-        protected override DateTime DeadlineCore => DateTime.MaxValue;
-
-        protected override Metadata RequestHeadersCore => Metadata.Empty;
-
-        protected override CancellationToken CancellationTokenCore => token;
-
-        protected override Metadata ResponseTrailersCore => Metadata.Empty;
-
-        protected override Status StatusCore { get; set; }
-
-        protected override WriteOptions? WriteOptionsCore { get; set; }
-
-        protected override AuthContext AuthContextCore => new(null, []);
-
-        protected override ContextPropagationToken CreatePropagationTokenCore(ContextPropagationOptions? options)
-            => throw new NotSupportedException();
-
-        protected override Task WriteResponseHeadersAsyncCore(Metadata responseHeaders)
-            => throw new NotSupportedException();
     }
 }
 

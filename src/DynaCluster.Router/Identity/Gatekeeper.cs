@@ -26,6 +26,7 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
 
     private readonly SigV4Verifier _dynamo = new(options.Region, "dynamodb", state.Time);
     private readonly SigV4Verifier _sts = new(options.Region, "sts", state.Time);
+    private readonly SigV4Verifier _iam = new(options.Region, "iam", state.Time);
     private readonly SigV4Verifier _scaling = new(options.Region, ScalingOperation.Service, state.Time);
     private readonly SigV4Verifier _kms = new(options.Region, DescribeKeyOperation.Service, state.Time);
     private readonly SigV4Verifier _calls = new(options.Region, SigV4.CallService, state.Time);
@@ -80,6 +81,14 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     internal Outcome<RequestAccess> Admit(
         HttpContext context, Permit permit, in SignatureClaim? claim, RequestBody body)
     {
+        if (permit.IsUnsigned)
+        {
+            bool isExposed = Mode != AuthMode.Off && !IsLocal(context) && !RequestAccess.IsSecureTransport(context);
+            return Admit(
+                context, permit, isExposed ? (Outcome<Caller>)ApiErrors.WebIdentityNeedsTls : default(Outcome<Caller>?),
+                Mode == AuthMode.On);
+        }
+
         Outcome<Caller>? caller = claim is not { } signed ? default(Outcome<Caller>?)
             : Verify(context.Request, signed, body) is { } error ? error
             : (Outcome<Caller>)signed.Signer!.Caller; // it has signed
@@ -99,7 +108,8 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
             : target == DescribeKeyOperation.Target ? _kms
             : _dynamo).Inspect(request, Keys);
 
-    internal SignatureClaim InspectSts(HttpRequest request) => _sts.Inspect(request, Keys);
+    internal SignatureClaim Inspect(HttpRequest request, QueryProtocol service)
+        => (service == QueryProtocol.Iam ? _iam : _sts).Inspect(request, Keys);
 
     /// <summary>Null: the claim's key has signed this request with this body.</summary>
     private static ApiError? Verify(HttpRequest request, in SignatureClaim claim, RequestBody body)
@@ -145,17 +155,17 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
         return access;
     }
 
+    private ApiError? CheckAccessManagement(HttpContext context, Permit permit) => Mode == AuthMode.On
+        ? (IsLocal(context) || RequestAccess.IsSecureTransport(context) ? null : ApiErrors.AccessManagementNeedsTls)
+        : IsLocal(context) && permit.IsReadOnly ? null
+        : Mode == AuthMode.Off && options.IsEphemeral && permit.Service == "iam" ? null
+        : ApiErrors.AccessManagementNeedsAuthentication;
+
     /// <summary>Stricter than for gRPC, because web pages and proxies make strangers' HTTP requests look local.
     /// </summary>
-    private ApiError? CheckAccessManagement(HttpContext context, Permit permit)
-    {
-        bool isLocal = Loopback.Is(context.Connection.RemoteIpAddress)
-            && context.Features.Get<ForwardedCaller>() is null && context.Features.Get<TrustedProxy>() is null
-            && !Array.Exists(s_proxyHeaders, context.Request.Headers.ContainsKey);
-        return Mode == AuthMode.On
-            ? (isLocal || RequestAccess.IsSecureTransport(context) ? null : ApiErrors.AccessManagementNeedsTls)
-            : (isLocal && permit.IsReadOnly ? null : ApiErrors.AccessManagementNeedsAuthentication);
-    }
+    private static bool IsLocal(HttpContext context) => Loopback.Is(context.Connection.RemoteIpAddress)
+        && context.Features.Get<ForwardedCaller>() is null && context.Features.Get<TrustedProxy>() is null
+        && !Array.Exists(s_proxyHeaders, context.Request.Headers.ContainsKey);
 
     private static bool IsFromThisMachine(HttpContext context)
         => context.Features.Get<ForwardedCaller>() is null && context.Connection.RemoteIpAddress is { } source

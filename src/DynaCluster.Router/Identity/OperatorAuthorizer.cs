@@ -87,7 +87,7 @@ internal sealed class OperatorAuthorizer(RouterContext context)
             AccessChange { Record: { } record } change => record.Groups.Union(change.Removed?.Groups ?? [])
                 .Take(2 * Limits.GroupsOfUserMax) // the catalog rejects more
                 .Select(group => directory.IdentityArn(AccessKind.Group, group))
-                .Prepend(directory.IdentityArn(record.Kind, record.Name)),
+                .Prepend(directory.IdentityArn(record.Kind, record.Name, record.Path)),
             _ => [directory.IdentityArn(default, null)],
         };
 
@@ -95,12 +95,13 @@ internal sealed class OperatorAuthorizer(RouterContext context)
         PolicyAction first = PolicyAction.Of(request switch
         {
             AccessChange { Record.Kind: AccessKind.Policy } => "iam:CreatePolicy",
+            AccessChange { Record.Kind: AccessKind.Provider } => "iam:CreateOpenIDConnectProvider",
             AccessChange { Record.Kind: <= AccessKind.Role and > 0 and var kind } => $"iam:Attach{kind}Policy",
             KeyRequest => "iam:UpdateAccessKey",
             _ => "iam:CreateAccessKey",
         });
         return from arn in identities
-               from action in PolicyAction.DenyOnly["iam"].Prepend(first)
+               from action in PolicyAction.IamWrites.Prepend(first)
                select new Demand(action, arn);
     }
 

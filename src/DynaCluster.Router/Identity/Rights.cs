@@ -54,6 +54,9 @@ public static class Rights
         .Where(static one => one.Value.Service == "dax" || one.Key == one.Value.Operation)
         .ToFrozenDictionary(static one => one.Value.Operation, static one => one.Value with { IsOfDax = true });
 
+    private static readonly FrozenDictionary<string, Permit> s_iam = PolicyAction.DenyOnly["iam"].Select(IamRow)
+        .ToFrozenDictionary(static permit => permit.Operation, StringComparer.Ordinal);
+
     /// <summary>By the name of an operation, or the path of a gRPC method.</summary>
     public static IReadOnlyDictionary<string, Permit> All => s_all;
 
@@ -66,6 +69,20 @@ public static class Rights
         => new(Find(operation) ?? s_all[$"{Package}Items/{operation}"]);
 
     internal static Permit OfDax(string method) => s_dax[method];
+
+    /// <returns>Null if the IAM API does not have the action.</returns>
+    internal static Permit? OfIam(string action) => s_iam.GetValueOrDefault(action);
+
+    /// <summary>An action of the IAM API needs the permission of the operator method that does its work.</summary>
+    private static Permit IamRow(PolicyAction action) => Row(action.Name, action.Name["iam:".Length..] switch
+    {
+        "CreateAccessKey" => Needing(s_secretChange, "dynacluster:CreateKey"),
+        "DeleteAccessKey" => Needing(s_secretChange, "dynacluster:DeleteKey"),
+        "UpdateAccessKey" => s_secretChange with { Scope = PermitScope.Open }, // its status decides the method
+        "ListAccessKeys" or "GetAccessKeyLastUsed" => Needing(s_secretRead, "dynacluster:ListKeys"),
+        _ when PolicyAction.IamWrites.Contains(action) => Needing(s_secretChange, "dynacluster:ChangeAccess"),
+        _ => Needing(s_secretRead, "dynacluster:ListAccess"),
+    }, Resources).Permit;
 
     private static Declaration[] ItemOperations() =>
     [
@@ -167,6 +184,9 @@ public static class Rights
         Scaling("TagResource", s_change, WholeRequest),
         Scaling("UntagResource", s_change, WholeRequest),
         Row("sts:AssumeRole", s_session with { Scope = PermitScope.Resource }, Resources, StsPrefix),
+        Row(
+            "sts:AssumeRoleWithWebIdentity", s_session with { Scope = PermitScope.Resource, IsUnsigned = true },
+            Resources, StsPrefix),
         Row("sts:GetSessionToken", s_session, Resources, StsPrefix),
         Row("sts:GetCallerIdentity", s_open, Resources, StsPrefix),
 
@@ -261,8 +281,7 @@ public static class Rights
         Operator("Access/RotateKeyring", s_secretChange, WholeRequest),
         Bridged("Access/CreateKey", s_secretChange, Part<CreateKeyRequest>(static key
             => new CreateKeyRequest(key) { Secret = "" })),
-        Bridged("Access/ChangeAccess", s_secretChange, Part<AccessChange>(static change
-            => new AccessChange { Action = change.Action, Record = change.Record, Removed = change.Removed })),
+        Bridged("Access/ChangeAccess", s_secretChange, Part<AccessChange>(WithoutSecrets)),
         Operator("Access/ExportIdentities", s_secretRead with { Category = AuditCategory.Notable }, Resources),
         Operator("Access/ImportIdentities", s_secretChange, Part<IdentityExport>(static all => new IdentityExport
         {
@@ -270,6 +289,17 @@ public static class Rights
             Keys = { all.Keys.Select(static key => new ExportedKey { User = key.User, KeyId = key.KeyId }) },
         })),
     ];
+
+    /// <summary>A provider's files are public, but an operator may have sent a private key by mistake.</summary>
+    private static AccessChange WithoutSecrets(AccessChange change)
+    {
+        static string Hide(string file) => file.Length > 0 ? "..." : "";
+        AccessChange shown = change.Clone();
+        shown.Keys.Clear();
+        shown.Record?.SigningKeys = Hide(shown.Record.SigningKeys);
+        shown.Record?.Authority = Hide(shown.Record.Authority);
+        return shown;
+    }
 
     private static FilterSpecification? WithoutValues(FilterSpecification? filter)
     {

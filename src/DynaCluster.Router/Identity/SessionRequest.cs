@@ -4,11 +4,12 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Policies.Documents;
+using DynaCluster.Router.Requests;
 using Microsoft.AspNetCore.Http;
 
 namespace DynaCluster.Router.Identity;
 
-/// <summary>The validated parameters of AssumeRole or GetSessionToken. Absent ones are null.</summary>
+/// <summary>The validated parameters of a request for temporary credentials. Absent ones are null.</summary>
 internal sealed partial record SessionRequest(IQueryCollection Fields)
 {
     private const int ArnLengthMax = 2048;
@@ -21,6 +22,7 @@ internal sealed partial record SessionRequest(IQueryCollection Fields)
 
     public string? ExternalId => Fields["ExternalId"];
 
+    public string? WebIdentityToken => Fields["WebIdentityToken"];
     public string? Policy => Fields["Policy"];
 
     public int? DurationSeconds { get; private init; }
@@ -38,10 +40,15 @@ internal sealed partial record SessionRequest(IQueryCollection Fields)
         + @"|Tags(\.member\.\d+\.(Key|Value))?|TransitiveTagKeys)\z")]
     private static partial Regex RoleParameter { get; }
 
-    public static Outcome<SessionRequest> Of(IQueryCollection fields, bool isOfRole)
+    [GeneratedRegex(@"\A(RoleArn|RoleSessionName|WebIdentityToken|Policy|PolicyArns(\.member\.\d+\.arn)?)\z")]
+    private static partial Regex WebIdentityParameter { get; }
+
+    public static Outcome<SessionRequest> Of(IQueryCollection fields, Permit permit)
     {
+        bool isOfRole = permit.Actions.Count > 0;
+        Regex own = permit.IsUnsigned ? WebIdentityParameter : isOfRole ? RoleParameter : CommonParameter;
         if (fields.FirstOrDefault(field => field.Value.Count > 1
-            || !(CommonParameter.IsMatch(field.Key) || (isOfRole && RoleParameter.IsMatch(field.Key))))
+            || !(own.IsMatch(field.Key) || CommonParameter.IsMatch(field.Key)))
             is { Key: { } unknown })
         {
             return ApiErrors.StsInvalid(
@@ -67,9 +74,14 @@ internal sealed partial record SessionRequest(IQueryCollection Fields)
                 ? ApiErrors.StsInvalid(
                     $"DurationSeconds must be from {Limits.SessionSecondsMin} to {Limits.SessionSecondsMax}.")
             : isOfRole && request.CheckRole() is { } reason ? ApiErrors.StsInvalid(reason)
+            : permit.IsUnsigned && request.WebIdentityToken is not { Length: >= 4 and <= Limits.WebTokenLengthMax }
+                ? ApiErrors.StsInvalid($"WebIdentityToken must have 4 to {Limits.WebTokenLengthMax} characters.")
             : request.CheckPolicy() is { } invalid ? invalid
             : request;
     }
+
+    /// <summary>Without the fields, so that no log gets a token.</summary>
+    public override string ToString() => SessionName;
 
     private string? CheckRole()
         => RoleArn is not { Length: <= ArnLengthMax } || PrincipalName.Parse(RoleArn)?.Kind != PrincipalKind.Role

@@ -17,6 +17,8 @@ internal static class RequestMeter
 
     private static readonly Counter<long> s_forwarded = s_meter.Counter<long>(MetricList.ForwardedRequests);
 
+    private static readonly Counter<long> s_exchanges = s_meter.Counter<long>(OperationMetricList.TokenExchanges);
+    private static readonly Counter<long> s_fetches = s_meter.Counter<long>(OperationMetricList.KeyFetches);
     private static readonly string[] s_writes = $"{RequestLabels.Writes}|{RequestLabels.Statements}".Split('|');
 
     public static void Record(string operation, ApiError? error, TimeSpan duration)
@@ -30,6 +32,12 @@ internal static class RequestMeter
 
     public static void RecordForwarded(string region, string outcome)
         => s_forwarded.Add(1, new("region", region), new("outcome", outcome));
+
+    public static void RecordExchange(ApiError? error)
+        => s_exchanges.Add(1, new KeyValuePair<string, object?>("outcome", error?.Type ?? RequestLabels.Ok));
+
+    public static void RecordFetch(string provider, bool isOk)
+        => s_fetches.Add(1, new("provider", provider), new("outcome", isOk ? RequestLabels.Ok : RequestLabels.Failed));
 
     private static string OutcomeOf(ApiError? error) => error switch
     {

@@ -46,6 +46,9 @@ public sealed record Permit(
     /// stranger stored then would take effect later.</summary>
     public bool IsAboutSecrets { get; init; }
 
+    /// <summary>It has a token in place of a signature, and checks that itself.</summary>
+    public bool IsUnsigned { get; init; }
+
     /// <summary>No user calls it: its service checks the certificate of the calling region.</summary>
     public bool IsByCertificate { get; init; }
 

@@ -3,6 +3,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Policies.Documents;
 using DynaCluster.Policies.Evaluation;
+using DynaCluster.Protocol;
 using DynaCluster.Telemetry.Audit;
 using Google.Protobuf;
 
@@ -19,6 +20,9 @@ public sealed partial class RequestAccess
 
     /// <summary>The key id of the temporary credentials that the request was given, for the audit log.</summary>
     internal string? IssuedKeyId { get; set; }
+
+    /// <summary>The holder of the valid token that the request presents, for the audit log.</summary>
+    internal WebIdentity? TokenHolder { get; set; }
 
     /// <summary>A rejection that the caller gets in a field of a successful response, for the audit log.</summary>
     internal ApiError? RefusalInResponse { get; set; }
@@ -51,7 +55,7 @@ public sealed partial class RequestAccess
         }
     }
 
-    private static string ReasonOf(ApiError error)
+    private string ReasonOf(ApiError error)
         => error == ApiErrors.MissingSignature ? "not signed"
             : error == ApiErrors.UnknownKey ? "unknown or disabled key"
             : error == ApiErrors.WrongSignature ? "wrong secret, or request modified in transit"
@@ -59,11 +63,16 @@ public sealed partial class RequestAccess
             : error == ApiErrors.DaxInClearText ? "DAX without TLS"
             : error == ApiErrors.AccessManagementNeedsTls ? "access management over HTTP without TLS"
             : error == ApiErrors.AccessManagementNeedsAuthentication ? "access management over HTTP without --auth on"
+            : error == ApiErrors.WebIdentityNeedsTls ? "web identity token without TLS"
+            : error == ApiErrors.WebTokenExpired ? "web identity token expired"
+            : error.Type == ApiErrors.WebTokenInvalidType ? "invalid web identity token"
+            : error.Type == ApiErrors.ProviderUnreachableType ? "provider unreachable"
             : error == ApiErrors.SessionExpired ? "session expired"
             : error == ApiErrors.SessionRevoked ? "session revoked"
             : error.Type == ApiErrors.AccessDeniedType ? "not allowed by its policy"
             : error.Code == ErrorCode.SignatureTime ? "signature expired or clock skew"
             : error.Code == ErrorCode.SignatureScope ? "another region or service"
+            : permit.IsUnsigned ? "invalid or throttled request with a web identity token"
             : "malformed signature";
 
     private static AuditIdentity IdentityOf(Principal principal) => new(principal.Kind switch
@@ -89,7 +98,18 @@ public sealed partial class RequestAccess
             return;
         }
 
-        AuditIdentity identity = Caller is null ? new AuditIdentity("Unknown") : IdentityOf(Caller.Principal);
+        AuditIdentity identity = Caller is not null ? IdentityOf(Caller.Principal)
+            : TokenHolder is null ? new AuditIdentity("Unknown")
+            : new AuditIdentity("WebIdentityUser")
+            {
+                PrincipalId = $"{TokenHolder.Provider}:{TokenHolder.Audience}:{TokenHolder.Subject}",
+                UserName = TokenHolder.Subject,
+            };
+        if ((Caller?.Session?.WebIdentity ?? TokenHolder) is { } web)
+        {
+            identity = identity with { WebIdentity = (web.Provider, web.Subject) };
+        }
+
         string[] resources =
             [.. _resources?.Select(static one => one.Arn).Where(static arn => arn != "*").Distinct() ?? []];
         Audit.Add(new AuditEvent(

@@ -56,6 +56,8 @@ public sealed class RouterContext
     /// <summary>The buckets of imports and exports; null if the server has none.</summary>
     public IBuckets? Buckets { get; init; }
 
+    public ProviderNetwork ProviderNetwork { get; init; } = ProviderNetwork.Sockets;
+
     /// <summary>This node is a storage node or has --archive.</summary>
     public bool HasArchive { get; init; } = true;
 
@@ -199,6 +201,9 @@ public sealed record RouterOptions
 
     /// <summary>The ARNs of the customer managed keys that stand for the master key, with * and ?.</summary>
     public IReadOnlyList<string> KmsKeys { get; init; } = [];
+
+    /// <summary>The server's data ends with its process.</summary>
+    public bool IsEphemeral { get; init; }
 
     /// <summary>Rejects the requests that DynamoDB rejects although they have a correct result here.</summary>
     public bool IsStrict { get; init; }

@@ -1,15 +1,18 @@
 using System.Text.Json;
+using DynaCluster.Router.Providers;
 
 namespace DynaCluster.Server.Browser;
 
 /// <summary>Serves the web console's files, which are embedded in the binary and contain no user data.</summary>
-internal sealed class ConsoleFiles(string region, Func<bool> asksForCredentials)
+internal sealed class ConsoleFiles(string region, Func<bool> asksForCredentials, ProviderDirectory providers)
 {
     private const string Folder = "/console";
 
     private const string Policy =
-        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src 'self'; "
-        + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
+        "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; "
+        + "frame-ancestors 'none'; require-trusted-types-for 'script'; connect-src 'self'";
+
+    private readonly ConsoleSignIn _signIn = new(providers);
 
     /// <summary>Health checks may accept text/html, too: only browsers name XHTML.</summary>
     public static bool Takes(HttpRequest request)
@@ -31,6 +34,10 @@ internal sealed class ConsoleFiles(string region, Func<bool> asksForCredentials)
                 return Task.CompletedTask;
             case Folder + "/settings.json":
                 return WriteSettingsAsync(context);
+            case Folder + "/provider.json":
+                return _signIn.WriteEndpointsAsync(context);
+            case Folder + "/" when context.Request.Query.ContainsKey("code"):
+                return WriteReturnPageAsync(response);
             case var path:
                 return WriteFileAsync(response, path == Folder + "/" ? path + "index.html" : path ?? "");
         }
@@ -57,6 +64,13 @@ internal sealed class ConsoleFiles(string region, Func<bool> asksForCredentials)
         await file.CopyToAsync(response.Body);
     }
 
+    /// <summary>Only the page that a provider returns to may call the providers.</summary>
+    private async Task WriteReturnPageAsync(HttpResponse response)
+    {
+        response.Headers.ContentSecurityPolicy = string.Join(' ', [Policy, .. await _signIn.TokenOriginsAsync()]);
+        await WriteFileAsync(response, Folder + "/index.html");
+    }
+
     /// <summary>What the page needs to sign, and the Host that arrives here, which a proxy may have changed.</summary>
     private async Task WriteSettingsAsync(HttpContext context)
     {
@@ -66,6 +80,7 @@ internal sealed class ConsoleFiles(string region, Func<bool> asksForCredentials)
         json.WriteString("region", region);
         json.WriteBoolean("asksForCredentials", asksForCredentials());
         json.WriteString("host", context.Request.Headers.Host.ToString());
+        _signIn.WriteChoices(json);
         json.WriteEndObject();
     }
 }

@@ -163,6 +163,7 @@ public static class Roles
         ErrorStyle = options.ErrorStyle,
         SlowRequestTime = options.SlowRequestTime,
         KmsKeys = options.Security.KmsKeys ?? (options.IsEphemeral || options.Local is not null ? ["*"] : []),
+        IsEphemeral = options.IsEphemeral,
         IsStrict = options.HasStrictValidation,
         Origins = new PageOrigins(options.Origins),
     };

@@ -68,7 +68,7 @@ public static class DynamoListener
 
         if (options.HasConsole)
         {
-            ConsoleFiles files = new(options.Region, () => endpoint.Gate?.Mode == AuthMode.On);
+            ConsoleFiles files = new(options.Region, () => endpoint.Gate?.Mode == AuthMode.On, endpoint.Providers);
             app.Use((context, next)
                 => ConsoleFiles.Takes(context.Request) ? files.ServeAsync(context) : next(context));
         }

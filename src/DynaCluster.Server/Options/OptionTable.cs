@@ -99,7 +99,8 @@ public static class OptionTable
             + "loopback addresses, for example https://app.example.com, or file:// for desktop applications.");
 
     public static readonly OptionDefinition Console =
-        new("console", "MODE", "Whether the HTTP port serves the web console and the calls of dyna: on or off. "
+        new("console", "MODE", "Whether the HTTP port serves the web console, the IAM API and the calls of dyna: "
+            + "on or off. "
             + "Default: on.");
 
     public static readonly OptionDefinition Region =

@@ -21,7 +21,7 @@ internal static class EntryFormat
     public const byte Format = 1;
 
     /// <summary>This build's reader version. It can read every entry whose minimum reader is not higher.</summary>
-    public const byte Reader = 11;
+    public const byte Reader = 12;
 
     /// <summary>
     /// The minimum reader for the schema of a table with a bulk import in progress. An older version would treat the

@@ -19,7 +19,7 @@ public enum AuditCategory
 }
 
 /// <summary>Who made a request, in CloudTrail's terms.</summary>
-/// <param name="Type">Root, IAMUser, AssumedRole, AWSService or Unknown.</param>
+/// <param name="Type">Root, IAMUser, AssumedRole, WebIdentityUser, AWSService or Unknown.</param>
 public sealed record AuditIdentity(string Type)
 {
     public string? Arn { get; init; }
@@ -33,12 +33,15 @@ public sealed record AuditIdentity(string Type)
     /// <summary>The ARN of a session's role.</summary>
     public string? IssuerArn { get; init; }
 
+    /// <summary>The issuer and the subject of a web identity token, or of the token that a session came from.</summary>
+    public (string Provider, string Subject)? WebIdentity { get; init; }
+
     /// <summary>The part of the cluster, or the other region, that made the request.</summary>
     public string? InvokedBy { get; init; }
 }
 
 /// <summary>One line of the audit log. It must never contain items, keys of items, or secrets.</summary>
-/// <param name="Service">dynamodb, sts or dynacluster.</param>
+/// <param name="Service">dynamodb, sts, iam or dynacluster.</param>
 /// <param name="Name">The operation.</param>
 public sealed record AuditEvent(AuditCategory Category, AuditIdentity Identity, string Service, string Name)
 {

@@ -72,7 +72,15 @@ internal sealed class AuditLine(AuditEvent entry, DateTimeOffset time)
             null or "index" => "AWS::DynamoDB::Table",
             _ => null,
         },
-        [_, _, "iam", ..] => "AWS::IAM::Role",
+        [_, _, "iam", _, _, var path] => path.Split('/')[0] switch
+        {
+            "user" => "AWS::IAM::User",
+            "group" => "AWS::IAM::Group",
+            "role" => "AWS::IAM::Role",
+            "policy" => "AWS::IAM::ManagedPolicy",
+            "oidc-provider" => "AWS::IAM::OIDCProvider",
+            _ => null,
+        },
         _ => null,
     };
 
@@ -87,6 +95,7 @@ internal sealed class AuditLine(AuditEvent entry, DateTimeOffset time)
         Write(json, "accessKeyId", identity.AccessKeyId);
         Write(json, "userName", identity.UserName);
         Write(json, "invokedBy", identity.InvokedBy);
+        Write(json, "identityProvider", identity.IssuerArn is null ? identity.WebIdentity?.Provider : null);
         if (identity.IssuerArn is { } issuer)
         {
             json.WriteStartObject("sessionContext");
@@ -94,6 +103,16 @@ internal sealed class AuditLine(AuditEvent entry, DateTimeOffset time)
             json.WriteString("type", "Role");
             json.WriteString("arn", issuer);
             json.WriteEndObject();
+            if (identity.WebIdentity is var (provider, subject))
+            {
+                json.WriteStartObject("webIdFederationData");
+                json.WriteString("federatedProvider", provider);
+                json.WriteStartObject("attributes");
+                json.WriteString($"{provider}:sub", subject);
+                json.WriteEndObject();
+                json.WriteEndObject();
+            }
+
             json.WriteEndObject();
         }
 

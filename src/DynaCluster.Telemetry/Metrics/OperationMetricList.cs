@@ -2,11 +2,12 @@ using static DynaCluster.Telemetry.Metrics.MetricKind;
 
 namespace DynaCluster.Telemetry.Metrics;
 
-/// <summary>The part of <see cref="MetricList"/> that describes versions, recovery points and rewinds.</summary>
+/// <summary>The part of <see cref="MetricList"/> that describes versions, recovery points, rewinds and web identities.
+/// </summary>
 public static class OperationMetricList
 {
     public static IReadOnlyList<MetricDefinition> All
-        => [BuildInfo, RecoveryPointAge, RecoveryPointLimit, RewoundItems];
+        => [BuildInfo, RecoveryPointAge, RecoveryPointLimit, RewoundItems, TokenExchanges, KeyFetches];
 
     public static MetricDefinition BuildInfo { get; } = new(
         Gauge, "dynacluster.build.info", "{node}", "Always 1. The label has the version and the commit.", "version");
@@ -26,4 +27,12 @@ public static class OperationMetricList
     {
         IsObserved = true,
     };
+
+    public static MetricDefinition TokenExchanges { get; } = new(
+        Counter, "dynacluster.web_identity.exchanges", "{request}",
+        "Web identity tokens that were checked. The outcome is ok, or the name of the error.", "outcome");
+
+    public static MetricDefinition KeyFetches { get; } = new(
+        Counter, "dynacluster.web_identity.fetches", "{request}",
+        "Attempts to fetch a provider's signing keys. The outcome is ok or failed.", "provider", "outcome");
 }

@@ -9,7 +9,7 @@ internal static class DenyRoutes
         AssumeRole CreateKey DisableKey EnableKey DeleteKey ChangeAccess RequireCredentials RotateKeyring
         ExportIdentities ImportIdentities RestoreIdentities RotateDataKeys TakeOverArchive AddRegion RemoveRegion
         RejoinRegion InviteRegion AcceptInvitation Hello Deliver Sync Digest Versions ReplicaPolicy Forward
-        CallGateway PromoteTable DiscardTable
+        CallGateway PromoteTable DiscardTable AssumeRoleWithWebIdentity
         """;
 
     /// <summary>They concern the cluster, the caller or a bulk operation, and name no table. DaxDenyTests covers the

@@ -31,6 +31,7 @@ public sealed class TenantTests(PolicyServer server)
     private const string Open = """
         DescribePartitions GetCallerIdentity GetSessionToken Hello Deliver Sync Digest Versions Forward DescribeKey
         ReplicaPolicy CallGateway Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
+        AssumeRoleWithWebIdentity
         """;
 
     /// <summary>The first two read no items. ConsoleOperationTests and JournalPermissionTests cover them.</summary>

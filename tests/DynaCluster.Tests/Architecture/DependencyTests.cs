@@ -62,6 +62,7 @@ public sealed class DependencyTests
         ["DotNext.Net.Cluster"] = ["Consensus"],
         ["RocksDB"] = ["Storage"],
         ["Cronos"] = ["Capacity"],
+        ["Microsoft.IdentityModel.JsonWebTokens"] = ["Router"],
         ["YamlDotNet"] = ["Router"],
         ["AWSSDK.Kinesis"] = ["Server"],
         ["AWSSDK.S3"] = ["Archive"],

@@ -44,8 +44,8 @@ public sealed class FolderTests
             "Metering", "Messages", "Json", "Parameters", "Owners", "Requests", "Items", "Ranges", "Batches",
             "Transactions", "Codecs", "PartiQl", "Tags", "ResourcePolicies", "Tables", "TimeToLive", "GlobalTables",
             "Streams", "Vectors",
-            "Imports", "Recovery", "AutoScaling", "Insights", "Kinesis", "Identity", "BulkPuts", "Forwarding", "Http",
-            "Grpc", "Dax", "Seeding", Root,
+            "Imports", "Recovery", "AutoScaling", "Insights", "Kinesis", "Providers", "Identity", "Iam", "BulkPuts",
+            "Forwarding", "Http", "Grpc", "Dax", "Seeding", Root,
         ],
         ["DynaCluster.Replication"] =
             ["Telemetry", "Links", "Receiving", "Comparing", "Sync", "Owners", "Shipping", "Services", Root],

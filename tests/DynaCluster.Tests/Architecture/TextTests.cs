@@ -16,7 +16,7 @@ public sealed partial class TextTests
 
     /// <summary>Dates, hashes of commits, and words that compare with a day before.</summary>
     [GeneratedRegex(
-        @"(?<!API version |/|""Version"": "")\b20\d\d-\d\d-\d\d\b"
+        @"(?<!API version |/|""Version"": ""|Version = "")\b20\d\d-\d\d-\d\d\b"
         + @"|\b(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]* "
         + @"(\d\d?, )?20\d\d\b|\b(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{7,40}\b"
         + @"|\b(yesterday|the day before|measured again|again measured|earlier (build|version|commit|run|figure)s?)\b")]

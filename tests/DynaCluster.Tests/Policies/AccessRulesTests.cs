@@ -284,7 +284,9 @@ public sealed class AccessRulesTests
         AccessBed target = new(seed: 2);
         Assert.Null(target.Apply(export));
         Assert.Null(target.Apply(export));
-        static AccessRecord WithoutTime(AccessRecord record) => new(record) { ChangedAtMs = 0 };
+
+        // A session generation is a time too after an import, which ends earlier sessions.
+        static AccessRecord WithoutTime(AccessRecord record) => new(record) { ChangedAtMs = 0, SessionGeneration = 0 };
         Assert.Equal(_bed.Records.Select(WithoutTime), target.Records.Select(WithoutTime));
         Assert.Equal(_bed.Identities.Users, target.Identities.Users);
     }

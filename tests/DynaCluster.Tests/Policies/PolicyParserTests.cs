@@ -72,7 +72,7 @@ public sealed class PolicyParserTests
     [InlineData("", "A resource must be")]
     [InlineData("arn:aws:dynamodb:table/orders", "A resource must be")]
     [InlineData(Tables + "${aws:username", "A policy variable has no closing brace")]
-    [InlineData(Tables + "${www.amazon.com:user_id}", "The policy variable ${www.amazon.com:user_id} is not supported")]
+    [InlineData(Tables + "${saml:sub}", "The policy variable ${saml:sub} is not supported")]
     [InlineData(Tables + "${dynamodb:LeadingKeys}", "The policy variable ${dynamodb:LeadingKeys} is not supported")]
     [InlineData(Tables + "${aws:TagKeys}", "The policy variable ${aws:TagKeys} is not supported")]
     [InlineData(Tables + "${aws:username, nobody}", "The default value of a policy variable")]

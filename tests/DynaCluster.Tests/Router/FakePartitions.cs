@@ -167,6 +167,13 @@ internal sealed class FakePartitions : IPartitionChannel
             return Refusal(stale);
         }
 
+        if (request.Identity is { } identity)
+        {
+            return Apply(own => new AccessRules(own, now, _random).Apply(identity)) is { } rejection
+                ? Refusal(rejection)
+                : new CatalogResponse();
+        }
+
         if (request.ResourcePolicy is { } policy)
         {
             Outcome<string> revision = new AccessRules(edit, now, _random).ChangeResourcePolicy(policy);
@@ -204,7 +211,7 @@ internal sealed class FakePartitions : IPartitionChannel
     }
 
     private static CatalogResponse Refusal(ApiError error) => CatalogResponse.Failed(
-        new RequestError { Fate = RequestFate.Refused, Type = error.Type, Message = error.Message });
+        new() { Fate = RequestFate.Refused, Type = error.Type, Message = error.Message, Code = (uint)error.Code });
 
     /// <summary>The recovery window starts at once, as if the first base copy had.</summary>
     private Outcome<TableDefinition> Protect(CatalogEdit edit, ProtectTableChange change)

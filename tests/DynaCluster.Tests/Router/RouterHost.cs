@@ -42,6 +42,9 @@ internal sealed class RouterHost
             Random = new Random(2),
             Memory = Memory,
             Buckets = buckets,
+            ProviderNetwork = new(
+                (host, token) => Providers.ResolveAsync(host, token),
+                (addresses, port, token) => Providers.ConnectAsync(addresses, port, token)),
             Log = log ?? NullLogger.Instance,
         };
         _door = new DynamoEndpoint(
@@ -53,6 +56,10 @@ internal sealed class RouterHost
     public FakeTimeProvider Time { get; } = new(DateTimeOffset.FromUnixTimeMilliseconds(1_700_000_000_123));
 
     public FakePartitions Partitions { get; }
+
+    /// <summary>By default, no provider can be reached.</summary>
+    public ProviderNetwork Providers { get; set; } = new(
+        static (_, _) => throw new IOException("no network"), static (_, _, _) => throw new IOException("no network"));
 
     public MemoryBudget Memory { get; }
 

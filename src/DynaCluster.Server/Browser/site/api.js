@@ -5,7 +5,9 @@ const PATIENCE_MS = 30_000 // longer than the server's own deadline
 const BATCH_TRIES = 8
 export const BATCH_ITEMS = 25
 
-/** @type {{ region: string, asksForCredentials: boolean, host: string, key?: AccessKey }} */
+/**
+ * @type {{ region: string, asksForCredentials: boolean, host: string, providers: SignInProvider[], key?: AccessKey }}
+ */
 export const session = await (await fetch('settings.json')).json()
 if (session.asksForCredentials) session.key = await recallKey().catch(() => undefined)
 
@@ -28,6 +30,9 @@ export const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
 
 /** @type {Set<(error: Error) => void>} Each is called when a request gets no response. */
 export const noResponseListeners = new Set()
+
+/** @type {Set<() => void>} Each is called when the server reports that the session has expired. */
+export const expiryListeners = new Set()
 
 let serverAheadMs = 0
 
@@ -56,6 +61,7 @@ async function call(service, target, request) {
   }
   if (response.ok) return answer
   const name = answer.__type?.split('#').pop() ?? `HTTP ${response.status}`
+  if (name === 'ExpiredTokenException') for (const listener of expiryListeners) listener()
   const message = advice(name, response.status) ?? answer.message ?? answer.Message ?? name
   throw Object.assign(new Error(message), { name })
 }

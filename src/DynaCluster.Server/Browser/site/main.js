@@ -1,11 +1,12 @@
 // The frame around all pages.
 import { html, render, useLayoutEffect, useState } from './library.js'
-import { session } from './api.js'
+import { expiryListeners, session } from './api.js'
 import { Button } from './forms.js'
 import { HealthBanner } from './health.js'
 import { Lazy, Links } from './parts.js'
 import { useRoute } from './route.js'
-import { SignIn, signOut } from './sign-in.js'
+import { forgetKey } from './sign.js'
+import { SignIn, returnFromProvider, signOut } from './sign-in.js'
 
 const HOME = { title: 'Tables', load: async () => (await import('./tables.js')).Tables }
 /** `detail` loads the page of one table or node. @type {Map<string, { title: string, load: View, detail?: View }>} */
@@ -22,13 +23,24 @@ const PAGES = new Map([
   ['access', { title: 'Access', load: async () => (await import('./access.js')).Access }],
 ])
 
+const signInProblem = await returnFromProvider()
+
 function Frame() {
   const { path: [name = 'tables', ...path], query } = useRoute()
   const [key, setKey] = useState(session.key)
+  const [problem, setProblem] = useState(signInProblem)
   const { title, load } = PAGES.get(name) ?? HOME
   const detail = path[0] && PAGES.get(name)?.detail
   const subject = detail ? path[0] : title
   const isOpen = key || !session.asksForCredentials
+  useLayoutEffect(() => {
+    expiryListeners.add(() => {
+      setProblem(new Error('Your session has expired. Sign in again to continue on the same page.'))
+      session.key = undefined
+      setKey(undefined)
+      forgetKey()
+    })
+  }, [])
   useLayoutEffect(() => {
     document.title = `${subject} · DynaCluster`
     document.querySelector('main')?.focus({ preventScroll: true })
@@ -38,11 +50,11 @@ function Frame() {
       <img src="icon.svg" alt="" width="24" height="24" /><strong>DynaCluster</strong>
       ${isOpen && html`<${Links} label="Pages" base="#/" pages=${PAGES} current=${name} />`}
       <span class="end quiet">${session.region}</span>
-      ${key && html`<code>${key.id}</code><${Button} onClick=${signOut}>Sign out<//>`}
+      ${key && html`<code>${key.label ?? key.id}</code><${Button} onClick=${signOut}>Sign out<//>`}
     </header>
     ${isOpen && html`<${HealthBanner} />`}
     <main tabindex="-1">
-      ${!isOpen ? html`<${SignIn} done=${setKey} />` : html`
+      ${!isOpen ? html`<${SignIn} done=${setKey} problem=${problem} />` : html`
         ${!detail && html`<h1>${title}</h1>`}
         <${Lazy} key=${[name, subject, !detail].join()} load=${detail || load} path=${path} query=${query} />`}
     </main>`

@@ -1,8 +1,10 @@
 // Signing in and out.
 import { html } from './library.js'
 import { dynamo, isDenial, session } from './api.js'
-import { Field, Form } from './forms.js'
+import { Choice, Field, Form } from './forms.js'
+import { Problem } from './parts.js'
 import { forgetPreferences } from './preferences.js'
+import { beginSignIn, finishSignIn, roleName } from './provider-sign-in.js'
 import { forgetKey, keepKey, makeKey } from './sign.js'
 
 const tabs = new BroadcastChannel('sign-out')
@@ -15,8 +17,27 @@ export async function signOut() {
   location.reload()
 }
 
-/** @param {{ done: (key: AccessKey) => void }} props */
-export function SignIn({ done }) {
+/** @returns {Promise<Error | undefined>} Why a sign-in through a provider has failed. */
+export async function returnFromProvider() {
+  try {
+    const key = await finishSignIn()
+    if (key) await keepKey(key)
+    session.key = key ?? session.key
+  } catch (error) {
+    return /** @type {Error} */ (error)
+  }
+}
+
+/** @param {{ provider: SignInProvider }} props */
+const ProviderForm = ({ provider }) => html`<section>
+  <${Form} act=${(/** @type {Fields} */ { role }) => beginSignIn(provider, role)}><div class="row">
+    <${Choice} label="Role" name="role" options=${new Map(provider.roles.map((arn) => [arn, roleName(arn)]))} />
+    <button class="primary">Sign in with ${new URL(provider.issuer).host}</button>
+  </div><//>
+</section>`
+
+/** @param {{ done: (key: AccessKey) => void, problem?: Error }} props */
+export function SignIn({ done, problem }) {
   /** @param {Fields} fields */
   async function signIn({ id, secret, token }) {
     session.key = await makeKey(id.trim(), secret.trim(), token.trim())
@@ -32,7 +53,9 @@ export function SignIn({ done }) {
         Browsers can sign requests only over HTTPS or on localhost. Open the console at such an address.
       </p>`
   }
-  return html`<h1>Sign in</h1><section>
+  return html`<h1>Sign in</h1><${Problem} error=${problem} />
+  ${session.providers.map((provider) => html`<${ProviderForm} key=${provider.issuer} provider=${provider} />`)}
+  <section>
     <${Form} act=${signIn}><div class="row">
       <${Field} label="Access key ID" name="id" autocomplete="username" size="26" required />
       <${Field} label="Secret access key" name="secret" type="password" autocomplete="current-password" size="42"

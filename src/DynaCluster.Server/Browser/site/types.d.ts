@@ -14,7 +14,9 @@ type Tone = 'good' | 'warn' | 'bad'
 /** An IAM action and its resource. Without a resource, a permission on any resource is enough. */
 type Permission = [action: string, resource?: string]
 type Needs = Permission | { all: Permission[] } | { any: Permission[] }
-type AccessKey = { id: string, secret: CryptoKey, token?: string }
+type AccessKey = { id: string, secret: CryptoKey, token?: string, label?: string }
+/** `roles` are ARNs. */
+type SignInProvider = { issuer: string, clientId: string, roles: string[] }
 
 /** `path` holds the parts of the URL that follow the page's name. */
 type PageProps = { path: string[], query: Fields }

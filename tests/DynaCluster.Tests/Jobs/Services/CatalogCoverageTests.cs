@@ -25,6 +25,7 @@ public sealed class CatalogCoverageTests
         [CatalogRecord.ScalingActivities] = ScalingActivityRecords.Descriptor,
         [CatalogRecord.UsageState] = UsageState.Descriptor,
         [CatalogRecord.Usage] = TableUsage.Descriptor,
+        [CatalogRecord.Iam] = IdentityName.Descriptor,
     };
 
     [Fact]

@@ -98,12 +98,14 @@ internal sealed class GateBed : IDisposable
     public string? Admit(HttpRequest call, bool isConfidential = true)
         => Gate.AdmitCall(call.HttpContext, Rights.Find(call.Path)!, isConfidential)?.Type;
 
-    public async Task<DoorAnswer> SendAsync(HttpRequest request)
+    public Task<DoorAnswer> SendAsync(HttpRequest request) => SendAsync(_door, request);
+
+    public static async Task<DoorAnswer> SendAsync(DynamoEndpoint endpoint, HttpRequest request)
     {
         HttpResponse response = request.HttpContext.Response;
         using MemoryStream sent = new();
         response.Body = sent;
-        await _door.HandleAsync(request.HttpContext);
+        await endpoint.HandleAsync(request.HttpContext);
         await response.BodyWriter.FlushAsync();
         return new DoorAnswer(response.StatusCode, sent.ToArray(), response.Headers);
     }
