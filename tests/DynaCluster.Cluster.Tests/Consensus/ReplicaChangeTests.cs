@@ -13,9 +13,6 @@ public sealed class ReplicaChangeTests
     /// <summary>A learner that stands still is still added soon after: it may miss ten times as much.</summary>
     private const int LagMax = 100;
 
-    /// <summary>So many large rows are more than a log keeps for a voter that is away.</summary>
-    private const int LargeRows = 320;
-
     private static readonly TimeSpan s_silence = TimeSpan.FromSeconds(3);
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -105,8 +102,7 @@ public sealed class ReplicaChangeTests
         CounterHistory history = new(table, door, Keys);
         int leader = await trio.LeaderAsync();
         int away = HostTrio.All.First(node => node != leader);
-        await trio.KillAsync(away);
-        await trio.FillAsync(table, LargeRows);
+        await trio.LeaveBehindAsync(away, table);
         using CancellationTokenSource stop = new();
         Task load = history.RunAsync(Readers, stop.Token);
         await trio.StartAsync(away, failPoint: null);

@@ -12,9 +12,6 @@ public sealed class ReplicaFailPointTests
     private const int Keys = 16;
     private const int Readers = 2;
 
-    /// <summary>So many large rows are more than a log keeps for a voter that is away.</summary>
-    private const int LargeRows = 320;
-
     [Theory(Explicit = true)]
     [InlineData(FailPoint.SnapshotChunkWritten, 1)]
     [InlineData(FailPoint.SnapshotChunkWritten, 5)]
@@ -30,8 +27,7 @@ public sealed class ReplicaFailPointTests
         CounterHistory history = new(table, door, Keys);
         int leader = await trio.LeaderAsync();
         int away = HostTrio.All.First(node => node != leader);
-        await trio.KillAsync(away);
-        await trio.FillAsync(table, LargeRows);
+        await trio.LeaveBehindAsync(away, table);
         using CancellationTokenSource stop = new();
         Task load = history.RunAsync(Readers, stop.Token);
         await trio.LaunchAsync(away, $"{point}:kill:{reached}");

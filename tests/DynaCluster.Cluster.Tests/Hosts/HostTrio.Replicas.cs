@@ -13,6 +13,9 @@ internal sealed partial class HostTrio
     private const int LargeRowBytes = 190 * 1024;
     private const int Fillers = 4;
 
+    /// <summary>So many large rows are more than a log keeps for a voter that is away.</summary>
+    private const int LargeRows = 320;
+
     /// <summary>The same line to several nodes.</summary>
     public Task TellAsync(IEnumerable<int> nodes, string line)
         => Task.WhenAll(nodes.Select(node => ControlAsync(node, line)));
@@ -47,8 +50,22 @@ internal sealed partial class HostTrio
         }
     }
 
+    /// <summary>Kills a voter, and writes until it can only catch up from a snapshot.</summary>
+    public async Task LeaveBehindAsync(int away, RowTable table)
+    {
+        int[] others = [.. All.Where(node => node != away)];
+        await KillAsync(away);
+        await FillAsync(table, LargeRows);
+        foreach (int node in others)
+        {
+            // A log is truncated only after its state has been flushed, which takes a while on a busy machine.
+            await UntilAsync($"node {node} to truncate its log", async () =>
+                await TryControlAsync(node, $"log-start {Group}") is not ("" or "0"));
+        }
+    }
+
     /// <summary>Writes so many large rows of 190 KiB, each a new one with an index entry as large.</summary>
-    public Task FillAsync(RowTable table, int rows)
+    private Task FillAsync(RowTable table, int rows)
         => Task.WhenAll(Enumerable.Range(0, Fillers).Select(async filler =>
         {
             long begin = TimeProvider.System.GetTimestamp();

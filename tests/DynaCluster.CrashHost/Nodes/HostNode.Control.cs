@@ -1,5 +1,6 @@
 using System.Globalization;
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Logs;
 using DynaCluster.Node.Hosting;
 
 namespace DynaCluster.CrashHost.Nodes;
@@ -31,6 +32,8 @@ public sealed partial class HostNode
             case "want":
                 _places.SetWanted(group, numbers);
                 return "";
+            case "log-start":
+                return GroupLog.StartIndex(_store, group).ToString(CultureInfo.InvariantCulture);
             case "status":
                 return Describe(_host.Replicas.FirstOrDefault(replica => replica.Identity.Group == group));
             default:
