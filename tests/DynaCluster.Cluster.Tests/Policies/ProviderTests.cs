@@ -58,10 +58,20 @@ public sealed class ProviderTests : IDisposable
         Assert.All(
             [.. WebToken.Split('.')[1..], session.Secret],
             secret => Assert.DoesNotContain(secret, string.Concat(Lines()) + server.Output));
+    }
+
+    [Fact(Explicit = true)]
+    public async Task A_provider_that_cannot_be_reached_shows_in_the_metrics()
+    {
+        await using ServerProcess server = await _site.StartAsync("--auth", "on");
+        using TestIssuer down = new($"127.0.0.1:{FreePorts.Take()}");
+        await DynaAsync($"providers create {down.Url} --audience {TestIssuer.Audience}");
+        await Assert.ThrowsAsync<HttpRequestException>(() => StsClient.AssumeWithTokenAsync(
+            server.Endpoint, "app", down.Sign(down.Claims(TimeProvider.System.GetUtcNow()))));
         using HttpClient http = new();
-        Assert.Matches(
-            "web_identity_exchanges_total{.*outcome=\"InvalidIdentityToken\"} 1",
-            await http.GetStringAsync(new Uri(server.Admin + "/metrics"), Token));
+        string metrics = await http.GetStringAsync(new Uri(server.Admin + "/metrics"), Token);
+        Assert.Matches("web_identity_exchanges_total{.*outcome=\"IDPCommunicationError\"} 1", metrics);
+        Assert.Matches($"web_identity_fetches_total{{(?=.*provider=\"{down.Name}\").*outcome=\"failed\"", metrics);
     }
 
     [Fact(Explicit = true)]

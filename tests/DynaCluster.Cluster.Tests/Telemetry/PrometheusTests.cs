@@ -27,6 +27,10 @@ public sealed class PrometheusTests : IAsyncLifetime
     private static readonly MetricDefinition[] s_kinesis =
         [MetricList.KinesisRecords, MetricList.KinesisBacklog, MetricList.KinesisLag];
 
+    /// <summary>They need a provider, so ProviderTests checks them.</summary>
+    private static readonly MetricDefinition[] s_webIdentity =
+        [OperationMetricList.TokenExchanges, OperationMetricList.KeyFetches];
+
     private static readonly string[] s_addedLabels = ["__name__", "job", "instance", "otel_scope_name"];
 
     private readonly SecureSite _site = new();
@@ -76,7 +80,8 @@ public sealed class PrometheusTests : IAsyncLifetime
                 PointInTimeRecoverySpecification = new() { PointInTimeRecoveryEnabled = true },
             });
             return (await prometheus.QueryAsync($"{MetricList.RecoveryVerifiedAge}")).Length > 0
-                && (await prometheus.QueryAsync($"{MetricList.ArchiveLag}")).Length > 0;
+                && (await prometheus.QueryAsync($"{MetricList.ArchiveLag}")).Length > 0
+                && (await prometheus.QueryAsync($"{OperationMetricList.RecoveryPointAge}")).Length > 0;
         });
         foreach (GraphDefinition graph in GraphList.All)
         {
@@ -91,7 +96,8 @@ public sealed class PrometheusTests : IAsyncLifetime
         }
 
         // StrongTableTests checks the metrics that need a stretch cluster.
-        await Assert.AllAsync(MetricList.All.Except([.. s_rare, .. s_kinesis, .. StrongMetricList.All]), async metric =>
+        MetricDefinition[] elsewhere = [.. s_rare, .. s_kinesis, .. s_webIdentity, .. StrongMetricList.All];
+        await Assert.AllAsync(MetricList.All.Except(elsewhere), async metric =>
         {
             JsonObject[] series = await prometheus.QueryAsync(
                 $"last_over_time({metric}{(metric.Kind == MetricKind.Histogram ? "_count" : "")}[5m])");
