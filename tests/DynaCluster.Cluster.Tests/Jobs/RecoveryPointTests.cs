@@ -72,6 +72,7 @@ public sealed class RecoveryPointTests : IDisposable
         [
             "--groups", "1", "--disk-reserve", "0", "--archive", _archive.Path, "--protect-new-tables",
             "--buckets", $"{folder.Path}/buckets", "--seed", Path.Combine(ServerBinary.Root, "samples", "seed"),
+            "--journal-interval", "1s",
         ]);
         using BackupClient client = new(server.Endpoint, new Uri(server.Grpc).Authority);
         await client.Sdk.ImportTableAsync(

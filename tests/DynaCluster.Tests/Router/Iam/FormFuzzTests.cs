@@ -1,4 +1,5 @@
 using System.Buffers.Text;
+using System.Collections.Concurrent;
 using System.Text;
 using DynaCluster.Processes;
 using DynaCluster.Router.Iam;
@@ -21,14 +22,25 @@ public sealed class FormFuzzTests
     ];
 
     [Fact]
-    public Task Mutations_cause_no_failure_and_no_session_from_an_altered_claim() => RunAsync(0);
+    public Task Mutations_cause_no_failure_and_no_session_from_an_altered_claim() => RunSeedsAsync(0, 1);
 
     [Fact(Explicit = true)]
-    public Task A_million_mutations_cause_no_failure_and_no_session_from_an_altered_claim() => Parallel.ForAsync(
-        1, 1 + (1_000_000 / RequestsOfSeed), TestContext.Current.CancellationToken,
-        static async (seed, _) => await RunAsync(seed));
+    public Task A_million_mutations_cause_no_failure_and_no_session_from_an_altered_claim()
+        => RunSeedsAsync(1, 1_000_000 / RequestsOfSeed);
 
-    private static async Task RunAsync(int seed)
+    private static async Task RunSeedsAsync(int first, int count)
+    {
+        ConcurrentBag<int> succeeded = [];
+        await Parallel.ForAsync(
+            first, first + count, TestContext.Current.CancellationToken,
+            async (seed, _) => await RunAsync(seed, succeeded));
+
+        // Harmless mutations of both kinds of form get through. They are rare, so one seed may have none.
+        Assert.Superset(new HashSet<int> { 2, 3 }, succeeded.ToHashSet());
+    }
+
+    /// <param name="succeeded">Receives the kind of each request that succeeds.</param>
+    private static async Task RunAsync(int seed, ConcurrentBag<int> succeeded)
     {
         Random random = new(seed);
         using IamBed bed = new();
@@ -39,7 +51,6 @@ public sealed class FormFuzzTests
             bed.Now, more: "`groups`:[`a`],`azp`:`web`,`https://aws.amazon.com/tags`:{`principal_tags`:{`a`:[`b`]}}");
         string token = issuer.Sign(claims);
         string[] forms = [.. IamActions.All.Select(static action => action.Name).Order().Select(FormOf)];
-        HashSet<int> succeeded = [];
         for (int i = 0; i < RequestsOfSeed; i++)
         {
             string? altered = i % 4 < 2 ? Alter(token, random) : null;
@@ -59,10 +70,11 @@ public sealed class FormFuzzTests
                 Assert.Equal("ann", reply["SubjectFromWebIdentityToken"]);
             }
 
-            succeeded.UnionWith(reply.Status == 200 ? [i % 4] : []);
+            if (reply.Status == 200)
+            {
+                succeeded.Add(i % 4);
+            }
         }
-
-        Assert.Superset(new HashSet<int> { 2, 3 }, succeeded); // harmless mutations of both kinds of form get through
     }
 
     private static string FormOf(string action) => IamBed.Form(
