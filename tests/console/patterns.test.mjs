@@ -96,17 +96,35 @@ test('an index is not offered for a deleted table, and gaps in the counts are na
   await server.call('DeleteTable', { TableName: 'gone' })
   const user = await open(t, 'patterns')
   await intercept(user, server, {
-    AccessPatterns: (report) => Object.assign(report,
-      { unreachableNodes: ['2'], uncountingNodes: ['3', '4'], hasHiddenTables: true, droppedRequests: '1200' }),
+    AccessPatterns: (report) => Object.assign(report, {
+      unreachableNodes: ['2'], uncountingNodes: ['3', '4'], lateNodes: ['5'], hasHiddenTables: true,
+      droppedRequests: '1200',
+    }),
     ResetPatterns: (response) => Object.assign(response, { unreachableNodes: ['2'] }),
   })
   await user.sees('Repeated Scan: gone (deleted)')
   assert.equal(await user.page.getByRole('button', { name: 'Create index' }).count(), 0)
-  const gaps = ['unreachable: 2.', 'do not count requests: 3, 4.', 'hide some tables', 'dropped 1,200 requests']
+  const gaps = [
+    'unreachable: 2.', 'do not count requests: 3, 4.', 'partial reset: 5.', 'hide some tables',
+    'dropped 1,200 requests',
+  ]
   for (const gap of gaps) await user.sees(gap)
   await user.press('Reset counts')
   await user.confirm('Reset')
   await user.sees('may have kept their counts: 2.')
+})
+
+test("the console's own requests are neither counted nor listed", async (t) => {
+  await server.table('browsed', { id: 'S' }, [{ id: { S: 'visible' } }])
+  await reset()
+  const user = await open(t, 'tables/browsed')
+  await user.sees('visible')
+  await server.call('GetItem', { TableName: 'browsed', Key: { id: { S: 'visible' } } })
+  await user.page.goto(`${server.endpoint}/console/#/tables/browsed/patterns`)
+  await hasOperations(grid(user, 'Patterns and their costs'), ['GetItem'])
+  await user.follow('Requests')
+  await user.sees('Live: ')
+  await hasOperations(grid(user, 'Requests').locator('tbody tr:nth-child(-n + 2)'), ['GetItem', 'PutItem'])
 })
 
 test('a server that records no requests says why', async (t) => {

@@ -6,15 +6,23 @@ namespace DynaCluster.Capacity.Patterns;
 /// <summary>The sums of the nodes' reports, for the tables and indexes that a caller may see.</summary>
 internal sealed class ClusterPatterns
 {
+    private readonly long _observedMs;
+
     /// <param name="isShown">Receives a table, and one of its indexes or an empty name.</param>
     public ClusterPatterns(IReadOnlyList<PatternReport> reports, Func<string, string, bool> isShown)
     {
         SinceMs = reports.Select(static one => one.SinceMs).DefaultIfEmpty().Max();
         KeysSinceMs = reports.Select(static one => one.KeysSinceMs).DefaultIfEmpty().Min();
+        _observedMs = reports.Select(static one => one.ObservedMs).Where(static ms => ms > 0)
+            .DefaultIfEmpty(long.MaxValue).Min();
         Patterns = [.. reports.SelectMany(static one => one.Patterns)
             .Where(one => isShown(one.Shape.Table, one.Shape.Index))
             .GroupBy(static one => one.Shape, static (_, same) => Sum([.. same]))];
-        Indexes = [.. reports.SelectMany(static one => one.Indexes).Where(one => isShown(one.Table, one.Index))
+
+        // The reads from before SinceMs may be lost, so writes count only on nodes that have no earlier requests.
+        Indexes = [.. reports.SelectMany(static report => report.Indexes, (report, use)
+                => report.ObservedMs < SinceMs ? new IndexUse(use) { WriteUnits = 0 } : use)
+            .Where(one => isShown(one.Table, one.Index))
             .GroupBy(static one => (one.Table, one.Index), static (_, same) => new IndexUse(same.First())
             {
                 IsRead = same.Any(static one => one.IsRead),
@@ -37,6 +45,9 @@ internal sealed class ClusterPatterns
     public IReadOnlyList<IndexUse> Indexes { get; }
 
     public IReadOnlyList<HottestKey> Keys { get; }
+
+    /// <summary>Whether a node was started or reset while another was already observing.</summary>
+    public bool IsLate(PatternReport report) => report.SinceMs > _observedMs;
 
     /// <summary>The patterns for a response: the highest first, with percentiles instead of their details.</summary>
     public IEnumerable<AccessPattern> Top(PatternOrder order, int limit, CatalogSnapshot catalog) => Patterns

@@ -36,7 +36,7 @@ internal sealed class PatternAdvisor(ClusterPatterns observed, CatalogSnapshot c
             .Concat(ofResources).OrderBy(static one => one.Kind);
     }
 
-    private static string Number(double value) => value.ToString("N0", CultureInfo.InvariantCulture);
+    private static string Number(double value) => value.ToString("#,0.#", CultureInfo.InvariantCulture);
 
     private static string Percent(long part, long whole)
         => string.Create(CultureInfo.InvariantCulture, $"{Math.Min(100, 100.0 * part / whole):0.#} %");
@@ -76,9 +76,10 @@ internal sealed class PatternAdvisor(ClusterPatterns observed, CatalogSnapshot c
             + $"({Percent(pattern.ItemsReturned, pattern.ItemsRead)}), for {Number(pattern.ReadUnits)} read units.";
         finding.UpdateTable = remedy?.UpdateTable ?? "";
         finding.Remedy = remedy?.Text ?? "Discarded items cost as much as returned ones. " + (isScan
-            ? "Write an attribute only to the items that match, and read them from a GSI that has it as its key."
-            : "Move the filtered attribute into the sort key of the table or of an index, and select it in the key "
-                + "condition.");
+            ? "Query a GSI instead, once for each alternative of an OR. Its key can be a top-level copy of the "
+                + "compared value, or an attribute that only the matching items have."
+            : "Select the filtered attribute in the key condition. Query an index that has it as its sort key, or "
+                + "move it into a sort key.");
         return finding;
     }
 
@@ -110,8 +111,9 @@ internal sealed class PatternAdvisor(ClusterPatterns observed, CatalogSnapshot c
         finding.Evidence = $"One partition key had about {Number(key.KeyRequests)} of {Number(key.Requests)} requests "
             + $"({Percent(key.KeyRequests, key.Requests)}).";
         finding.Remedy = "One leader serves all requests of a key. Spread its writes over several keys, for example "
-            + "with a suffix, and cache its reads. "
-            + $"`dyna hot-keys {key.Table}{(key.Index.Length > 0 ? " --index " + key.Index : "")}` shows the key.";
+            + "with a suffix, and cache its reads. " + (finding.IsTableDeleted
+                ? "To see the key, run `dyna hot-keys` before the table is deleted."
+                : $"`dyna hot-keys {key.Table}{(key.Index.Length > 0 ? " --index " + key.Index : "")}` shows the key.");
         return finding;
     }
 

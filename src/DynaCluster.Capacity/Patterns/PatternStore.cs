@@ -53,7 +53,7 @@ public sealed class PatternStore(CatalogView catalog, TimeProvider time)
         }
     }
 
-    internal void Reset() => _period = new Period(time.GetUtcNow().ToUnixTimeMilliseconds());
+    internal void Reset(long atMs) => _period = new Period(atMs) { ObservedMs = atMs };
 
     /// <summary>The most frequent patterns that fit into the query's bytes.</summary>
     internal PatternReport Read(PatternQuery query)
@@ -63,6 +63,7 @@ public sealed class PatternStore(CatalogView catalog, TimeProvider time)
         {
             IsOff = IsOff,
             SinceMs = period.SinceMs,
+            ObservedMs = Volatile.Read(ref period.ObservedMs),
             DroppedRequests = Volatile.Read(ref period.DroppedRequests),
             Indexes = { period.Indexes.Read().Where(one => query.Includes(one.Table)) },
         };
@@ -125,6 +126,11 @@ public sealed class PatternStore(CatalogView catalog, TimeProvider time)
                 Evict(period);
             }
 
+            if (period.ObservedMs == 0)
+            {
+                period.ObservedMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+            }
+
             period.Count++;
             return period.Patterns[id] = counters;
         }
@@ -155,6 +161,9 @@ public sealed class PatternStore(CatalogView catalog, TimeProvider time)
     private sealed class Period(long sinceMs)
     {
         public long DroppedRequests;
+
+        /// <inheritdoc cref="PatternReport.ObservedMs"/>
+        public long ObservedMs;
 
         public long SinceMs => sinceMs;
 

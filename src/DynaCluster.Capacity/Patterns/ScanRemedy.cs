@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using DynaCluster.Model;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using Google.Protobuf.Collections;
 
@@ -64,12 +65,20 @@ internal sealed record ScanRemedy(string Text)
             ? " No item has matched yet, so the types of its keys are unknown."
             : "";
         return new((table is null ? "Unless the table or an index has that partition key, create" : "Create")
-            + $" a GSI on {NamesOf(keys)}, and Query it instead. The table then rejects items in which such an "
-            + "attribute is empty or has another type." + Differences(scan, index: "") + obstacle)
+            + $" a GSI on {NamesOf(keys)}, and Query it instead. If such an attribute is empty, NULL or of another "
+            + "type, the table then rejects the write, and the index lacks the existing item."
+            + Differences(scan, index: "") + Consequences(table) + obstacle)
         {
             UpdateTable = obstacle.Length > 0 ? "" : Request(scan, table, keys).ToJsonString(),
         };
     }
+
+    private static string Consequences(TableDefinition? table)
+        => (table is { BillingMode: BillingMode.Provisioned }
+                ? " The index gets the table's current units and no auto scaling. If the table scales, turn on auto "
+                    + "scaling for the index too, or it can throttle the table's writes."
+                : "")
+            + (table?.IsGlobal() == true ? " The index is created in all regions of this global table." : "");
 
     private static string NamesOf(IEnumerable<KeyAttribute> keys)
         => string.Join(" and ", keys.Select(static key => key.Name));

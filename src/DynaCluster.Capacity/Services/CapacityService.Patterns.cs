@@ -41,6 +41,8 @@ public sealed partial class CapacityService
         Func<string, string, bool> isVisible = VisibilityOf(context, () => response.HasHiddenTables = true);
         ClusterPatterns observed =
             new(reports, (table, index) => IsOfApplication(catalog, table) && isVisible(table, index));
+        response.LateNodes.Add(nodes.Reached
+            .Where((_, at) => nodes.Answers[at].Patterns is var own && IsCounting(own) && observed.IsLate(own)));
         bool isComplete = response.UnreachableNodes.Count + response.UncountingNodes.Count == 0;
         if (isComplete && observed.Patterns.Count == 0 && MissingTable(request.Table) is { Length: > 0 } missing)
         {
@@ -62,8 +64,8 @@ public sealed partial class CapacityService
         ResetPatternsRequest request, ServerCallContext context)
     {
         await RefreshAsync(context.CancellationToken);
-        NodeAnswers nodes = await AskNodesAsync(
-            new CapacityRequest { Patterns = new() { Resets = true } }, context.CancellationToken);
+        PatternQuery reset = new() { Resets = true, ResetMs = _context.UnixMs };
+        NodeAnswers nodes = await AskNodesAsync(new CapacityRequest { Patterns = reset }, context.CancellationToken);
         return new ResetPatternsResponse { UnreachableNodes = { nodes.Unreachable } };
     }
 

@@ -92,7 +92,7 @@ public sealed class NodeCapacity
     {
         if (query.Resets)
         {
-            Patterns.Reset();
+            Patterns.Reset(query.ResetMs);
             Keys.Reset();
         }
 

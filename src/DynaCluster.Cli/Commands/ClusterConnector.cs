@@ -299,7 +299,7 @@ internal sealed partial class ClusterConnector
         && (refused.StatusCode is StatusCode.Unauthenticated or StatusCode.PermissionDenied
             || GrpcChannels.FindTlsFault(refused.Status.DebugException) is not null);
 
-    private static bool IsDeniedByPolicy(AdminException failure)
+    internal static bool IsDeniedByPolicy(AdminException failure)
         => failure.InnerException is RpcException { StatusCode: StatusCode.PermissionDenied } denied
             && ErrorCodes.Of(
                 uint.TryParse(denied.Trailers.GetValue("dyna-error-code"), out uint code) ? code : 0,

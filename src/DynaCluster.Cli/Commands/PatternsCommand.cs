@@ -104,7 +104,17 @@ internal sealed class PatternsCommand(CliContext context)
             Order = parsed.GetValue(_sort) ?? PatternOrder.Units,
             Limit = parsed.GetValue(_limit) ?? 0,
         };
-        AccessPatternsResponse response = await client.AccessPatternsAsync(request, token);
+        AccessPatternsResponse response;
+        try
+        {
+            response = await client.AccessPatternsAsync(request, token);
+        }
+        catch (AdminException denial) when (request.Table.Length == 0 && ClusterConnector.IsDeniedByPolicy(denial))
+        {
+            throw new CliException(
+                $"{denial.Message.TrimEnd('.')}. If you have that permission for one table, add --table.", denial);
+        }
+
         FindingKind[]? checkedKinds = parsed.GetResult(_check) is not { Implicit: false } ? null
             : parsed.GetValue(_check) is { Length: > 0 } chosen ? chosen
             : s_kinds;

@@ -22,8 +22,9 @@ internal sealed class PatternView(AccessPatternsResponse response, FindingKind[]
     public IEnumerable<string> Lines()
     {
         string period = $"since {JobView.Time(response.SinceMs)}";
+        string advice = Gaps().Any() ? "" : " Run your application against this server, and check its table names.";
         string[] summary = response.TotalRequests == 0
-            ? [$"No requests for items were counted {period}. Run your application against this server first."]
+            ? [$"No requests for items were counted {period}.{advice}"]
             : [$"Requests {period}: {Count(response.TotalRequests)}. Patterns: {Count(response.TotalPatterns)}."];
         return
         [
@@ -43,6 +44,7 @@ internal sealed class PatternView(AccessPatternsResponse response, FindingKind[]
         ["droppedRequests"] = response.DroppedRequests,
         ["unreachableNodes"] = Ids(response.UnreachableNodes),
         ["uncountingNodes"] = Ids(response.UncountingNodes),
+        ["lateNodes"] = Ids(response.LateNodes),
         ["hasHiddenTables"] = response.HasHiddenTables,
         ["patterns"] = Array(checkedKinds is null ? response.Patterns.Select(Json) : []),
         ["findings"] = Array(Findings.Select(static finding => new JsonObject
@@ -142,9 +144,16 @@ internal sealed class PatternView(AccessPatternsResponse response, FindingKind[]
                 + "--patterns off, or finish the upgrade.";
         }
 
+        if (response.LateNodes.Count > 0)
+        {
+            yield return $"{Subject("node", response.LateNodes)} missing the requests from before a restart or a "
+                + "partial reset. Run `dyna patterns --reset`, and then your application again.";
+        }
+
         if (response.HasHiddenTables)
         {
-            yield return "your policies hide some tables or indexes. Name a table with --table.";
+            yield return "your policies hide some tables or indexes. Use credentials that may scan them, or name "
+                + "another table with --table.";
         }
 
         if (response.DroppedRequests > 0)

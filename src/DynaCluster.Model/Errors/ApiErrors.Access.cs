@@ -106,7 +106,8 @@ public static partial class ApiErrors
 
     public static ApiError TooManyKeys(string user)
         => AccessLimitExceeded(
-            $"The user {user} has {Limits.KeysOfUserMax} access keys, which is the maximum. Delete one first.");
+            $"The user {user} has {Limits.KeysOfUserMax} access keys, which is the maximum. Delete one first; see "
+            + "`dyna keys list` and `dyna keys delete`.");
 
     public static ApiError KeyExists(string key)
         => ResourceInUse($"The access key {key} already exists with a different user or secret. Delete it first.");

@@ -56,7 +56,7 @@ function CapacityDialog({ table: latest, reload, close }) {
     </div>
     <p class="quiet">${wantsOnDemand
       ? 'Units are per second, and a maximum is optional. Auto scaling keeps its settings, but is inactive.'
-      : 'Units are per second. Where auto scaling is on, it can change them again.'}</p>
+      : 'Units are per second. Even outside the bounds of auto scaling, they stay until it next adjusts them.'}</p>
     ${groups}
     ${Boolean(table.Replicas?.length)
       && html`<${GlobalNote} replicas=${table.Replicas} wantsOnDemand=${wantsOnDemand} />`}

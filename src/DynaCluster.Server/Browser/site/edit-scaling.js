@@ -65,7 +65,7 @@ function ScalingDialog({ resource, isGlobal, reload, close }) {
   return html`<${Dialog} title="Auto scaling of ${index ? `the index ${index}` : table}" verb="Save" needs=${{ all }}
     act=${save} close=${close}>
     <p class="quiet">Each minute, the provisioned units are adjusted so that consumption stays near the target
-      ${' '}utilization. Units outside the bounds move into them at once. Cooldowns are kept.</p>
+      ${' '}utilization. When you save new bounds, the units move into them. Cooldowns are kept.</p>
     ${DIRECTIONS.map((direction) => html`<${DirectionFields} direction=${direction} bucket=${shown[direction]}
       draft=${drafts[direction]} change=${changer(direction)} />`)}
     ${isGlobal && html`<p class="notice warn">${'This is a global table. All regions share the scaling of writes, and '

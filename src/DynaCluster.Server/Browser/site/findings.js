@@ -32,14 +32,14 @@ function describeIndex(request) {
   ].join('; ')}`
 }
 
-/** @param {{ request: IndexCreation, done: () => void, close: () => void }} props */
-const CreateIndex = ({ request, done, close }) => html`<${Dialog} verb="Create index" close=${close}
+/** @param {{ request: IndexCreation, remedy: string, done: () => void, close: () => void }} props */
+const CreateIndex = ({ request, remedy, done, close }) => html`<${Dialog} verb="Create index" close=${close}
   title="Create the index ${indexIn(request).IndexName}?" needs=${['dynamodb:UpdateTable', request.TableName]}
   act=${() => dynamo('UpdateTable', request).then(done)}>
   <p><code>${describeIndex(request)}</code></p>
   <p>${`The index is filled from the items of ${request.TableName}, and then costs write units and space. `
     + 'Your application benefits only after you change it to Query the index.'}</p>
-  <p class="notice warn">The table will reject a write in which a key of the index is empty or has another type.</p>
+  <p class="notice warn">${remedy}</p>
   <${Folded} summary="UpdateTable request" content=${() => html`<pre>${JSON.stringify(request, null, 2)}</pre>`} />
 <//>`
 
@@ -70,7 +70,7 @@ export function Finding({ finding }) {
     </dl>
     ${created && html`<p class="good" role="status">${`The creation of ${created} has started. `}
       <a href="#/tables/${table}/indexes">Show its progress</a></p>`}
-    ${asked && html`<${CreateIndex} request=${asked} done=${() => setCreated(indexIn(asked).IndexName)}
-      close=${() => setAsked(null)} />`}
+    ${asked && html`<${CreateIndex} request=${asked} remedy=${finding.remedy}
+      done=${() => setCreated(indexIn(asked).IndexName)} close=${() => setAsked(null)} />`}
   </article>`
 }

@@ -60,6 +60,8 @@ export function Indexes({ table, reload }) {
   return html`
     <${DialogButton} look="primary" title="Create index" verb="Create" needs=${needs} act=${create}>
       <${IndexFields} index=${draft} change=${setDraft} isProvisioned=${isProvisioned} />
+      ${isProvisioned && html`<p class="quiet">${"The index starts without auto scaling, and too few write units can "
+        + "throttle the table's writes. Turn on its auto scaling on the Capacity tab."}</p>`}
     <//>
     <${Grid} label="Indexes" rows=${rows}
       empty="This table has no secondary indexes. An index lets you query items by a different key."

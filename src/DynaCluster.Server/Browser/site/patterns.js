@@ -22,7 +22,7 @@ const ORDERS = new Map([
 ])
 
 /** The reasons for which the report is incomplete. @param {AccessPatterns} report */
-function gapsOf({ unreachableNodes, uncountingNodes, hasHiddenTables, droppedRequests }) {
+function gapsOf({ unreachableNodes, uncountingNodes, lateNodes, hasHiddenTables, droppedRequests }) {
   const skipped = 'Their requests are missing, and unused indexes and hot keys are not checked.'
   return [
     unreachableNodes.length > 0
@@ -30,6 +30,8 @@ function gapsOf({ unreachableNodes, uncountingNodes, hasHiddenTables, droppedReq
         <a href="#/overview">Overview</a>.`,
     uncountingNodes.length > 0 && `These nodes do not count requests: ${uncountingNodes.join(', ')}. ${skipped} `
       + 'Remove --patterns off, or finish the upgrade.',
+    lateNodes.length > 0 && 'These nodes are missing the requests from before a restart or a partial reset: '
+      + `${lateNodes.join(', ')}. Reset the counts to start again on all nodes.`,
     hasHiddenTables && 'Your policies hide some tables or indexes.',
     Number(droppedRequests) > 0 && 'To bound their memory, the nodes have dropped '
       + `${countOf(droppedRequests, 'request')} of rare patterns. Check whether your attribute names contain data.`,
@@ -101,10 +103,12 @@ function Report({ table, query }) {
     ${!table && isDenial(answer.error) && html`<p>The Patterns tab of a table needs it only for that table.</p>`}`
   if (!report) return state
   const { patterns, totalPatterns, totalRequests } = report, since = `since ${dateTime(report.sinceMs)}`
+  const gaps = gapsOf(report)
+  const advice = gaps.length > 0 ? '' : ' Run your application against this server, and check its table names.'
   return html`${state}
     <div class="row">
       <span>${totalPatterns === 0
-        ? `No requests for items were counted ${since}. Run your application against this server first.`
+        ? `No requests for items were counted ${since}.${advice}`
         : `${countOf(totalRequests, 'request')} in ${countOf(totalPatterns, 'pattern')} ${since}.`}</span>
       <${Reset} reload=${answer.reload} report=${setNotReset} />
     </div>
@@ -112,7 +116,7 @@ function Report({ table, query }) {
       ${`These nodes were unreachable, and may have kept their counts: ${notReset.join(', ')}. `}
       Reset the counts again when they are back.
     </p>`}
-    ${gapsOf(report).map((gap) => html`<p class="notice warn">${gap}</p>`)}
+    ${gaps.map((gap) => html`<p class="notice warn">${gap}</p>`)}
     ${totalPatterns + report.totalFindings > 0 && html`<${Findings} report=${report} />`}
     ${totalPatterns > 0 && html`<section aria-label="Patterns"><h2>Patterns</h2>
       <div class="row">

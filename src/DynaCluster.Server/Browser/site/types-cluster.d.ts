@@ -88,7 +88,7 @@ type PatternFinding = {
 type AccessPatterns = {
   patterns: AccessPattern[], totalPatterns: number, totalRequests: Int64, findings: PatternFinding[],
   totalFindings: number, sinceMs: Int64, droppedRequests: Int64, unreachableNodes: Int64[], uncountingNodes: Int64[],
-  hasHiddenTables: boolean,
+  lateNodes: Int64[], hasHiddenTables: boolean,
 }
 type RecentRequest = RequestCosts & {
   number: Int64, timeMs: Int64, operation: string, tables: string[], shapes: PatternShape[], microseconds: Int64,

@@ -52,7 +52,7 @@ public sealed class PatternsCommandTests(MovingServer server) : IClassFixture<Mo
         => Assert.Contains(error, await server.DynaAsync(command, code));
 
     [Fact(Explicit = true)]
-    public async Task The_counts_of_all_nodes_are_added_and_a_node_that_is_missing_makes_a_check_incomplete()
+    public async Task The_counts_of_all_nodes_are_added_and_a_missing_or_restarted_node_makes_a_check_incomplete()
     {
         await using ServerTrio trio = await ServerTrio.StartAsync(Token);
         using TemporaryFolder folder = new();
@@ -77,6 +77,14 @@ public sealed class PatternsCommandTests(MovingServer server) : IClassFixture<Mo
         await trio.Nodes.KillAsync(2);
         Assert.Matches("node . is unreachable", await RunAsync(3, "--check"));
         Assert.Contains("not cleared everywhere", await RunAsync(1, "--reset"));
+
+        trio.Nodes.Start(2);
+        await trio.WaitUntilWholeAsync(Token);
+        await ScanAsync(table.Sdk, table.Name, times: 1);
+        Assert.Matches("node . is missing the requests from before a restart", await RunAsync(3, "--check"));
+        await RunAsync(0, "--reset");
+        await ScanAsync(table.Sdk, table.Name, times: 1);
+        Assert.Contains("No findings", await RunAsync(0, "--check"));
     }
 
     [Fact(Explicit = true)]

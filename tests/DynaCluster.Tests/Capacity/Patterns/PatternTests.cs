@@ -30,10 +30,9 @@ public sealed class PatternTests
         _catalog.Create(5, change: static table => table.GlobalIndexes.Add(
             [Index("by-state", "state", ProjectionType.All), Index("by-shop", "shop", ProjectionType.KeysOnly)]));
         _nodes = [new(_catalog.View, _time), new(_catalog.View, _time)];
-        Table = _catalog.View.Current.Find("tab")!.Schema;
     }
 
-    private TableSchema Table { get; }
+    private TableSchema Table => _catalog.View.Current.Find("tab")!.Schema;
 
     [Theory]
     [InlineData("a = :s", 10, 21, 10, FindingKind.RepeatedScan)]
@@ -86,6 +85,35 @@ public sealed class PatternTests
         ];
         Assert.Equal(remedy, string.Join(' ', words));
         Assert.Equal(5, (int)index["ProvisionedThroughput"]!["ReadCapacityUnits"]!);
+        Assert.Contains("turn on auto scaling for the index", finding.Remedy);
+    }
+
+    [Theory]
+    [InlineData(19, 0, 1, "KEYS_ONLY")]
+    [InlineData(20, 0, 1, null)]
+    [InlineData(9, 11, 2, "INCLUDE")]
+    [InlineData(9, 11, 3, "ALL")]
+    [InlineData(0, 0, 20, "INCLUDE")]
+    [InlineData(0, 0, 22, "ALL")]
+    public async Task A_new_index_stays_within_the_limits_of_indexes_and_projected_attributes(
+        int indexes, int attributesOfEach, int attributesRead, string? projection)
+    {
+        static IEnumerable<string> Names(int count) => Enumerable.Range(0, count).Select(static number => $"a{number}");
+        _catalog.Delete();
+        _catalog.Create(5, change: table => table.GlobalIndexes.Add(Names(indexes).Select(name =>
+        {
+            GlobalIndexDefinition index = Index(
+                $"by-{name}", "other", attributesOfEach > 0 ? ProjectionType.Include : ProjectionType.KeysOnly);
+            index.NonKeyAttributes.Add(Names(attributesOfEach));
+            return index;
+        })));
+        Scan("a0 = :s", change: scan
+            => scan.Projection = Plan(_request.Projection(string.Join(", ", Names(attributesRead)))));
+
+        PatternFinding finding = Assert.Single(await FindAsync());
+        Assert.Equal(projection is null, finding.Remedy.Contains("delete one first"));
+        Assert.Equal(projection, finding.UpdateTable.Length == 0 ? null : (string?)JsonNode.Parse(finding.UpdateTable)!
+            ["GlobalSecondaryIndexUpdates"]![0]!["Create"]!["Projection"]!["ProjectionType"]);
     }
 
     [Fact]
@@ -161,6 +189,37 @@ public sealed class PatternTests
         Flood(2 * Limits.PatternsMax, requests: 4);
         Assert.DoesNotContain((await ObserveAsync()).Patterns, static one => one.Shape.Kind == PatternKind.Scan);
         Assert.Equal("by-shop", Assert.Single(await FindAsync()).Index);
+    }
+
+    [Fact]
+    public async Task Writes_from_before_another_node_restarted_do_not_make_an_index_unused()
+    {
+        WriteIndexes(units: 100);
+        Restart(1);
+        Assert.Empty(await FindAsync());
+        WriteIndexes(units: 100);
+        Assert.Equal(2, (await FindAsync()).Count(static one => one.Evidence.Contains("cost 100 write units")));
+    }
+
+    [Theory]
+    [InlineData(false, 0, false)]
+    [InlineData(false, 1, true)]
+    [InlineData(true, 0, true)]
+    public async Task A_node_is_late_if_it_starts_after_a_reset_or_a_request_and_until_the_next_reset(
+        bool resets, int scans, bool isLate)
+    {
+        async Task<(bool, bool)> LateAsync()
+        {
+            (ClusterPatterns observed, PatternReport[] reports) = (await ObserveAsync(), await ReportAsync(new()));
+            return (observed.IsLate(reports[0]), observed.IsLate(reports[1]));
+        }
+
+        await ObserveAsync(resets);
+        Scan("a = :s", scans);
+        Restart(1);
+        Assert.Equal((false, isLate), await LateAsync());
+        await ObserveAsync(resets: true);
+        Assert.Equal((false, false), await LateAsync());
     }
 
     [Theory]
@@ -300,8 +359,16 @@ public sealed class PatternTests
     private Task<PatternReport[]> ReportAsync(PatternQuery query) => Task.WhenAll(_nodes.Select(async node
         => (await node.AnswerAsync(new() { Patterns = query }, TestContext.Current.CancellationToken))!.Patterns));
 
-    private async Task<ClusterPatterns> ObserveAsync(bool resets = false)
-        => new(await ReportAsync(new() { BytesMax = int.MaxValue, Resets = resets }), static (_, _) => true);
+    private async Task<ClusterPatterns> ObserveAsync(bool resets = false) => new(
+        await ReportAsync(
+            new() { BytesMax = int.MaxValue, Resets = resets, ResetMs = _time.GetUtcNow().ToUnixTimeMilliseconds() }),
+        static (_, _) => true);
+
+    private void Restart(int node)
+    {
+        _time.Advance(TimeSpan.FromSeconds(1));
+        _nodes[node] = new(_catalog.View, _time);
+    }
 
     private async Task<PatternFinding[]> FindAsync(bool isComplete = true)
         => [.. new PatternAdvisor(await ObserveAsync(), _catalog.View.Current, 0).Find(isComplete)];
