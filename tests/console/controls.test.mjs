@@ -44,7 +44,7 @@ test('an administrator may use the controls, and each names the permission that 
   await operator.press('Turn it on and keep 35 days')
   await operator.sees('See each version of an item')
   const from = Date.now()
-  await call(operator, 'PutItem', { TableName, Item: { id: { S: 'a' } } })
+  await dyna('query', "INSERT INTO orders VALUE {'id': 'a'}") // the console's own requests have no pattern
   const window = `${CONSOLE}/tables/orders/backups?from=${from}&to=${Date.now() + 1}`
 
   const user = await signIn(t, limited)
