@@ -38,6 +38,7 @@ for (const hand of HANDS) {
     await user.use(row.getByRole('checkbox'), 'Space')
     await user.press('Duplicate selected')
     await user.sees('Give the copy its own key.')
+    assert.equal(await user.page.getByRole('dialog').evaluate((one) => one.scrollWidth - one.clientWidth), 0)
     await user.looks('long-keys-editor')
   })
 
