@@ -61,7 +61,11 @@ public static partial class RegionRules
             DeleteMembers(global);
         }
 
-        if (!ownership.Equals(before.Global?.Ownership) || !MembersOf(global).SequenceEqual(MembersOf(before.Global)))
+        // A commit has raised the epoch already. Another step would make the members update a table that they have
+        // just shown as active.
+        bool isAdopted = table.IsStrong() && ownership.Epoch > before.Global?.Ownership?.Epoch;
+        if (!isAdopted && (!ownership.Equals(before.Global?.Ownership)
+            || !MembersOf(global).SequenceEqual(MembersOf(before.Global))))
         {
             (ownership.Epoch, ownership.Sealed) = (ownership.Epoch + 1, false);
         }

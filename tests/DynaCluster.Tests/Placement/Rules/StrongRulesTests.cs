@@ -30,6 +30,19 @@ public sealed class StrongRulesTests
     }
 
     [Fact]
+    public void A_table_that_is_active_after_its_conversion_is_not_updated_again_when_the_new_owner_responds()
+    {
+        Assert.Null(Us.Update(Change(ReplicaAction.Create, "eu", "ap")).Error);
+        RegionCatalog.Meet(_all);
+        Assert.True(Us.HandOver(HandoverStep.Seal) && Us.HandOver(HandoverStep.Commit));
+        Us.Settle();
+        ulong version = Us.Table!.Version;
+
+        RegionCatalog.Meet(_all);
+        Assert.Equal(version, Us.Table.Version);
+    }
+
+    [Fact]
     public void Without_a_stretch_cluster_the_error_says_how_to_start_one() => Assert.Contains(
         "--stretch us,eu,ap",
         RegionCatalog.Make("us", "eu", "ap")[0].Update(Change(ReplicaAction.Create, "eu", "ap")).Error?.Message);
