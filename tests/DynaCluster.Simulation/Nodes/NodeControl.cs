@@ -136,7 +136,7 @@ internal sealed class NodeControl : IAsyncDisposable
             new CatalogSource(ClusterId, Id, node.Seeds, Peer, () => Host.IsCatalogFresh)
             {
                 Load = () => node.SavedCatalog,
-                Save = copy => node.SavedCatalog = copy,
+                Save = copy => node.SavedCatalog = _cluster.Forms.HasStaleCatalogs ? node.SavedCatalog ?? copy : copy,
                 Locate = Runs.Guard.Exchange.Met.Locate,
             },
             Time, _events, _failed);

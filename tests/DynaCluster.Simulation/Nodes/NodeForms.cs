@@ -107,6 +107,9 @@ public sealed record NodeForms
     /// controller and several nodes.</summary>
     public bool HasFaultyNodes { get => field && HasController && Nodes > 1; init; }
 
+    /// <summary>Nodes never replace their saved copy of the catalog, as on a full disk.</summary>
+    public bool HasStaleCatalogs { get; init; }
+
     /// <summary>Each node has a second machine, which runs only copies of its disk.</summary>
     public bool HasCopies { get; init; }
 

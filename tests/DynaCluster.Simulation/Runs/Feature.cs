@@ -31,6 +31,8 @@ public sealed record Feature(string Option, string Description, Func<NodeForms, 
         Scripted,
         new("--faulty-nodes", "Add wrong clocks, hung disks, damaged stores and failed links.",
             static forms => forms.WithFaultyNodes()),
+        new("--stale-catalogs", "Let nodes restart with the first copy of the catalog that they saved.",
+            static forms => forms with { HasStaleCatalogs = true }),
     ];
 
     /// <summary>False if <see cref="RegionsRun"/> has no workload for the feature.</summary>
