@@ -136,7 +136,7 @@ internal sealed class NodeControl : IAsyncDisposable
             new CatalogSource(ClusterId, Id, node.Seeds, Peer, () => Host.IsCatalogFresh)
             {
                 Load = () => node.SavedCatalog,
-                Save = copy => node.SavedCatalog = _cluster.Forms.HasStaleCatalogs ? node.SavedCatalog ?? copy : copy,
+                Save = copy => node.SavedCatalog = CopyToKeep(node.SavedCatalog, copy),
                 Locate = Runs.Guard.Exchange.Met.Locate,
             },
             Time, _events, _failed);
@@ -199,6 +199,15 @@ internal sealed class NodeControl : IAsyncDisposable
         await Host.HandOverAsync(CancellationToken.None);
         await _tasks.DisposeAsync();
         _life.IsListening = false;
+    }
+
+    private CatalogCopy CopyToKeep(CatalogCopy? saved, CatalogCopy latest)
+    {
+        static GroupPlacement? Holders(CatalogCopy of) => of.Placements.FirstOrDefault(static one => one.Group == 0);
+        return _cluster.Forms.HasStaleCatalogs && saved is not null && Equals(Holders(saved), Holders(latest))
+            && saved.Nodes.Select(static node => node.Id).SequenceEqual(latest.Nodes.Select(static node => node.Id))
+            ? saved
+            : latest;
     }
 
     private NodeRuns CreateRuns(SimulatedNode node) => new(

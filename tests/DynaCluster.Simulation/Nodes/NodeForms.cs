@@ -107,7 +107,8 @@ public sealed record NodeForms
     /// controller and several nodes.</summary>
     public bool HasFaultyNodes { get => field && HasController && Nodes > 1; init; }
 
-    /// <summary>Nodes never replace their saved copy of the catalog, as on a full disk.</summary>
+    /// <summary>Nodes replace their saved copy of the catalog only if they need the new one to find the cluster.
+    /// </summary>
     public bool HasStaleCatalogs { get; init; }
 
     /// <summary>Each node has a second machine, which runs only copies of its disk.</summary>

@@ -31,7 +31,7 @@ public sealed record Feature(string Option, string Description, Func<NodeForms, 
         Scripted,
         new("--faulty-nodes", "Add wrong clocks, hung disks, damaged stores and failed links.",
             static forms => forms.WithFaultyNodes()),
-        new("--stale-catalogs", "Let nodes restart with the first copy of the catalog that they saved.",
+        new("--stale-catalogs", "Let nodes restart with an outdated copy of the catalog.",
             static forms => forms with { HasStaleCatalogs = true }),
     ];
 
