@@ -1,7 +1,7 @@
 using System.Globalization;
+using DynaCluster.Server.Listeners;
 using DynaCluster.Server.Logging;
 using DynaCluster.Server.Options;
-using DynaCluster.Telemetry.Metrics;
 using DynaCluster.Telemetry.Traces;
 using OpenTelemetry;
 using OpenTelemetry.Metrics;
@@ -101,7 +101,7 @@ internal sealed class OtlpExport : IDisposable
 
     private static void AddMetrics(MeterProviderBuilder metrics)
     {
-        metrics.AddMeter([.. MetricList.Meters]);
+        metrics.AddServerMetrics();
         if (Find("OTEL_METRICS_EXEMPLAR_FILTER") is null)
         {
             metrics.SetExemplarFilter(ExemplarFilterType.TraceBased);

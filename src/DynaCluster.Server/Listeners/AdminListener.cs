@@ -7,7 +7,6 @@ using DynaCluster.Protocol.Security;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
-using DynaCluster.Telemetry.Metrics;
 using DynaCluster.Telemetry.Traces;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
@@ -33,7 +32,7 @@ public static class AdminListener
         port.GiveTo(builder);
         builder.Services.AddOpenTelemetry().ConfigureResource(process => process.AddService("dynacluster"))
             .WithMetrics(metrics => metrics
-                .AddMeter([.. MetricList.Meters])
+                .AddServerMetrics()
                 .SetExemplarFilter(Spans.IsOn ? ExemplarFilterType.TraceBased : ExemplarFilterType.AlwaysOff)
                 .AddPrometheusExporter());
         WebApplication app = builder.Build();
