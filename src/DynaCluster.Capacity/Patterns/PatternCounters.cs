@@ -141,10 +141,11 @@ internal sealed class PatternCounters
 
         ReadOnlySpan<byte> filter = (scan.Condition ?? ByteString.Empty).Span;
         HashSet<string> used = [];
-        if (scan.Projection is { IsEmpty: false } projection)
+        ReadOnlySpan<byte> projection = (scan.Projection ?? ByteString.Empty).Span;
+        if (scan.IsCount || !projection.IsEmpty)
         {
             PlanAttributes.Collect(filter, used);
-            PlanAttributes.Collect(projection.Span, used);
+            PlanAttributes.Collect(projection, used);
         }
 
         FilterKeys keys = FilterKeys.Of(filter);

@@ -40,6 +40,9 @@ public sealed class RequestPart(PatternKind kind, TableSchema table)
 
     public ByteString? Projection { get; set; }
 
+    /// <summary>A Query or Scan that returns only the number of its items.</summary>
+    public bool IsCount { get; set; }
+
     public bool IsConsistent { get; set; }
 
     /// <inheritdoc cref="PatternDetails.FirstPages"/>
@@ -102,7 +105,7 @@ public sealed class RequestPart(PatternKind kind, TableSchema table)
     {
         isCut = false;
         if (KeyCondition is null && Condition is not { IsEmpty: false } && Update is not { IsEmpty: false }
-            && Projection is not { IsEmpty: false })
+            && Projection is not { IsEmpty: false } && !IsCount)
         {
             return 0;
         }
@@ -114,6 +117,10 @@ public sealed class RequestPart(PatternKind kind, TableSchema table)
             if (i == 0)
             {
                 WriteKeyCondition(ref text);
+            }
+            else if (i == 3 && IsCount)
+            {
+                text.Add("count(*)"u8);
             }
             else if ((i == 1 ? Condition : i == 2 ? Update : Projection) is { } plan)
             {

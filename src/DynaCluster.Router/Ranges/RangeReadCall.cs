@@ -72,7 +72,7 @@ internal sealed class RangeReadCall
         if ((Part = access.AddPart(Selection is null ? PatternKind.Scan : PatternKind.Query, Table)) is { } part)
         {
             (part.Global, part.Local, part.KeyCondition) = (Source.Global, Source.Local, Selection);
-            (part.Condition, part.Projection) = (Filter, Projection);
+            (part.Condition, part.Projection, part.IsCount) = (Filter, Projection, Select == RangeSelect.Count);
             (part.IsConsistent, part.IsFirstPage) = (Consistent, isFirstPage);
         }
 

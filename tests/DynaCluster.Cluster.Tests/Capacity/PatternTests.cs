@@ -29,6 +29,7 @@ public sealed class PatternTests(PolicyServer server)
             ("GetItem", $"{named},`Key`:{s_key},`ProjectionExpression`:`m.SECRET, l[424242]`", "Get l[?], m.?"),
             ("Query", $"{named},`IndexName`:`by-v`,`KeyConditionExpression`:`v = :s`,{Secret}", "Query by-v v = ?"),
             ("Scan", $"{named},`FilterExpression`:`contains(v, :s)`,{Secret}", "Scan contains(v, ?)"),
+            ("Scan", $"{named},`Select`:`COUNT`", "Scan count(*)"),
             ("BatchGetItem", $"`RequestItems`:{{`{table}`:{{`Keys`:[{s_key},{KeyOf("b")}]}}}}", "Get"),
             ("BatchWriteItem", $"`RequestItems`:{{`{table}`:[{{`PutRequest`:{{`Item`:{KeyOf("b")}}}}}]}}", "Write"),
             ("TransactGetItems", $"`TransactItems`:[{{`Get`:{{{named},`Key`:{s_key}}}}},"

@@ -89,6 +89,18 @@ public sealed class PatternTests
     }
 
     [Theory]
+    [InlineData("shop = :s", "Query the index by-shop")]
+    [InlineData("a = :s", "KEYS_ONLY")]
+    [InlineData("a = :s AND attribute_exists(b)", "\"NonKeyAttributes\":[\"b\"]")]
+    public async Task A_Scan_that_only_counts_needs_no_attributes_except_those_of_its_filter(
+        string filter, string remedy)
+    {
+        Scan(filter, change: static scan => scan.IsCount = true);
+        PatternFinding finding = Assert.Single(await FindAsync());
+        Assert.Contains(remedy, finding.Remedy + finding.UpdateTable);
+    }
+
+    [Theory]
     [InlineData(19, 0, 1, "KEYS_ONLY")]
     [InlineData(20, 0, 1, null)]
     [InlineData(9, 11, 2, "INCLUDE")]
