@@ -16,6 +16,9 @@ public sealed class LostQuorumTests : IDisposable
 {
     private const string Table = "transfers";
 
+    /// <summary>The upper half of group 1, which is the first of two groups.</summary>
+    private const string ChildHashes = "4000000000000000-7fffffffffffffff";
+
     private readonly SalvageSite _site = new();
 
     /// <summary>When each transfer was acknowledged; null if it was not.</summary>
@@ -51,7 +54,8 @@ public sealed class LostQuorumTests : IDisposable
         Assert.True(!isSurvivorBehind || _transfers.Any(one => one.Value is not null && !parts.Contains(one.Key)));
 
         report = await _site.SalvageAsync(folders[1..], $"--to archive --master-key {key}");
-        Assert.DoesNotContain("Writes to the hashes", report, StringComparison.Ordinal);
+        // Node 2 may have stopped before it created the log of the split's child, which then has no majority here.
+        Assert.DoesNotMatch($"Writes to the hashes (?!{ChildHashes})", report);
         parts = await RestoreAsync(report, key);
         Assert.All(parts, static transfer => Assert.Equal(2, transfer.Count()));
         Assert.DoesNotContain(_transfers, one => one.Value is not null && !parts.Contains(one.Key));
