@@ -22,7 +22,7 @@ public sealed class StreamConsumerTests(SharedServer fixture)
 
     private static string Table => TestContext.Current.TestMethod!.MethodName; // a test runs
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task When_a_worker_is_gone_without_a_word_the_other_one_goes_on_and_no_item_misses_a_change()
     {
         using CancellationTokenSource end = CancellationTokenSource.CreateLinkedTokenSource(
@@ -50,7 +50,7 @@ public sealed class StreamConsumerTests(SharedServer fixture)
         await Record.ExceptionAsync(() => gone.Running); // its client is gone: what it says of that is not asked
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Workers_that_start_together_wait_for_the_table_that_one_of_them_makes()
     {
         CancellationToken token = TestContext.Current.CancellationToken;

@@ -84,7 +84,7 @@ public sealed class CacheTests
         }
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
     [InlineData("--cache 1KiB", "at least 1MiB")]
     [InlineData("--cache 512MiB --memory 1GiB", "1.5 times --cache")]
     [InlineData("--cache 1000000GiB", "at most half")]

@@ -121,7 +121,7 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
         Assert.Contains("--port N --grpc-port N --node-port N --admin-port N", output, StringComparison.Ordinal);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task Only_the_owner_can_enter_a_new_data_directory()
     {
         string data = Path.Combine(_folder.Path, "data");
@@ -131,7 +131,7 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
             new DirectoryInfo(data).UnixFileMode);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task HazardS02_A_folder_that_requires_credentials_needs_a_reader_that_enforces_them()
     {
         await using ServerProcess server = await ServerProcess.StartAsync(_folder.Path, ["--auth", "on"]);

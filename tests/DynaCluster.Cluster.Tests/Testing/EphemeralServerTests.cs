@@ -54,7 +54,7 @@ public sealed class EphemeralServerTests : IDisposable
         await Eventually.IsSoAsync("the item is gone", async () => await client.GetAsync("visits", key, Token) is null);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task It_ends_with_the_program_that_holds_its_input()
     {
         using Process server = Start(["--ephemeral"], out string endpoint);

@@ -81,7 +81,8 @@ public sealed class DriverTests : IDisposable
         Assert.Equal(["first", "second"], await StartedAsync("nightly --resume"));
     }
 
-    [Theory]
+    [Theory(Explicit = true)]
+    [Trait("Suite", "properties")]
     [InlineData("ci", "fast")]
     [InlineData("check HEAD", "fast renamed untracked")]
     [InlineData("check HEAD~", "fast committed renamed untracked")]

@@ -32,7 +32,8 @@ public sealed class PausedPeerTests
         Assert.Equal(CallOutcome.Unavailable, (await pair.CallAsync(2)).Outcome);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public async Task A_peer_that_goes_on_is_reached_again()
     {
         await using LinkPair pair = await LinkPair.OpenAsync();

@@ -42,7 +42,8 @@ public sealed class SnapshotTransferTests
         Assert.Equal(second, await File.ReadAllBytesAsync(Path.Combine(bed.Target, "2"), Token));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public async Task A_node_that_ends_while_it_is_copied_from_is_no_fault_of_the_copy()
     {
         await using SnapshotBed bed = await SnapshotBed.OpenAsync();

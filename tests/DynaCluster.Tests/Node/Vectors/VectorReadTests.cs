@@ -12,7 +12,8 @@ public sealed class VectorReadTests
 {
     private static readonly float[] s_origin = [0, 0];
 
-    [Theory]
+    [Theory(Explicit = true)]
+    [Trait("Suite", "properties")]
     [InlineData(VectorDistance.Cosine)]
     [InlineData(VectorDistance.Euclidean)]
     [InlineData(VectorDistance.DotProduct)]
