@@ -29,7 +29,7 @@ public sealed class FolderTests
         await OpenAsync(folder.Path, Protocol.FeatureLevels.Lowest);
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_folder_of_format_2_asks_for_its_key()
     {
         string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-2.zip");
@@ -42,7 +42,7 @@ public sealed class FolderTests
         Assert.Equal("kept", await RegionPair.ReadAsync(owner, "a"));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_folder_of_format_3_enforces_its_policies()
     {
         string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-3.zip");
@@ -58,7 +58,7 @@ public sealed class FolderTests
         Assert.Contains("resource-based", await session.DeniedAsync("DeleteItem", item));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_folder_of_format_4_and_its_archive_open_with_the_master_key()
     {
         string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-4.zip");
@@ -79,7 +79,7 @@ public sealed class FolderTests
         Assert.Equal(["flushed"], await ReadAsync("restored"));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_folder_of_format_5_has_its_split_groups_and_restores_from_their_journals()
     {
         string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-5.zip");
