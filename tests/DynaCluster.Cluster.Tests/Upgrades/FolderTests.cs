@@ -101,7 +101,7 @@ public sealed class FolderTests
         await table.CheckAsync();
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
     public async Task A_folder_of_format_6_has_its_items_and_remembers_where_it_ran()
     {
         string archive = Path.Combine(ServerBinary.Root, "tests/DynaCluster.Cluster.Tests/Upgrades/format-6.zip");

@@ -260,7 +260,8 @@ public sealed class SplitTests
         Assert.Equal(1, await bed.CountOfAsync(SplitBed.Other));
     });
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void A_simulated_node_splits_under_faults()
     {
         RunReport report = SimulationRun.Run(1, NodeForms.Real with { Elastic = new() }, operations: 30);

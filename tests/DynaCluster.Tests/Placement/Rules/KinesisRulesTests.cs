@@ -66,7 +66,8 @@ public sealed class KinesisRulesTests
     public void Other_regions_do_not_inherit_a_destination()
         => Assert.Empty(SharedSettings.WithoutLocalFields(Change(KinesisStatus.Enabling, "a")).Kinesis);
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public void A_simulated_node_delivers_every_change_under_faults()
         => Assert.Empty(SimulationRun.Run(1, NodeForms.Real with { HasKinesis = true }, operations: 30).Findings);
 

@@ -40,7 +40,8 @@ public sealed class ProviderKeysTests : IDisposable
         Assert.Equal((Invalid, 2), (await TryAsync(_issuer), Fetches));
     }
 
-    [Fact]
+    [Fact(Explicit = true)]
+    [Trait("Suite", "properties")]
     public async Task HazardI1_Ten_thousand_tokens_of_other_issuers_cause_no_fetch()
     {
         string signature = _issuer.Sign("{}").Split('.')[2];
