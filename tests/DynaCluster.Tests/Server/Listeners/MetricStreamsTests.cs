@@ -53,6 +53,17 @@ public sealed class MetricStreamsTests : IDisposable
         Assert.Equal(Enumerable.Repeat(1L, 2000), _exporter.Sums);
     }
 
+    [Theory]
+    [InlineData("System.Runtime", "dotnet.gc.collections", 16)]
+    [InlineData("System.Runtime", "dotnet.exceptions", null)]
+    [InlineData("Microsoft.AspNetCore.Server.Kestrel", "kestrel.active_connections", null)]
+    public void Of_the_metrics_of_libraries_only_those_with_few_series_get_a_lower_limit(
+        string library, string name, int? limit)
+    {
+        using Meter meter = new(library);
+        Assert.Equal(limit, MetricStreams.LimitOf(meter.CreateCounter<long>(name))?.CardinalityLimit);
+    }
+
     private sealed class SumExporter : BaseExporter<Metric>
     {
         public List<long> Sums { get; } = [];
