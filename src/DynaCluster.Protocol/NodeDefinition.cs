@@ -64,6 +64,12 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that know the actions of access patterns.</summary>
     public const uint PatternsLevel = 21;
 
+    /// <summary>
+    /// The level of versions that keep claims to promotions and the ids of deleted access keys, hand a table's tokens
+    /// over, and apply a caller's denies to a rewind.
+    /// </summary>
+    public const uint ClaimsLevel = 22;
+
     public Evacuation Evacuation => Standing?.Evacuation ?? Evacuation.None;
 
     /// <summary>Whether replicas may be placed on the node.</summary>
