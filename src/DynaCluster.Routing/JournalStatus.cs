@@ -38,7 +38,18 @@ public sealed class JournalStatus
         .Where(total => total.Table == table).Sum(static total => total.Bytes);
 
     /// <returns>The error if a group knows that the time is inexact; otherwise null.</returns>
-    public ApiError? CheckExact(long timeMs, bool isExport)
+    public ApiError? CheckExact(long timeMs, bool isExport) => FindNearestExact(timeMs) is var (before, after)
+        ? ApiErrors.InexactRecoveryTime(isExport, before, after)
+        : null;
+
+    /// <returns>The error if a group knows that an end of a rewind's window is inexact; otherwise null.</returns>
+    public ApiError? CheckExact(RewindJob window)
+        => FindNearestExact(window.FromMs) is { } from ? ApiErrors.WindowInexact("start", from.BeforeMs, from.AfterMs)
+        : FindNearestExact(window.ToMs) is { } to ? ApiErrors.WindowInexact("end", to.BeforeMs, to.AfterMs)
+        : null;
+
+    /// <returns>Null if the time itself is exact.</returns>
+    private (long BeforeMs, long AfterMs)? FindNearestExact(long timeMs)
     {
         InexactInterval[] all = [.. _groups.SelectMany(static group => group?.Inexact ?? [])];
         InexactInterval? Find(long ms) => all.FirstOrDefault(
@@ -55,6 +66,6 @@ public sealed class JournalStatus
             after = HybridTime.Milliseconds(interval.High) + 1;
         }
 
-        return after == timeMs ? null : ApiErrors.InexactRecoveryTime(isExport, before, after);
+        return after == timeMs ? null : (before, after);
     }
 }

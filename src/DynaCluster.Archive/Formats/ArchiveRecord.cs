@@ -7,7 +7,8 @@ namespace DynaCluster.Archive.Formats;
 /// An item or a change in an archive file. Fields that a kind of file does not need are empty or 0. Little-endian:
 /// <code>log index i64 | commit time u64 | three lengths i32 | key | old image | new image</code>
 /// </summary>
-/// <param name="Key">The storage key without the table id. Journal files leave it out.</param>
+/// <param name="Key">The storage key without the table id. A journal file has the <see cref="LateStamp"/> in its place,
+/// because the images contain the key.</param>
 /// <param name="New">The encoded item; empty if it does not exist.</param>
 public readonly record struct ArchiveRecord(ReadOnlyMemory<byte> Key, ReadOnlyMemory<byte> New)
 {
@@ -18,6 +19,19 @@ public readonly record struct ArchiveRecord(ReadOnlyMemory<byte> Key, ReadOnlyMe
     public long Index { get; init; }
 
     public ulong Time { get; init; }
+
+    /// <summary>Of a record in a journal file: the time of the change's version timestamp, if that is after its commit
+    /// time. It is 0 otherwise, and in the files of versions that did not store it.</summary>
+    public ulong LateStamp
+    {
+        get => Key.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(Key.Span) : 0;
+        init
+        {
+            byte[] bytes = value == 0 ? [] : new byte[sizeof(ulong)];
+            _ = BinaryPrimitives.TryWriteUInt64LittleEndian(bytes, value); // 0 takes no space
+            Key = bytes;
+        }
+    }
 
     public int Length => HeaderBytes + Key.Length + Old.Length + New.Length;
 

@@ -106,7 +106,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
     {
         PointInTime point = RequiredPoint;
         using ChangeSorter sorter = new(space, static (earlier, later) => later with { Old = earlier.Old });
-        await foreach (ArchiveRecord change in ReadKeyedAsync(point, start, afterKey, token))
+        await foreach ((ArchiveRecord change, _) in ReadKeyedAsync(point, start, afterKey, token))
         {
             if (change.Time >= start && change.Time < point.Time)
             {
@@ -127,11 +127,11 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
     {
         PointInTime point = RequiredPoint with { ExactTimes = [start, end] };
         using ChangeSorter sorter = new(space, WindowChanges.Combine);
-        await foreach (ArchiveRecord change in ReadKeyedAsync(point, start, afterKey, token))
+        await foreach ((ArchiveRecord change, ulong lateStamp) in ReadKeyedAsync(point, start, afterKey, token))
         {
             if (change.Time >= start)
             {
-                sorter.Add(WindowChanges.Of(change, end));
+                sorter.Add(WindowChanges.Of(change, lateStamp, end));
             }
         }
 
@@ -144,7 +144,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
     /// <summary>Returns the changes of one key from a start time up to the point in time, in log order.</summary>
     public IAsyncEnumerable<ArchiveRecord> ReadHistoryAsync(
         ReadOnlyMemory<byte> key, ulong start, CancellationToken token)
-        => ReadKeyedAsync(RequiredPoint, start, default, token).Where(change
+        => ReadKeyedAsync(RequiredPoint, start, default, token).Select(static one => one.Change).Where(change
             => change.Time >= start && change.Time < RequiredPoint.Time && change.Key.Span.SequenceEqual(key.Span));
 
     private static ReadOnlyMemory<byte> KeyOf(ReadOnlySpan<byte> image, byte[] partitionName, byte[]? sortName)
@@ -162,7 +162,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
         ChangeSorter sorter = new(space, (earlier, later) => later.Time < point.Time ? later : earlier);
         try
         {
-            await foreach (ArchiveRecord change in ReadKeyedAsync(point, 0, afterKey, token))
+            await foreach ((ArchiveRecord change, _) in ReadKeyedAsync(point, 0, afterKey, token))
             {
                 ReadOnlyMemory<byte> image = change.Time < point.Time ? change.New : change.Old;
                 sorter.Add(new ArchiveRecord(change.Key, image.ToArray()) { Time = change.Time });
@@ -177,7 +177,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
         }
     }
 
-    private async IAsyncEnumerable<ArchiveRecord> ReadKeyedAsync(
+    private async IAsyncEnumerable<(ArchiveRecord Change, ulong LateStamp)> ReadKeyedAsync(
         PointInTime point, ulong start, ReadOnlyMemory<byte> afterKey, [EnumeratorCancellation] CancellationToken token)
     {
         byte[] partition = Encoding.UTF8.GetBytes(point.Table.PartitionKey.Name);
@@ -187,7 +187,7 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
             ReadOnlyMemory<byte> key = KeyOf((change.New.IsEmpty ? change.Old : change.New).Span, partition, sort);
             if (key.Span.SequenceCompareTo(afterKey.Span) > 0)
             {
-                yield return change with { Key = key };
+                yield return (change with { Key = key }, change.LateStamp);
             }
         }
     }

@@ -11,6 +11,9 @@ namespace DynaCluster.Cli.Commands;
 internal sealed class RewindCommand(CliContext context)
 {
     private const string Warning = "A rewind undoes every write in the window, including good ones.";
+    private const string Partial = "Some items are left alone, so transactions that wrote them may be only partly "
+        + "undone. Check those items with `dyna table history`, and repair them by hand.";
+
     private const string Repeated = "This window has been rewound, and is not rewound again.";
 
     private readonly BackupAction _action = new(context, isDestructive: true);
@@ -80,6 +83,7 @@ internal sealed class RewindCommand(CliContext context)
 
         RewindView view = ViewOf(parsed);
         await ShowAsync(session, window, view, token);
+        WarnIfPartial(view);
         context.Errors.WriteLine(view.IsDone ? Repeated
             : view.Pending == 0 ? "There is nothing to undo."
             : $"Nothing has been changed. {Warning} --list shows their keys.\nTo rewind, run this with the same "
@@ -100,15 +104,26 @@ internal sealed class RewindCommand(CliContext context)
             await RewindAsync(session, window, token);
         }
 
+        RewindView report = ViewOf(parsed);
         try
         {
-            await ShowAsync(session, window, ViewOf(parsed), token);
-            return CliExitCodes.Done;
+            await ShowAsync(session, window, report, token);
         }
         catch (AdminException e)
         {
             throw new CliException(
                 $"The rewind is complete, but its report is not. Run the command again. {e.Message}", e);
+        }
+
+        WarnIfPartial(report);
+        return CliExitCodes.Done;
+    }
+
+    private void WarnIfPartial(RewindView view)
+    {
+        if (view.LeavesItemsAlone)
+        {
+            context.Errors.WriteLine(Partial);
         }
     }
 

@@ -30,6 +30,8 @@ internal sealed class RewindView(TextWriter output, bool isJson)
 
     public long Pending => Count(ToRestore);
 
+    public bool LeavesItemsAlone => _counts.Keys.Any(static one => one.Outcome is not (ToRestore or Restored));
+
     public void Add(RewindPage page)
     {
         (IsDone, IsGlobal) = (IsDone || page.IsComplete, IsGlobal || page.IsGlobal);

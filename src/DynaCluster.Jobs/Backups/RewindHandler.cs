@@ -89,6 +89,7 @@ internal sealed class RewindHandler(JobContext context, ArchiveSources sources) 
             Key = UnsafeByteOperations.UnsafeWrap(key),
             Expected = UnsafeByteOperations.UnsafeWrap(change.New),
             Restored = UnsafeByteOperations.UnsafeWrap(change.Old),
+            Stamp = WindowChanges.LateStampOf(change),
         };
     }
 

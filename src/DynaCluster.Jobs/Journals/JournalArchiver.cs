@@ -113,6 +113,7 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
             Old = bytes[(newAt - record.OldImage.Encoded.Length)..newAt],
             Index = change.Index,
             Time = record.CommitTime,
+            LateStamp = record.Stamp.Time > record.CommitTime ? record.Stamp.Time : 0,
         };
     }
 

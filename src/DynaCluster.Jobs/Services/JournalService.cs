@@ -10,6 +10,7 @@ using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
+using DynaCluster.Routing;
 
 namespace DynaCluster.Jobs.Services;
 
@@ -28,9 +29,15 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
                 job.Table = new TableDefinition { Name = table.Name, Id = table.Id };
 
                 // An older leader of the catalog would take the job for a backup.
-                return context.Catalog.Current.Reaches(NodeDefinition.RewindLevel)
-                    ? new JobRequest { Begin = new BeginJob { Job = await FindSameAsync(job, token) ?? job } }
-                    : throw new ApiException(ApiErrors.NodesKnowNoRewinds);
+                ThrowIfAny(
+                    context.Catalog.Current.Reaches(NodeDefinition.RewindLevel) ? null : ApiErrors.NodesKnowNoRewinds);
+                Job? same = await FindSameAsync(job, token);
+                if (same is null)
+                {
+                    await CheckWindowAsync(table, job.Rewind, token);
+                }
+
+                return new JobRequest { Begin = new BeginJob { Job = same ?? job } };
             },
             token);
 
@@ -40,7 +47,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
             {
                 Job job = JobUpTo(0, await FindTableAsync(window.TableName, token));
                 job.Rewind = JobOf(window);
-                ThrowIfAny(RecoveryFacts.CheckRewind(job.Table, job.Rewind, context.Time.GetUtcNow()));
+                await CheckWindowAsync(job.Table, job.Rewind, token);
                 bool isComplete = await FindSameAsync(job, token) is { Phase: JobPhase.Completed };
                 await send(new RewindPage { IsGlobal = job.Table.IsGlobal(), IsComplete = isComplete });
                 (RewindPage page, int bytes) = (new(), 0);
@@ -98,6 +105,15 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
             && context.Catalog.Current.Find(name)?.Definition is { Status: not TableStatus.Deleting } table
             ? table
             : throw new ApiException(ApiErrors.BackupTableNotFound(name));
+    }
+
+    /// <summary>A group may learn only later that a time is inexact, so the journal's reader checks that again.
+    /// </summary>
+    private async Task CheckWindowAsync(TableDefinition table, RewindJob window, CancellationToken token)
+    {
+        ThrowIfAny(RecoveryFacts.CheckRewind(table, window, context.Time.GetUtcNow()));
+        RecoveryState recovery = context.Catalog.Current.Recovery;
+        ThrowIfAny((await JournalStatus.ReadAsync(context.Partitions, recovery, token)).CheckExact(window));
     }
 
     /// <summary>A window is not rewound twice. The second job would lack the tombstones of the first, and revive the

@@ -45,6 +45,11 @@ public static partial class ApiErrors
     public static ApiError JournalIncomplete(string table) => Validation(
         $"The first base copy of {table} is not complete. Retry when `dyna backup status` shows restorable times.");
 
+    /// <param name="edge">"start" or "end".</param>
+    public static ApiError WindowInexact(string edge, long beforeMs, long afterMs) => Validation(
+        $"The clocks of the nodes disagreed at the {edge} of the window, so a rewind could undo part of a transaction. "
+        + $"Move the {edge} to one of the nearest exact times, {TimeText(beforeMs)} or {TimeText(afterMs)}.");
+
     public static ApiError WindowNotRecorded(long earliestMs, long latestMs) => Validation(
         $"The journal reaches from {TimeText(earliestMs)} to {TimeText(latestMs)}. Choose times in between.");
 }

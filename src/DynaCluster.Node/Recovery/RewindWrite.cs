@@ -78,7 +78,10 @@ internal sealed class RewindWrite(RewindRequest request) : GroupWrite<RewindResp
 
     private bool TryRestore(Evaluation evaluation, byte[] key, RewindItem item, in ItemVersion current)
     {
-        if (current.Stamp.Time >= request.WindowEnd || !current.Item.Span.SequenceEqual(item.Expected.Span))
+        // A change in the window can have a version timestamp after it, such as a transaction's part that was settled
+        // later. A put that repeated the item within the window is not in the journal (hazard X17).
+        bool isOfWindow = current.Stamp.Time == item.Stamp || current.Stamp.Time < request.WindowEnd;
+        if (!isOfWindow || !current.Item.Span.SequenceEqual(item.Expected.Span))
         {
             return false;
         }

@@ -33,4 +33,5 @@ public enum Checker
     Health,
     Clones,
     Vectors,
+    Rewinds,
 }

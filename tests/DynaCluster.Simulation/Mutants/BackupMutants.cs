@@ -54,6 +54,29 @@ public static class BackupMutants
             },
             static _ => { }));
 
+    /// <summary>A rewind leaves every item alone whose version timestamp is after the window.</summary>
+    public static NodeForms RewindsByWindowEnd(NodeForms forms)
+        => Rewinding(forms, static request => request.Items.ToList().ForEach(static item => item.Stamp = 0));
+
+    /// <summary>A rewind compares only the images, and so undoes a later put of the same item.</summary>
+    public static NodeForms RewindsWithoutGuard(NodeForms forms)
+        => Rewinding(forms, static request => request.WindowEnd = ulong.MaxValue);
+
+    private static NodeForms Rewinding(NodeForms forms, Action<RewindRequest> change) => Forge(
+        forms with { HasRewinds = true },
+        jobs => new ForgedMessages(
+            jobs.Channel,
+            request =>
+            {
+                if (request is RewindRequest rewind)
+                {
+                    change(rewind);
+                }
+
+                return null;
+            },
+            static _ => { }));
+
     private static ForgedMessages Resolving(JobChannel jobs, Func<JournalMarker, ulong> resolved) => new(
         jobs.Channel,
         static _ => null,

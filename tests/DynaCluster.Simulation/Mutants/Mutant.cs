@@ -45,6 +45,8 @@ public sealed record Mutant(Checker Checker, Func<NodeForms, NodeForms> Apply)
             ["renews-tokens"] = new(Checker.Transfers, RenewsTokens),
             ["resolves-from-memory"] = new(Checker.Restores, BackupMutants.ResolvesFromMemory),
             ["resolves-past-transactions"] = new(Checker.Restores, BackupMutants.ResolvesPastTransactions),
+            ["rewinds-by-window-end"] = new(Checker.Rewinds, BackupMutants.RewindsByWindowEnd),
+            ["rewinds-without-guard"] = new(Checker.Rewinds, BackupMutants.RewindsWithoutGuard),
             ["split-asks-wrong-half"] = new(Checker.Transfers, SplitMutants.AsksWrongHalf),
             ["split-checks-range-first"] = new(Checker.Counter, SplitMutants.ChecksRangeFirst),
             ["split-cuts-under-other-voters"] = new(Checker.Splits, SplitMutants.CutsUnderOtherVoters),

@@ -91,6 +91,9 @@ public sealed record NodeForms
     /// </summary>
     public BackupForms? Backups { get; init; }
 
+    /// <summary>Transactions on one more table are rewound. It needs <see cref="Backups"/>.</summary>
+    public bool HasRewinds { get; init; }
+
     /// <summary>If set, routers with caches read and write one more table.</summary>
     public CacheForms? Caching { get; init; }
 

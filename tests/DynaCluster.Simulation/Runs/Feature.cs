@@ -33,6 +33,8 @@ public sealed record Feature(string Option, string Description, Func<NodeForms, 
             static forms => forms.WithFaultyNodes()),
         new("--stale-catalogs", "Let nodes restart with an outdated copy of the catalog.",
             static forms => forms with { HasStaleCatalogs = true }),
+        new("--rewinds", "Add a table whose transactions are rewound, and everything that --backups adds.",
+            static forms => forms.WithBackups() with { HasRewinds = true }),
     ];
 
     /// <summary>False if <see cref="RegionsRun"/> has no workload for the feature.</summary>

@@ -28,6 +28,9 @@ public sealed class RunReport
     /// <summary>Backups and exact points in time that were compared with what the clients saw.</summary>
     public int RestoredCount { get; set; }
 
+    /// <summary>The rewinds that completed and were checked.</summary>
+    public int RewoundCount { get; set; }
+
     /// <summary>Reads that a cache has served.</summary>
     public long HitCount { get; set; }
 
@@ -115,6 +118,7 @@ public sealed class RunReport
             + $"{JudgedCount} checked, {EntryCount} entries, {LifeCount} starts, {CrashCount} crashes, "
             + $"{SnapshotCount} snapshots, {LeadershipCount} leaderships, {ComparedCount} states compared, "
             + (RestoredCount > 0 ? $"{RestoredCount} restores, " : "")
+            + (RewoundCount > 0 ? $"{RewoundCount} rewinds, " : "")
             + (SplitCount + MoveCount > 0 ? $"{SplitCount} splits, {MoveCount} moves, " : "")
                 + (HitCount > 0 ? $"{HitCount} cache hits, " : "")
             + $"{StepCount} steps, {VirtualTime.TotalSeconds:F1} s of virtual time, hash {Hash}"

@@ -19,6 +19,7 @@ public sealed class RunSummary(TimeProvider time)
     private long _compared;
     private long _steps;
     private int _witnessed;
+    private int _rewinds;
     private TimeSpan _virtual;
 
     public int SeedCount { get; private set; }
@@ -41,6 +42,7 @@ public sealed class RunSummary(TimeProvider time)
         _elections += report.LeadershipCount;
         _compared += report.ComparedCount;
         _witnessed += report.HasWitnessedLoss ? 1 : 0;
+        _rewinds += report.RewoundCount;
         _steps += report.StepCount;
         _virtual += report.VirtualTime;
     }
@@ -51,6 +53,7 @@ public sealed class RunSummary(TimeProvider time)
             + $"({_acknowledged} writes acknowledged, {_unknown} unknown), {_judged} checked, "
             + $"{_entries} entries, {_crashes} crashes, {_elections} elections, {_splits} splits, {_moves} moves, "
             + $"{_snapshots} snapshots, {_compared} states compared, {_steps} steps, "
+            + $"{(_rewinds > 0 ? $"{_rewinds} rewinds, " : "")}"
             + $"{(_witnessed > 0 ? $"{_witnessed} seeds with a witnessed loss, " : "")}"
             + $"{_virtual.TotalHours:F1} hours of virtual time, {time.GetElapsedTime(_begun).TotalSeconds:F0} s");
 }

@@ -119,6 +119,9 @@ public sealed class BackupClient(SimulatedCluster cluster, Connection connection
             },
             RecoveryFacts.DraftOf(table, target));
 
+    public Task<JobResponse> BeginRewindAsync(string table, RewindJob window)
+        => BeginAsync(JobKind.Rewind, new Job { Table = new TableDefinition { Name = table }, Rewind = window }, null);
+
     /// <summary>Waits until a job has reached a phase or a later one.</summary>
     public async Task<Job> WaitAsync(JobResponse begun, JobPhase phase = JobPhase.Completed)
     {

@@ -67,6 +67,7 @@ export function RewindReport({ children, ...props }) {
     ${itemsWith(summary, ...UNDONE) > 0 && html`<${Folded} summary=${undone}
       content=${() => html`<${Entries} ...${props} label=${undone} outcomes=${UNDONE} />`} />`}
     ${itemsWith(summary, ...skipped) > 0 && html`<h3>Items that are left alone</h3>
-      <p class="quiet">Check their histories, and repair them by hand where necessary.</p>
+      <p class="quiet">Transactions that wrote these items may be only partly undone. Check their histories, and repair
+        them by hand where necessary.</p>
       <${Entries} ...${props} label="Items that are left alone" outcomes=${skipped} />`}`
 }

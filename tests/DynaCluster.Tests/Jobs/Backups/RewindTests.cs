@@ -1,4 +1,6 @@
+using System.Globalization;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Tests.Archive;
@@ -110,6 +112,54 @@ public sealed class RewindTests
             Assert.Null(await bed.FindAsync("key-0"));
         });
 
+    [Theory]
+    [InlineData("nothing")]
+    [InlineData("the same put")]
+    [InlineData("delete")]
+    public void HazardX17_A_part_of_a_transaction_that_was_settled_after_the_window_is_undone(string later)
+        => RecoveryBed.Run(async bed =>
+        {
+            await bed.PrepareRewindAsync();
+            (string decided, string settled) = (bed.KeyIn(1), bed.KeyIn(2));
+            SortedDictionary<string, string> before = await bed.ReadAsync();
+            RewindWindow window = await bed.WindowAsync(
+                () => bed.TransactAsync([Item(decided, 2), Item(settled, 2)], settles: false));
+            await bed.PassAsync(5);
+            Assert.Equal(Convert.ToHexString(Item(settled, 2)), await bed.FindAsync(settled));
+            await (later == "nothing" ? Task.CompletedTask
+                : later == "delete" ? bed.DeleteAsync(settled)
+                : bed.PutAsync(Item(settled, 2)));
+            string? written = await bed.FindAsync(settled);
+
+            await bed.RewindAsync(window);
+
+            Assert.NotEqual(Convert.ToHexString(Item(decided, 2)), await bed.FindAsync(decided));
+            if (later == "nothing")
+            {
+                Assert.Equal(before, await bed.ReadAsync());
+            }
+            else
+            {
+                Assert.Equal(written, await bed.FindAsync(settled));
+            }
+        });
+
+    [Fact]
+    public void HazardX17_A_put_that_was_repeated_within_the_window_is_undone() => RecoveryBed.Run(async bed =>
+    {
+        await bed.PrepareRewindAsync();
+        SortedDictionary<string, string> before = await bed.ReadAsync();
+
+        await bed.RewindAsync(await bed.WindowAsync(async () =>
+        {
+            await bed.FillAsync(2);
+            await bed.PassAsync(1);
+            await bed.FillAsync(2);
+        }));
+
+        Assert.Equal(before, await bed.ReadAsync());
+    });
+
     [Fact]
     public void A_locked_item_is_decided_after_its_transaction() => RecoveryBed.Run(async bed =>
     {
@@ -214,6 +264,39 @@ public sealed class RewindTests
 
         Assert.Empty(await bed.ListAsync(JobKind.Rewind));
     });
+
+    [Theory]
+    [InlineData("start")]
+    [InlineData("end")]
+    public void HazardR27_A_window_with_an_inexact_edge_is_rejected_with_times_that_work(string edge)
+        => RecoveryBed.Run(async bed =>
+        {
+            await bed.PrepareRewindAsync();
+            SortedDictionary<string, string> before = await bed.ReadAsync();
+            long inexactMs = 0;
+            RewindWindow exact = await bed.WindowAsync(async () =>
+            {
+                // Afterwards group 1 is ahead of the wall clock by less than is allowed, and group 2 by more.
+                await bed.PassAsync(1);
+                await bed.MarkAsync(2, HybridTime.Of(bed.Cluster.World.Time.GetUtcNow().AddMilliseconds(450)));
+                await bed.RestartAsync(skewSeconds: -0.3);
+                await bed.TransactAsync([Item(bed.KeyIn(1), 2), Item(bed.KeyIn(2), 2)]);
+                inexactMs = HybridTime.Milliseconds(bed.ChangesOf(1)[^1].Time) + 1;
+                await bed.PassAsync(3);
+            });
+            await bed.PassAsync(1);
+            RewindWindow With(long ms) => edge == "start" ? new(exact) { FromMs = ms } : new(exact) { ToMs = ms };
+
+            string refusal = (await bed.BeginRewindAsync(With(inexactMs))).Refusal;
+
+            Assert.Contains($"disagreed at the {edge} of the window", refusal);
+            Assert.Equal([refusal], await bed.PreviewAsync(With(inexactMs)));
+            Assert.Empty(await bed.ListAsync(JobKind.Rewind));
+            string offered = refusal.Split("times, ")[1].TrimEnd('.').Split(" or ")[edge == "start" ? 0 : 1];
+            await bed.RewindAsync(
+                With(DateTimeOffset.Parse(offered, CultureInfo.InvariantCulture).ToUnixTimeMilliseconds()));
+            Assert.Equal(before, await bed.ReadAsync());
+        });
 
     [Fact]
     public void A_history_has_the_latest_changes_of_one_item() => RecoveryBed.Run(async bed =>

@@ -118,6 +118,13 @@ public sealed class MutantTests
         => AssertFound(NodeForms.Three.WithBackups(), "commits-at-entry-time");
 
     [Theory(Explicit = true)]
+    [Trait("Suite", "backups")]
+    [InlineData("rewinds-by-window-end")]
+    [InlineData("rewinds-without-guard")]
+    public void HazardX17_mutant_of_a_rewind_is_found(string name)
+        => AssertFound(NodeForms.Three.WithBackups() with { HasRewinds = true }, name);
+
+    [Theory(Explicit = true)]
     [Trait("Suite", "cache")]
     [InlineData("cache-joins-earlier-fills")]
     [InlineData("cache-fills-from-any-replica")]
