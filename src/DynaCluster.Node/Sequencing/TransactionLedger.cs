@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
@@ -111,7 +112,9 @@ internal sealed class TransactionLedger
     {
         AdvanceGeneration(evaluation);
         _generations[_generation] = evaluation.NextIndex;
-        decided.DecidedAtMs = evaluation.Now.ToUnixTimeMilliseconds();
+
+        // By a wall clock that is behind, the token would have expired for the next leader (hazard T36).
+        decided.DecidedAtMs = HybridTime.Milliseconds(evaluation.CommitTime);
         evaluation.Put(RecordKind.DecidedTransaction, KeyOf(_generation, token), decided.ToByteArray());
     }
 

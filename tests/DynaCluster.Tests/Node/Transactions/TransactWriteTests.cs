@@ -61,6 +61,22 @@ public sealed class TransactWriteTests
     });
 
     [Fact]
+    public void HazardT36_A_token_does_not_expire_early_because_its_leader_had_a_slow_clock()
+        => SequencerBed.RunLeading(async bed =>
+    {
+        bed.Log.CommitsAtOnce = true;
+        await bed.TransactAsync("earlier", null, s_a);
+        bed.Skew = TimeSpan.FromDays(-2);
+        await bed.PassAsync(TimeSpan.FromMinutes(2));
+        Assert.Equal(TransactVerdict.Done, (await bed.TransactAsync("t", null, s_a, s_b)).Verdict);
+
+        bed.Skew = TimeSpan.Zero;
+        await bed.PassAsync(TimeSpan.FromMinutes(2));
+
+        Assert.Equal(TransactVerdict.Repeated, (await bed.TransactAsync("t", null, s_a, s_b)).Verdict);
+    });
+
+    [Fact]
     public void What_nobody_committed_has_not_happened() => SequencerBed.RunLeading(async bed =>
     {
         Task<TransactResponse> lost = bed.TransactAsync("t", null, s_a, s_b);
