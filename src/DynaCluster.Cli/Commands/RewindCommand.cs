@@ -116,7 +116,8 @@ internal sealed class RewindCommand(CliContext context)
         }
 
         WarnIfPartial(report);
-        return CliExitCodes.Done;
+        return report.Pending == 0 ? CliExitCodes.Done : throw new CliException(
+            "The rewind ran under a Deny that does not apply to you now. Run the command again to restore the rest.");
     }
 
     private void WarnIfPartial(RewindView view)

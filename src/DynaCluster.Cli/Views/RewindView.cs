@@ -15,6 +15,7 @@ internal sealed class RewindView(TextWriter output, bool isJson)
     private const string ChangedLater = "changed-later";
     private const string Expired = "expired";
     private const string DeletedByTtl = "deleted-by-ttl";
+    private const string Denied = "denied";
 
     private readonly Dictionary<(string Outcome, WindowEffect Effect), long> _counts = [];
     private bool _hasItems;
@@ -48,7 +49,7 @@ internal sealed class RewindView(TextWriter output, bool isJson)
                 "table":"{{JsonEncodedText.Encode(window.TableName)}}","from":"{{from}}","to":"{{to}}",
                 "applied":{{(IsDone ? "true" : "false")}},"toRestore":{{Pending}},"restored":{{Count(Restored)}},
                 "changedLater":{{Count(ChangedLater)}},"expired":{{Count(Expired)}},
-                "deletedByTtl":{{Count(DeletedByTtl)}}}
+                "deletedByTtl":{{Count(DeletedByTtl)}},"denied":{{Count(Denied)}}}
                 """);
             return;
         }
@@ -61,6 +62,7 @@ internal sealed class RewindView(TextWriter output, bool isJson)
             (Count(ChangedLater), "were written again later, and are left alone"),
             (Count(Expired), "are left alone, because TTL would delete what they were before"),
             (Count(DeletedByTtl), "have expired since, and stay deleted unless --to is after their deletion"),
+            (Count(Denied), "are left alone, because you are denied writing them; another user can rewind them"),
         ];
         output.WriteLine($"From {from} to {to}, {window.TableName} had {Of(WindowEffect.Created):N0} items created, "
             + $"{Of(WindowEffect.Changed):N0} changed and {Of(WindowEffect.Deleted):N0} deleted.");
@@ -78,6 +80,7 @@ internal sealed class RewindView(TextWriter output, bool isJson)
             RewindOutcome.Restored => Restored,
             RewindOutcome.Expired => Expired,
             RewindOutcome.DeletedByTtl => DeletedByTtl,
+            RewindOutcome.Denied => Denied,
             _ => ChangedLater,
         };
         _counts[(outcome, entry.Effect)] = _counts.GetValueOrDefault((outcome, entry.Effect)) + 1;

@@ -33,11 +33,13 @@ internal sealed class RewindHandler(JobContext context, ArchiveSources sources) 
         JobContext context, Job job, HashRangeAsOf source, ReadOnlyMemory<byte> afterKey, CancellationToken token)
     {
         ItemExpiry expiry = new(context.Catalog.Current.Find(job.Table.Id)?.Definition ?? job.Table, context.NowMs);
+        RewindDenies denies = new(context, job);
         (ulong start, ulong end) = (HybridTime.Of(job.Rewind.FromMs), HybridTime.Of(job.Rewind.ToMs));
         return context.PaceAsync(source.ReadWindowAsync(start, end, afterKey, token), token)
             .Select(change => (change, WindowChanges.OutcomeOf(change) switch
             {
                 RewindOutcome.Pending when expiry.HasExpired(change.Old.Span) => RewindOutcome.Expired,
+                RewindOutcome.Pending when denies.ApplyTo(change) => RewindOutcome.Denied,
                 RewindOutcome.ChangedLater
                     when WindowChanges.IsDeletedLater(change) && expiry.HasExpired(change.New.Span)
                     => RewindOutcome.DeletedByTtl,
@@ -48,11 +50,11 @@ internal sealed class RewindHandler(JobContext context, ArchiveSources sources) 
     public override async Task RunPartAsync(PartRun run, CancellationToken token)
     {
         HashRangeAsOf source = await sources.OpenAsync(run.Job, run.Part.LowHash, run.Part.HighHash, token);
-        IAsyncEnumerable<ArchiveRecord> pending = ReadAsync(context, run.Job, source, run.Part.LastKey.Memory, token)
-            .Where(static one => one.Outcome == RewindOutcome.Pending).Select(static one => one.Change);
+        IAsyncEnumerable<(ArchiveRecord Change, RewindOutcome Outcome)> changes =
+            ReadAsync(context, run.Job, source, run.Part.LastKey.Memory, token);
         if (run.Job.Phase == JobPhase.Checking)
         {
-            await pending.AnyAsync(token); // the sort reads the whole journal before it returns a key
+            await changes.AnyAsync(token); // the sort reads the whole journal before it returns a key
             return;
         }
 
@@ -60,8 +62,14 @@ internal sealed class RewindHandler(JobContext context, ArchiveSources sources) 
         uint GroupOf(ArchiveRecord change) => map.GroupOf(BinaryPrimitives.ReadUInt64BigEndian(change.Key.Span));
         List<ArchiveRecord> batch = [];
         int bytes = 0;
-        await foreach (ArchiveRecord change in pending)
+        await foreach ((ArchiveRecord change, RewindOutcome outcome) in changes)
         {
+            run.Part.HasDenials |= outcome == RewindOutcome.Denied;
+            if (outcome != RewindOutcome.Pending)
+            {
+                continue;
+            }
+
             if (batch is [var first, ..] && (GroupOf(first) != GroupOf(change)
                 || batch.Count == Limits.ReplicatedVersionsMax || bytes >= Limits.ReplicatedStagedBytesMax / 2))
             {

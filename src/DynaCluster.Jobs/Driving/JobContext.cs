@@ -11,6 +11,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
+using DynaCluster.Protocol.Security;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Items;
 using Microsoft.Extensions.Logging;
@@ -92,6 +93,10 @@ public sealed record JobContext
     /// <summary>Returns an error unless the caller of a bulk put may list its input, read the objects with these keys,
     /// and write its output.</summary>
     public Func<Job, IEnumerable<string>, ApiError?>? AuthorizeObjects { get; init; }
+
+    /// <summary>Returns the Denies of a rewind's caller on the items of a table, or null if there are none. It returns
+    /// an error if the caller or the table is gone.</summary>
+    public required Func<Job, Outcome<RewindDenial?>> FindRewindDenial { get; init; }
 
     /// <summary>Validates and compiles the filter of an export from a table.</summary>
     public Func<FilterSpecification, TableDefinition, Outcome<ExportFilter>> CompileFilter { get; init; }

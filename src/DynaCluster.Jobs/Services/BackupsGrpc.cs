@@ -31,11 +31,11 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
         => _service.AskAsync(new JobRequest { DefaultProtection = request }, context.CancellationToken);
 
     public override Task<JobsResponse> BeginRewind(RewindWindow request, ServerCallContext context)
-        => _journal.BeginRewindAsync(request, context.FindOrigin(), context.CancellationToken);
+        => _journal.BeginRewindAsync(request, CallerOf(context), context.CancellationToken);
 
     public override Task ReadRewind(
         RewindWindow request, IServerStreamWriter<RewindPage> responseStream, ServerCallContext context)
-        => _journal.ReadRewindAsync(request, responseStream.WriteAsync, context.CancellationToken);
+        => _journal.ReadRewindAsync(request, CallerOf(context), responseStream.WriteAsync, context.CancellationToken);
 
     public override Task<HistoryResponse> ReadHistory(HistoryRequest request, ServerCallContext context)
         => _journal.ReadHistoryAsync(request, context.CancellationToken);
@@ -67,4 +67,7 @@ public sealed class BackupsGrpc : Protocol.Backups.BackupsBase
     public override Task ReadArchive(
         ArchiveSelection request, IServerStreamWriter<ArchivePage> responseStream, ServerCallContext context)
         => _service.ReadAsync(request, responseStream.WriteAsync, context.FindSourceCheck(), context.CancellationToken);
+
+    private static RewindCaller CallerOf(ServerCallContext context)
+        => new(context.FindOrigin(), context.FindJobCaller());
 }

@@ -246,6 +246,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         shown.Export?.Filter = null;
         shown.Export?.FilterSpecification = null;
         shown.BulkPut?.Caller = null;
+        shown.Rewind?.Caller = null;
         return shown;
     }
 

@@ -20,35 +20,45 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
 {
     private static readonly long s_historyPeriodMs = (long)TimeSpan.FromDays(1).TotalMilliseconds;
 
-    public Task<JobsResponse> BeginRewindAsync(RewindWindow window, RequestOrigin? origin, CancellationToken token)
+    public Task<JobsResponse> BeginRewindAsync(RewindWindow window, RewindCaller caller, CancellationToken token)
         => backups.TryAsync(
             async () =>
             {
                 TableDefinition table = await FindTableAsync(window.TableName, token);
-                Job job = new() { Id = context.NewId(JobKind.Rewind), Rewind = JobOf(window), Origin = origin };
-                job.Table = new TableDefinition { Name = table.Name, Id = table.Id };
+                Job job = new() { Id = context.NewId(JobKind.Rewind), Origin = caller.Origin };
+                (job.Table, job.Rewind) = (new() { Name = table.Name, Id = table.Id }, JobOf(window, caller));
 
                 // An older leader of the catalog would take the job for a backup.
-                ThrowIfAny(
-                    context.Catalog.Current.Reaches(NodeDefinition.RewindLevel) ? null : ApiErrors.NodesKnowNoRewinds);
-                Job? same = await FindSameAsync(job, token);
-                if (same is null)
+                CatalogSnapshot catalog = context.Catalog.Current;
+                ThrowIfAny(catalog.Reaches(NodeDefinition.RewindLevel) ? null : ApiErrors.NodesKnowNoRewinds);
+                if (await FindSameAsync(job, token) is { } same)
                 {
-                    await CheckWindowAsync(table, job.Rewind, token);
+                    return new JobRequest { Begin = new BeginJob { Job = same } };
                 }
 
-                return new JobRequest { Begin = new BeginJob { Job = same ?? job } };
+                await CheckWindowAsync(table, job.Rewind, token);
+                if (!catalog.Reaches(NodeDefinition.ClaimsLevel))
+                {
+                    // An older node would run the job without its caller.
+                    ThrowIfAny(new RewindDenies(context, job).MayApply ? ApiErrors.NodesApplyNoRewindDenies : null);
+                    job.Rewind.Caller = null;
+                }
+
+                return new JobRequest { Begin = new BeginJob { Job = job } };
             },
             token);
 
-    public async Task ReadRewindAsync(RewindWindow window, Func<RewindPage, Task> send, CancellationToken token)
+    public async Task ReadRewindAsync(
+        RewindWindow window, RewindCaller caller, Func<RewindPage, Task> send, CancellationToken token)
         => await send(await BackupsService.TryAsync(
             async () =>
             {
                 Job job = JobUpTo(0, await FindTableAsync(window.TableName, token));
-                job.Rewind = JobOf(window);
+                (job.Rewind, job.Origin) = (JobOf(window, caller), caller.Origin);
                 await CheckWindowAsync(job.Table, job.Rewind, token);
-                bool isComplete = await FindSameAsync(job, token) is { Phase: JobPhase.Completed };
+                Job? same = await FindSameAsync(job, token);
+                bool isComplete = same?.Phase == JobPhase.Completed;
+                job.Rewind.Caller = isComplete && same is { Rewind.HasDenials: false } ? null : job.Rewind.Caller;
                 await send(new RewindPage { IsGlobal = job.Table.IsGlobal(), IsComplete = isComplete });
                 (RewindPage page, int bytes) = (new(), 0);
                 HashRangeAsOf source = await sources.OpenAsync(job, 0, ulong.MaxValue, token);
@@ -87,8 +97,13 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
             },
             static refusal => new HistoryResponse { Refusal = refusal });
 
-    private static RewindJob JobOf(RewindWindow window)
-        => new() { FromMs = window.FromMs, ToMs = window.ToMs, AllowsGlobal = window.AllowsGlobal };
+    private static RewindJob JobOf(RewindWindow window, RewindCaller caller) => new()
+    {
+        FromMs = window.FromMs,
+        ToMs = window.ToMs,
+        AllowsGlobal = window.AllowsGlobal,
+        Caller = caller.Policies,
+    };
 
     private static void ThrowIfAny(ApiError? error)
     {
@@ -117,12 +132,15 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
     }
 
     /// <summary>A window is not rewound twice. The second job would lack the tombstones of the first, and revive the
-    /// items that were deleted again while that one ran (hazard X11).</summary>
+    /// items that were deleted again while that one ran (hazard X11). The exception is a caller who may
+    /// restore items that the first one was denied.</summary>
     private async Task<Job?> FindSameAsync(Job job, CancellationToken token)
         => !context.Catalog.Current.Reaches(NodeDefinition.RewindLevel) ? null
-        : (await context.ListJobsAsync(JobKind.Rewind, token)).Find(other
+        : (await context.ListJobsAsync(JobKind.Rewind, token)).FindLast(other
             => (other.IsActive || other.Phase == JobPhase.Completed) && other.Table.Id == job.Table.Id
-                && (other.Rewind.FromMs, other.Rewind.ToMs) == (job.Rewind.FromMs, job.Rewind.ToMs));
+                && (other.Rewind.FromMs, other.Rewind.ToMs) == (job.Rewind.FromMs, job.Rewind.ToMs)
+                && (!other.Rewind.HasDenials
+                    || (other.Origin?.Arn == job.Origin?.Arn && new RewindDenies(context, job).MayApply)));
 
     /// <param name="timeMs">0 for the present.</param>
     private Job JobUpTo(long timeMs, TableDefinition table) => new()
@@ -181,3 +199,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
             => new HistoryEntry { TimeMs = HybridTime.Milliseconds(change.Time), Item = MessageOf(change.New) }));
     }
 }
+
+/// <summary>Who has requested a rewind or its report.</summary>
+/// <param name="Policies">Null if none are enforced.</param>
+internal readonly record struct RewindCaller(RequestOrigin? Origin, JobCaller? Policies);

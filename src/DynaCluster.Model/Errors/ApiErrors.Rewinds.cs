@@ -11,6 +11,14 @@ public static partial class ApiErrors
         "The cluster has rewound a table or protects new tables, but this node does not advertise support for that. "
         + "Run a newer version on the node, without --hold-level.");
 
+    public static ApiError NodesApplyNoRewindDenies { get; } = Validation(
+        "A Deny in your policies applies to items of this table, and a rewind cannot obey it until every node runs "
+        + "this version, without --hold-level. Finish the upgrade, or let a user without such a Deny rewind.");
+
+    public static ApiError NodeAppliesNoRewindDenies { get; } = Validation(
+        "A rewind is running, and this node does not advertise support for its caller's policies. Run a newer version "
+        + "on the node, without --hold-level, or start it when `dyna backup status` shows no rewind.");
+
     public static ApiError DefaultProtectionOfStretch { get; } = Validation(
         "A stretch cluster has no default protection. Turn it on in the regions, which protect their replicas.");
 

@@ -67,6 +67,9 @@ public sealed class CatalogEdit(CatalogLookup lookup)
     /// <summary>All nodes that there ever were, ascending by id.</summary>
     public List<NodeDefinition> ReadNodes() => [.. Find(CatalogKeys.Nodes, NodeDefinitions.Parser)?.Nodes ?? []];
 
+    /// <summary>Whether every node has announced a feature level.</summary>
+    public bool Reaches(uint level) => ReadNodes().TrueForAll(node => node.Reaches(level));
+
     public GroupPlacement? FindPlacement(uint group) => Find(CatalogKeys.Placement(group), GroupPlacement.Parser);
 
     /// <summary>The regions that this one was introduced to, ascending by name.</summary>

@@ -105,6 +105,7 @@ public sealed partial class JobRules
         job.Bytes = job.Parts.Sum(static part => part.Bytes);
         job.StoredBytes = job.Parts.Sum(static part => part.StoredBytes);
         job.ExpiredItems = job.Parts.Sum(static part => part.ExpiredItems);
+        job.Rewind?.HasDenials = job.Parts.Any(static part => part.HasDenials);
         job.FailureMessage = mismatch;
         if (job.Restore is { } restore && FindTable(restore.TargetName, restore.Target) is { Loading: true } target)
         {
@@ -152,6 +153,7 @@ public sealed partial class JobRules
         job.Parts.Clear();
         job.Restore?.Settings = null;
         job.Export?.Filter = null;
+        job.Rewind?.Caller = null;
         job.Table.Tags.Clear(); // they can be large, and a backup's manifest has them
         Open.Remove(job);
         _state.OpenJobs.Remove(job.Id);

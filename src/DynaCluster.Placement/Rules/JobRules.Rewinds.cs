@@ -7,7 +7,7 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>The rules of rewinds. While one is active, its table's schema makes the groups keep tombstones.</summary>
 public sealed partial class JobRules
 {
-    private bool SupportsRewinds => edit.ReadNodes().TrueForAll(static one => one.Reaches(NodeDefinition.RewindLevel));
+    private bool SupportsRewinds => edit.Reaches(NodeDefinition.RewindLevel);
 
     private static void SetRewind(TableDefinition table, bool isRunning)
     {
@@ -23,6 +23,8 @@ public sealed partial class JobRules
         }
 
         ApiError? error = !SupportsRewinds ? ApiErrors.NodesKnowNoRewinds
+            : job.Rewind.Caller is not null && !edit.Reaches(NodeDefinition.ClaimsLevel)
+                ? ApiErrors.NodesApplyNoRewindDenies
             : RecoveryFacts.CheckRewind(table, job.Rewind, now) is { } invalid ? invalid
             : table.IsGlobal() && !job.Rewind.AllowsGlobal ? ApiErrors.RewindOfGlobalTable
             : FindRewind(table) is { } other ? ApiErrors.RewindInUse(table.Name, other.Id.Name)

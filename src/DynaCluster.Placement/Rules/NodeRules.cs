@@ -215,6 +215,8 @@ public static partial class NodeRules
             || edit.FindCluster()?.DefaultProtection is not null => ApiErrors.NodeLacksRewinds,
         < NodeDefinition.IamLevel when edit.Find(CatalogKeys.IamMark, IdentityName.Parser) is not null
             => ApiErrors.NodeLacksIam,
+        < NodeDefinition.ClaimsLevel when edit.ReadRecovery().OpenJobs.Any(
+            id => edit.FindJob(id) is { Rewind.Caller: not null }) => ApiErrors.NodeAppliesNoRewindDenies,
         _ => null,
     };
 

@@ -65,6 +65,10 @@ public sealed class PolicyEvaluator
 
     public bool DependsOnItems { get; }
 
+    /// <summary>Whether a Deny has a condition on keys or attributes.</summary>
+    public bool DeniesSomeItems => Array.Exists(_candidates, static one => one.Statement.IsDenial
+        && Array.Exists(one.Statement.Conditions, static condition => condition.Key.IsOfItems));
+
     public Decision Decide(ConditionContext context)
     {
         Grants grants = _given;

@@ -13,6 +13,16 @@ public static class CallOrigins
         }
     }
 
+    public static void SetJobCaller(this ServerCallContext context, Func<JobCaller?> describe)
+        => context.UserState[typeof(JobCaller)] = describe;
+
+    /// <summary>For a service that applies the caller's policies to items, also after the call.</summary>
+    /// <returns>Null if no policies are enforced for the call.</returns>
+    public static JobCaller? FindJobCaller(this ServerCallContext context)
+        => context.UserState.TryGetValue(typeof(JobCaller), out object? describe)
+            ? ((Func<JobCaller?>)describe)()
+            : null;
+
     public static void SetSourceCheck(this ServerCallContext context, SourceCheck authorize)
         => context.UserState[typeof(SourceCheck)] = authorize;
 
@@ -38,6 +48,11 @@ public static class CallOrigins
 /// <param name="archived">The table's last policy and tags in a lost cluster or an earlier timeline, or null.</param>
 /// <param name="isKept">The job restores the table with that policy and those tags.</param>
 public delegate void SourceCheck(Job source, AccessRecord? archived, bool isKept);
+
+/// <summary>Whether a Deny forbids replacing an item by an earlier image. Not thread-safe.</summary>
+/// <param name="current">The encoded item; empty if it does not exist.</param>
+/// <param name="restored">The same for the earlier image. At least one of them exists.</param>
+public delegate bool RewindDenial(ReadOnlyMemory<byte> current, ReadOnlyMemory<byte> restored);
 
 /// <summary>Whether the caller may learn how a table or index is used.</summary>
 /// <param name="index">Empty for the table itself.</param>

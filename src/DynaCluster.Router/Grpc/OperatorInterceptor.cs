@@ -53,6 +53,7 @@ public sealed class OperatorInterceptor(RouterContext router) : Interceptor
             }
 
             context.SetOrigin(access.Origin);
+            context.SetJobCaller(access.DescribeForJob);
             context.SetTableFilter(access.MaySee);
             context.SetSourceCheck((source, archived, isKept) =>
             {

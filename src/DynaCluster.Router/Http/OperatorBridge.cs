@@ -98,6 +98,7 @@ public sealed class OperatorBridge : ServiceBinderBase
             JsonFormatter formatter = new(JsonFormatter.Settings.Default.WithFormatDefaultValues(true));
             BridgedCall call = new(Name, token);
             call.SetOrigin(access.Origin);
+            call.SetJobCaller(access.DescribeForJob);
             call.SetTableFilter(access.MaySee);
             IMessage result = await invoke(request, call);
             access.RefusalInResponse = OperatorAuthorizer.RefusalOf(result);

@@ -106,7 +106,7 @@ internal sealed class ItemUse(PolicyAction action, TableSchema table, Action<Lis
         _ => [],
     };
 
-    private static string LeadingKeyOf(TableSchema table, ReadOnlySpan<byte> storageKey)
+    public static string LeadingKeyOf(TableSchema table, ReadOnlySpan<byte> storageKey)
         => TextOf(table.PartitionKey.Type, KeyCodec.PartitionValueOf(storageKey));
 
     private static void AddKeyNames(TableSchema table, List<string> names, ByteString projection)

@@ -1,6 +1,7 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Tables;
+using DynaCluster.Policies.Evaluation;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Messages;
@@ -30,10 +31,12 @@ public sealed class JournalDemands(RouterContext context, string action)
         : request is HistoryRequest history ? Of(history)
         : Of((RewindWindow)request);
 
+    /// <summary>The job decides the Denies that depend on items.</summary>
     private Demand[] Of(RewindWindow window) => action.EndsWith("BeginRewind", StringComparison.Ordinal)
         ? [
             new(action, window.TableName), Demand.Implied("RestoreTableToPointInTime", window.TableName),
-            Demand.Implied("PutItem", window.TableName), Demand.Implied("DeleteItem", window.TableName),
+            Demand.Implied("PutItem", window.TableName) with { Ignored = IgnoredStatements.OnParameters },
+            Demand.Implied("DeleteItem", window.TableName) with { Ignored = IgnoredStatements.OnParameters },
         ]
         : [.. Demand.ToCopy(action, window.TableName)];
 

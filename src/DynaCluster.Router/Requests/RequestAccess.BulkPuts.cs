@@ -7,8 +7,8 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Router.Requests;
 
-/// <summary>The authorization of a bulk put, which continues after its request has ended. A record acts as PutItem, so
-/// a Deny of PutItem applies to it too.</summary>
+/// <summary>The authorization of a job, which continues after its request has ended. A record of a bulk put acts as
+/// PutItem, so a Deny of PutItem applies to it too.</summary>
 public sealed partial class RequestAccess
 {
     /// <summary>Set if this authorizes a running job, for the principal that started it.</summary>

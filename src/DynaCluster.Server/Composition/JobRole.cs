@@ -83,6 +83,7 @@ internal sealed class JobRole : IAsyncDisposable
             WaitWhileStrainedAsync = async token => await setup.Capacity.WaitWhileStrainedAsync(token),
             CheckRecords = records.Check,
             AuthorizeObjects = records.AuthorizeObjects,
+            FindRewindDenial = new RewindAuthorizer(setup.Identities.State).FindDenial,
             CompileFilter = (filter, table) => ExportFilterCompiler.Compile(router.Expressions, filter, table),
             Settings = new JobSettings { Period = options.Backups.JournalInterval },
             Time = node.Host.Clock,

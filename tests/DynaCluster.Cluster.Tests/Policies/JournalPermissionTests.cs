@@ -51,4 +51,71 @@ public sealed class JournalPermissionTests(PolicyServer server)
         Assert.True((await CallAsync(Allow("dynamodb:*", table))).IsDenied);
         Assert.True((await CallAsync(Allow(Rewind, table), Deny(denied, table))).IsDenied);
     }
+
+    [Theory]
+    [InlineData("PutItem", "`ForAnyValue:StringLike`:{`dynamodb:LeadingKeys`:[`their-*`]}", "Changed Created Deleted")]
+    [InlineData("UpdateItem", "`ForAnyValue:StringLike`:{`dynamodb:LeadingKeys`:[`their-c*`]}", "Changed Created")]
+    [InlineData(
+        "DeleteItem", "`ForAllValues:StringNotLike`:{`dynamodb:LeadingKeys`:[`own-*`]}", "Changed Created Deleted")]
+    [InlineData("UpdateItem", "`ForAnyValue:StringEquals`:{`dynamodb:Attributes`:[`their`]}", "Changed Created")]
+    public async Task A_rewind_leaves_the_items_alone_that_its_caller_is_denied(
+        string action, string condition, string denied)
+    {
+        string table = await server.CreateTableAsync(
+            keys: ["own-changed", "own-deleted", "their-changed", "their-deleted"]);
+        string window = await WriteWindowAsync(table);
+        PolicyCaller tenant = await server.CreateUserAsync(Allow(Rewind, table), Deny(action, table, condition));
+        async Task<string> OutcomesAsync(PolicyCaller caller, string outcome) => string.Join(' ',
+            (await caller.HttpAsync("DynaCluster.ReadRewind", window)).Json["entries"]!.AsArray()
+                .Where(entry => (string?)entry!["outcome"] == "REWIND_OUTCOME_" + outcome)
+                .Select(static entry => (string)entry!["key"]!["values"]!["pk"]!["s"]!).Order());
+        string expected = string.Join(' ', denied.Split(' ').Select(static one => "their-" + one.ToLowerInvariant()));
+        Assert.Equal(expected, await OutcomesAsync(tenant, "DENIED"));
+
+        await RewindAsync(tenant, window);
+
+        Assert.Equal(expected, await OutcomesAsync(tenant, "DENIED"));
+        Assert.Equal(expected, await OutcomesAsync(server.Admin, "PENDING"));
+        Assert.StartsWith("own-changed own-created own-deleted", await OutcomesAsync(tenant, "RESTORED"));
+        await RewindAsync(server.Admin, window);
+        Assert.Equal(6, (await OutcomesAsync(tenant, "RESTORED")).Split(' ').Length);
+    }
+
+    /// <summary>Changes, creates and deletes one item of each owner. The first two get the owner's attribute.</summary>
+    /// <returns>The request for a rewind of these writes.</returns>
+    private async Task<string> WriteWindowAsync(string table)
+    {
+        static async Task<long> MarkTimeAsync()
+        {
+            static long NowMs() => TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+            long next = NowMs() + 1;
+            await Eventually.IsSoAsync("the time has passed", () => Task.FromResult(NowMs() > next));
+            return next;
+        }
+
+        await server.DynaAsync($"backup protect {table}");
+        await Eventually.IsSoAsync("the table has a base copy", async () => !(await server.Admin.GrpcAsync(
+            "ReadHistory", $"{{`TableName`:`{table}`,`Key`:{KeyOf("own")}}}")).Text.Contains("base copy"));
+        long from = await MarkTimeAsync();
+        foreach (string owner in new[] { "own", "their" })
+        {
+            foreach (string key in new[] { $"{owner}-changed", $"{owner}-created" })
+            {
+                await server.Admin.AllowedAsync(
+                    "PutItem", $"{{`TableName`:`{table}`,`Item`:{KeyOf(key)[..^1]},`{owner}`:{{`S`:`bad`}}}}}}");
+            }
+
+            await server.Admin.AllowedAsync(
+                "DeleteItem", $"{{`TableName`:`{table}`,`Key`:{KeyOf($"{owner}-deleted")}}}");
+        }
+
+        return $"{{`tableName`:`{table}`,`fromMs`:{from},`toMs`:{await MarkTimeAsync()}}}";
+    }
+
+    private static async Task RewindAsync(PolicyCaller caller, string window)
+    {
+        Assert.Contains("JOB_PHASE_STARTING", (await caller.HttpAsync("DynaCluster.BeginRewind", window)).Text);
+        await Eventually.IsSoAsync("the rewind is complete", async ()
+            => (bool?)(await caller.HttpAsync("DynaCluster.ReadRewind", window)).Json["isComplete"] == true);
+    }
 }

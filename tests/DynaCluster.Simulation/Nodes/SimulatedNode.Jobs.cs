@@ -1,6 +1,7 @@
 using DynaCluster.Archive.Reading;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Services;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
@@ -64,6 +65,7 @@ public sealed partial class SimulatedNode
             SortSpace = SortSpace,
             ToMessage = static item => ItemMessageWriter.Map(new MapView(item.Span)),
             ToKey = static (table, key) => JournalDemands.StorageKeyOf(TableSchemas.From(table), key),
+            FindRewindDenial = static _ => ApiErrors.OperationNotSupported("A policy in the simulator"),
             Settings = forms.Jobs,
             Time = _cluster.Forms.HasFaultyNodes ? host.Clock : time,
             Clock = host.Clock,

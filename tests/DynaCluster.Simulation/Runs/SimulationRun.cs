@@ -74,9 +74,7 @@ public static class SimulationRun
         TableChurn churn = new(world, Connect(), report);
         IndexedRows indexed = new(world, cluster, report);
         Task churning = indexed.ChurnAsync(Connect(), () => isOver);
-        Task backingUp = Task.WhenAll(
-            restores?.RunAsync(shared, () => isOver) ?? Task.CompletedTask,
-            cluster.Forms.HasRewinds ? Rewinds.RunAsync(cluster, Connect(), report, () => isOver) : Task.CompletedTask);
+        Task backingUp = restores?.RunAsync(shared, Connect, () => isOver) ?? Task.CompletedTask;
         Leases? leases = cluster.Forms.Expires ? new Leases(cluster, report) : null;
         LargeTransactions? large = cluster.Forms.HasLargeTransactions ? new(cluster, Connect(), report) : null;
         KinesisRows? streamed = cluster.Forms.HasKinesis ? new(cluster, Connect(), report) : null;

@@ -39,8 +39,9 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
         return new RowTable(_table, table.Map);
     }
 
-    public Task RunAsync(SharedRows shared, Func<bool> isOver)
-        => Task.WhenAll(BackUpAsync(shared, isOver), new ArchiveNemesis(cluster).RunAsync(isOver));
+    public Task RunAsync(SharedRows shared, Func<Connection> connect, Func<bool> isOver) => Task.WhenAll(
+        BackUpAsync(shared, isOver), new ArchiveNemesis(cluster).RunAsync(isOver),
+        cluster.Forms.HasRewinds ? Rewinds.RunAsync(cluster, connect(), report, isOver) : Task.CompletedTask);
 
     private async Task BackUpAsync(SharedRows shared, Func<bool> isOver)
     {

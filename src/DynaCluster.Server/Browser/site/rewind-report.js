@@ -14,6 +14,7 @@ const OUTCOMES = {
   CHANGED_LATER: 'Left alone: written again after the window',
   EXPIRED: 'Left alone: TTL would delete the earlier version',
   DELETED_BY_TTL: 'Left alone: expired since; to restore it, the window must include its deletion',
+  DENIED: 'Left alone: you are denied writing it; another user can rewind it',
 }
 const UNDONE = ['PENDING', 'RESTORED']
 

@@ -38,7 +38,7 @@ internal static class RewindBed
         }
 
         public Task<JobsResponse> BeginRewindAsync(RewindWindow window)
-            => bed.Node.Serving!.Jobs!.Journal.BeginRewindAsync(window, null, default);
+            => bed.Node.Serving!.Jobs!.Journal.BeginRewindAsync(window, default, default);
 
         public async Task<Job> WaitForRewindAsync(JobsResponse begun)
         {
@@ -60,6 +60,7 @@ internal static class RewindBed
             List<string> lines = [];
             await bed.Node.Serving!.Jobs!.Journal.ReadRewindAsync(
                 window,
+                default,
                 page =>
                 {
                     lines.AddRange(page.Refusal.Length > 0

@@ -204,6 +204,7 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
     {
         Node = node,
         Catalog = _catalog,
+        FindRewindDenial = static _ => throw new NotSupportedException(),
         Partitions = new PartitionClient(this, static () => null, _time, new Random(1)),
         Leads = _ => node == 2,
         LeaderOf = static _ => 2,
