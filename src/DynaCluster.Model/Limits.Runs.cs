@@ -15,7 +15,4 @@ public static partial class Limits
 
     /// <summary>The removed nodes whose histories are kept, because an absent witness may still dispute them.</summary>
     public const int RemovedHistoriesMax = 16;
-
-    /// <summary>How far a moved node's history may be ahead of that of a witness without a quorum.</summary>
-    public const ulong MovedCountsMax = 2;
 }

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 
@@ -151,15 +150,15 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
             : null;
     }
 
-    /// <summary>A witness that is cut off from the cluster may not know that the original has gone on running.
-    /// </summary>
+    /// <summary>A witness that is cut off from the cluster may not know that the original has gone on running. One
+    /// that has missed at most the last meeting was not cut off.</summary>
     private bool Vouches(Meeting witness, RunHistory own)
     {
         Greeting peer = witness.Peer;
         string? known = _stored.Others.Find(peer.Incarnation)?.Address
             ?? parts.Members.FirstOrDefault(node => node.Incarnation == peer.Incarnation)?.NodeAddress;
         bool isClose = peer.Histories.Find(_self.Incarnation)?.Runs is [.., var seen] && own.Runs is [.., var last]
-            && seen.Id == last.Id && last.Count <= seen.Count + Limits.MovedCountsMax;
+            && seen.Id == last.Id && last.Ticks() <= seen.Ticks() + (ulong)parts.TicksPerMeeting + 1;
         return known == peer.Address
             && (peer.Coverage is { FreshVoters.Count: > 0 } || !parts.Ledger.WasInterrupted || isClose);
     }

@@ -26,7 +26,7 @@ internal sealed class RunCounter(RunParts parts) : BackgroundTask(parts.Failed)
                 new RunHistory { Incarnation = self.Incarnation, Node = self.Id, Address = self.NodeAddress });
         }
 
-        return parts.Ledger.SaveAsync();
+        return parts.Ledger.TickAsync();
     }
 
     protected override async Task ActAsync()

@@ -11,10 +11,6 @@ namespace DynaCluster.Node.Runs;
 /// </summary>
 internal sealed class RunExchange(RunParts parts)
 {
-    /// <summary>A larger cluster meets less often, so a node's work does not grow with the square of its size.
-    /// </summary>
-    private const int NodesPerPause = 10;
-
     private readonly Lock _merging = new();
     private readonly string _cluster = parts.Cluster.ToString("D");
     private readonly long _startedAt = parts.Time.GetTimestamp();
@@ -40,7 +36,7 @@ internal sealed class RunExchange(RunParts parts)
     /// </summary>
     public string? Stranger => _stranger;
 
-    public TimeSpan Pause => Math.Max(1, parts.Members.Count() / NodesPerPause) * Limits.RunCountPause;
+    public TimeSpan Pause => parts.TicksPerMeeting * Limits.RunCountPause;
 
     /// <summary>For how long some admitted process of the cluster has always been running.</summary>
     public TimeSpan ClusterUptime

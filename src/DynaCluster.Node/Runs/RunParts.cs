@@ -12,6 +12,12 @@ namespace DynaCluster.Node.Runs;
 internal sealed record RunParts(
     Guid Cluster, NodeDefinition Self, RunLedger Ledger, CatalogView Catalog, TimeProvider Time, ILogger Events)
 {
+    private const int NodesPerTick = 10;
+
+    /// <summary>A larger cluster meets less often, so a node's work does not grow with the square of its size.
+    /// </summary>
+    public int TicksPerMeeting => Math.Max(1, Members.Count() / NodesPerTick);
+
     /// <summary>Returns the node at an address.</summary>
     public required Func<string, IClusterPeer> Peer { get; init; }
 

@@ -25,6 +25,9 @@ public static class RunHistories
     public static bool ConflictsWith(this RunHistory one, RunHistory other)
         => !Continues(one, other) && !Continues(other, one);
 
+    /// <summary>The periodic saves of a run, which are about its seconds.</summary>
+    public static ulong Ticks(this NodeRun run) => run.Count - run.ExtraCount;
+
     public static RunHistory? Find(this IEnumerable<RunHistory> histories, ByteString incarnation)
         => histories.FirstOrDefault(history => history.Incarnation == incarnation);
 

@@ -21,6 +21,7 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
     private long _begunSaves;
     private long _lastGoodSave;
     private bool _isClosed;
+    private int _isTickDue;
 
     public ulong Run => run;
 
@@ -62,6 +63,14 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
     /// <returns>False if the disk rejected it. The history then stays as it is, which no witness can object to.
     /// </returns>
     public Task<bool> SaveAsync() => SaveAsync(closes: false);
+
+    /// <summary>The periodic save. Only these tell how long a run has lasted, because others follow the load.</summary>
+    /// <inheritdoc cref="SaveAsync()" path="/returns"/>
+    public Task<bool> TickAsync()
+    {
+        Volatile.Write(ref _isTickDue, 1);
+        return SaveAsync();
+    }
 
     /// <summary>Saves for the last time, and notes that the process has stopped cleanly.</summary>
     public Task CloseAsync() => SaveAsync(closes: true);
@@ -105,6 +114,7 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
         }
 
         runs[^1].Count++;
+        runs[^1].ExtraCount += Interlocked.Exchange(ref _isTickDue, 0) == 0 ? 1u : 0u;
         return new RunHistory(identity)
         {
             Era = before?.Era ?? 0,

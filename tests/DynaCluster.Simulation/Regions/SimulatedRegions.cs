@@ -21,14 +21,20 @@ public sealed class SimulatedRegions
     /// <param name="forms">Of each region.</param>
     /// <param name="found">Hears what checkers and nodes find.</param>
     public SimulatedRegions(SimulatedWorld world, NodeForms forms, int count, Action<Checker, string> found)
+        : this(world, [.. Enumerable.Repeat(forms, count)], found)
+    {
+    }
+
+    /// <param name="all">Of each region, in their order.</param>
+    public SimulatedRegions(SimulatedWorld world, NodeForms[] all, Action<Checker, string> found)
     {
         World = world;
         Roads = new RegionRoads(world);
-        Clusters = [.. Enumerable.Range(0, count).Select(region => new SimulatedCluster(
+        Clusters = [.. all.Select((forms, region) => new SimulatedCluster(
             world,
             forms with { Region = s_names[region], DataGroups = forms.DataGroups + region },
             (checker, text) => found(checker, $"{s_names[region]}: {text}")))];
-        for (int region = 0; region < count; region++)
+        for (int region = 0; region < all.Length; region++)
         {
             int own = region;
             Clusters[own].Replicates = life => Compose(own, life);

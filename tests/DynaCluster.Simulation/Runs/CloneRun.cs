@@ -3,13 +3,15 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
+using DynaCluster.Simulation.Regions;
 using DynaCluster.Simulation.Workloads;
 using DynaCluster.Simulation.Worlds;
 
 namespace DynaCluster.Simulation.Runs;
 
 /// <summary>One run in which copies of disks are started while clients write. It checks what the nodes report, and then
-/// acts as an operator who follows the runbook.</summary>
+/// acts as an operator who follows the runbook. With regions, the first one is copied, and its table is global.
+/// </summary>
 public sealed class CloneRun
 {
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(250);
@@ -19,6 +21,7 @@ public sealed class CloneRun
 
     private readonly SimulatedWorld _world;
     private readonly SimulatedCluster _cluster;
+    private readonly SimulatedRegions? _regions;
     private readonly CopyNemesis _nemesis;
     private readonly RunReport _report;
     private readonly HashSet<SimulatedNode> _reported = [];
@@ -28,19 +31,24 @@ public sealed class CloneRun
     private bool _mayDiverge;
     private bool _isOver;
 
-    private CloneRun(int seed, NodeForms forms)
+    private CloneRun(int seed, NodeForms forms, int regions)
     {
         _world = new SimulatedWorld(seed);
         _report = new RunReport { Seed = seed };
-        _cluster = new SimulatedCluster(_world, forms with { HasCopies = true }, Find) { Doubted = NoteDoubt };
+        forms = forms with { HasCopies = true };
+        _regions = regions == 1
+            ? null
+            : new(_world, [forms, .. Enumerable.Repeat(NodeForms.Real.WithController(), regions - 1)], Find);
+        _cluster = _regions?.Clusters[0] ?? new SimulatedCluster(_world, forms, Find);
+        _cluster.Doubted = NoteDoubt;
         _nemesis = new CopyNemesis(_cluster);
     }
 
     private IEnumerable<SimulatedNode> Running => _cluster.Nodes.Where(static node => node.IsAlive);
 
-    public static RunReport Run(int seed, NodeForms forms, Action<string>? listener = null)
+    public static RunReport Run(int seed, NodeForms forms, int regions = 1, Action<string>? listener = null)
     {
-        CloneRun run = new(seed, forms);
+        CloneRun run = new(seed, forms, regions);
         run._world.Trace.Listener = listener is null ? null : word => listener($"{run._world.Now / 10,10} µs {word}");
         try
         {
@@ -51,7 +59,7 @@ public sealed class CloneRun
             run.Find(Checker.None, string.Join(Environment.NewLine, fault, run._cluster));
         }
 
-        run._report.Conclude(run._world, [run._cluster]);
+        run._report.Conclude(run._world, run._regions?.Clusters ?? [run._cluster]);
         return run._report;
     }
 
@@ -68,7 +76,7 @@ public sealed class CloneRun
     private void NoteDoubt(SimulatedNode node, string text)
     {
         _reported.Add(node);
-        if (!_nemesis.Copies.Exists(copy => copy.Machine == node)
+        if (!_nemesis.Copies.Exists(copy => copy.Machine == node && !copy.IsVouchedFor)
             && !(_mayDiverge && text.StartsWith(nameof(DoubtKind.Conflict), StringComparison.Ordinal)))
         {
             Find(Checker.Clones, $"node {node.Number} raises a false alarm: {text}");
@@ -77,8 +85,7 @@ public sealed class CloneRun
 
     private async Task RunAsync()
     {
-        _cluster.Start();
-        RowTable table = await SimulationRun.CreateTableAsync(new(_world, _cluster, 0), RowTable.Create("rows"));
+        RowTable table = await StartAsync();
         while (!IsHealthy())
         {
             await Task.Delay(s_pause, _world.Time);
@@ -89,7 +96,9 @@ public sealed class CloneRun
             _ = WriteAsync(table, site); // it may wait for a quorum for good
         }
 
-        await _nemesis.RunAsync(FindWitnesses);
+        await (_regions is not null && _world.Random.Next(3) == 0
+            ? _nemesis.RescheduleAsync()
+            : _nemesis.RunAsync(FindWitnesses));
         await Task.Delay(s_reporting, _world.Time);
         _isOver = true;
         foreach (StartedCopy copy in _witnessed.Where(copy => !_reported.Contains(copy.Machine)))
@@ -102,6 +111,30 @@ public sealed class CloneRun
         {
             await CheckWritesAsync(table, hasAcceptedLoss);
         }
+
+        foreach (SimulatedCluster region in _regions?.Clusters.Skip(_mayDiverge ? 1 : 0) ?? [])
+        {
+            if (region.NewestCatalog.IsRolledBack)
+            {
+                Find(Checker.Clones, $"{region.Forms.Region} raises a false alarm: it counts as rolled back");
+            }
+        }
+    }
+
+    private async Task<RowTable> StartAsync()
+    {
+        foreach (SimulatedCluster cluster in _regions?.Clusters ?? [_cluster])
+        {
+            cluster.Start();
+        }
+
+        if (_regions is null)
+        {
+            return await SimulationRun.CreateTableAsync(new(_world, _cluster, 0), RowTable.Create("rows"));
+        }
+
+        await new RegionalRows(_regions, _report).SpreadAsync(at => new(_world, _regions.Clusters[at], 0));
+        return await SimulationRun.CreateTableAsync(new(_world, _cluster, 0), RowTable.Create(RegionalRows.Name));
     }
 
     private async Task WriteAsync(RowTable table, int site)
@@ -117,7 +150,8 @@ public sealed class CloneRun
                 _report.AcknowledgedCount++;
             }
 
-            await Task.Delay(2 * s_pause, _world.Time); // virtual: paces the writes
+            // Each delivery to another region raises a count, which must happen several times a second.
+            await Task.Delay(_regions is null ? 2 * s_pause : s_pause, _world.Time); // virtual: paces the writes
         }
     }
 

@@ -73,9 +73,9 @@ public sealed record Scenario(int Seed)
     /// <param name="trace">Receives every event of the run.</param>
     public RunReport Run(Action<string>? trace = null)
         => IsStrong ? StrongRun.Run(Seed, new RegionForms(3, Forms) { Mutant = RegionMutant }, Operations, trace)
+        : HasClones ? CloneRun.Run(Seed, Forms, Regions, trace)
         : Regions > 1
             ? RegionsRun.Run(Seed, new RegionForms(Regions, Forms) { Mutant = RegionMutant }, Operations, trace)
-        : HasClones ? CloneRun.Run(Seed, Forms, trace)
         : SimulationRun.Run(Seed, Forms, Operations, trace);
 
     public override string ToString()

@@ -107,7 +107,7 @@ public sealed class SimulationCommand
         Exclude(parsed, _failed, [_seed, _seeds, _from, _explore, .. Shape]);
         Exclude(parsed, _explore, [_mutant, .. Shape]);
         Exclude(parsed, _seed, [_from]);
-        Exclude(parsed, _clones, [_regions, _mutant, .. _features.Values]);
+        Exclude(parsed, _clones, [_mutant, .. _features.Values]);
         Exclude(parsed, _strong, [_regions, _clones, .. _features.Values]);
         bool explores = parsed.GetValue(_explore);
         int count = Number(parsed, _seeds, 1, SeedsMax) ?? (IsGiven(parsed, _seed) ? 1 : SeedsDefault);

@@ -70,6 +70,27 @@ internal sealed class CopyNemesis(SimulatedCluster cluster)
         await StartAllAsync(_originals);
     }
 
+    /// <summary>While one node is down, another crashes and returns at a new address. The remaining nodes have heard
+    /// of it until its end, so it must start even if they have no quorum.</summary>
+    public async Task RescheduleAsync()
+    {
+        Random.Shuffle(_originals);
+        (SimulatedNode absent, SimulatedNode moved) = (_originals[0], _originals[1]);
+        absent.Kill();
+        await Task.Delay(TimeSpan.FromSeconds(3), _world.Time); // the others elect leaders, and ship again
+        await PauseAsync(3000);
+        moved.Kill();
+        SimulatedNode machine = cluster.Nodes[moved.Number + _originals.Length];
+        Copies.Add(new StartedCopy(machine, [], IsClone: false, IsCurrent: true) { IsVouchedFor = true });
+        _world.Trace.Add($"node {moved.Number} moves to machine {machine.Number}");
+        machine.Restore(moved.TakeImage());
+        moved.StayAway();
+        await PauseAsync(5000);
+        machine.Start();
+        await Task.Delay(TimeSpan.FromSeconds(5), _world.Time); // the absent node must not be needed
+        absent.Start();
+    }
+
     private Task PauseAsync(int millisecondsMax)
         => Task.Delay(TimeSpan.FromMilliseconds(Random.Next(millisecondsMax + 1)), _world.Time);
 
@@ -118,4 +139,8 @@ internal sealed class CopyNemesis(SimulatedCluster cluster)
 /// <param name="Lost">What the original had saved, and the copy lacks.</param>
 /// <param name="IsClone">The original still runs.</param>
 /// <param name="IsCurrent">The copy was made after the original had stopped.</param>
-internal sealed record StartedCopy(SimulatedNode Machine, HashSet<DiskMoment> Lost, bool IsClone, bool IsCurrent);
+internal sealed record StartedCopy(SimulatedNode Machine, HashSet<DiskMoment> Lost, bool IsClone, bool IsCurrent)
+{
+    /// <summary>A running node knows that the copy is current, so any doubt is a false alarm.</summary>
+    public bool IsVouchedFor { get; init; }
+}

@@ -167,6 +167,25 @@ public sealed class RunGuardTests : IAsyncDisposable
         Assert.Equal(isHeld ? DoubtKind.Moved : null, Start().Doubt?.Kind);
     }
 
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public async Task HazardX18_Only_the_periodic_saves_tell_how_much_a_witness_has_missed(int ticks, bool isHeld)
+    {
+        RunLedger original = new(_disk.Clone(), run: 1, static _ => Task.CompletedTask);
+        original.BeginCounting(History(1));
+        for (int save = 0; save < 100; save++)
+        {
+            await (save < ticks ? original.TickAsync() : original.SaveAsync());
+        }
+
+        (_self.NodeAddress, _disk.IsRunning, _disk.Own) = ("elsewhere:1", true, original.Current.Own);
+        _responses["node2:1"] = From(2, History(1, (1, 10)));
+
+        Assert.Equal(110ul, _disk.Own.Runs[^1].Count);
+        Assert.Equal(isHeld ? DoubtKind.Moved : null, Start().Doubt?.Kind);
+    }
+
     private static NodeDefinition Node(ulong id) => new()
     {
         Id = id,
