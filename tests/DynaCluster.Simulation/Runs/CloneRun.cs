@@ -91,14 +91,14 @@ public sealed class CloneRun
             await Task.Delay(s_pause, _world.Time);
         }
 
+        // Each delivery to another region raises a count, which should happen many times between two meetings.
+        bool reschedules = _regions is not null && _world.Random.Next(3) == 0;
         foreach (int site in Enumerable.Range(0, _cluster.Forms.Nodes))
         {
-            _ = WriteAsync(table, site); // it may wait for a quorum for good
+            _ = WriteAsync(table, site, reschedules ? s_pause / 5 : 2 * s_pause); // it may wait for a quorum for good
         }
 
-        await (_regions is not null && _world.Random.Next(3) == 0
-            ? _nemesis.RescheduleAsync()
-            : _nemesis.RunAsync(FindWitnesses));
+        await (reschedules ? _nemesis.RescheduleAsync() : _nemesis.RunAsync(FindWitnesses));
         await Task.Delay(s_reporting, _world.Time);
         _isOver = true;
         foreach (StartedCopy copy in _witnessed.Where(copy => !_reported.Contains(copy.Machine)))
@@ -137,7 +137,7 @@ public sealed class CloneRun
         return await SimulationRun.CreateTableAsync(new(_world, _cluster, 0), RowTable.Create(RegionalRows.Name));
     }
 
-    private async Task WriteAsync(RowTable table, int site)
+    private async Task WriteAsync(RowTable table, int site, TimeSpan pause)
     {
         Connection connection = new(_world, _cluster, site);
         for (long number = 0; !_isOver; number++)
@@ -150,8 +150,7 @@ public sealed class CloneRun
                 _report.AcknowledgedCount++;
             }
 
-            // Each delivery to another region raises a count, which must happen several times a second.
-            await Task.Delay(_regions is null ? 2 * s_pause : s_pause, _world.Time); // virtual: paces the writes
+            await Task.Delay(pause, _world.Time); // virtual: paces the writes
         }
     }
 

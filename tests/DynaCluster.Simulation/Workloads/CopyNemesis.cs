@@ -75,10 +75,11 @@ internal sealed class CopyNemesis(SimulatedCluster cluster)
     public async Task RescheduleAsync()
     {
         Random.Shuffle(_originals);
-        (SimulatedNode absent, SimulatedNode moved) = (_originals[0], _originals[1]);
+        SimulatedNode absent = _originals[0];
         absent.Kill();
         await Task.Delay(TimeSpan.FromSeconds(3), _world.Time); // the others elect leaders, and ship again
         await PauseAsync(3000);
+        SimulatedNode moved = _originals.Skip(1).MaxBy(static node => node.Disk.Runs.Own.Runs[^1].Count)!; // it ships
         moved.Kill();
         SimulatedNode machine = cluster.Nodes[moved.Number + _originals.Length];
         Copies.Add(new StartedCopy(machine, [], IsClone: false, IsCurrent: true) { IsVouchedFor = true });
