@@ -32,12 +32,19 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
     /// <summary>What a stretch cluster last said about itself; null while it is unreachable.</summary>
     public StretchHealth? Stretch { get => Health.IsReachable ? field : null; set; }
 
+    /// <summary>What the region last said that it has seen of this one; null until it has responded to this process.
+    /// </summary>
+    public RegionRuns? Witnessed { get; private set; }
+
     /// <summary>The region's latest report on each of its tables, by global table id.</summary>
     public ImmutableDictionary<ByteString, GlobalTableNews> News => _news;
 
     public void Hear(IEnumerable<GlobalTableNews> tables) => _news = tables
         .Where(static news => news.Definition?.Global is not null)
         .ToImmutableDictionary(static news => news.Definition.Global.Id);
+
+    /// <param name="witnessed">Null if the responding node has seen nothing, although another one may have.</param>
+    public void NoteWitnessed(RegionRuns? witnessed) => Witnessed = witnessed ?? Witnessed ?? new RegionRuns();
 
     /// <summary>Records that the region responded.</summary>
     /// <param name="clockOffset">The offset of the region's clock from the local clock, in milliseconds.</param>

@@ -33,6 +33,22 @@ internal sealed class RegionWitness(ReplicatorParts parts)
     /// <returns>Null if the region has never presented a history to this node.</returns>
     public RegionRuns? WitnessedOf(RegionDefinition region) => Find(parts.Runs?.Current, region);
 
+    /// <summary>The same with only the last run of each node, which is short enough for every call.</summary>
+    public static RegionRuns? LatestOf(RunLedger? ledger, RegionDefinition region)
+        => Find(ledger?.Current, region) is not { } known ? null : new RegionRuns
+        {
+            Era = known.Era,
+            Nodes =
+            {
+                known.Nodes.Select(static node => new RunHistory
+                {
+                    Incarnation = node.Incarnation,
+                    Era = node.Era,
+                    Runs = { node.Runs.TakeLast(1) },
+                }),
+            },
+        };
+
     /// <summary>Remembers a region's histories, unless they conflict with the known ones.</summary>
     /// <returns>Whether data may be exchanged with the sender.</returns>
     public bool Accepts(RegionDefinition region, RegionRuns? presented)

@@ -3,7 +3,9 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
+using DynaCluster.Replication.Links;
 using DynaCluster.Routing.Items;
 
 namespace DynaCluster.Replication.Owners;
@@ -13,8 +15,10 @@ namespace DynaCluster.Replication.Owners;
 /// leader's region. If a node cannot reach the leader, it uses another (hazard G21). Thread-safe.
 /// </summary>
 /// <param name="connect">Opens a channel to the only endpoint of a definition.</param>
+/// <param name="runs">What this node has witnessed of other clusters; null if it has no data directory.</param>
 public sealed class GatewayClient(
-    CatalogView catalog, Func<RegionDefinition, IRegionChannel> connect, TimeProvider time) : IDisposable
+    CatalogView catalog, Func<RegionDefinition, IRegionChannel> connect, RunLedger? runs, TimeProvider time)
+    : IDisposable
 {
     private static readonly TimeSpan s_probePause = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan s_urgentProbePause = TimeSpan.FromMilliseconds(100);
@@ -30,6 +34,8 @@ public sealed class GatewayClient(
     {
         ClusterDefinition own = catalog.Current.Cluster;
         (request.Region, request.ClusterId) = (RegionId.Of(own.Region), own.ClusterId);
+        RegionDefinition? called = catalog.Current.Regions.FirstOrDefault(one => one.Id == region);
+        request.Witnessed = called is null ? null : RegionWitness.LatestOf(runs, called);
         bool mayBeApplied = false;
         for (long begun = time.GetTimestamp(); time.GetElapsedTime(begun) < Limits.GatewayPatience;)
         {

@@ -45,6 +45,7 @@ internal sealed class GatewayEndpoint(IRegionChannel channel, TimeProvider time)
             {
                 _probedAt = time.GetTimestamp();
                 GatewayRequest ping = new() { Region = caller.Region, ClusterId = caller.ClusterId, Ping = new() };
+                ping.Witnessed = caller.Witnessed;
                 _probe = CallAsync(ping, CancellationToken.None).AsTask(); // disposing of the channel ends it
             }
 

@@ -6,6 +6,7 @@ using DynaCluster.Replication.Links;
 using DynaCluster.Replication.Owners;
 using DynaCluster.Replication.Receiving;
 using DynaCluster.Replication.Sync;
+using DynaCluster.Routing.Items;
 using Google.Protobuf;
 using Grpc.Core;
 
@@ -132,10 +133,35 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         return new() { Replica = AccessRules.RulesOf(table, parts.Gossip.Trust.AsksForCredentials() ? policy : null) };
     }
 
-    public Task<GatewayResponse> CallGatewayAsync(GatewayRequest request, CancellationToken token)
+    /// <summary>An older copy of this cluster must serve nothing, even before its catalog records that (hazard G25).
+    /// </summary>
+    public async Task<GatewayResponse> CallGatewayAsync(GatewayRequest request, CancellationToken token)
     {
-        Find(request.Region, request.ClusterId);
-        return parts.Gateway.AnswerAsync(request, token);
+        RegionLink caller = Find(request.Region, request.ClusterId);
+        if (IsAccused(request))
+        {
+            return GatewayCalls.Failure(ApiErrors.StretchRolledBack);
+        }
+
+        // The calling node may be a router or a new node, and know less than its region.
+        if (caller.Witnessed is null)
+        {
+            return GatewayCalls.Failure(ApiErrors.NotApplied);
+        }
+
+        // The call may have waited for a leader that this node has only met since.
+        GatewayResponse response = await parts.Gateway.AnswerAsync(request, token);
+        return !IsAccused(request) ? response
+            : GatewayCalls.Failure(request.IsRead ? ApiErrors.StretchRolledBack : ApiErrors.InternalFailure);
+    }
+
+    /// <summary>Whether the calling node, or any region, has seen a state of this cluster that this node lacks.
+    /// </summary>
+    private bool IsAccused(GatewayRequest request)
+    {
+        RegionRuns? own = Witness.Present();
+        return Witness.IsAccused(own, request.Witnessed)
+            || parts.Links.All.Any(link => Witness.IsAccused(own, link.Witnessed));
     }
 
     /// <summary>A clone must neither deliver writes nor attract shipments to its endpoints (hazard X5).</summary>

@@ -93,6 +93,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         RegionRuns? presented, SyncResponse response, CancellationToken token)
     {
         string name = link.Definition.Name;
+        link.NoteWitnessed(response.Witnessed);
         bool isAccused = gossip.Witness.IsAccused(presented, response.Witnessed);
         if (isAccused && !parts.Catalog.Current.IsRolledBack)
         {

@@ -255,7 +255,7 @@ public static class Roles
 
     internal static GatewayClient CreateGateways(ClusterNode node, RegionTrust trust) => new(
         node.Host.Catalog, region => new RegionClient(region.Endpoints, TimeProvider.System, trust.TlsTo(region)),
-        TimeProvider.System);
+        node.Runs, TimeProvider.System);
 
     internal static RegionForwarder CreateForwarder(RouterContext router, Gatekeeper gate, RegionTrust trust) => new(
         router, gate, region => new RegionRoute(region, EndpointOrder.Of(region, router.Node), trust.TlsTo(region)));

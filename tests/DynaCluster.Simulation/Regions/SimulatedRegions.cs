@@ -96,7 +96,8 @@ public sealed class SimulatedRegions
             return Mutant.Road(_delays?.Road(road, other, life) ?? road, World.Random);
         }
 
-        life.Gateways = new GatewayClient(host.Catalog, Connect, life.Process.Time).CallAsync;
+        life.Gateways =
+            new GatewayClient(host.Catalog, Connect, life.Control?.Runs.Ledger, life.Process.Time).CallAsync;
         IPartitionChannel handovers = Mutant.Handovers(life.Partitions, cluster);
         PartitionClient client = life.CreateClient(_delays?.Handovers(handovers) ?? handovers, World.Random);
         return new RegionReplicator(new ReplicatorParts

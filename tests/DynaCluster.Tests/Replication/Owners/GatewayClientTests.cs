@@ -54,7 +54,8 @@ public sealed class GatewayClientTests
         world.Run(async () =>
         {
             using GatewayClient client = new(
-                catalog, one => new ScriptedRegion { OnGateway = call => Respond(one.Endpoints[0], call) }, world.Time);
+                catalog, one => new ScriptedRegion { OnGateway = call => Respond(one.Endpoints[0], call) }, runs: null,
+                world.Time);
             foreach (GatewayRequest request in requests)
             {
                 errors.Add(GatewayCalls.ErrorOf(await client.CallAsync(1, request, CancellationToken.None)));
