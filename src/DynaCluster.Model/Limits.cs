@@ -166,4 +166,7 @@ public static partial class Limits
 
     /// <summary>How long a token keeps a transaction from being done again.</summary>
     public static readonly TimeSpan TransactionTokenLife = TimeSpan.FromMinutes(10);
+
+    /// <summary>The tokens in one message of a table's handover. Each takes at most about 500 bytes.</summary>
+    public const int HandedTokensMax = 1000;
 }

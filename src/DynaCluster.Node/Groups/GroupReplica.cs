@@ -143,6 +143,8 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         SettleRequest settle => SettleAsync(settle, token),
         OutcomeRequest outcome => AnswerAsync(Sequencer.SubmitAsync(new OutcomeWrite(outcome)).WaitAsync(token)),
         LocksRequest locks => AnswerAsync(Sequencer.SubmitAsync(new LocksRead(locks)).WaitAsync(token)),
+        TokensRequest { Stored.Count: 0 } tokens => ReadTokensAsync(tokens, token),
+        TokensRequest tokens => AnswerAsync(Sequencer.SubmitAsync(new TokensWrite(tokens)).WaitAsync(token)),
         GetRequest get => GetAsync(get, token),
         RangeRequest range => ReadRangeAsync(range, token),
         VectorSearchRequest search => SearchAsync(search, token),
@@ -319,6 +321,11 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         => await IsFreshAsync(request.MarkerIndex, token)
             ? await ReadAsync(request.Table, request, ItemPageRead.Read)
             : new ItemPageResponse { Error = RequestErrors.NotApplied() };
+
+    private async ValueTask<IGroupAnswer> ReadTokensAsync(TokensRequest request, CancellationToken token)
+        => await ConfirmAsync(token)
+            ? await ReadAsync(request.Table, request, (state, page) => TokensRead.Read(state, page, core.Clock))
+            : new TokensResponse { Error = RequestErrors.NotApplied() };
 
     /// <summary>The read barrier keeps a deposed leader from reporting that nothing has changed (hazard D6).</summary>
     private async ValueTask<IGroupAnswer> WatchAsync(WatchRequest request, CancellationToken token)

@@ -46,6 +46,9 @@ internal sealed class TransactionLedger
         _generation = _generations.Keys.LastOrDefault();
     }
 
+    /// <summary>The token in the key of a stored record.</summary>
+    public static ByteString TokenOf(ReadOnlySpan<byte> key) => ByteString.CopyFrom(key[(1 + sizeof(uint))..]);
+
     /// <returns>Null if no transaction committed with this token within the token's lifetime.</returns>
     public DecidedTransaction? Find(Evaluation evaluation, ByteString token)
     {
@@ -108,13 +111,14 @@ internal sealed class TransactionLedger
         return true;
     }
 
-    public void Put(Evaluation evaluation, ByteString token, DecidedTransaction decided)
+    /// <param name="ageMs">How long ago another cluster has committed the transaction.</param>
+    public void Put(Evaluation evaluation, ByteString token, DecidedTransaction decided, long ageMs = 0)
     {
         AdvanceGeneration(evaluation);
         _generations[_generation] = evaluation.NextIndex;
 
         // By a wall clock that is behind, the token would have expired for the next leader (hazard T36).
-        decided.DecidedAtMs = HybridTime.Milliseconds(evaluation.CommitTime);
+        decided.DecidedAtMs = HybridTime.Milliseconds(evaluation.CommitTime) - ageMs;
         evaluation.Put(RecordKind.DecidedTransaction, KeyOf(_generation, token), decided.ToByteArray());
     }
 

@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
 using DynaCluster.Node.Items;
 using DynaCluster.Node.Recovery;
@@ -187,6 +188,8 @@ internal sealed class TransactWrite : GroupWrite<TransactResponse>
                     TryId = _request.TryId,
                     Time = response.Time,
                     DecidedAt = response.DecidedAt,
+                    Table = Table.Table,
+                    LowHash = _request.Actions.Min(static action => KeyCodec.HashOf(action.Key.Span)),
                     ItemBytes =
                     {
                         response.Actions.Select(static one => Math.Max(one.SizeBefore, one.SizeAfter)),

@@ -27,7 +27,7 @@ public static partial class RegionRules
         ownership.Sealed = change.Step == HandoverStep.Seal;
         if (change.Step == HandoverStep.Commit)
         {
-            Commit(table, now);
+            Commit(table, change.HasHandedOver, now);
         }
         else if (change.Step == HandoverStep.Cancel)
         {
@@ -77,7 +77,7 @@ public static partial class RegionRules
     }
 
     /// <summary>The former owner stays a mirror, because the successor may not have heard of the commit yet.</summary>
-    private static void Commit(TableDefinition table, DateTimeOffset now)
+    private static void Commit(TableDefinition table, bool hasHandedOver, DateTimeOffset now)
     {
         Ownership ownership = table.Global.Ownership;
         FormerOwner[] former =
@@ -88,6 +88,7 @@ public static partial class RegionRules
             {
                 Region = ownership.Owner,
                 UntilMs = (now + Limits.TransactionTokenLife + s_tokenMargin).ToUnixTimeMilliseconds(),
+                HasHandedOver = hasHandedOver,
             },
         ];
         table.FormerOwners.Clear();

@@ -14,7 +14,7 @@ namespace DynaCluster.Replication.Owners;
 
 /// <summary>
 /// Serves the writes, strong reads and table changes that mirrors send to a stretch cluster. The cluster of a region
-/// serves only lookups of tokens. Thread-safe.
+/// serves only the calls about tokens. Thread-safe.
 /// </summary>
 internal sealed class Gateway(ReplicatorParts parts)
 {
@@ -64,6 +64,15 @@ internal sealed class Gateway(ReplicatorParts parts)
         {
             return Respond(
                 await Items.Transactions.FindAsync(lookup, token), static found => new() { Transact = found });
+        }
+
+        if (request is { Tokens: { } delivery, Tables: [var handed] })
+        {
+            ApiError? failure = catalog.GlobalTables.GetValueOrDefault(handed.GlobalId) is { Definition: var own }
+                && own.Global.Ownership?.Owner == request.Region
+                ? await TokenHandover.StoreAsync(parts, own.Id, delivery.Tokens, token)
+                : ApiErrors.NotOwner;
+            return failure is null ? new GatewayResponse() : GatewayCalls.Failure(failure);
         }
 
         // A caller with a later epoch knows of a change that this node has not heard of, or only asks for its health.

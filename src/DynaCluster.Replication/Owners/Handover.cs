@@ -99,6 +99,7 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
         RangeComparison comparison = new(
             (range, cancel) => parts.Ranges.DigestAsync(tableId, range, cancel),
             (range, cancel) => successor.DigestAsync(table.Global.Id, range, cancel));
+        TokenHandover tokens = new(_role, table, successor.Definition);
         List<HashRange> suspects;
         try
         {
@@ -107,6 +108,8 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
             {
                 suspects = await comparison.RecheckAsync(suspects, token);
             }
+
+            await tokens.SendAsync(token); // so that only the latest ones are left for the seal
         }
         catch (Exception e) when (e is RegionUnreachableException or TimeoutException)
         {
@@ -120,8 +123,9 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
         }
 
         _seal = (closed.Global.Ownership.Epoch, _role.Time.GetTimestamp());
-        HandoverStep step = await DecideAsync(closed, cancel => comparison.RecheckAsync(suspects, cancel), token);
-        if (await StepAsync(closed, step, token) is not null && step == HandoverStep.Commit)
+        HandoverStep step =
+            await DecideAsync(closed, tokens, cancel => comparison.RecheckAsync(suspects, cancel), token);
+        if (await StepAsync(closed, step, token, tokens.IsPossible) is not null && step == HandoverStep.Commit)
         {
             double milliseconds = _role.Time.GetElapsedTime(_seal.At).TotalMilliseconds;
             _role.Log.TableHandedOver(table.Name, successor.Definition.Name, milliseconds);
@@ -131,7 +135,8 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
     }
 
     private async Task<HandoverStep> DecideAsync(
-        TableDefinition table, Func<CancellationToken, Task<List<HashRange>>> recheck, CancellationToken token)
+        TableDefinition table, TokenHandover tokens, Func<CancellationToken, Task<List<HashRange>>> recheck,
+        CancellationToken token)
     {
         using CancellationTokenSource timeout = new(Limits.SealDurationMax, _role.Time);
         using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
@@ -140,7 +145,8 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
         {
             // A prepared transaction adds changes when it is settled, so the locks come first (hazard G15).
             await WaitAsync(IsUnlockedAsync, linked.Token);
-            await WaitAsync(cancel => IsDrainedAsync(table, cancel), linked.Token);
+            await Task.WhenAll(
+                WaitAsync(cancel => IsDrainedAsync(table, cancel), linked.Token), tokens.SendAsync(linked.Token));
             if ((await recheck(linked.Token)).Count == 0)
             {
                 return HandoverStep.Commit;
@@ -214,10 +220,12 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
     }
 
     /// <returns>The table after the step; null if the step is outdated, or its outcome is unknown.</returns>
-    private async Task<TableDefinition?> StepAsync(TableDefinition table, HandoverStep step, CancellationToken token)
+    private async Task<TableDefinition?> StepAsync(
+        TableDefinition table, HandoverStep step, CancellationToken token, bool hasHandedOver = false)
     {
         HandoverChange change =
             new() { Table = table.Name, TableId = tableId, Epoch = table.Global.Ownership.Epoch, Step = step };
+        change.HasHandedOver = hasHandedOver;
         Outcome<TableDefinition> changed = await _role.Client.ChangeCatalogAsync(new() { Handover = change }, token);
         return changed.Error is null ? changed.Value : null;
     }

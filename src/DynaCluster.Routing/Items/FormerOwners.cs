@@ -4,7 +4,8 @@ using DynaCluster.Routing.Transactions;
 
 namespace DynaCluster.Routing.Items;
 
-/// <summary>Keeps a transaction that an earlier owner has committed from being committed again (hazard G18).</summary>
+/// <summary>Keeps a transaction that an earlier owner has committed from being committed again, if that owner could not
+/// hand its tokens over (hazard G18).</summary>
 public sealed class FormerOwners(GatewayCall gateways, TimeProvider time)
 {
     /// <param name="tables">The transaction's tables, in the catalog of the cluster that owns them now.</param>
@@ -16,8 +17,11 @@ public sealed class FormerOwners(GatewayCall gateways, TimeProvider time)
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
         foreach (FormerOwner former in TransactionClient.IsGenerated(lookup.Token) ? [] : tables[0].FormerOwners)
         {
-            if (former.Region == own || !tables.All(
-                table => table.FormerOwners.Any(one => one.Region == former.Region && one.UntilMs > now)))
+            // A token travels with any one of its transaction's tables.
+            FormerOwner?[] entries = [.. tables.Select(
+                table => table.FormerOwners.FirstOrDefault(one => one.Region == former.Region && one.UntilMs > now))];
+            if (former.Region == own || entries.Contains(null)
+                || entries.All(static one => one is { HasHandedOver: true }))
             {
                 continue;
             }

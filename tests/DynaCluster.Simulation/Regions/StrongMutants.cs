@@ -105,6 +105,8 @@ public static class StrongMutants
     {
         public override ValueTask<GatewayResponse> CallGatewayAsync(
             GatewayRequest request, TimeSpan timeout, CancellationToken token)
-            => request.Token is null ? base.CallGatewayAsync(request, timeout, token) : new(new GatewayResponse());
+            => request is { Token: null, Tokens: null }
+                ? base.CallGatewayAsync(request, timeout, token)
+                : new(new GatewayResponse());
     }
 }

@@ -106,6 +106,41 @@ public sealed class StrongFailureTests : IAsyncDisposable
             (2, 1), (await _lab.Us.ReadAsync(Table, "a"), await _lab.Eu.ReadAsync(Table, "a", isStrong: false)));
     }
 
+    [Fact(Explicit = true)]
+    public async Task HazardG18_A_new_owner_knows_the_tokens_of_a_former_owner_that_is_down()
+    {
+        const int Tokens = 20;
+        async Task TransferAllAsync(StrongRegion region, int count)
+        {
+            for (int turn = 0; turn < count; turn++)
+            {
+                string actions = string.Join(',', new[] { "sum", $"turn{turn}" }.Select(
+                    static key => $"{{`Update`:{{`TableName`:`{Table}`,{Add(key, 1)}}}}}"));
+                await Eventually.IsSoAsync("a transaction succeeds", async () => (await region.CallAsync(
+                    "TransactWriteItems", null, $"`ClientRequestToken`:`t{turn}`,`TransactItems`:[{actions}]"))
+                    .Status == 200);
+            }
+
+            Assert.Equal(count, await region.ReadAsync(Table, "sum"));
+        }
+
+        await _lab.InitializeAsync();
+        await _lab.Us.CreateAsync(Table);
+        await TransferAllAsync(_lab.Us, Tokens);
+        await _lab.ConvertAsync(Table);
+        await _lab.OnSiteAsync("kill", _lab.Us);
+        await TransferAllAsync(_lab.Eu, 2 * Tokens);
+
+        await _lab.OnSiteAsync("start", _lab.Us);
+        await _lab.Us.UntilWritableAsync(Table);
+        string others = $"{StrongLab.Member("Delete", _lab.Us.Name)},{StrongLab.Member("Delete", _lab.Ap.Name)}";
+        await _lab.Eu.DoAsync("UpdateTable", Table, $"`ReplicaUpdates`:[{others}]");
+        await _lab.Eu.UntilAsync(Table, "ACTIVE");
+        await _lab.Cli.DoAsync("lab", "kill", "--region", StrongLab.Stretch);
+        await _lab.Cli.DoAsync("lab", "kill", "--region", _lab.Us.Name);
+        await TransferAllAsync(_lab.Eu, 3 * Tokens);
+    }
+
     private async Task<Runbook> StartAsync()
     {
         await _lab.InitializeAsync();
