@@ -113,6 +113,9 @@ public static partial class ApiErrors
         $"The table {table} has lost its connection to the other replicas, and serves only eventually consistent "
         + $"reads. It may lack their last writes. Delete it, or run `dyna table promote {table} --accept-loss`.");
 
+    public static ApiError WitnessDeletedAlone(string replica) => Validation(
+        $"A witness cannot be deleted alone. Delete the replica in {replica} in the same request.");
+
     public static ApiError NoMirror(string table) => Validation(
         $"{table} is not a complete replica of a strongly consistent table in this region, so it cannot be promoted. "
         + "It may be independent already. `dyna region status` lists such tables.");

@@ -37,9 +37,16 @@ internal static class StrongChanges
             || (known?.Global?.Ownership is not null
                 && wire.ReplicaUpdates?.TrueForAll(static one => (one.Create ?? one.Delete) is not null) == true);
 
-    public static ApiError? Add(UpdateTableWire wire, UpdateTableChange change)
+    /// <summary>Whether the request names only the witness of a table that has one. That dissolves the table if its
+    /// other replica was lost.</summary>
+    public static bool DeletesOnlyWitness(UpdateTableWire wire, TableDefinition? known)
+        => wire is { ReplicaUpdates: null, WitnessUpdates: [{ Create: null, Delete: not null }] }
+            && known is { Global.Ownership.Witness.Length: > 0 };
+
+    public static ApiError? Add(UpdateTableWire wire, UpdateTableChange change, TableDefinition? known)
     {
-        if (wire.ChangesSettings || wire.DisassociationProtection is not null || wire.ReplicaUpdates is null)
+        if (wire.ChangesSettings || wire.DisassociationProtection is not null
+            || (wire.ReplicaUpdates is null && !DeletesOnlyWitness(wire, known)))
         {
             return ApiErrors.StrongChangeNotAlone;
         }
@@ -48,7 +55,9 @@ internal static class StrongChanges
         change.Consistency = wire.MultiRegionConsistency ?? "";
         (change.CreateWitness, change.DeleteWitness) =
             (witness?.Create?.RegionName ?? "", witness?.Delete?.RegionName ?? "");
-        return ReplicaChanges.Add(wire.ReplicaUpdates, change)
+        return (wire.ReplicaUpdates is { } updates
+                ? ReplicaChanges.Add(updates, change)
+                : AddLostReplicas(known!.Global, change)) // it has a witness
             ?? (witness is not null && change.CreateWitness.Length > 0 == change.DeleteWitness.Length > 0
                 ? ApiErrors.WitnessActionCount
                 : CheckActions(change));
@@ -62,6 +71,21 @@ internal static class StrongChanges
             : known.LocalIndexes.Count > 0 ? ApiErrors.StrongLacks("Local secondary indexes are")
             : SharedSettings.ExpiryAttribute(known) is not null ? ApiErrors.StrongLacks("Time to live is")
             : null;
+
+    /// <summary>Owners of every version accept the name of a lost replica, but need at least one replica.</summary>
+    private static ApiError? AddLostReplicas(GlobalTable global, UpdateTableChange change)
+    {
+        TableReplica[] others = [.. global.Replicas.Where(one => one.RegionId != global.OwnRegion
+            && !global.IsHidden(one))];
+        change.Replicas.Add(others.Select(static one => new ReplicaChange
+        {
+            Action = ReplicaAction.Delete,
+            Replica = new TableReplica { Region = one.Region },
+        }));
+        return Array.Find(others, static one => one.Status != TableReplicaStatus.Removed) is { } remaining
+            ? ApiErrors.WitnessDeletedAlone(remaining.Region)
+            : null;
+    }
 
     private static ApiError? CheckActions(UpdateTableChange change)
     {

@@ -63,7 +63,7 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
         if (wire.Throughput is null && wire.BillingMode is null && wire.OnDemand is null && wire.TableClass is null
             && wire.DeletionProtection is null && wire.Stream is null && wire.GlobalIndexUpdates is not { Count: > 0 }
             && wire.ReplicaUpdates is null && wire.Warm is null && wire.Encryption is null
-            && wire.VectorIndexUpdates.Count == 0
+            && wire.VectorIndexUpdates.Count == 0 && !StrongChanges.DeletesOnlyWitness(wire, known)
             && wire.DisassociationProtection is null && (!wire.HasEncryption || known is { Encryption: null }))
         {
             return wire.HasEncryption && context.Catalog.Current.CanEncrypt()
@@ -115,7 +115,7 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
             ?? AddCapacity(wire, change) ?? AddStream(wire, change) ?? IndexChanges.Add(wire, change)
             ?? IndexChanges.AddVectorIndex(wire, change)
             ?? (StrongChanges.Applies(wire, known)
-                ? StrongChanges.Add(wire, change)
+                ? StrongChanges.Add(wire, change, known)
                 : ReplicaChanges.Add(wire, change));
         return error is null ? change : error;
     }

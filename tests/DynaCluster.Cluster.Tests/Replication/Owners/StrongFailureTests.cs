@@ -141,6 +141,31 @@ public sealed class StrongFailureTests : IAsyncDisposable
         await TransferAllAsync(_lab.Eu, 3 * Tokens);
     }
 
+    [Fact(Explicit = true)]
+    public async Task A_table_that_has_lost_its_other_replica_is_dissolved_by_deleting_its_witness()
+    {
+        string witness = $"`GlobalTableWitnessUpdates`:[{StrongLab.Member("Delete", "ap-south-1")}]";
+        await _lab.InitializeAsync();
+        await _lab.Us.CreateAsync(Table);
+        await _lab.ConvertAsync(Table, hasWitness: true);
+        await _lab.Eu.DoAsync("UpdateItem", Table, Add("a", 1));
+        Assert.Contains("the replica in eu-west-1 in the same", await _lab.Us.FailAsync("UpdateTable", Table, witness));
+
+        await _lab.Cli.DoAsync("lab", "kill", "--region", _lab.Eu.Name);
+        Runbook runbook = new("runbooks/strong-tables.md", _lab.Cli.Folder);
+        foreach (string cluster in (string[])[StrongLab.Stretch, _lab.Us.Name])
+        {
+            await runbook.RunAsync(
+                "dyna region remove us-east-1", "us-east-1", _lab.Eu.Name, "--endpoint HOST:8001", $"--dir {cluster}");
+        }
+
+        await _lab.Us.UntilAsync(Table, "STRONG ACTIVE witness ACTIVE");
+        await _lab.Us.DoAsync("UpdateTable", Table, witness);
+
+        await _lab.Us.UntilAsync(Table, "ACTIVE");
+        Assert.Equal(1, await _lab.Us.ReadAsync(Table, "a"));
+    }
+
     private async Task<Runbook> StartAsync()
     {
         await _lab.InitializeAsync();
