@@ -66,6 +66,9 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
         return rest.CalculateSize() > 0 || change.Capacity?.Scaling?.Edits.Any(static edit => edit.IsWrite) == true;
     }
 
+    private static IEnumerable<(string, string)> ActionsIn(string? witness, string[] actions)
+        => string.IsNullOrEmpty(witness) ? [] : actions.Select(action => (witness, action));
+
     private IEnumerable<string> IndexPathsOf(CatalogRequest change)
     {
         UpdateTableChange update = change.UpdateTable ?? new();
@@ -85,6 +88,8 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
                _ => ["UpdateTable"],
            }
            select (replica.Replica.Region, action),
+        .. ActionsIn(change.UpdateTable?.CreateWitness, [.. s_toCreateReplica, "CreateGlobalTableWitness"]),
+        .. ActionsIn(change.UpdateTable?.DeleteWitness, [.. ReplicaDeletion.Actions, "DeleteGlobalTableWitness"]),
         .. from region in change.UpdateTtl is null ? [] : OtherRegions select (region, "UpdateTimeToLive"),
         .. from edit in change.Capacity?.Scaling?.Edits ?? []
            where edit.Replace is not null
@@ -102,10 +107,14 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
             ? await ask(known, name, token)
             : null;
         string arn = $"arn:aws:dynamodb:{region}:{context.Options.Account}:table/{name}";
+
+        // AWS needs no Allow of a replica's actions for a witness, which stores no items there.
+        bool isStrict = context.Options.IsStrict
+            && region != change.UpdateTable?.CreateWitness && region != change.UpdateTable?.DeleteWitness;
         IEnumerable<Demand> named = actions.Select(action => new Demand(action, arn)
         {
-            NeedsNoAllow = !context.Options.IsStrict || action == "UpdateTable",
-            Ignored = context.Options.IsStrict ? IgnoredStatements.None : IgnoredStatements.OnParameters,
+            NeedsNoAllow = !isStrict || action == "UpdateTable",
+            Ignored = isStrict ? IgnoredStatements.None : IgnoredStatements.OnParameters,
             Details = new GivenValues().With(ConditionName.RequestedRegion, region),
         });
 

@@ -7,6 +7,26 @@ public sealed class ReplicaDenyTests
 {
     private const string There = "arn:aws:dynamodb:eu-west-1:000000000000:table/";
 
+    [Theory(Explicit = true)]
+    [InlineData("Create", "*", "*", "`StringEquals`:{`aws:RequestedRegion`:`ap-south-1`}")]
+    [InlineData("Create", "PutItem", "arn:aws:dynamodb:ap-south-1:000000000000:table/*", "")]
+    [InlineData("Delete", "DeleteTableReplica", "arn:aws:dynamodb:ap-south-1:000000000000:table/*", "")]
+    public async Task The_region_of_a_witness_is_authorized_like_that_of_a_replica(
+        string change, string action, string resource, string condition)
+    {
+        await using PolicyServer us = new();
+        await us.InitializeAsync();
+        string table = await us.CreateTableAsync();
+        PolicyCaller user = await us.CreateUserAsync(Allow("*", "*"), Deny(action, resource, condition));
+        string Request(string replica, string witness) => $"{{`TableName`:`{table}`,"
+            + (change == "Create" ? "`MultiRegionConsistency`:`STRONG`," : "")
+            + $"`ReplicaUpdates`:[{{`{change}`:{{`RegionName`:`{replica}`}}}}],"
+            + $"`GlobalTableWitnessUpdates`:[{{`{change}`:{{`RegionName`:`{witness}`}}}}]}}";
+
+        await user.DeniedAsync("UpdateTable", Request("eu-west-1", "ap-south-1"));
+        Assert.False((await user.HttpAsync("UpdateTable", Request("eu-west-1", "us-west-2"))).IsDenied);
+    }
+
     [Fact(Explicit = true)]
     public async Task HazardS36_A_replica_is_protected_by_its_own_policy_and_tags_also_while_it_is_unreachable()
     {
