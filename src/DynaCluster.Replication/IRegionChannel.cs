@@ -20,6 +20,9 @@ public interface IRegionChannel
     /// <inheritdoc cref="DeliverAsync" path="/exception"/>
     ValueTask<RegionVersionsResponse> ListVersionsAsync(RegionVersionsRequest request, CancellationToken token);
 
+    /// <inheritdoc cref="DeliverAsync" path="/exception"/>
+    ValueTask<ClaimsResponse> AskClaimsAsync(ClaimsRequest request, CancellationToken token);
+
     /// <summary>Sends the call once, to the first endpoint. Without a response, the error says whether the call may
     /// have arrived.</summary>
     ValueTask<GatewayResponse> CallGatewayAsync(GatewayRequest request, TimeSpan timeout, CancellationToken token);

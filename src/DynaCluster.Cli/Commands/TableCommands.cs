@@ -4,6 +4,8 @@ using DynaCluster.Cli.Views;
 using DynaCluster.Client;
 using DynaCluster.Client.Admin;
 using DynaCluster.Client.Errors;
+using DynaCluster.Model.Errors;
+using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using Google.Protobuf;
 using Spectre.Console;
@@ -56,28 +58,54 @@ internal sealed class TableCommands(CliContext context)
     private Command Promote() => CreateLossyCommand(
         new("promote", "Make this region's replica of a strongly consistent table an independent table, after its "
             + "stretch cluster was removed as lost. This cannot be undone."),
-        static name => $"This region's {name} may lack the last acknowledged writes, and would be separated from the "
-            + "other replicas for good.",
+        static async (name, open, token) => $"This region's {name} may lack the last acknowledged writes, and would be "
+            + $"separated from the other replicas for good.{await DescribeOthersAsync(name, open, token)}",
         static async (client, name, token) =>
         {
-            await client.PromoteTableAsync(name, token);
+            IReadOnlyList<string> doubts = await client.ClaimAndPromoteAsync(name, token);
             return $"{name} is now an independent table. Its writes reach no other region, so send all clients here, "
-                + "and do not promote another replica.";
+                + $"and do not promote another replica.{Describe(doubts)}";
         });
+
+    /// <summary>What the other regions say about a promotion of the table.</summary>
+    private static async Task<string> DescribeOthersAsync(
+        string name, Func<Task<AdminClient>> open, CancellationToken token)
+    {
+        try
+        {
+            using AdminClient client = await open();
+            PromotionReport report = (await client.CheckPromotionsAsync(token)).Promotions
+                .FirstOrDefault(one => one.Table == name) ?? new();
+            return report.PromotedIn is [var rival, ..]
+                ? throw new CliException(ApiErrors.PromotedElsewhere(name, rival).Message)
+                : Describe(report.Doubts);
+        }
+        catch (AdminException e)
+        {
+            return $" The other regions were not asked whether they have promoted it: {e.Message.TrimEnd('.')}.";
+        }
+    }
+
+    private static string Describe(IReadOnlyList<string> doubts) => doubts.Count == 0 ? ""
+        : $" A second promotion cannot be ruled out: {Terminal.Plain(string.Join(' ', doubts))} Make sure yourself "
+            + "that there is none, and run `dyna doctor` when all regions respond.";
 
     private Command Discard() => CreateLossyCommand(
         new("discard", "Delete a stretch cluster's copy of a table that no region has any more. Give a node of that "
             + "cluster as --endpoint. This cannot be undone."),
-        static name => $"The stretch cluster may have the last copy of {name}.",
+        static (name, _, _) => Task.FromResult($"The stretch cluster may have the last copy of {name}."),
         static async (client, name, token) =>
         {
             await client.DiscardTableAsync(name, token);
             return $"The stretch cluster is deleting its copy of {name}.";
         });
 
+    /// <param name="risk">Gets the table's name and a way to connect, and returns what the operator must accept.
+    /// </param>
     /// <param name="act">Returns the text to print.</param>
     private Command CreateLossyCommand(
-        Command command, Func<string, string> risk, Func<AdminClient, string, CancellationToken, Task<string>> act)
+        Command command, Func<string, Func<Task<AdminClient>>, CancellationToken, Task<string>> risk,
+        Func<AdminClient, string, CancellationToken, Task<string>> act)
     {
         Option<bool> accept =
             Arguments.Flag("--accept-loss", "Confirm that acknowledged writes may be lost. Required.");
@@ -90,7 +118,8 @@ internal sealed class TableCommands(CliContext context)
             string name = parsed.GetRequiredValue(_name);
             if (!parsed.GetValue(accept))
             {
-                throw new CliException($"{risk(name)} To continue anyway, add --accept-loss.");
+                string text = await risk(name, () => connector.OpenReplicatorAsync(parsed, token), token);
+                throw new CliException($"{text} To continue anyway, add --accept-loss.");
             }
 
             using AdminClient client = await connector.OpenReplicatorAsync(parsed, token);

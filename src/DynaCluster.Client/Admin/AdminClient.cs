@@ -155,15 +155,22 @@ public sealed partial class AdminClient : IDisposable
     /// <summary>Makes this region's replica of a strongly consistent table independent, after its owner was lost. It
     /// may lack the last writes.</summary>
     /// <exception cref="AdminException">The node did not respond, or the table cannot be promoted.</exception>
-    public async Task PromoteTableAsync(string table, CancellationToken token)
+    public Task PromoteTableAsync(string table, CancellationToken token) => ClaimAndPromoteAsync(table, token);
+
+    /// <inheritdoc cref="PromoteTableAsync"/>
+    /// <returns>One sentence for each region that could not confirm that it has not promoted the table too.</returns>
+    public async Task<IReadOnlyList<string>> ClaimAndPromoteAsync(string table, CancellationToken token)
     {
         PromoteTableResponse response = await AskAsync(
             _regions.PromoteTableAsync, new PromoteTableRequest { Table = table }, s_regionsDuration, token);
-        if (response.Refusal.Length > 0)
-        {
-            throw new AdminException(response.Refusal);
-        }
+        return response.Refusal.Length == 0 ? response.Doubts : throw new AdminException(response.Refusal);
     }
+
+    /// <summary>Returns the status of the regions, and asks them about the tables that this one has promoted or can
+    /// promote. A server of an earlier version reports no promotions.</summary>
+    /// <exception cref="AdminException">The node did not respond.</exception>
+    public Task<RegionStatusResponse> CheckPromotionsAsync(CancellationToken token) => AskAsync(
+        _regions.RegionStatusAsync, new RegionStatusRequest { ChecksPromotions = true }, s_regionsDuration, token);
 
     /// <summary>Deletes a stretch cluster's copy of a table that no region has any more.</summary>
     /// <exception cref="AdminException">The node did not respond, or the table is still in use.</exception>

@@ -113,6 +113,14 @@ public static partial class ApiErrors
         $"The table {table} has lost its connection to the other replicas, and serves only eventually consistent "
         + $"reads. It may lack their last writes. Delete it, or run `dyna table promote {table} --accept-loss`.");
 
+    public static ApiError PromotionRevoked(string table) => Validation(
+        $"Another region is promoting {table} at the same time, so it was not promoted here. Choose one region, and "
+        + "run the command again only there.");
+
+    public static ApiError PromotedElsewhere(string table, string region) => Validation(
+        $"{table} has been promoted in {region}, and two writable copies would diverge. Send the clients there. To "
+        + $"choose this region instead, first delete the table in {region}, or remove that region if it is lost.");
+
     public static ApiError WitnessDeletedAlone(string replica) => Validation(
         $"A witness cannot be deleted alone. Delete the replica in {replica} in the same request.");
 

@@ -46,7 +46,7 @@ public static class SharedSettings
         shared.UnconfirmedSettings.Clear();
         shared.RecoveryPeriodDays = 0;
         (shared.Recording, shared.RecoveryWindow, shared.BackupSchedule, shared.Restore) = (null, null, null, null);
-        shared.Capacity = null;
+        (shared.Capacity, shared.Promotion) = (null, null);
         (shared.AllowsDisassociation, shared.DisassociatingSinceMs) = (false, 0);
         shared.Encryption?.KmsKey = ""; // keys belong to one region
         foreach (GlobalIndexDefinition index in shared.GlobalIndexes)

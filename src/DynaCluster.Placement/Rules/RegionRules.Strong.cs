@@ -4,41 +4,9 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Rules;
 
-/// <summary>Rules for the requests that create, rebuild, dissolve and promote a strongly consistent table.</summary>
+/// <summary>Rules for the requests that create, rebuild and dissolve a strongly consistent table.</summary>
 public static partial class RegionRules
 {
-    /// <summary>Makes a mirror or a read-only table independent. It may lack the owner's last writes.</summary>
-    public static Outcome<TableDefinition> PromoteTable(CatalogEdit edit, PromoteTableChange change)
-    {
-        if (edit.FindTable(change.Table) is not { Status: not TableStatus.Deleting } table)
-        {
-            return ApiErrors.TableNotFound(change.Table);
-        }
-
-        TableDefinition before = table.Clone();
-        if (table.Global is { } global && global.IsMirror() && global.Own() is { Status: TableReplicaStatus.Active } own
-            && !global.IsHidden(own))
-        {
-            // An owner that is only down would return, and keep serving the other regions.
-            if (!global.IsOwnerless(edit.ReadRegions()))
-            {
-                return ApiErrors.OwnerNotRemoved(table.Name, global.Find(global.Ownership.Owner)!.Region); // a member
-            }
-
-            MakeIndependent(edit, before, table);
-        }
-        else if (!table.IsReadOnly)
-        {
-            return ApiErrors.NoMirror(change.Table);
-        }
-
-        table.IsReadOnly = false;
-        table.FormerOwners.Clear();
-        TableRules.TellGroups(before, table);
-        edit.Store(table);
-        return table;
-    }
-
     /// <summary>Rejects a change that this catalog must leave to the table's owner.</summary>
     internal static ApiError? CheckOwner(TableDefinition table, UpdateTableChange change)
         => table.Global?.IsMirror() != true || !change.IsForOwner() ? null

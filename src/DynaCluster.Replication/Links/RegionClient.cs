@@ -50,6 +50,11 @@ public sealed class RegionClient : IRegionChannel, IDisposable
             static (region, message, options) => region.SyncAsync(message, options), request,
             Limits.RegionAnswerDuration, token);
 
+    public ValueTask<ClaimsResponse> AskClaimsAsync(ClaimsRequest request, CancellationToken token)
+        => CallAsync(
+            static (region, message, options) => region.ClaimsAsync(message, options), request,
+            Limits.RegionAnswerDuration, token);
+
     public ValueTask<RegionDigestResponse> DigestAsync(RegionDigestRequest request, CancellationToken token)
         => CallAsync(
             static (region, message, options) => region.DigestAsync(message, options), request,

@@ -15,6 +15,7 @@ namespace DynaCluster.Replication.Services;
 internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.RegionAdminBase
 {
     private readonly RegionIntroduction _introduction = new(parts.Role, parts.Trust);
+    private readonly TablePromotion _promotion = new(parts.Role, parts.Links);
 
     public override Task<InviteRegionResponse> InviteRegion(InviteRegionRequest request, ServerCallContext context)
         => _introduction.InviteAsync(context.CancellationToken);
@@ -44,22 +45,16 @@ internal sealed class RegionAdminService(RegionAdminParts parts) : RegionAdmin.R
         return new() { Refusal = deleted.Error?.Message ?? "" };
     }
 
-    public override async Task<PromoteTableResponse> PromoteTable(
-        PromoteTableRequest request, ServerCallContext context)
+    public override Task<PromoteTableResponse> PromoteTable(PromoteTableRequest request, ServerCallContext context)
+        => _promotion.PromoteAsync(request.Table, context.CancellationToken);
+
+    public override async Task<RegionStatusResponse> RegionStatus(
+        RegionStatusRequest request, ServerCallContext context)
     {
-        if (!parts.Role.Catalog.Current.Reaches(NodeDefinition.StrongLevel))
-        {
-            return new() { Refusal = ApiErrors.NoMirror(request.Table).Message }; // an older leader lacks the change
-        }
-
-        CatalogRequest change = new() { PromoteTable = new() { Table = request.Table } };
-        Outcome<TableDefinition> promoted =
-            await parts.Role.Client.ChangeCatalogAsync(change, context.CancellationToken);
-        return new() { Refusal = promoted.Error?.Message ?? "" };
+        RegionStatusResponse response = Status();
+        response.Promotions.Add(request.ChecksPromotions ? await _promotion.CheckAsync(context.CancellationToken) : []);
+        return response;
     }
-
-    public override Task<RegionStatusResponse> RegionStatus(RegionStatusRequest request, ServerCallContext context)
-        => Task.FromResult(Status());
 
     public RegionStatusResponse Status()
     {

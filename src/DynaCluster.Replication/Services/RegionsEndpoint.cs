@@ -45,6 +45,12 @@ internal sealed class RegionsEndpoint(RegionsServiceParts parts) : Regions.Regio
         return RespondAsync(_service.ListAsync(request, context.CancellationToken), context);
     }
 
+    public override Task<ClaimsResponse> Claims(ClaimsRequest request, ServerCallContext context)
+    {
+        _callers.Admit(context.GetHttpContext(), request.Region);
+        return RespondAsync(_service.ClaimsAsync(request, context.CancellationToken), context);
+    }
+
     public override Task<ReplicaPolicyResponse> ReplicaPolicy(ReplicaPolicyRequest request, ServerCallContext context)
     {
         _callers.Admit(context.GetHttpContext(), request.Region);

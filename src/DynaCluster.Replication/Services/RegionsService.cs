@@ -133,6 +133,12 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         return new() { Replica = AccessRules.RulesOf(table, parts.Gossip.Trust.AsksForCredentials() ? policy : null) };
     }
 
+    public Task<ClaimsResponse> ClaimsAsync(ClaimsRequest request, CancellationToken token)
+    {
+        Find(request.Region, cluster: null);
+        return new TablePromotion(parts.Role, parts.Links).RespondAsync(request, token);
+    }
+
     /// <summary>An older copy of this cluster must serve nothing, even before its catalog records that (hazard G25).
     /// </summary>
     public async Task<GatewayResponse> CallGatewayAsync(GatewayRequest request, CancellationToken token)

@@ -254,14 +254,8 @@ public static class Rights
         Bridged("CapacityAdmin/RecentRequests", s_clusterRead, Resources),
         Bridged("CapacityAdmin/ResetPatterns", s_clusterChange, WholeRequest),
         Operator("CapacityAdmin/SetThroughputMode", s_clusterChange, WholeRequest),
-        Operator("Regions/Hello", s_open with { IsByCertificate = true }, Resources),
-        Operator("Regions/Deliver", s_open with { IsByCertificate = true }, Resources),
-        Operator("Regions/Sync", s_open with { IsByCertificate = true }, Resources),
-        Operator("Regions/Digest", s_open with { IsByCertificate = true }, Resources),
-        Operator("Regions/Versions", s_open with { IsByCertificate = true }, Resources),
-        Operator("Regions/ReplicaPolicy", s_open with { IsByCertificate = true }, Resources),
-        Operator("Regions/CallGateway", s_open with { IsByCertificate = true }, Resources),
-        Operator("Regions/Forward", s_open with { IsByCertificate = true }, Resources),
+        .. from method in "Hello Deliver Sync Digest Versions ReplicaPolicy Claims CallGateway Forward".Split(' ')
+           select Operator($"Regions/{method}", s_open with { IsByCertificate = true }, Resources),
         Row("dynacluster:CheckPermission", s_open, WholeRequest, OperatorPrefix),
         Row(
             "dynacluster:ExplainStatement", s_statements with { Category = AuditCategory.Read, IsReadOnly = true },

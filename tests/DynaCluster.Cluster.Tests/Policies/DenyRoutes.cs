@@ -8,7 +8,7 @@ internal static class DenyRoutes
     public const string Privileged = """
         AssumeRole CreateKey DisableKey EnableKey DeleteKey ChangeAccess RequireCredentials RotateKeyring
         ExportIdentities ImportIdentities RestoreIdentities RotateDataKeys TakeOverArchive AddRegion RemoveRegion
-        RejoinRegion InviteRegion AcceptInvitation Hello Deliver Sync Digest Versions ReplicaPolicy Forward
+        RejoinRegion InviteRegion AcceptInvitation Hello Deliver Sync Digest Claims Versions ReplicaPolicy Forward
         CallGateway PromoteTable DiscardTable AssumeRoleWithWebIdentity
         """;
 

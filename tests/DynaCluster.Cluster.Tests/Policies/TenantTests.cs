@@ -30,7 +30,7 @@ public sealed class TenantTests(PolicyServer server)
     /// </summary>
     private const string Open = """
         DescribePartitions GetCallerIdentity GetSessionToken Hello Deliver Sync Digest Versions Forward DescribeKey
-        ReplicaPolicy CallGateway Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
+        ReplicaPolicy CallGateway Claims Endpoints DefineKeySchema DefineAttributeList DefineAttributeListId
         AssumeRoleWithWebIdentity
         """;
 

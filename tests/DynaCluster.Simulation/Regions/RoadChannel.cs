@@ -28,6 +28,9 @@ internal sealed class RoadChannel(SimulatedRegions regions, int from, RegionDefi
     public ValueTask<SyncResponse> SyncAsync(SyncRequest request, CancellationToken token)
         => AskAsync(service => service.SyncAsync(request, CancellationToken.None), token);
 
+    public ValueTask<ClaimsResponse> AskClaimsAsync(ClaimsRequest request, CancellationToken token)
+        => AskAsync(service => service.ClaimsAsync(request, CancellationToken.None), token);
+
     public ValueTask<RegionDigestResponse> DigestAsync(RegionDigestRequest request, CancellationToken token)
         => AskAsync(service => service.DigestAsync(request, CancellationToken.None), token);
 

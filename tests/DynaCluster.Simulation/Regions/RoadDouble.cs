@@ -12,6 +12,9 @@ internal abstract class RoadDouble(IRegionChannel road) : IRegionChannel
     public ValueTask<SyncResponse> SyncAsync(SyncRequest request, CancellationToken token)
         => road.SyncAsync(request, token);
 
+    public ValueTask<ClaimsResponse> AskClaimsAsync(ClaimsRequest request, CancellationToken token)
+        => road.AskClaimsAsync(request, token);
+
     public ValueTask<RegionDigestResponse> DigestAsync(RegionDigestRequest request, CancellationToken token)
         => road.DigestAsync(request, token);
 

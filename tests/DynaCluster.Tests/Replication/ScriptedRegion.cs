@@ -17,6 +17,9 @@ internal sealed class ScriptedRegion : IRegionChannel
     public ValueTask<DeliveryResponse> DeliverAsync(DeliveryRequest request, CancellationToken token)
         => new(OnDeliver(request));
 
+    public ValueTask<ClaimsResponse> AskClaimsAsync(ClaimsRequest request, CancellationToken token)
+        => throw new RegionUnreachableException("it has no such method");
+
     public ValueTask<SyncResponse> SyncAsync(SyncRequest request, CancellationToken token) => new(OnSync(request));
 
     public ValueTask<RegionDigestResponse> DigestAsync(RegionDigestRequest request, CancellationToken token)

@@ -166,6 +166,40 @@ public sealed class StrongFailureTests : IAsyncDisposable
         Assert.Equal(1, await _lab.Us.ReadAsync(Table, "a"));
     }
 
+    [Fact(Explicit = true)]
+    public async Task HazardG26_Only_one_of_the_regions_that_reach_each_other_promotes_a_table()
+    {
+        Task<(int Code, string Output)> RunAsync(StrongRegion region, params string[] words)
+            => _lab.Cli.RunAsync([.. words, "--region", region.Name]);
+        Task<(int Code, string Output)> PromoteAsync(StrongRegion region)
+            => RunAsync(region, "table", "promote", Table, "--accept-loss");
+        Runbook runbook = await StartAsync();
+        await _lab.Cli.DoAsync("lab", "kill", "--region", StrongLab.Stretch);
+        foreach (StrongRegion region in _lab.Regions)
+        {
+            await runbook.RunAsync("dyna region remove stretch-1", "--endpoint HOST:8001", $"--dir {region.Name}");
+        }
+
+        int[] codes = [.. (await Task.WhenAll(_lab.Regions.Select(PromoteAsync))).Select(static one => one.Code)];
+        Assert.InRange(codes.Count(static code => code == 0), 0, 1);
+        StrongRegion winner = _lab.Regions[Math.Max(0, Array.IndexOf(codes, 0))];
+        (StrongRegion second, StrongRegion third) =
+            (_lab.Regions.First(one => one != winner), _lab.Regions.Last(one => one != winner));
+        Assert.Equal(0, (await PromoteAsync(winner)).Code);
+        Assert.Contains($"has been promoted in {winner.Name}", (await PromoteAsync(second)).Output);
+        Assert.Contains("dyna table promote", await second.FailAsync("UpdateItem", Table, Add("a", 1)));
+
+        await _lab.Cli.DoAsync("lab", "kill", "--region", winner.Name);
+        Assert.Contains($"{winner.Name} is unreachable", (await RunAsync(second, "table", "promote", Table)).Output);
+        Assert.Contains($"{winner.Name} is unreachable", (await PromoteAsync(second)).Output);
+        await _lab.Cli.DoAsync("lab", "start", "--region", winner.Name);
+        await Eventually.IsSoAsync("the doctor reports both promotions", async ()
+            => (await RunAsync(second, "doctor", "--json")).Output.Contains("double-promotion"));
+
+        await Task.WhenAll(winner.DoAsync("DeleteTable", Table), second.DoAsync("DeleteTable", Table));
+        Assert.Equal(0, (await PromoteAsync(third)).Code);
+    }
+
     private async Task<Runbook> StartAsync()
     {
         await _lab.InitializeAsync();

@@ -5,6 +5,7 @@ using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
+using Google.Protobuf;
 
 namespace DynaCluster.Tests.Placement.Catalog;
 
@@ -202,7 +203,16 @@ internal sealed class RegionCatalog
     public Outcome<NodeDefinition> Register(NodeDefinition node)
         => Apply(edit => NodeRules.RegisterNode(edit, new() { Node = node }, Now));
 
-    public Outcome<TableDefinition> Promote() => Apply(edit => RegionRules.PromoteTable(edit, new() { Table = "tab" }));
+    public Outcome<TableDefinition> Promote(PromotionStep step = default, ulong claim = 0)
+        => Apply(edit => RegionRules.PromoteTable(
+            edit,
+            new()
+            {
+                Table = "tab",
+                Step = step,
+                Claim = claim,
+                GlobalId = Table?.Promotion?.GlobalId ?? ByteString.Empty,
+            }));
 
     public Outcome<JobResponse> BeginBulkPut() => Apply(edit => new JobRules(edit, Now, _random).Apply(new()
     {

@@ -126,6 +126,37 @@ public sealed class StrongRulesTests
     }
 
     [Fact]
+    public void HazardG26_a_revoked_claim_cannot_finish_and_a_new_one_can()
+    {
+        Convert();
+        Assert.Null(Us.Forget("stretch", isLost: true).Error);
+        Assert.Equal(1ul, Us.Promote(PromotionStep.Claim, 1).Value.Promotion.Claim);
+        Assert.Equal(1ul, Us.Promote(PromotionStep.Claim, 2).Value.Promotion.Claim); // a repeated command joins it
+        Assert.False(IsOpen(Us));
+
+        Assert.Null(Us.Promote(PromotionStep.Revoke).Error);
+        Assert.Equal(ApiErrors.PromotionRevoked("tab"), Us.Promote(PromotionStep.Finish, 1).Error);
+        Assert.Null(Us.Promote(PromotionStep.Claim, 3).Error);
+        Assert.Equal(ApiErrors.PromotionRevoked("tab"), Us.Promote(PromotionStep.Finish, 1).Error);
+        Assert.Null(Us.Promote(PromotionStep.Finish, 3).Error);
+
+        Assert.True(IsOpen(Us) && Us.Promote(PromotionStep.Revoke).Value.Promotion.IsDone);
+        Assert.True(Us.Promote(PromotionStep.Claim, 4).Value.Promotion.IsDone);
+    }
+
+    [Fact]
+    public void HazardG26_a_read_only_table_claims_the_same_table_as_a_mirror()
+    {
+        Convert();
+        Assert.Null(Stretch.Forget("eu", isLost: true).Error);
+        Assert.Null(Us.Forget("stretch", isLost: true).Error);
+        Eu.Hear(Stretch.News);
+
+        Assert.True(Eu.Table!.IsReadOnly);
+        Assert.Equal(Us.Table!.Global.Id, Eu.Promote(PromotionStep.Claim, 1).Value.Promotion.GlobalId);
+    }
+
+    [Fact]
     public void A_stretch_cluster_keeps_a_table_without_replicas_until_it_is_discarded()
     {
         Convert();
