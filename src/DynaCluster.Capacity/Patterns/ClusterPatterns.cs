@@ -47,7 +47,7 @@ internal sealed class ClusterPatterns
     public IReadOnlyList<HottestKey> Keys { get; }
 
     /// <summary>Whether a node was started or reset while another was already observing.</summary>
-    public bool IsLate(PatternReport report) => report.SinceMs > _observedMs;
+    public bool IsLate(PatternReport report) => report.HasLostCounts || report.SinceMs > _observedMs;
 
     /// <summary>The patterns for a response: the highest first, with percentiles instead of their details.</summary>
     public IEnumerable<AccessPattern> Top(PatternOrder order, int limit, CatalogSnapshot catalog) => Patterns

@@ -5,6 +5,7 @@ using DynaCluster.Capacity.Overload;
 using DynaCluster.Capacity.Patterns;
 using DynaCluster.Capacity.Usage;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Partitions;
 
@@ -21,6 +22,7 @@ public sealed class NodeCapacity
 
     private readonly CatalogView _catalog;
     private readonly TimeProvider _time;
+    private volatile bool _wasReset;
 
     /// <param name="leadershipOf">An object that is the same for as long as this node leads a group; otherwise null.
     /// </param>
@@ -42,6 +44,10 @@ public sealed class NodeCapacity
 
     /// <summary>Set before the listeners are created; null unless this is a development server.</summary>
     public RecentRequests? Recent { get; set; }
+
+    /// <summary>Remembers a reset of the patterns beyond this process. Set before the listeners are created; null if
+    /// the node has no data directory.</summary>
+    public RunLedger? Runs { private get; set; }
 
     public RequestMonitor Requests { get; }
 
@@ -65,7 +71,7 @@ public sealed class NodeCapacity
                 ? Keys.Read(keys, resource, KeysPerNode)
                 : new CapacityResponse(),
             { HeatMap: { } heat } => table is null && heat.Table.Length > 0 ? new() : Keys.ReadHeat(table?.Id ?? 0),
-            { Patterns: { } query } => new CapacityResponse { Patterns = Answer(query) },
+            { Patterns: { } query } => new CapacityResponse { Patterns = await AnswerAsync(query, token) },
             _ => Coordinators.Find(request.Group) is { } coordinator ? Answer(coordinator, request) : null,
         };
     }
@@ -88,15 +94,22 @@ public sealed class NodeCapacity
             ? new CapacityResponse { Grants = { coordinator.Answer(reports) } }
             : new CapacityResponse { Histories = { coordinator.History(request.History?.Table ?? 0) } };
 
-    private PatternReport Answer(PatternQuery query)
+    private async Task<PatternReport> AnswerAsync(PatternQuery query, CancellationToken token)
     {
         if (query.Resets)
         {
             Patterns.Reset(query.ResetMs);
             Keys.Reset();
+            _wasReset = true;
+            if (Runs is { Current.HasResetPatterns: false } runs)
+            {
+                runs.Change(static all => all.HasResetPatterns = true);
+                await runs.SaveAsync().WaitAsync(token); // if the disk rejects it, the node saves it again each second
+            }
         }
 
         PatternReport report = Patterns.Read(query);
+        report.HasLostCounts = !_wasReset && Runs is { WasInterrupted: true } or { Current.HasResetPatterns: true };
         Keys.AddShares(query, report);
         return report;
     }

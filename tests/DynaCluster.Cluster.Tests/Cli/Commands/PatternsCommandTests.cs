@@ -87,6 +87,36 @@ public sealed class PatternsCommandTests(MovingServer server) : IClassFixture<Mo
         Assert.Contains("No findings", await RunAsync(0, "--check"));
     }
 
+    [Theory(Explicit = true)]
+    [InlineData(true, false, 3)]
+    [InlineData(false, true, 3)]
+    [InlineData(false, false, 0)]
+    public async Task A_check_is_incomplete_if_the_only_node_has_crashed_or_has_restarted_since_a_reset(
+        bool resets, bool crashes, int expected)
+    {
+        using TemporaryFolder folder = new();
+        async Task<int> RunAsync(ServerProcess node, string option)
+        {
+            using CapacityTable table = await CapacityTable.CreateAsync(node.Endpoint);
+            await ScanAsync(table.Sdk, table.Name, times: 1);
+            using DynaProcess dyna = new(folder.Path, ["patterns", option, "--endpoint", node.Grpc]);
+            return (await dyna.EndAsync()).Code;
+        }
+
+        Task<ServerProcess> StartAsync()
+            => ServerProcess.StartAsync(Path.Combine(folder.Path, "data"), ["--groups", "1", "--disk-reserve", "0"]);
+        await using (ServerProcess first = await StartAsync())
+        {
+            Assert.Equal(0, await RunAsync(first, resets ? "--reset" : "--check"));
+            (crashes ? (Action)first.Kill : first.Terminate)();
+            await first.WaitForExitAsync(TimeSpan.FromMinutes(1));
+        }
+
+        await using ServerProcess second = await StartAsync();
+        Assert.Equal(expected, await RunAsync(second, "--check"));
+        Assert.Equal((0, 0), (await RunAsync(second, "--reset"), await RunAsync(second, "--check")));
+    }
+
     [Fact(Explicit = true)]
     public async Task A_node_with_patterns_off_counts_nothing_and_says_so()
     {
