@@ -32,6 +32,19 @@ internal static class DoctorCommand
             ClusterFacts facts = await new ClusterInspection(connector, parsed, context.Time)
                 .CollectAsync(client, status, withDetails: false, token);
             facts = facts with { BackupProblems = await CheckBackupsAsync(client, facts, context.Time, token) };
+            try
+            {
+                facts = facts with
+                {
+                    Regions = await RegionHealth.ReadAsync(
+                        connector, parsed, status, one => one.CheckPromotionsAsync(token), token),
+                };
+            }
+            catch (Exception e) when (e is AdminException or CliException)
+            {
+                facts = facts with { RegionsProblem = e.Message };
+            }
+
             List<Finding> findings = facts.Examine(context.Time);
             context.WriteLines(parsed.GetValue(json)
                 ? [CapacityText.Indented(DoctorView.Json(findings))]

@@ -158,41 +158,72 @@ internal static class RegionCommands
         {
             Description = "Show one row for each table and partition group. Default: one row for each table.",
         };
+        Option<bool> check = Arguments.Flag(
+            "--check",
+            $"Print only the problems and set the exit code: {CliExitCodes.Unwritable} if a global table rejects "
+            + $"writes in this region or no replicator responds, and {CliExitCodes.Failed} if a region is unreachable "
+            + "or the stretch cluster lacks one.");
         ClusterConnector connector = new(context);
         Command command = new(
             "status",
             "Show the backlog and the current and recent lag of the replication from this region to each other region.")
         {
-            json, watch, groups,
+            json, watch, groups, check,
         };
         connector.AddTo(command);
         command.Validators.Add(result =>
         {
-            if (result.GetValue(watch) && result.GetValue(json))
+            if (result.GetValue(watch) && (result.GetValue(json) || result.GetValue(check)))
             {
-                result.AddError("--watch cannot be combined with --json.");
+                result.AddError("--watch cannot be combined with --json or --check.");
             }
         });
         command.SetAction(async (parsed, token) =>
         {
-            bool isDetailed = parsed.GetValue(groups);
-            RegionsReport report = await AskAsync(connector, parsed, token);
-            if (parsed.GetValue(watch))
+            (bool isDetailed, bool checks) = (parsed.GetValue(groups), parsed.GetValue(check));
+            if (!parsed.GetValue(watch))
             {
-                await WatchAsync(context, report, isDetailed, () => AskAsync(connector, parsed, token), token);
-            }
-            else if (parsed.GetValue(json))
-            {
-                context.WriteLine(report.ToJson());
-            }
-            else
-            {
-                context.Console.Write(RegionView.Of(report, isDetailed));
+                return await ShowAsync(
+                    context, () => AskAsync(connector, parsed, token), parsed.GetValue(json), isDetailed, checks);
             }
 
+            async Task<RegionsReport> ReadAsync() => RegionsReport.Of(await AskAsync(connector, parsed, token));
+            await WatchAsync(context, await ReadAsync(), isDetailed, ReadAsync, token);
             return CliExitCodes.Done;
         });
         return command;
+    }
+
+    private static async Task<int> ShowAsync(
+        CliContext context, Func<Task<RegionStatusResponse>> ask, bool isJson, bool isDetailed, bool checks)
+    {
+        RegionStatusResponse status;
+        try
+        {
+            status = await ask();
+        }
+        catch (Exception e) when (checks && e is AdminException or CliException)
+        {
+            context.Errors.WriteLine("dyna: " + e.Message);
+            return CliExitCodes.Unwritable;
+        }
+
+        if (isJson)
+        {
+            context.WriteLine(RegionsReport.Of(status).ToJson());
+        }
+        else if (!checks)
+        {
+            context.Console.Write(RegionView.Of(RegionsReport.Of(status), isDetailed));
+        }
+
+        if (checks)
+        {
+            return RegionHealth.Check(isJson ? context.Errors : context.Output, status);
+        }
+
+        RegionHealth.WarnOfStoppedTables(context, status);
+        return CliExitCodes.Done;
     }
 
     private static Command Verify(CliContext context)
@@ -237,11 +268,11 @@ internal static class RegionCommands
         return command;
     }
 
-    private static async Task<RegionsReport> AskAsync(
+    private static async Task<RegionStatusResponse> AskAsync(
         ClusterConnector connector, ParseResult parsed, CancellationToken token)
     {
         using AdminClient client = await connector.OpenReplicatorAsync(parsed, token);
-        return RegionsReport.Of(await client.RegionStatusAsync(token));
+        return await client.RegionStatusAsync(token);
     }
 
     private static Task WatchAsync(

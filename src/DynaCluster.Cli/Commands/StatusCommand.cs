@@ -75,6 +75,10 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
             return CliExitCodes.Unwritable;
         }
 
+        Task<RegionStatusResponse?> regions = TryAsync(
+            isWanted: true,
+            ending => RegionHealth.ReadAsync(connector, parsed, status, one => one.RegionStatusAsync(ending), ending),
+            token);
         Details details = await ReadDetailsAsync(client, status, isWanted: isJson || !checks, token);
         if (isJson)
         {
@@ -90,6 +94,8 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
             context.Console.Write(StatusView.Of(ReportOf(status, details, parsed), context.Time));
         }
 
+        // Restarts wait for the exit code, so it must not depend on another cluster.
+        RegionHealth.WarnOfStoppedTables(context, await regions ?? new());
         return checks ? ExitCodeOf(DataSafety.Of(status)) : CliExitCodes.Done;
     }
 
@@ -153,7 +159,8 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
         {
             return isWanted ? await read(ending.Token) : null;
         }
-        catch (Exception e) when (e is AdminException or OperationCanceledException && !token.IsCancellationRequested)
+        catch (Exception e)
+            when (e is AdminException or CliException or OperationCanceledException && !token.IsCancellationRequested)
         {
             return null;
         }

@@ -8,6 +8,12 @@ internal sealed record ClusterFacts(ClusterStatusResponse Status, InspectNodesRe
     /// <summary>What `dyna backup status --check` would report.</summary>
     public IReadOnlyList<string> BackupProblems { get; init; } = [];
 
+    /// <summary>The other regions and the promotions, as a replicator sees them.</summary>
+    public RegionStatusResponse Regions { get; init; } = new();
+
+    /// <summary>Why <see cref="Regions"/> could not be read; null if it was.</summary>
+    public string? RegionsProblem { get; init; }
+
     /// <summary>The nodes that have responded.</summary>
     public IEnumerable<NodeInspection> Nodes => Inspection.Nodes.Where(static node => node.Silence.Length == 0);
 
@@ -22,7 +28,7 @@ internal sealed record ClusterFacts(ClusterStatusResponse Status, InspectNodesRe
     /// <summary>All findings, with the advice last.</summary>
     public List<Finding> Examine(TimeProvider time) =>
     [
-        .. new ClusterChecks(this, time).All().Concat(new NodeChecks(this).All()).OfType<Finding>()
-            .OrderBy(static finding => finding.IsAdvice),
+        .. new ClusterChecks(this, time).All().Concat(RegionChecks.All(this)).Concat(new NodeChecks(this).All())
+            .OfType<Finding>().OrderBy(static finding => finding.IsAdvice),
     ];
 }

@@ -95,6 +95,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
             ReachesIntact = link.Health.IsReachable,
             Stretch = StrongStatus.OwnHealth(parts.Role, parts.Gossip.Probe),
         };
+        response.Stretch?.HasQuorum &= link.Witnessed is not null; // until then, the gateway rejects the caller
         parts.Gossip.ComposeFor(link, response.Tables, response.OwnedTables);
         response.ClockMs = parts.Role.Time.GetUtcNow().ToUnixTimeMilliseconds();
         return response;

@@ -77,6 +77,7 @@ public sealed class StrongFailureTests : IAsyncDisposable
         await _lab.OnStretchNodeAsync("kill", _lab.Us);
         await _lab.Us.UntilWritableAsync(Table); // through a gateway in another region
         await _lab.UntilStatusAsync("yes, 2 of 3 regions");
+        await UntilChecksAsync("another failure stops its tables", 1);
 
         await _lab.OnSiteAsync("kill", _lab.Ap);
         await _lab.UntilStatusAsync("no, 1 of 3 regions");
@@ -91,6 +92,7 @@ public sealed class StrongFailureTests : IAsyncDisposable
         Assert.Matches("^503 503 50[03] 50[03]$", string.Join(' ', failures.Select(static one => one[..3])));
         Assert.Equal(1, await _lab.Us.ReadAsync(Table, "a", isStrong: false));
         await _lab.Us.DoAsync("UpdateItem", "plain", Add("a", 1));
+        await UntilChecksAsync("no quorum of the stretch cluster", 4);
         Assert.Equal(0, await _lab.Us.ReadMetricAsync("dynacluster_strong_quorum", StrongLab.Stretch));
 
         await _lab.OnSiteAsync("start", _lab.Ap);
@@ -99,8 +101,10 @@ public sealed class StrongFailureTests : IAsyncDisposable
         Assert.Contains("still belongs to stretch-1", (await runbook.TryAsync("dyna table promote", inUs)).Output);
         await runbook.RunAsync("dyna region remove stretch-1", inUs);
         Assert.Contains("dyna table promote", await _lab.Us.FailAsync("UpdateItem", Table, Add("a", 1)));
+        await UntilChecksAsync("the stretch cluster has been removed", 4);
         await runbook.RunAsync("dyna table promote", inUs);
         await _lab.Us.UntilAsync(Table, "ACTIVE");
+        await UntilChecksAsync("no global table is stopped", 0);
         await _lab.Us.DoAsync("UpdateItem", Table, Add("a", 1));
         Assert.Equal(
             (2, 1), (await _lab.Us.ReadAsync(Table, "a"), await _lab.Eu.ReadAsync(Table, "a", isStrong: false)));
@@ -198,6 +202,24 @@ public sealed class StrongFailureTests : IAsyncDisposable
 
         await Task.WhenAll(winner.DoAsync("DeleteTable", Table), second.DoAsync("DeleteTable", Table));
         Assert.Equal(0, (await PromoteAsync(third)).Code);
+    }
+
+    /// <summary>Waits for a result of `region status --check` in us-east-1, and then compares the other checks.
+    /// </summary>
+    private async Task UntilChecksAsync(string text, int code)
+    {
+        Task<(int Code, string Output)> RunAsync(params string[] words)
+            => _lab.Cli.RunAsync([.. words, "--region", _lab.Us.Name]);
+        await Eventually.IsSoAsync($"the check prints '{text}'", async ()
+            => await RunAsync("region", "status", "--check") is var check && check.Code == code
+                && check.Output.Contains(text) ? null : check.ToString());
+        foreach (string[] words in (string[][])[["status", "--check"], ["region", "status"]])
+        {
+            (int exit, string output) = await RunAsync(words);
+            Assert.Equal((0, code == 4), (exit, output.Contains($"Warning: The table {Table} rejects writes")));
+        }
+
+        Assert.Equal(code == 4, (await RunAsync("doctor", "--json")).Output.Contains("stopped-tables"));
     }
 
     private async Task<Runbook> StartAsync()

@@ -1,0 +1,40 @@
+using DynaCluster.Cli.Views;
+
+namespace DynaCluster.Cli.Doctor;
+
+/// <summary>The checks of the tables that depend on other clusters.</summary>
+internal static class RegionChecks
+{
+    private const string Unchecked = "unchecked-regions";
+    private const string Again = "Run `dyna doctor` again when `dyna region status --check` passes.";
+
+    public static IEnumerable<Finding> All(ClusterFacts facts) =>
+    [
+        .. from stopped in StoppedTables.Of(facts.Regions)
+           select new Finding(
+               "stopped-tables", $"Writes are rejected, because {stopped.Reason}.",
+               $"Run `dyna region status`, and see {stopped.Runbook}.")
+           {
+               Tables = stopped.Tables,
+           },
+        .. from report in facts.Regions.Promotions
+           where report is { IsPromoted: true, PromotedIn.Count: > 0 }
+           group report.Table by string.Join(" and ", report.PromotedIn) into same
+           select new Finding(
+               "double-promotion", $"The replica in {same.Key} has been promoted too, so the two tables diverge.",
+               "Send all clients to one region, copy the items that you need from the other, and delete its table.")
+           {
+               Tables = [.. same],
+           },
+        .. from report in facts.Regions.Promotions
+           where report is { IsPromoted: true, Doubts.Count: > 0 }
+           group report.Table by string.Join(' ', report.Doubts) into same
+           select new Finding(Unchecked, $"A second promotion cannot be ruled out: {same.Key}", Again)
+           {
+               Tables = [.. same],
+               IsAdvice = true,
+           },
+        .. from problem in new[] { facts.RegionsProblem }.OfType<string>()
+           select new Finding(Unchecked, $"The global tables were not checked: {problem}", Again) { IsAdvice = true },
+    ];
+}
