@@ -8,6 +8,9 @@ public static partial class Limits
     /// <summary>As in IAM: the one in use, and the next.</summary>
     public const int KeysOfUserMax = 2;
 
+    /// <summary>The deleted access keys that an import recognizes. Each takes eight bytes in the catalog.</summary>
+    public const int DeletedKeysMax = 20_000;
+
     public const int UserNameLengthMax = 64;
 
     /// <summary>Of a group, policy or network.</summary>

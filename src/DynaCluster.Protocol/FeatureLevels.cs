@@ -32,7 +32,8 @@ public static class FeatureLevels
         (NodeDefinition.RewindLevel, "rewinds and default protection"),
         (NodeDefinition.IamLevel, "web identities and the IAM API"),
         (NodeDefinition.PatternsLevel, "policies that name the actions of access patterns"),
-        (NodeDefinition.ClaimsLevel, "claims to promotions, the record of deleted access keys and rewinds with denies"),
+        (NodeDefinition.ClaimsLevel,
+            "claims to promotions, the handover of tokens, rewinds with Denies and patterns for GitHub's ids"),
     ];
 
     /// <summary>The level that this version supports.</summary>

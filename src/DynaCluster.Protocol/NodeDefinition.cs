@@ -65,8 +65,8 @@ public sealed partial class NodeDefinition
     public const uint PatternsLevel = 21;
 
     /// <summary>
-    /// The level of versions that keep claims to promotions and the ids of deleted access keys, hand a table's tokens
-    /// over, and apply a caller's denies to a rewind.
+    /// The level of versions that keep claims to promotions, hand a table's tokens over, apply a caller's Denies to a
+    /// rewind, and accept GitHub's subjects with ids.
     /// </summary>
     public const uint ClaimsLevel = 22;
 

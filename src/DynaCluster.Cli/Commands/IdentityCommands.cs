@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using DynaCluster.Cli.Views;
 using DynaCluster.Model.Files;
 using DynaCluster.Protocol;
 using Google.Protobuf;
@@ -131,10 +132,13 @@ internal sealed class IdentityCommands(CliContext context, AccessKind kind)
                 throw new CliException($"{path} is not an export. Specify a file from `dyna users export`.");
             }
 
-            _records.Run.Report(await client.ImportIdentitiesAsync(all, token), $"Imported {Summary(all)}.");
+            AccessChangeResponse done = await client.ImportIdentitiesAsync(all, token);
+            context.WriteLines(done.Created.Select(static name => Terminal.Plain($"Created the {name}.")));
+            _records.Run.Report(done, $"Imported {Summary(all, done.SkippedKeys.Count)}.");
         });
     }
 
-    private static string Summary(IdentityExport all)
-        => $"{all.Records.Count:N0} identities, policies and networks, and {all.Keys.Count:N0} access keys";
+    private static string Summary(IdentityExport all, int skippedKeys = 0)
+        => $"{all.Records.Count:N0} identities, policies and networks, and {all.Keys.Count - skippedKeys:N0} "
+            + "access keys";
 }

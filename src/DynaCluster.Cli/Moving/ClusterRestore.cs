@@ -25,7 +25,7 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
         Dictionary<string, Job?> existing = await FindExistingAsync(token);
         RestorePlan plan = new(cluster, requestedMs, existing.Values.OfType<Job>());
         bool hasIdentities = cluster.HasIdentities && await RestoreIdentitiesAsync(token);
-        report.Warnings = cluster.Problems;
+        report.Warnings = [.. report.Warnings, .. cluster.Problems];
         cluster.Problems.ToList().ForEach(problem => session.Progress.Say($"Warning: {problem}"));
         Dictionary<RestoreStep, Job> jobs = [];
         Queue<RestoreStep> waiting = new();
@@ -127,6 +127,8 @@ internal sealed class ClusterRestore(BackupSession session, LostCluster cluster,
             report.Add(done.DifferingUsers.Select(static name => new LeftOut(
                 LeftOutKind.Setting, null, $"The user {name} was not restored, because this cluster has another one of "
                 + "that name, with other keys or settings. To replace it, delete it with --data DIR on a node.")));
+            report.Warnings = [.. report.Warnings, .. done.Warnings];
+            done.Warnings.ToList().ForEach(warning => session.Progress.Say($"Warning: {warning}"));
             report.Add(done.LostKeys.Select(static id => new LeftOut(
                 LeftOutKind.Missing, null, $"The access key {id} was not restored, because its secret was lost.")));
 

@@ -46,7 +46,9 @@ public sealed record JobContext
     public Func<IdentityExport>? ExportIdentities { get; init; }
 
     /// <summary>Returns an error if the identities were not stored.</summary>
-    public Func<IdentityExport, RequestOrigin?, CancellationToken, Task<ApiError?>>? ImportIdentities { get; init; }
+    public Func<IdentityExport, RequestOrigin?, CancellationToken, Task<Outcome<AccessChangeResponse>>>?
+        ImportIdentities
+    { get; init; }
 
     /// <summary>The operator named the archive, so other nodes may share it. Otherwise it is in the data directory.
     /// </summary>

@@ -180,7 +180,12 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
 
             (IdentityExport identities, RestoreIdentitiesResponse result) =
                 (await Lost.ReadIdentitiesAsync(timeline, store.WithoutPlainFiles(), token)).PlanIdentities();
-            return await import(identities, origin, token) is { } error ? throw new ApiException(error) : result;
+            Outcome<AccessChangeResponse> imported = await import(identities, origin, token);
+            AccessChangeResponse done = imported.Error is { } error ? throw new ApiException(error) : imported.Value;
+            result.Keys -= (uint)identities.Keys.Count(
+                key => key.Secret.Length > 0 && done.SkippedKeys.Contains(key.KeyId));
+            result.Warnings.Add(done.Warnings);
+            return result;
         },
         static refusal => new RestoreIdentitiesResponse { Refusal = refusal });
 

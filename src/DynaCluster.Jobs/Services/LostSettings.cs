@@ -56,6 +56,7 @@ internal sealed class LostSettings(ArchivedCatalog lost, CatalogSnapshot own)
         {
             Format = lost.Identities.Format,
             Records = { records.Except(taken) },
+            DeletedKeys = { lost.Identities.DeletedKeys },
             Keys = { lost.Identities.Keys.Where(key => taken.All(user => user.Name != key.User)) },
         };
         return (rest, new RestoreIdentitiesResponse

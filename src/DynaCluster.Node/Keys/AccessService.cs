@@ -102,15 +102,18 @@ internal sealed class AccessService(KeyEditor editor) : Access.AccessBase
     }
 
     public override Task<IdentityExport> ExportIdentities(ExportIdentitiesRequest request, ServerCallContext context)
-        => Task.FromResult(editor.Export());
+    {
+        IdentityExport export = editor.Export();
+        export.DeletedKeys.Clear();
+        return Task.FromResult(export);
+    }
 
     public override async Task<AccessChangeResponse> ImportIdentities(IdentityExport request, ServerCallContext context)
     {
-        ApiError? error = await editor.ImportAsync(request, context.FindOrigin(), context.CancellationToken);
-        AccessChangeResponse response = await RespondAsync(error, context);
-        response.Warnings.Add(from record in error is null ? request.Records : []
-                              from warning in new PolicyWarnings(Directory, editor.State.Time).Of(record)
-                              select $"{AccessRecords.WordOf(record.Kind)} {record.Name}: {warning}");
+        Outcome<AccessChangeResponse> imported =
+            await editor.ImportAsync(request, context.FindOrigin(), context.CancellationToken);
+        AccessChangeResponse response = await RespondAsync(imported.Error, context);
+        response.MergeFrom(imported.Error is null ? imported.Value : null);
         return response;
     }
 

@@ -29,6 +29,7 @@ internal sealed class IdentityTransfer(KeyEditor editor)
     public static IdentityExport Export(CatalogSnapshot catalog, Func<AccessKeyDefinition, string?> secretOf) => new()
     {
         Format = s_order.SelectMany(catalog.Access.Of).Any(static one => one.NeedsIamLevel()) ? IamFormat : Format,
+        DeletedKeys = { catalog.Identities.DeletedKeys },
         Records =
         {
             s_order.SelectMany(kind
@@ -47,9 +48,14 @@ internal sealed class IdentityTransfer(KeyEditor editor)
         },
     };
 
-    public async Task<ApiError?> ImportAsync(IdentityExport export, RequestOrigin? origin, CancellationToken token)
+    /// <returns>What was created and skipped, and the warnings.</returns>
+    public async Task<Outcome<AccessChangeResponse>> ImportAsync(
+        IdentityExport export, RequestOrigin? origin, CancellationToken token)
     {
-        ExportedKey[] keys = [.. export.Keys.Where(static key => key.Secret.Length > 0)];
+        // The catalog skips deleted keys too, but not if its leader has an earlier version.
+        CatalogSnapshot before = editor.State.Catalog.Current;
+        HashSet<ExportedKey> skipped = [.. FindDeleted(export, before)];
+        ExportedKey[] keys = [.. export.Keys.Where(key => key.Secret.Length > 0 && !skipped.Contains(key))];
         Outcome<ulong> sealing = Check(export, keys) is { } invalid ? invalid : await editor.SealingKeyAsync(token);
         if (sealing.Error is not null)
         {
@@ -72,12 +78,52 @@ internal sealed class IdentityTransfer(KeyEditor editor)
         ApiError? error = DryRun(changes) ?? (export.Records.Any(static record => record.NeedsIamLevel())
             ? AccessRules.CheckIamLevel(editor.State.Catalog.Current.Nodes.Values)
             : null);
-        foreach (AccessChanges batch in Batches(changes))
+        AccessChanges[] deleted = export.DeletedKeys.Count == 0 ? [] : [new() { DeletedKeys = { export.DeletedKeys } }];
+        foreach (AccessChanges batch in Batches(changes).Concat(deleted))
         {
             error ??= await editor.ChangeAsync(new IdentityChange { Access = batch }, origin, token);
         }
 
-        return error;
+        return error is not null ? error : Report(export, before);
+    }
+
+    private static bool Has(CatalogSnapshot catalog, ExportedKey key)
+        => AccessRules.FindKey(catalog.Identities, key.KeyId) is not null;
+
+    private static IEnumerable<ExportedKey> FindDeleted(IdentityExport export, CatalogSnapshot catalog)
+        => from key in export.Keys
+           join user in export.Records.Where(static one => one.Kind == AccessKind.User) on key.User equals user.Name
+           where catalog.Identities.WasDeleted(user.Id, key.KeyId) && !Has(catalog, key)
+           select key;
+
+    private AccessChangeResponse Report(IdentityExport export, CatalogSnapshot before)
+    {
+        CatalogSnapshot after = editor.State.Catalog.Current;
+        PolicyWarnings warnings = new(editor.State.DirectoryOf(after), editor.State.Time);
+        HashSet<string> users = [.. before.Identities.Users.Select(static user => user.Name)];
+        ExportedKey[] skipped = [.. FindDeleted(export, after)];
+        static string NameOf(AccessRecord record) => $"{AccessRecords.WordOf(record.Kind)} {record.Name}";
+        return new AccessChangeResponse
+        {
+            Created =
+            {
+                from record in export.Records
+                where record.Kind == AccessKind.User
+                    ? !users.Contains(record.Name)
+                    : before.Access.Find(record.Kind, record.Name) is null
+                select NameOf(record),
+                from key in export.Keys
+                where Has(after, key) && !Has(before, key)
+                select $"access key {key.KeyId} of {key.User}",
+            },
+            SkippedKeys = { skipped.Select(static key => key.KeyId) },
+            Warnings =
+            {
+                skipped.Select(static key => $"The access key {key.KeyId} of {key.User} was skipped, because it has "
+                    + "been deleted here. If the user needs a key, run `dyna keys create`."),
+                from record in export.Records from warning in warnings.Of(record) select $"{NameOf(record)}: {warning}",
+            },
+        };
     }
 
     private static IEnumerable<AccessChanges> Batches(AccessChange[] changes)

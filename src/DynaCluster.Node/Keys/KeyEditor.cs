@@ -47,8 +47,9 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
     /// <summary>All identities with the secrets of their keys, as this node's copy of the catalog has them.</summary>
     public IdentityExport Export() => IdentityTransfer.Export(state.Catalog.Current, state.Keyring.Open);
 
-    /// <returns>Null on success.</returns>
-    public Task<ApiError?> ImportAsync(IdentityExport export, RequestOrigin? origin, CancellationToken token)
+    /// <inheritdoc cref="IdentityTransfer.ImportAsync"/>
+    public Task<Outcome<AccessChangeResponse>> ImportAsync(
+        IdentityExport export, RequestOrigin? origin, CancellationToken token)
         => new IdentityTransfer(this).ImportAsync(export, origin, token);
 
     /// <summary>

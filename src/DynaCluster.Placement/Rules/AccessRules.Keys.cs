@@ -52,6 +52,7 @@ public sealed partial class AccessRules
             return owner == user ? null : ApiErrors.KeyExists(known.Id);
         }
 
+        _all.NoteAdded(user.Id, change.Key.Id);
         user.Keys.Add(new AccessKeyDefinition(change.Key)
         {
             CreatedAtMs = change.Key.CreatedAtMs > 0 ? change.Key.CreatedAtMs : now.ToUnixTimeMilliseconds(),
@@ -107,6 +108,7 @@ public sealed partial class AccessRules
         }
 
         user.Keys.Remove(key);
+        _all.NoteDeleted(user.Id, [key]);
         if (user.Keys.Count == 0 && FindStored(AccessKind.User, user.Name) is null)
         {
             _all.Users.Remove(user);

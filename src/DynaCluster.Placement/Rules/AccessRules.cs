@@ -82,6 +82,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
     private ApiError? Apply(AccessChanges all)
     {
         _all.SealingKey = _all.SealingKey == 0 ? all.SealingKey : _all.SealingKey;
+        _all.NoteDeleted(all.DeletedKeys);
         return all.Changes.Select(Apply).FirstOrDefault(static error => error is not null);
     }
 
@@ -174,7 +175,8 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             ?? AccessRecordChecks.Check(record)
             ?? CheckActions(record)
             ?? Put(record)
-            ?? change.Keys.Select(key => AddKey(new AddKeyChange { User = record.Name, Key = key }))
+            ?? change.Keys.Where(key => !_all.WasDeleted(record.Id, key.Id) || FindKey(_all, key.Id) is not null)
+                .Select(key => AddKey(new AddKeyChange { User = record.Name, Key = key }))
                 .FirstOrDefault(static error => error is not null);
     }
 
@@ -193,6 +195,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
     {
         if (record.Kind == AccessKind.User)
         {
+            _all.NoteDeleted(record.Id, FindUser(record.Name)?.Keys ?? []);
             _all.Users.Remove(FindUser(record.Name));
         }
 

@@ -101,6 +101,30 @@ public sealed class OperatorTests
     }
 
     [Fact(Explicit = true)]
+    public async Task HazardI17_An_import_skips_deleted_keys_and_lists_what_it_creates()
+    {
+        await using PolicyServer server = new();
+        await server.InitializeAsync();
+        (PolicyCaller robbed, PolicyCaller dismissed) =
+            (await server.CreateUserAsync(Allow("*", "*")), await server.CreateUserAsync(Allow("*", "*")));
+        await server.DynaAsync($"users export --out {server.At("all")}");
+        await server.DynaAsync($"keys delete {robbed.Key.KeyId}");
+        await server.DynaAsync($"users delete {dismissed.Name}");
+        await server.RestartAsync();
+
+        string output = await server.DynaAsync($"users import {server.At("all")}");
+
+        Assert.Equal(
+            [$"Created the user {dismissed.Name}."], output.Split('\n').Where(static one => one.StartsWith("Created")));
+        foreach (PolicyCaller user in new[] { robbed, dismissed })
+        {
+            Assert.Contains($"{user.Key.KeyId} of {user.Name} was skipped", output);
+            Reply reply = await new PolicyCaller(server.Process, user.Key).HttpAsync("ListTables", "{}");
+            Assert.Contains("UnrecognizedClient", reply.Text);
+        }
+    }
+
+    [Fact(Explicit = true)]
     public async Task Commands_show_change_and_delete_records_and_explain_their_errors()
     {
         await using PolicyServer server = new();

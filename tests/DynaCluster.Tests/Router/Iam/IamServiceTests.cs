@@ -245,7 +245,7 @@ public sealed class IamServiceTests : IDisposable
         rest.Records.Add(export.Records.Where(static record => record.Kind != AccessKind.User));
 
         using IamBed other = new();
-        Assert.Null(await other.Editor.ImportAsync(rest, null, TestContext.Current.CancellationToken));
+        Assert.Null((await other.Editor.ImportAsync(rest, null, TestContext.Current.CancellationToken)).Error);
         Assert.Equal(2u, export.Format);
         Assert.Null((await other.ExchangeAsync(issuer.Sign(issuer.Claims(other.Now)))).Code);
         Assert.Contains("ListTables", (await other.DoAsync("GetPolicyVersion", Policy, "VersionId=v1"))["Document"]);
@@ -258,7 +258,7 @@ public sealed class IamServiceTests : IDisposable
         string file =
             Path.Combine(Repository.Instance.Root, "tests/DynaCluster.Tests/Router/Iam/identities-format-2.json");
         IdentityExport export = IdentityExport.Parser.ParseJson(File.ReadAllText(file));
-        Assert.Null(await _bed.Editor.ImportAsync(export, null, TestContext.Current.CancellationToken));
+        Assert.Null((await _bed.Editor.ImportAsync(export, null, TestContext.Current.CancellationToken)).Error);
         using TestIssuer issuer = new("issuer.example");
         Assert.Null(_bed.Change(
             AccessAction.Update,
