@@ -27,7 +27,7 @@ internal sealed class ClusterChecks(ClusterFacts facts, TimeProvider time)
     public IEnumerable<Finding?> All() =>
     [
         .. Unreachable(), Replicas(), Zones(), Spare(), Versions(), .. Options(), .. SharedHardware(), Clocks(),
-        Encryption(), .. IsStretch ? [] : Data(),
+        Encryption(), .. OpenRoles(), .. IsStretch ? [] : Data(),
     ];
 
     private static Finding? When(bool isSo, string check, string problem, string remedy)
@@ -48,6 +48,11 @@ internal sealed class ClusterChecks(ClusterFacts facts, TimeProvider time)
         {
             Nodes = [node.Node],
         };
+
+    private IEnumerable<Finding> OpenRoles() => facts.Inspection.OpenRoles.Select(static role => new Finding(
+        "open-trust", $"Any customer of a shared issuer, such as gitlab.com, can assume the role {role}.",
+        $"Name your tenant in its trust policy, with `dyna roles update {role} --trust FILE`. See "
+        + "docs/how-to/web-identity.md."));
 
     private Finding? Replicas() => DataSafety.Of(facts.Status) is { IsComplete: true, IsWritable: true } ? null : new(
         "replicas", DataSafety.Of(facts.Status).Tell(time), "Run `dyna status`, which shows the groups and the cause.");

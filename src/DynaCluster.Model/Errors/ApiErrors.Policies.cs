@@ -58,8 +58,8 @@ public static partial class ApiErrors
         + "with this version and without --hold-level, or remove it.");
 
     public static ApiError NodesLackActions(IEnumerable<ulong> nodes) => Validation(
-        "The policy names an action that not every node supports, or such a condition key. Either start node "
-        + $"{string.Join(", ", nodes)} with this version and without --hold-level, or leave that part out.");
+        "The policy names an action that not every node supports, or such a condition key or pattern. Either start "
+        + $"node {string.Join(", ", nodes)} with this version and without --hold-level, or leave that part out.");
 
     /// <param name="kind">Such as user or role.</param>
     public static ApiError AccessRecordMissing(string kind, string name) => NoSuchEntity(

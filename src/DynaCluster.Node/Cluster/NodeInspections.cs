@@ -1,4 +1,5 @@
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Policies.Documents;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Cluster;
@@ -29,6 +30,12 @@ internal sealed class NodeInspections(AdminServiceParts parts)
             },
             ProtectsNewTables = catalog.Cluster.DefaultProtection is not null,
             IsEncrypted = catalog.IsEncrypted(),
+            OpenRoles =
+            {
+                from role in catalog.Access.Of(AccessKind.Role)
+                where PolicyDocument.ParseStored(role.Document, PolicyKind.Trust).OpenTrust is not null
+                select role.Name,
+            },
             HasApplicationIdentity = catalog.Access.Of(AccessKind.Role).Any() || catalog.Identities.Users.Any(user
                 => !(catalog.Access.Find(AccessKind.User, user.Name)?.Policies ?? user.Policies)
                     .Contains(ManagedPolicies.Administrator)),

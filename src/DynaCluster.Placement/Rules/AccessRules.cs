@@ -142,11 +142,15 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
 
     private ApiError? Update(AccessRecord record, AccessRecord given)
     {
+        bool changesTrust = record.Kind == AccessKind.Role && given.Document.Length > 0
+            && given.Document != record.Document;
         AccessRecordEdits.Add(record, given);
         ApiError? error = AccessRecordChecks.Check(record) ?? CheckActions(given);
         if (error is null && record.Kind == AccessKind.Role && given.Document.Length > 0)
         {
-            error = ResolveTrust(record);
+            error = changesTrust && PolicyDocument.Parse(given.Document, PolicyKind.Trust).OpenTrust is { } open
+                ? ApiErrors.PolicyInvalid("The trust policy", open)
+                : ResolveTrust(record);
         }
 
         return error ?? CheckIssuers(given) ?? Put(record);

@@ -41,6 +41,10 @@ public sealed class PolicyDocument
     /// <summary>Parts of the policy that are valid, but probably do not do what their author expects.</summary>
     public IReadOnlyList<string> Warnings { get; internal init; } = [];
 
+    /// <summary>Why this trust policy admits the other customers of a shared issuer; null if it does not. Such a policy
+    /// may be kept or imported, but not written.</summary>
+    public string? OpenTrust { get; internal init; }
+
     /// <summary>Versions below this feature level cannot compile the policy, and treat it as a Deny of everything.
     /// </summary>
     public uint Level { get; internal init; }

@@ -22,6 +22,10 @@ internal sealed class PolicyParser(PolicyKind kind)
     /// <summary>The feature level that accepts claims, and Federated and Service principals.</summary>
     private const uint WebIdentityLevel = 20;
 
+    /// <summary>The feature level that accepts a pattern in which only an @ ends the name of an owner on GitHub.
+    /// </summary>
+    private const uint GitHubIdsLevel = 22;
+
     /// <summary>Operations that have no action of their own, which policies often list all the same.</summary>
     private static readonly string[] s_compositeOperations =
     [
@@ -35,6 +39,7 @@ internal sealed class PolicyParser(PolicyKind kind)
     private bool _hasVariables;
     private bool _hasProvider;
     private uint _level;
+    private string? _openTrust;
 
     public PolicyDocument Parse(PolicyNode root)
     {
@@ -66,6 +71,7 @@ internal sealed class PolicyParser(PolicyKind kind)
         {
             Warnings = _warnings,
             Level = _level,
+            OpenTrust = _openTrust,
             UnknownActions = _unknownActions,
             Claims = _claims,
         };
@@ -94,14 +100,29 @@ internal sealed class PolicyParser(PolicyKind kind)
         }
     }
 
+    /// <summary>Earlier versions have stored open policies for the shared issuers other than GitHub. Those must still
+    /// compile, so the catalog rejects them only when they are new.</summary>
     /// <returns>Warnings.</returns>
-    private static IEnumerable<string> CheckProviders(PolicyStatement statement, PolicyNode node)
-        => FederatedTrust.FindUnrestricted(statement).Select(issuer => issuer == WebClaims.GitHub
-            ? throw node.Fault(
-                $"Any repository on GitHub could assume the role. Add a condition on {issuer}:sub that names the "
-                + "owner, such as StringLike with repo:OWNER/*")
-            : $"Every token that {issuer} issues for this cluster can assume the role. To limit that, add a condition "
-                + $"on {issuer}:sub.");
+    private List<string> CheckProviders(PolicyStatement statement, PolicyNode node)
+    {
+        List<string> warnings = [];
+        foreach (string issuer in FederatedTrust.FindUnrestricted(statement))
+        {
+            string? open = SharedIssuers.Find(issuer)?.DescribeOpen(issuer);
+            if (open is not null)
+            {
+                PolicyException fault = issuer == WebClaims.GitHub ? throw node.Fault(open) : node.Fault(open);
+                _openTrust ??= fault.Message;
+            }
+
+            warnings.Add(open is not null ? open + "." : $"Every token that {issuer} issues for this cluster can "
+                + $"assume the role. To limit that, add a condition on {issuer}:sub.");
+        }
+
+        bool needsIds = FederatedTrust.FindUnrestricted(statement, knowsIds: false).Contains(WebClaims.GitHub);
+        _level = Math.Max(_level, needsIds ? GitHubIdsLevel : 0);
+        return warnings;
+    }
 
     private PolicyStatement ParseStatement(PolicyNode node, int number)
     {

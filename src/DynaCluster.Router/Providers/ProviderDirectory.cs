@@ -21,10 +21,14 @@ public sealed class ProviderDirectory(RouterContext context)
     /// <returns>Null if the provider cannot be reached.</returns>
     public ValueTask<ProviderMetadata?> DiscoverAsync(AccessRecord provider) => KeysOf(provider).GetAsync();
 
-    /// <param name="issuer">The claim iss, which is compared exactly.</param>
-    internal AccessRecord? Find(string issuer) => issuer.StartsWith(AccessRecord.IssuerScheme, StringComparison.Ordinal)
-        ? context.Catalog.Current.Access.Find(AccessKind.Provider, issuer[AccessRecord.IssuerScheme.Length..])
-        : null;
+    /// <param name="issuer">The claim iss, which is compared exactly. Only Google may leave its scheme out.</param>
+    internal AccessRecord? Find(string issuer)
+    {
+        string? name = issuer.StartsWith(AccessRecord.IssuerScheme, StringComparison.Ordinal)
+            ? issuer[AccessRecord.IssuerScheme.Length..]
+            : issuer == "accounts.google.com" ? issuer : null;
+        return name is null ? null : context.Catalog.Current.Access.Find(AccessKind.Provider, name);
+    }
 
     internal ProviderKeys KeysOf(AccessRecord provider)
     {

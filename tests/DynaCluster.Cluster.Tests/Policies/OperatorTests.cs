@@ -1,3 +1,5 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using DynaCluster.Cluster.Tests.Cli.Lab;
 using DynaCluster.Cluster.Tests.Fixtures;
@@ -98,6 +100,37 @@ public sealed class OperatorTests
         await user.AllowedAsync("DescribeTable", get);
         Assert.Contains("resource-based", await user.DeniedAsync("GetItem", get));
         Assert.Equal(1, (int?)(await (await server.AssumeAsync(user, role)).AllowedAsync("Scan", get))["Count"]);
+    }
+
+    [Fact(Explicit = true)]
+    public async Task HazardI5_An_open_trust_policy_is_imported_with_a_warning_and_reported_until_it_is_corrected()
+    {
+        await using PolicyServer server = new();
+        await server.InitializeAsync();
+        string Trust(string name, string subject)
+        {
+            File.WriteAllText(server.At(name), Policy(
+                "{`Effect`:`Allow`,`Action`:`sts:AssumeRoleWithWebIdentity`,`Principal`:{`Federated`:`gitlab.com`},"
+                + $"`Condition`:{{`StringLike`:{{`gitlab.com:sub`:`{subject}`}}}}}}"));
+            return server.At(name);
+        }
+
+        using RSA rsa = RSA.Create(2048);
+        string modulus = Base64Url.EncodeToString(rsa.ExportParameters(false).Modulus);
+        File.WriteAllText(server.At("keys"), $$"""{"keys":[{"kty":"RSA","kid":"k","e":"AQAB","n":"{{modulus}}"}]}""");
+        await server.DynaAsync($"providers create https://gitlab.com --audience prod --jwks {server.At("keys")}");
+        await server.DynaAsync($"roles create deploy --trust {Trust("own", "project_path:acme/*")}");
+        Assert.Contains("GROUP/*", await server.DynaAsync($"roles update deploy --trust {Trust("open", "*")}", 1));
+        await server.DynaAsync($"users export --out {server.At("all")}");
+        await server.DynaAsync("roles delete deploy");
+        File.WriteAllText(server.At("all"), File.ReadAllText(server.At("all")).Replace("project_path:acme/*", "*"));
+
+        Assert.Contains("Any project on GitLab could", await server.DynaAsync($"users import {server.At("all")}"));
+
+        await server.DynaAsync("roles update deploy --policy AmazonDynamoDBReadOnlyAccess");
+        Assert.Contains("open-trust", await server.DynaAsync("doctor --json", 3));
+        await server.DynaAsync($"roles update deploy --trust {server.At("own")}");
+        Assert.DoesNotContain("open-trust", await server.DynaAsync("doctor --json", 3));
     }
 
     [Fact(Explicit = true)]

@@ -50,7 +50,8 @@ export async function finishSignIn() {
   if (query.has('error')) throw refusal(Object.fromEntries(query))
   const token = await redeem(query.get('code') ?? '', pending)
   const claims = claimsOf(token)
-  if (claims.nonce !== pending.nonce || claims.iss !== pending.issuer) {
+  const issuer = claims.iss === 'accounts.google.com' ? `https://${claims.iss}` : claims.iss // Google uses both
+  if (claims.nonce !== pending.nonce || issuer !== pending.issuer) {
     throw new Error('The provider returned a token of another sign-in. Sign in again.')
   }
   return assumeRole(token, pending.role, `${claims.email ?? claims.preferred_username ?? claims.sub}`)

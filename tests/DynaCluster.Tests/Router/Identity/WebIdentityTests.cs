@@ -123,7 +123,9 @@ public sealed class WebIdentityTests : IDisposable
     [InlineData("`StringEquals`:{`@sub`:`${@sub}`}", false)]
     [InlineData("`StringEquals`:{`@ref`:`refs/heads/main`}", false)]
     [InlineData("`StringLike`:{`@sub`:`repository_visibility:private:*`}", false)]
+    [InlineData("`StringLike`:{`@sub`:`repo:*\\u0040101/*`}", false)]
     [InlineData("`StringLike`:{`@sub`:`repo:acme/*`}", true)]
+    [InlineData("`StringLike`:{`@sub`:`repo:acme\\u0040*/shop\\u0040*:ref:refs/heads/main`}", true)]
     [InlineData("`StringEquals`:{`@sub`:`repository_owner:acme`}", true)]
     [InlineData("`StringEquals`:{`@repository`:`acme/shop`}", true)]
     [InlineData("`StringEquals`:{`@repository_owner_id`:`12`}", true)]
@@ -133,6 +135,55 @@ public sealed class WebIdentityTests : IDisposable
         _bed.Register(github);
         Assert.Equal(
             isAccepted ? null : true, _bed.CreateRole(github.Trust(condition))?.Contains("Any repository on GitHub"));
+    }
+
+    [Theory]
+    [InlineData("gitlab.com", "`StringEquals`:{`@aud`:`dynacluster`,`@ref`:`main`}", false)]
+    [InlineData("gitlab.com", "`StringLike`:{`@sub`:`project_path:acme*`}", false)]
+    [InlineData("gitlab.com", "`StringLike`:{`@sub`:`project_path:*/shop:*`}", false)]
+    [InlineData("gitlab.com", "`StringLike`:{`@project_path`:`acme*`}", false)]
+    [InlineData("gitlab.com", "`StringEquals`:{`sts:RoleSessionName`:`ours`}", false)]
+    [InlineData("gitlab.com", "`StringLike`:{`@sub`:`project_path:acme/*`}", true)]
+    [InlineData("gitlab.com", "`StringEquals`:{`@namespace_id`:`12`}", true)]
+    [InlineData("agent.buildkite.com", "`StringEquals`:{`@pipeline_slug`:`deploy`}", false)]
+    [InlineData("agent.buildkite.com", "`StringLike`:{`@sub`:`organization:acme:*`}", true)]
+    [InlineData("app.terraform.io", "`StringLike`:{`@sub`:`organization:*:project:shop:*`}", false)]
+    [InlineData("app.terraform.io", "`StringEquals`:{`@terraform_organization_name`:`acme`}", true)]
+    [InlineData("api.pulumi.com/oidc", "`StringLike`:{`@sub`:`pulumi:environments:org:*`}", false)]
+    [InlineData("api.pulumi.com/oidc", "`StringEquals`:{`@aud`:`aws:acme`}", true)]
+    [InlineData("cognito-identity.amazonaws.com", "`StringLike`:{`@sub`:`us-east-1:*`}", false)]
+    [InlineData("sts.windows.net/33e01921-4d64-4f8c-a055-5bdaffd5e33d/", "", false)]
+    [InlineData("gitlab.example.com", "`StringEquals`:{`@aud`:`dynacluster`}", true)]
+    public void HazardI5_A_new_Allow_for_a_shared_issuer_must_name_a_tenant(
+        string issuer, string condition, bool isAccepted)
+    {
+        using TestIssuer shared = new(issuer);
+        _bed.Register(shared);
+        Assert.Equal(
+            isAccepted ? null : true, _bed.CreateRole(shared.Trust(condition))?.Contains("could assume the role"));
+    }
+
+    [Theory]
+    [InlineData("accounts.google.com", null)]
+    [InlineData("accounts.example.com", "InvalidIdentityToken")]
+    public async Task Only_Google_may_leave_the_scheme_out_of_its_issuer(string name, string? code)
+    {
+        using TestIssuer issuer = new(name);
+        _bed.Register(issuer);
+        Assert.Null(_bed.CreateRole(issuer.Trust()));
+        Assert.Null((await _bed.ExchangeAsync(issuer.Sign(issuer.Claims(_bed.Now)))).Code);
+        string bare = issuer.Claims(_bed.Now).Replace("https://", "");
+        Assert.Equal(code, (await _bed.ExchangeAsync(issuer.Sign(bare))).Code);
+    }
+
+    [Theory]
+    [InlineData("repo:acme\\u0040101/*", NodeDefinition.IamLevel)]
+    [InlineData("repo:acme\\u0040*", NodeDefinition.ClaimsLevel)] // an @, which Trust would replace
+    public void A_pattern_that_earlier_versions_cannot_compile_needs_their_upgrade(string pattern, uint level)
+    {
+        using TestIssuer github = new(WebClaims.GitHub);
+        string trust = github.Trust($"`StringLike`:{{`@sub`:`{pattern}`}}");
+        Assert.Equal(level, PolicyDocument.Parse(trust, PolicyKind.Trust).Level);
     }
 
     [Theory]
@@ -167,11 +218,11 @@ public sealed class WebIdentityTests : IDisposable
         IdentityExport export = _bed.Editor.Export();
         AccessCredentials session = (await ExchangeAsync()).Credentials;
         Assert.Null(_bed.Change(AccessAction.Delete, _bed.Records.Of(kind).Single()));
-        Assert.Null(await _bed.Editor.ImportAsync(export, null, TestContext.Current.CancellationToken));
+        Assert.Null((await _bed.Editor.ImportAsync(export, null, TestContext.Current.CancellationToken)).Error);
         Assert.NotNull(await _bed.JsonAsync(session, "ListTables"));
 
         session = (await ExchangeAsync()).Credentials;
-        Assert.Null(await _bed.Editor.ImportAsync(export, null, TestContext.Current.CancellationToken));
+        Assert.Null((await _bed.Editor.ImportAsync(export, null, TestContext.Current.CancellationToken)).Error);
         Assert.Null(await _bed.JsonAsync(session, "ListTables"));
     }
 
