@@ -12,14 +12,13 @@ public static partial class ProcessEnd
     private const int ExitCode = 70;
 
     /// <summary>
-    /// Writes the message to stderr and ends the process immediately, so that no running code can send another
-    /// response.
+    /// Writes the message and the stack of its cause to stderr, and ends the process immediately, so that no running
+    /// code can send another response.
     /// </summary>
     public static void Now(string message, Exception cause)
     {
         string description = Describe(message, cause);
-        Console.Error.WriteLine($"dynacluster: {description}");
-        Console.Error.Flush();
+        Report(Console.Error, description, cause);
         if (OperatingSystem.IsWindows())
         {
             Environment.FailFast(description, cause);
@@ -36,6 +35,21 @@ public static partial class ProcessEnd
         => (cause is OutOfMemoryException
             ? "the process ran out of memory. Give it more memory, then restart it. All acknowledged writes are on disk"
             : message) + $" ({cause.GetType().Name}: {cause.Message})";
+
+    internal static void Report(TextWriter errors, string description, Exception cause)
+    {
+        errors.WriteLine($"dynacluster: {description}");
+        try
+        {
+            errors.WriteLine(cause);
+        }
+        catch (OutOfMemoryException)
+        {
+            // The process must end even so, and the first line has the reason.
+        }
+
+        errors.Flush();
+    }
 
     [LibraryImport("libc", EntryPoint = "_exit")]
     private static partial void Exit(int status);

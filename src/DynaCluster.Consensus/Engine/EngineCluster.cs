@@ -77,10 +77,15 @@ internal sealed class EngineCluster(EngineParts parts) : RaftCluster<EngineMembe
         await _roundEnded.DisposeAsync();
         _membersChanged.Set();
         await _memberSync;
-        foreach (VoteRound round in _rounds)
+
+        // A task of an election may still begin a round, which sends nothing, because its token is cancelled.
+        Task[] rounds;
+        lock (_gate)
         {
-            await round.Ended;
+            rounds = [.. _rounds.Select(static round => round.Ended)];
         }
+
+        await Task.WhenAll(rounds);
     }
 
     /// <summary>Handles a leader's heartbeat.</summary>

@@ -17,4 +17,16 @@ public sealed class ProcessEndTests
     [Fact]
     public void Any_other_cause_is_told_behind_what_failed()
         => Assert.Equal($"{Failed} (IOException: no space)", ProcessEnd.Describe(Failed, new IOException("no space")));
+
+    [Fact]
+    public void The_first_line_is_followed_by_the_stacks_of_the_exception_and_its_causes()
+    {
+        static void Enumerate() => throw new InvalidOperationException("modified");
+        using StringWriter errors = new();
+
+        ProcessEnd.Report(errors, Failed, new IOException("outer", Record.Exception(Enumerate)));
+
+        Assert.StartsWith($"dynacluster: {Failed}{Environment.NewLine}", errors.ToString());
+        Assert.Matches($"(?s)outer.*modified.* at .*{nameof(Enumerate)}", errors.ToString());
+    }
 }

@@ -122,6 +122,35 @@ public sealed class RaftClusterTests
     }
 
     [Fact]
+    public async Task Engines_restart_under_load_while_late_tasks_of_their_elections_request_votes()
+    {
+        await using RaftClusterBed bed = await RaftClusterBed.RunAsync(3);
+        for (int restart = 0; restart < 5; restart++)
+        {
+            (ulong leader, Leadership leadership) = await bed.LeaderAsync();
+            ulong other = bed.Running.First(one => one != leader);
+            (RaftGroup group, EngineCluster engine) = (bed.Group(leader), bed.Group(leader).Engine!.Cluster);
+            Task writes = Task.WhenAll(Enumerable.Range(0, 20).Select(at => bed.CommitAsync($"{restart}-{at}")));
+            await group.TransferLeadershipAsync(other, bed.Token);
+            await bed.LostAsync(leadership);
+
+            // The engine does not wait for such tasks. Stopping it again and again widens the race.
+            await engine.StopAsync(Token);
+            Task requests = Task.Run(
+                () => Enumerable.Range(0, 5_000).ToList().ForEach(_ => engine.RequestVotes(term: 0, other)), Token);
+            while (!requests.IsCompleted)
+            {
+                await engine.StopAsync(Token);
+            }
+
+            await Task.WhenAll(writes, requests);
+            await bed.CommitAsync($"after-{restart}");
+        }
+
+        Assert.InRange(bed.Running.Sum(one => bed.Group(one).RestartCount), 3, long.MaxValue);
+    }
+
+    [Fact]
     public async Task Hazard02_a_restarted_engine_of_three_does_not_lead_again_in_its_old_term()
     {
         await using RaftClusterBed bed = await RaftClusterBed.RunAsync(3);
