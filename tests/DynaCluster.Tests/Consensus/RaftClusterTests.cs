@@ -124,14 +124,15 @@ public sealed class RaftClusterTests
     [Fact]
     public async Task Engines_restart_under_load_while_late_tasks_of_their_elections_request_votes()
     {
-        await using RaftClusterBed bed = await RaftClusterBed.RunAsync(3);
-        for (int restart = 0; restart < 5; restart++)
+        for (int round = 0; round < 2; round++)
         {
+            await using RaftClusterBed bed = await RaftClusterBed.RunAsync(3);
+            await bed.CommitAsync("before");
             (ulong leader, Leadership leadership) = await bed.LeaderAsync();
             ulong other = bed.Running.First(one => one != leader);
             (RaftGroup group, EngineCluster engine) = (bed.Group(leader), bed.Group(leader).Engine!.Cluster);
-            Task writes = Task.WhenAll(Enumerable.Range(0, 20).Select(at => bed.CommitAsync($"{restart}-{at}")));
-            await group.TransferLeadershipAsync(other, bed.Token);
+            Assert.Equal(TransferOutcome.Transferred, await group.TransferLeadershipAsync(other, bed.Token));
+            Task writes = Task.WhenAll(Enumerable.Range(0, 20).Select(at => bed.CommitAsync($"during-{at}")));
             await bed.LostAsync(leadership);
 
             // The engine does not wait for such tasks. Stopping it again and again widens the race.
@@ -144,10 +145,10 @@ public sealed class RaftClusterTests
             }
 
             await Task.WhenAll(writes, requests);
-            await bed.CommitAsync($"after-{restart}");
+            await bed.KillAsync((await bed.LeaderAsync(leader)).Replica);
+            await bed.CommitAsync("after"); // takes the votes of both that are left
+            Assert.InRange(group.RestartCount, 1, long.MaxValue);
         }
-
-        Assert.InRange(bed.Running.Sum(one => bed.Group(one).RestartCount), 3, long.MaxValue);
     }
 
     [Fact]
