@@ -100,7 +100,7 @@ internal sealed record SharedIssuer(string Tenant, string? Subject)
         int wildcard = value.AsSpan().IndexOfAny('*', '?', '$');
         if (!Subjects.Contains(claim))
         {
-            return Paths.Contains(claim) ? wildcard < 0 || value.AsSpan(0, wildcard).Contains('/')
+            return Paths.Contains(claim) ? (wildcard < 0 ? value : value[..wildcard]).Contains('/')
                 : wildcard < 0 && (Names.Contains(claim) || claim == Key);
         }
 

@@ -124,6 +124,7 @@ public sealed class WebIdentityTests : IDisposable
     [InlineData("`StringEquals`:{`@ref`:`refs/heads/main`}", false)]
     [InlineData("`StringLike`:{`@sub`:`repository_visibility:private:*`}", false)]
     [InlineData("`StringLike`:{`@sub`:`repo:*\\u0040101/*`}", false)]
+    [InlineData("`StringEquals`:{`@repository`:[`acme/shop`,`shop`]}", false)]
     [InlineData("`StringLike`:{`@sub`:`repo:acme/*`}", true)]
     [InlineData("`StringLike`:{`@sub`:`repo:acme\\u0040*/shop\\u0040*:ref:refs/heads/main`}", true)]
     [InlineData("`StringEquals`:{`@sub`:`repository_owner:acme`}", true)]
