@@ -5,7 +5,6 @@ using DynaCluster.Capacity.Overload;
 using DynaCluster.Capacity.Patterns;
 using DynaCluster.Capacity.Usage;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Partitions;
 
@@ -22,7 +21,7 @@ public sealed class NodeCapacity
 
     private readonly CatalogView _catalog;
     private readonly TimeProvider _time;
-    private volatile bool _wasReset;
+    private volatile bool _hasLostPatterns;
 
     /// <param name="leadershipOf">An object that is the same for as long as this node leads a group; otherwise null.
     /// </param>
@@ -45,9 +44,8 @@ public sealed class NodeCapacity
     /// <summary>Set before the listeners are created; null unless this is a development server.</summary>
     public RecentRequests? Recent { get; set; }
 
-    /// <summary>Remembers a reset of the patterns beyond this process. Set before the listeners are created; null if
-    /// the node has no data directory.</summary>
-    public RunLedger? Runs { private get; set; }
+    /// <summary>Whether the node has run before, and its patterns have not been reset since.</summary>
+    public bool HasLostPatterns { get => _hasLostPatterns; set => _hasLostPatterns = value; }
 
     public RequestMonitor Requests { get; }
 
@@ -71,7 +69,7 @@ public sealed class NodeCapacity
                 ? Keys.Read(keys, resource, KeysPerNode)
                 : new CapacityResponse(),
             { HeatMap: { } heat } => table is null && heat.Table.Length > 0 ? new() : Keys.ReadHeat(table?.Id ?? 0),
-            { Patterns: { } query } => new CapacityResponse { Patterns = await AnswerAsync(query, token) },
+            { Patterns: { } query } => new CapacityResponse { Patterns = Answer(query) },
             _ => Coordinators.Find(request.Group) is { } coordinator ? Answer(coordinator, request) : null,
         };
     }
@@ -94,22 +92,17 @@ public sealed class NodeCapacity
             ? new CapacityResponse { Grants = { coordinator.Answer(reports) } }
             : new CapacityResponse { Histories = { coordinator.History(request.History?.Table ?? 0) } };
 
-    private async Task<PatternReport> AnswerAsync(PatternQuery query, CancellationToken token)
+    private PatternReport Answer(PatternQuery query)
     {
         if (query.Resets)
         {
             Patterns.Reset(query.ResetMs);
             Keys.Reset();
-            _wasReset = true;
-            if (Runs is { Current.HasResetPatterns: false } runs)
-            {
-                runs.Change(static all => all.HasResetPatterns = true);
-                await runs.SaveAsync().WaitAsync(token); // if the disk rejects it, the node saves it again each second
-            }
+            HasLostPatterns = false;
         }
 
         PatternReport report = Patterns.Read(query);
-        report.HasLostCounts = !_wasReset && Runs is { WasInterrupted: true } or { Current.HasResetPatterns: true };
+        report.HasLostCounts = HasLostPatterns;
         Keys.AddShares(query, report);
         return report;
     }

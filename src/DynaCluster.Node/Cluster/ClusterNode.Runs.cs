@@ -60,7 +60,10 @@ public sealed partial class ClusterNode
         return new RunLedger(
             stored ?? new(), (ulong)settings.Random.NextInt64(1, long.MaxValue),
             runs => Task.Factory.StartNew(
-                () => Save(runs), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+                () => Save(runs), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))
+        {
+            HasRunBefore = File.Exists(Path.Combine(settings.Folder, RunsFile.FileName)),
+        };
     }
 
     private RunGuard CreateGuard()

@@ -28,6 +28,9 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
     /// <summary>The previous process did not stop cleanly.</summary>
     public bool WasInterrupted { get; } = stored.IsRunning;
 
+    /// <summary>Another process has served from this data directory.</summary>
+    public bool HasRunBefore { get; init; }
+
     /// <summary>It is shared and must not be modified. Its own history is always one that has been saved.</summary>
     public StoredRuns Current => _current;
 

@@ -88,11 +88,10 @@ public sealed class PatternsCommandTests(MovingServer server) : IClassFixture<Mo
     }
 
     [Theory(Explicit = true)]
-    [InlineData(true, false, 3)]
-    [InlineData(false, true, 3)]
-    [InlineData(false, false, 0)]
-    public async Task A_check_is_incomplete_if_the_only_node_has_crashed_or_has_restarted_since_a_reset(
-        bool resets, bool crashes, int expected)
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public async Task A_check_is_incomplete_from_a_restart_of_the_only_node_until_a_reset(bool resets, bool crashes)
     {
         using TemporaryFolder folder = new();
         async Task<int> RunAsync(ServerProcess node, string option)
@@ -113,7 +112,7 @@ public sealed class PatternsCommandTests(MovingServer server) : IClassFixture<Mo
         }
 
         await using ServerProcess second = await StartAsync();
-        Assert.Equal(expected, await RunAsync(second, "--check"));
+        Assert.Equal(3, await RunAsync(second, "--check"));
         Assert.Equal((0, 0), (await RunAsync(second, "--reset"), await RunAsync(second, "--check")));
     }
 
