@@ -85,6 +85,7 @@ internal sealed class RewindCommand(CliContext context)
         await ShowAsync(session, window, view, token);
         WarnIfPartial(view);
         context.Errors.WriteLine(view.IsDone ? Repeated
+            : view is { Pending: 0, LeavesItemsAlone: true } ? "No other item can be restored."
             : view.Pending == 0 ? "There is nothing to undo."
             : $"Nothing has been changed. {Warning} --list shows their keys.\nTo rewind, run this with the same "
                 + $"connection options:\n  dyna table rewind {ShellWord.Of(window.TableName)} "

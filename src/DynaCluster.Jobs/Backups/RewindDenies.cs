@@ -17,8 +17,12 @@ internal sealed class RewindDenies(JobContext context, Job job)
     /// <exception cref="ApiException">The caller or the table is gone.</exception>
     public bool MayApply => Find() is not null;
 
+    /// <summary>It changes with the caller and the policies; 0 if no Deny may apply.</summary>
     /// <inheritdoc cref="MayApply" path="/exception"/>
-    public bool ApplyTo(in ArchiveRecord change) => Find()?.Invoke(change.New, change.Old) == true;
+    public ulong Digest => Find()?.Digest ?? 0;
+
+    /// <inheritdoc cref="MayApply" path="/exception"/>
+    public bool ApplyTo(in ArchiveRecord change) => Find()?.Applies(change.New, change.Old) == true;
 
     private RewindDenial? Find()
     {

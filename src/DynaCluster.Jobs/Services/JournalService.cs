@@ -44,6 +44,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
                     job.Rewind.Caller = null;
                 }
 
+                job.Rewind.DeniesDigest = new RewindDenies(context, job).Digest;
                 return new JobRequest { Begin = new BeginJob { Job = job } };
             },
             token);
@@ -132,15 +133,14 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
     }
 
     /// <summary>A window is not rewound twice. The second job would lack the tombstones of the first, and revive the
-    /// items that were deleted again while that one ran (hazard X11). The exception is a caller who may
-    /// restore items that the first one was denied.</summary>
+    /// items that were deleted again while that one ran (hazard X11). The exception is a job that was denied
+    /// items, if the caller or the policies differ now.</summary>
     private async Task<Job?> FindSameAsync(Job job, CancellationToken token)
         => !context.Catalog.Current.Reaches(NodeDefinition.RewindLevel) ? null
         : (await context.ListJobsAsync(JobKind.Rewind, token)).FindLast(other
             => (other.IsActive || other.Phase == JobPhase.Completed) && other.Table.Id == job.Table.Id
                 && (other.Rewind.FromMs, other.Rewind.ToMs) == (job.Rewind.FromMs, job.Rewind.ToMs)
-                && (!other.Rewind.HasDenials
-                    || (other.Origin?.Arn == job.Origin?.Arn && new RewindDenies(context, job).MayApply)));
+                && (!other.Rewind.HasDenials || other.Rewind.DeniesDigest == new RewindDenies(context, job).Digest));
 
     /// <param name="timeMs">0 for the present.</param>
     private Job JobUpTo(long timeMs, TableDefinition table) => new()

@@ -55,6 +55,9 @@ public sealed class PolicyDocument
     /// <summary>The keys ISSUER:CLAIM of its conditions and variables.</summary>
     public IReadOnlyCollection<string> Claims { get; internal init; } = [];
 
+    /// <summary>The document's source, if it was compiled by <see cref="ParseStored"/>; otherwise empty.</summary>
+    public string StoredText { get; private set; } = "";
+
     public IEnumerable<PrincipalName> Principals => Statements.SelectMany(static statement => statement.Principals);
 
     /// <exception cref="PolicyException">The document is invalid, or uses something that is not supported.</exception>
@@ -67,7 +70,9 @@ public sealed class PolicyDocument
     {
         try
         {
-            return Parse(text, kind);
+            PolicyDocument document = Parse(text, kind);
+            document.StoredText = text;
+            return document;
         }
         catch (PolicyException)
         {

@@ -52,7 +52,11 @@ public delegate void SourceCheck(Job source, AccessRecord? archived, bool isKept
 /// <summary>Whether a Deny forbids replacing an item by an earlier image. Not thread-safe.</summary>
 /// <param name="current">The encoded item; empty if it does not exist.</param>
 /// <param name="restored">The same for the earlier image. At least one of them exists.</param>
-public delegate bool RewindDenial(ReadOnlyMemory<byte> current, ReadOnlyMemory<byte> restored);
+public delegate bool ItemDenial(ReadOnlyMemory<byte> current, ReadOnlyMemory<byte> restored);
+
+/// <summary>The Denies of a rewind's caller.</summary>
+/// <param name="Digest">Identifies the caller and the text of all policies that apply.</param>
+public sealed record RewindDenial(ItemDenial Applies, ulong Digest);
 
 /// <summary>Whether the caller may learn how a table or index is used.</summary>
 /// <param name="index">Empty for the table itself.</param>

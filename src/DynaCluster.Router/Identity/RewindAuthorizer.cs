@@ -1,3 +1,4 @@
+using System.IO.Hashing;
 using System.Text;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
@@ -38,9 +39,17 @@ public sealed class RewindAuthorizer(AccessState state)
 
         PolicyAction[] limited = Array.FindAll(s_actions, action => IsDenied(action, null)
             || starter.Directory.EvaluatorOf(starter.Principal, action, table, null).DeniesSomeItems);
-        RewindDenial denial = (current, restored)
+        ItemDenial denial = (current, restored)
             => Array.Exists(limited, action => IsDenied(action, UseOf(action, schema, current, restored)));
-        return limited.Length == 0 ? null : denial;
+        return limited.Length == 0 ? null : new RewindDenial(denial, DigestOf(starter, table.Id));
+    }
+
+    private static ulong DigestOf(Caller caller, uint table)
+    {
+        IEnumerable<string?> texts = caller.Principal.Policies
+            .Append(caller.Directory.PolicyOf(AccessKind.TablePolicy, table))
+            .Select(static policy => policy?.Document.StoredText);
+        return XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(string.Join('\0', texts.Append(caller.Principal.Arn))));
     }
 
     /// <summary>The attributes are those that a request would name: the key for a delete, the whole item for a put,

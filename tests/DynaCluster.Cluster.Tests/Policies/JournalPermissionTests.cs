@@ -65,20 +65,36 @@ public sealed class JournalPermissionTests(PolicyServer server)
             keys: ["own-changed", "own-deleted", "their-changed", "their-deleted"]);
         string window = await WriteWindowAsync(table);
         PolicyCaller tenant = await server.CreateUserAsync(Allow(Rewind, table), Deny(action, table, condition));
-        async Task<string> OutcomesAsync(PolicyCaller caller, string outcome) => string.Join(' ',
-            (await caller.HttpAsync("DynaCluster.ReadRewind", window)).Json["entries"]!.AsArray()
-                .Where(entry => (string?)entry!["outcome"] == "REWIND_OUTCOME_" + outcome)
-                .Select(static entry => (string)entry!["key"]!["values"]!["pk"]!["s"]!).Order());
         string expected = string.Join(' ', denied.Split(' ').Select(static one => "their-" + one.ToLowerInvariant()));
-        Assert.Equal(expected, await OutcomesAsync(tenant, "DENIED"));
+        Assert.Equal(expected, await OutcomesAsync(tenant, window, "DENIED"));
 
         await RewindAsync(tenant, window);
 
-        Assert.Equal(expected, await OutcomesAsync(tenant, "DENIED"));
-        Assert.Equal(expected, await OutcomesAsync(server.Admin, "PENDING"));
-        Assert.StartsWith("own-changed own-created own-deleted", await OutcomesAsync(tenant, "RESTORED"));
+        Assert.Equal(expected, await OutcomesAsync(tenant, window, "DENIED"));
+        Assert.Equal(expected, await OutcomesAsync(server.Admin, window, "PENDING"));
+        Assert.StartsWith("own-changed own-created own-deleted", await OutcomesAsync(tenant, window, "RESTORED"));
         await RewindAsync(server.Admin, window);
-        Assert.Equal(6, (await OutcomesAsync(tenant, "RESTORED")).Split(' ').Length);
+        Assert.Equal(6, (await OutcomesAsync(tenant, window, "RESTORED")).Split(' ').Length);
+    }
+
+    [Fact]
+    public async Task A_window_is_rewound_again_after_the_Deny_of_its_caller_is_narrowed()
+    {
+        string table = await server.CreateTableAsync(keys: ["own-changed", "their-changed"]);
+        string window = await WriteWindowAsync(table);
+        PolicyCaller tenant = await server.CreateUserAsync(Allow(Rewind, table));
+        async Task<string> RewindUnderAsync(string pattern)
+        {
+            string deny = Deny("PutItem", table, $"`ForAnyValue:StringLike`:{{`dynamodb:LeadingKeys`:[`{pattern}`]}}");
+            string policy = Quoted(deny.Replace("`Effect`", $"`Principal`:{{`AWS`:`{tenant.Arn}`}},`Effect`"));
+            await server.Admin.AllowedAsync(
+                "PutResourcePolicy", $"{{`ResourceArn`:`{ArnOf(table)}`,`Policy`:{policy}}}");
+            await RewindAsync(tenant, window);
+            return await OutcomesAsync(tenant, window, "RESTORED");
+        }
+
+        Assert.Equal("", await RewindUnderAsync("*"));
+        Assert.Equal("own-changed own-created", await RewindUnderAsync("their-*"));
     }
 
     /// <summary>Changes, creates and deletes one item of each owner. The first two get the owner's attribute.</summary>
@@ -111,6 +127,12 @@ public sealed class JournalPermissionTests(PolicyServer server)
 
         return $"{{`tableName`:`{table}`,`fromMs`:{from},`toMs`:{await MarkTimeAsync()}}}";
     }
+
+    private static async Task<string> OutcomesAsync(PolicyCaller caller, string window, string outcome) => string.Join(
+        ' ',
+        (await caller.HttpAsync("DynaCluster.ReadRewind", window)).Json["entries"]!.AsArray()
+            .Where(entry => (string?)entry!["outcome"] == "REWIND_OUTCOME_" + outcome)
+            .Select(static entry => (string)entry!["key"]!["values"]!["pk"]!["s"]!).Order());
 
     private static async Task RewindAsync(PolicyCaller caller, string window)
     {

@@ -94,7 +94,7 @@ function Summary({ table, window, job, begun, showHistory }) {
     ${answer.error?.name === 'TimeoutError' ? html`<${Command} text=${command} />`
       : answer.error && !isDenial(answer.error) && html`<${Button} onClick=${answer.reload}>Read again<//>`}
     ${summary && html`<${RewindReport} ...${{ table, summary, showHistory }}>
-      ${!isComplete && (itemsWith(summary, 'PENDING') === 0 ? html`<p>There is nothing to undo.</p>` : html`
+      ${!isComplete && (itemsWith(summary, 'PENDING') === 0 ? html`<p>No other item can be restored.</p>` : html`
         <p class="notice warn">${!job && 'Nothing has been changed yet. '}${WARNING}</p>
         <${Confirmation} ...${{ window, summary, begun }} />`)}
     <//>`}`
