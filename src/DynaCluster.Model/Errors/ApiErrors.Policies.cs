@@ -72,7 +72,8 @@ public static partial class ApiErrors
         };
 
     public static ApiError AccessRecordDiffers(string kind, string name) => ResourceInUse(
-        $"This cluster has another {kind} with the name {name}. Delete it, or remove it from the file.");
+        $"This cluster has another {kind} with the name {name}, or has changed it since the export. Remove it from the "
+        + "file, or delete it here. A deleted user's access keys cannot be imported again.");
 
     public static ApiError AccessRecordInUse(string kind, string name, uint references) => DeleteConflict(
         $"The {kind} {name} is still used {references} time{(references == 1 ? "" : "s")}. Remove it from its users"
