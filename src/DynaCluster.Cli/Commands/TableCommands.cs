@@ -87,7 +87,7 @@ internal sealed class TableCommands(CliContext context)
     }
 
     private static string Describe(IReadOnlyList<string> doubts) => doubts.Count == 0 ? ""
-        : $" A second promotion cannot be ruled out: {Terminal.Plain(string.Join(' ', doubts))} Make sure yourself "
+        : $" A second writable copy cannot be ruled out: {Terminal.Plain(string.Join(' ', doubts))} Make sure yourself "
             + "that there is none, and run `dyna doctor` when all regions respond.";
 
     private Command Discard() => CreateLossyCommand(

@@ -111,7 +111,8 @@ public static partial class ApiErrors
 
     public static ApiError TableWithoutOwner(string table) => Validation(
         $"The table {table} has lost its connection to the other replicas, and serves only eventually consistent "
-        + $"reads. It may lack their last writes. Delete it, or run `dyna table promote {table} --accept-loss`.");
+        + $"reads. It may lack their last writes. Delete it, or run `dyna table promote {table} --accept-loss` "
+        + "unless another region has done so.");
 
     public static ApiError PromotionRevoked(string table) => Validation(
         $"Another region is promoting {table} at the same time, so it was not promoted here. Choose one region, and "

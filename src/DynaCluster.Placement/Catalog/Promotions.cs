@@ -13,6 +13,16 @@ public static class Promotions
             ? done
             : null;
 
+    /// <summary>Whether the table may be a replica that was promoted below feature level 22, which stores no claim.
+    /// </summary>
+    /// <param name="absent">The catalog's absent tables.</param>
+    public static bool MayBeUnclaimed(
+        this TableDefinition table, ByteString globalId, IEnumerable<TableDefinition> absent)
+        => table is { Status: not TableStatus.Deleting, IsReadOnly: false, Promotion: null }
+            && table.Global?.Id != globalId
+            && absent.Any(one => one.Id == 0 && one.Global.Id == globalId
+                && one.Global.Own()?.Status == TableReplicaStatus.Removed);
+
     /// <summary>What a promotion of a mirror or a read-only table claims.</summary>
     /// <param name="absent">The catalog's absent tables, which have the former global id of a read-only one.</param>
     public static Promotion Draft(TableDefinition table, uint region, IEnumerable<TableDefinition> absent) => new()

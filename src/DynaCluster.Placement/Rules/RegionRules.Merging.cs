@@ -261,7 +261,7 @@ public static partial class RegionRules
             case TableReplicaStatus.Creating:
                 return MakeReplica(edit, theirs, global, now, random);
             case TableReplicaStatus.Active or TableReplicaStatus.Deleting:
-                return NoteAbsence(edit, theirs.Name, global, TableReplicaStatus.Removed, problem: "");
+                return NoteAbsence(edit, AbsentTable(theirs.Name, global), TableReplicaStatus.Removed, problem: "");
             default:
                 return absent ?? AbsentTable(theirs.Name, global);
         }
@@ -305,7 +305,8 @@ public static partial class RegionRules
             : TableRules.CreateTable(edit, new() { Draft = draft }, now, random);
         if (made.Error is { } error)
         {
-            return NoteAbsence(edit, theirs.Name, global, TableReplicaStatus.CreationFailed, error.Message);
+            return NoteAbsence(
+                edit, AbsentTable(theirs.Name, global), TableReplicaStatus.CreationFailed, error.Message);
         }
 
         edit.StoreAbsent(edit.ReadAbsentTables().Where(absent => !absent.Global.Id.Equals(global.Id)));
@@ -325,21 +326,22 @@ public static partial class RegionRules
         if (table.Global is { } global && global.Others().Any()
             && global.Own() is { Status: not TableReplicaStatus.Creating })
         {
-            NoteAbsence(edit, table.Name, global, TableReplicaStatus.Removed, problem: "");
+            TableDefinition absent = AbsentTable(table.Name, global);
+            absent.Id = table.Id;
+            NoteAbsence(edit, absent, TableReplicaStatus.Removed, problem: "");
         }
     }
 
     /// <summary>Remembers how this region's membership ended: others learn it, and whoever knows only an earlier state
     /// cannot make the table come back.</summary>
     private static TableDefinition NoteAbsence(
-        CatalogEdit edit, string name, GlobalTable global, TableReplicaStatus status, string problem)
+        CatalogEdit edit, TableDefinition absent, TableReplicaStatus status, string problem)
     {
-        TableDefinition absent = AbsentTable(name, global);
         TableReplica own = absent.Global.Replicas.Single();
         own.Status = status;
         own.Problem = problem;
         List<TableDefinition> known = edit.ReadAbsentTables();
-        known.RemoveAll(table => table.Global.Id.Equals(global.Id));
+        known.RemoveAll(table => table.Global.Id.Equals(absent.Global.Id));
         known.Add(absent);
         edit.StoreAbsent(known.TakeLast(Limits.AbsentTablesMax));
         return absent;

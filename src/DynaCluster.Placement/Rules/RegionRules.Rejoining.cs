@@ -56,7 +56,7 @@ public static partial class RegionRules
         GlobalTable global = new(source.Global) { OwnRegion = RegionId.Of(edit.Region) };
         TableReplica own = global.Own()!; // only tables that list this region are copied
         (own.Version, own.Seed) = (GlobalTables.NextVersion(global, now), source.Global.Own()!.Region);
-        NoteAbsence(edit, source.Name, global, TableReplicaStatus.Creating, problem: "");
+        NoteAbsence(edit, AbsentTable(source.Name, global), TableReplicaStatus.Creating, problem: "");
         if (FindOwn(edit, source) is not { } table)
         {
             return;

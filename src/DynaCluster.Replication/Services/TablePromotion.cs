@@ -82,6 +82,15 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
             {
                 response.Promoted.Add(name);
             }
+            else if (table?.Global is { } global && global.Id == id && global.IsMirror()
+                && !global.IsOwnerless(Catalog.Regions))
+            {
+                response.Owned.Add(name);
+            }
+            else if (table?.MayBeUnclaimed(id, Catalog.AbsentTables) == true)
+            {
+                response.Unclaimed.Add(name);
+            }
         }
 
         return response;
@@ -126,26 +135,34 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
             [$"{Catalog.Cluster.Region} cannot tell others of its promotion, because it is below feature level 22."];
         return
         [
-            .. tables.Select(table => new PromotionReport
-            {
-                Table = table.Name,
-                IsPromoted = table.Claim.IsDone,
-                PromotedIn =
-                {
-                    from one in regions
-                    where one.Response.Promoted.Contains(table.Name)
-                    select one.Link.Definition.Name,
-                },
-                Doubts =
-                {
-                    from one in regions
-                    where one.Response.Refusal.Length > 0 && Concerns(table.Claim, one.Link)
-                    select $"{one.Link.Definition.Name} {one.Response.Refusal}.",
-                    own,
-                },
-            }),
+            .. from table in tables
+               let asked = regions.Where(one => Concerns(table.Claim, one.Link))
+                   .Select(static one => (one.Link.Definition.Name, one.Response))
+               select new PromotionReport
+               {
+                   Table = table.Name,
+                   IsPromoted = table.Claim.IsDone,
+                   PromotedIn = { from one in asked where one.Response.Promoted.Contains(table.Name) select one.Name },
+                   OwnedIn = { from one in asked where one.Response.Owned.Contains(table.Name) select one.Name },
+                   Doubts =
+                   {
+                       from one in asked
+                       let doubt = DoubtOf(one.Response, table.Name)
+                       where doubt.Length > 0
+                       select $"{one.Name} {doubt}.",
+                       own,
+                   },
+               },
         ];
     }
+
+    /// <returns>The rest of a sentence that begins with the region's name; empty if there is no doubt.</returns>
+    private static string DoubtOf(ClaimsResponse response, string table)
+        => response.Owned.Contains(table)
+            ? "accepts writes to the table whenever its stretch cluster runs, until you remove that cluster there too"
+        : response.Unclaimed.Contains(table)
+            ? "has a writable table of this name, which it may have promoted below feature level 22"
+        : response.Refusal;
 
     private static async Task<ClaimsResponse> AskAsync(RegionLink link, ClaimsRequest request, CancellationToken token)
     {

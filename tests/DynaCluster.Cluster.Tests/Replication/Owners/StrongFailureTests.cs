@@ -222,6 +222,25 @@ public sealed class StrongFailureTests : IAsyncDisposable
         Assert.Equal(code == 4, (await RunAsync("doctor", "--json")).Output.Contains("stopped-tables"));
     }
 
+    [Fact(Explicit = true)]
+    public async Task HazardG26_A_promotion_names_a_region_that_has_not_removed_the_stretch_cluster()
+    {
+        Task<(int Code, string Output)> RunAsync(params string[] words)
+            => _lab.Cli.RunAsync([.. words, "--region", _lab.Us.Name]);
+        Runbook runbook = await StartAsync();
+        Task RemoveAsync(StrongRegion region)
+            => runbook.RunAsync("dyna region remove stretch-1", "--endpoint HOST:8001", $"--dir {region.Name}");
+        await _lab.Cli.DoAsync("lab", "kill", "--region", StrongLab.Stretch);
+        await RemoveAsync(_lab.Us);
+
+        string promoted = (await RunAsync("table", "promote", Table, "--accept-loss")).Output;
+
+        Assert.Matches($"(?s)is now an independent table.*{_lab.Regions[1].Name} accepts writes", promoted);
+        Assert.Contains("double-promotion", (await RunAsync("doctor", "--json")).Output);
+        await Task.WhenAll(_lab.Regions.Skip(1).Select(RemoveAsync));
+        Assert.DoesNotMatch("double-promotion|unchecked-regions", (await RunAsync("doctor", "--json")).Output);
+    }
+
     private async Task<Runbook> StartAsync()
     {
         await _lab.InitializeAsync();

@@ -145,6 +145,21 @@ public sealed class StrongRulesTests
     }
 
     [Fact]
+    public void HazardG26_only_a_table_that_left_below_level_22_may_be_promoted_without_a_claim()
+    {
+        Convert();
+        Google.Protobuf.ByteString id = Us.Table!.Global.Id;
+        Assert.Null(Us.Forget("stretch", isLost: true).Error);
+        TableDefinition table = Us.Promote().Value.Clone();
+        TableDefinition absent = Us.News.Single(one => one.Global?.Id == id).Clone();
+        table.Promotion = null; // as in a new table of the same name
+
+        Assert.False(table.MayBeUnclaimed(id, [absent]));
+        absent.Id = 0;
+        Assert.True(table.MayBeUnclaimed(id, [absent]));
+    }
+
+    [Fact]
     public void HazardG26_a_read_only_table_claims_the_same_table_as_a_mirror()
     {
         Convert();
