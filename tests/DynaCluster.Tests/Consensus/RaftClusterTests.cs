@@ -124,31 +124,25 @@ public sealed class RaftClusterTests
     [Fact]
     public async Task Engines_restart_under_load_while_late_tasks_of_their_elections_request_votes()
     {
-        for (int round = 0; round < 2; round++)
+        await using RaftClusterBed bed = await RaftClusterBed.RunAsync(3);
+        (ulong leader, Leadership _) = await bed.LeaderAsync();
+        RaftGroup follower = bed.Group(bed.Running.First(one => one != leader));
+        EngineCluster engine = follower.Engine!.Cluster;
+        Task writes = Task.WhenAll(Enumerable.Range(0, 100).Select(at => bed.CommitAsync($"during-{at}")));
+        await Task.WhenAll(writes, EndEngineAsync(follower));
+        await bed.KillAsync(leader);
+        await bed.CommitAsync("after"); // takes the votes of both that are left
+        Assert.NotSame(engine, follower.Engine!.Cluster);
+
+        // The old engine has not waited for such tasks. Stopping it again and again widens the race.
+        Task requests = Task.Run(
+            () => Enumerable.Range(0, 20_000).ToList().ForEach(_ => engine.RequestVotes(term: 0, leader)), Token);
+        while (!requests.IsCompleted)
         {
-            await using RaftClusterBed bed = await RaftClusterBed.RunAsync(3);
-            await bed.CommitAsync("before");
-            (ulong leader, Leadership leadership) = await bed.LeaderAsync();
-            ulong other = bed.Running.First(one => one != leader);
-            (RaftGroup group, EngineCluster engine) = (bed.Group(leader), bed.Group(leader).Engine!.Cluster);
-            Assert.Equal(TransferOutcome.Transferred, await group.TransferLeadershipAsync(other, bed.Token));
-            Task writes = Task.WhenAll(Enumerable.Range(0, 20).Select(at => bed.CommitAsync($"during-{at}")));
-            await bed.LostAsync(leadership);
-
-            // The engine does not wait for such tasks. Stopping it again and again widens the race.
             await engine.StopAsync(Token);
-            Task requests = Task.Run(
-                () => Enumerable.Range(0, 5_000).ToList().ForEach(_ => engine.RequestVotes(term: 0, other)), Token);
-            while (!requests.IsCompleted)
-            {
-                await engine.StopAsync(Token);
-            }
-
-            await Task.WhenAll(writes, requests);
-            await bed.KillAsync((await bed.LeaderAsync(leader)).Replica);
-            await bed.CommitAsync("after"); // takes the votes of both that are left
-            Assert.InRange(group.RestartCount, 1, long.MaxValue);
         }
+
+        await requests;
     }
 
     [Fact]
