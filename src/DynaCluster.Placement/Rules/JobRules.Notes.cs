@@ -149,7 +149,8 @@ public sealed partial class JobRules
 
     private void Close(Job job, JobPhase phase, bool keeps)
     {
-        (job.Phase, job.EndedAtMs) = (phase, _nowMs);
+        // The record must not expire at once if this node's clock is behind.
+        (job.Phase, job.EndedAtMs) = (phase, Math.Max(_nowMs, _state.RetentionTimeMs));
         job.Parts.Clear();
         job.Restore?.Settings = null;
         job.Export?.Filter = null;
