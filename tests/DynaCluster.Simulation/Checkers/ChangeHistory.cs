@@ -9,11 +9,16 @@ namespace DynaCluster.Simulation.Checkers;
 
 /// <summary>Keeps every change record that the groups of a cluster ever had: what was trimmed is history all the same,
 /// and what was not has to be there.</summary>
-public sealed class ChangeHistory
+/// <param name="time">The true time, which no fault affects.</param>
+public sealed class ChangeHistory(TimeProvider time)
 {
     private readonly SortedDictionary<uint, SortedDictionary<string, byte[]>> _groups = [];
     private readonly SortedDictionary<uint, long> _seen = [];
     private readonly SortedDictionary<uint, GroupSplit> _origins = [];
+    private readonly Dictionary<(uint Group, long Index), DateTimeOffset> _appliedAt = [];
+
+    /// <summary>The true time at which one of a group's own changes was first applied.</summary>
+    public DateTimeOffset AppliedAt(uint group, ChangeOffset place) => _appliedAt[(group, place.Index)];
 
     /// <summary>The changes that a child finds in its first state are its parent's.</summary>
     public void NoteSplit(GroupSplit split) => (_origins[split.Child], _seen[split.Child]) = (split, split.Index);
@@ -40,6 +45,7 @@ public sealed class ChangeHistory
             if (ChangeOffset.OfKey(cursor.Key).Index > seen)
             {
                 Of(group).Add(Convert.ToHexString(cursor.Key), cursor.Value.ToArray());
+                _appliedAt[(group, ChangeOffset.OfKey(cursor.Key).Index)] = time.GetUtcNow();
             }
         }
     }

@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
+using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
+using DynaCluster.Model.Time;
 using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Simulation.Nodes;
@@ -48,9 +50,11 @@ public sealed class DerivedState(SimulatedCluster cluster)
     }
 
     /// <summary>What is wrong with the table's changes as the history of its items, or with what is left of them; null:
-    /// nothing. Their times grow from entry to entry, whoever led, whatever its clock said.</summary>
+    /// nothing. Their times grow from entry to entry, whoever led, whatever its clock said. Only a time that is
+    /// still far in the future may have been set back.</summary>
     public string? CompareHistory(TableSchema table)
     {
+        ulong future = HybridTime.Of((cluster.World.Time.GetUtcNow() + Limits.ClockResetLead).ToUnixTimeMilliseconds());
         foreach (uint group in cluster.DataGroups)
         {
             if (cluster.Copy(group) is not { } copy)
@@ -69,7 +73,9 @@ public sealed class DerivedState(SimulatedCluster cluster)
             foreach ((ChangeOffset place, byte[] value) in cluster.Changes.OfLineage(group, table.Id, applied))
             {
                 (long Index, ulong Time) now = (place.Index, new ChangeRecord(value).CommittedAt);
-                if (now.Index > last.Index ? now.Time <= last.Time : now != last)
+                if (now.Index > last.Index
+                    ? now.Time <= last.Time && !(last.Time > future && now.Time < future)
+                    : now != last)
                 {
                     return $"group {group}, change at {now.Index}: its time {now.Time} follows {last.Time}";
                 }

@@ -94,7 +94,7 @@ public sealed class SimulatedCluster
 
     public LogWatch Watch { get; }
 
-    public ChangeHistory Changes { get; } = new();
+    public ChangeHistory Changes => field ??= new(World.Time);
 
     public RingHistory Ring { get; }
 

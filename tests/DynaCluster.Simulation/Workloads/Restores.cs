@@ -1,6 +1,7 @@
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Journals;
 using DynaCluster.Archive.Reading;
+using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
@@ -29,7 +30,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
     private readonly List<(JobResponse Begun, Action<Func<RowKey, ByteString>> Read)> _backups = [];
     private TableDefinition _table = new();
     private SortedDictionary<string, string> _final = [];
-    private List<(string Key, ulong Time, string New)> _changes = [];
+    private List<Change> _changes = [];
 
     /// <summary>Enables point-in-time recovery, and returns the table with its new schema version.</summary>
     public async Task<RowTable> ProtectAsync(RowTable table)
@@ -105,13 +106,20 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
             }
             catch (ArchiveDamagedException rejected) when (IsInexact(rejected.Message))
             {
-                Compare("the inexact table", time, await _client.ReadAsOfAsync(point with { AllowsInexact = true }));
+                // The manual promises no content for a rejected time that follows writes with times in the future.
+                SortedDictionary<string, string> items =
+                    await _client.ReadAsOfAsync(point with { AllowsInexact = true });
+                if (!_changes.Exists(change => change.CountsAt < time && time <= change.Time))
+                {
+                    Compare("the inexact table", time, items);
+                }
             }
         }
     }
 
     private static bool IsInexact(string message)
-        => message.StartsWith(ApiErrors.InexactRecoveryTime(false, 0, 0).Message[..30], StringComparison.Ordinal);
+        => message.StartsWith(ApiErrors.InexactRecoveryTime(false, 0, 0).Message[..30], StringComparison.Ordinal)
+            || message.Contains("a clock was wrong and was set back", StringComparison.Ordinal);
 
     private async Task CheckBackupsAsync(Action<string, SortedDictionary<string, string>> checkClients)
     {
@@ -156,18 +164,22 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
         ];
     }
 
-    private List<(string Key, ulong Time, string New)> ReadChanges()
+    private List<Change> ReadChanges()
     {
         TableSchema schema = TableSchemas.From(_table);
-        List<(string, ulong, string)> changes = [];
+        List<Change> changes = [];
         foreach (uint group in cluster.DataGroups)
         {
-            foreach ((ChangeOffset _, byte[] bytes) in cluster.Changes.Of(group, _table.Id))
+            foreach ((ChangeOffset place, byte[] bytes) in cluster.Changes.Of(group, _table.Id))
             {
                 ChangeRecord record = new(bytes);
-                changes.Add((
+                DateTimeOffset applied = cluster.Changes.AppliedAt(group, place);
+                bool isFuture = HybridTime.Milliseconds(record.CommitTime)
+                    > (applied + Limits.ClockResetLead).ToUnixTimeMilliseconds();
+                changes.Add(new Change(
                     Convert.ToHexString(ItemExtracts.StorageKey(schema, record.Keyed).AsSpan(sizeof(uint))),
                     record.CommitTime,
+                    isFuture ? HybridTime.Of(applied.ToUnixTimeMilliseconds()) : record.CommitTime,
                     Convert.ToHexString(record.NewImage.Encoded)));
             }
         }
@@ -180,7 +192,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
     private void Compare(string what, ulong time, SortedDictionary<string, string> found)
     {
         SortedDictionary<string, string> expected = [];
-        foreach ((string key, _, string item) in _changes.Where(change => change.Time < time))
+        foreach ((string key, _, _, string item) in _changes.Where(change => change.CountsAt < time))
         {
             expected.Remove(key);
             if (item.Length > 0)
@@ -201,4 +213,9 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
             .ToDictionary(static item => RowTable.KeyOf(new MapView(item)), static item => ByteString.CopyFrom(item));
         return key => rows.GetValueOrDefault(key, ByteString.Empty);
     }
+
+    /// <param name="Time">Its commit time.</param>
+    /// <param name="CountsAt">The same, unless that is so far in the future that the group sets its clock back. Then
+    /// it is the true time, and the next base copy has the change.</param>
+    private readonly record struct Change(string Key, ulong Time, ulong CountsAt, string New);
 }
