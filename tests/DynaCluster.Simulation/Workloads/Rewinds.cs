@@ -67,7 +67,7 @@ public sealed class Rewinds
         await TransactAsync([.. rows.Keys], static _ => Good);
         await Task.WhenAll(pairs.Select(async pair =>
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(Random.Next(2, 30)), _cluster.World.Time);
+            await Task.Delay(TimeSpan.FromMilliseconds(Random.Next(2, 30)), _cluster.World.Time); // virtual: staggers
             await TransactAsync(pair, key => rows[key]);
         }));
         ILookup<RowKey, ulong> times = ReadCommitTimes();
@@ -104,8 +104,7 @@ public sealed class Rewinds
     /// <returns>The ended job; null if it was rejected.</returns>
     private async Task<Job?> RewindAsync(RewindJob window, Func<Task> meanwhile)
     {
-        // Otherwise a node whose clock is behind would reject the window.
-        await Task.Delay(4 * Limits.ClockOffsetMax, _cluster.World.Time);
+        await Task.Delay(4 * Limits.ClockOffsetMax, _cluster.World.Time); // virtual: slow clocks pass the window's end
         JobResponse begun = await _client.BeginRewindAsync(Name, window);
         if (begun.Error is { } error)
         {
@@ -127,7 +126,7 @@ public sealed class Rewinds
     {
         while (job.Phase < phase)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(Random.Next(1, 20)), _cluster.World.Time);
+            await Task.Delay(TimeSpan.FromMilliseconds(Random.Next(1, 20)), _cluster.World.Time); // virtual: polls
             job = (await _client.AskAsync(new JobRequest { Query = new JobQuery { Id = job.Id } })).Job;
         }
 
@@ -141,7 +140,7 @@ public sealed class Rewinds
         while ((table = (await _connection.CatalogAsync(revisionMin: 0)).Find(Name)?.Definition) is null
             || !isDone(table))
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(20), _cluster.World.Time);
+            await Task.Delay(TimeSpan.FromMilliseconds(20), _cluster.World.Time); // virtual: polls
         }
 
         _table = new RowTable(table, _table.Map);
