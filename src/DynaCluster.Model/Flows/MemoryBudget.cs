@@ -100,11 +100,12 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     private async ValueTask<bool> WaitAsync(Waiter waiter)
     {
         long begun = time.GetTimestamp();
+        Task served = waiter.Task.OnContext();
         bool moves = true;
         while (moves && time.GetElapsedTime(begun) < Limits.MemoryLineDuration)
         {
             long seen = Volatile.Read(ref _returns);
-            await Task.WhenAny(waiter.Task, Task.Delay(Limits.MemoryLineStall, time));
+            await Task.WhenAny(served, Task.Delay(Limits.MemoryLineStall, time));
             if (waiter.Task.IsCompleted)
             {
                 return true;

@@ -78,7 +78,8 @@ public sealed class SimulatedWorld
         {
             // Thrown here it would end the whole process: the run says it with its next step.
             _foreign ??= $"A continuation of {process.Name} came from another thread, where the simulation cannot "
-                + $"see it: see ContextTasks. {Environment.StackTrace}";
+                + $"see it: see ContextTasks. It continues {(state as Delegate)?.Target?.GetType()}. "
+                + Environment.StackTrace;
             return;
         }
 
