@@ -55,7 +55,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
             async () =>
             {
                 Job job = JobUpTo(0, await FindTableAsync(window.TableName, token));
-                (job.Rewind, job.Origin) = (JobOf(window, caller), caller.Origin);
+                job.Rewind = JobOf(window, caller);
                 await CheckWindowAsync(job.Table, job.Rewind, token);
                 Job? same = await FindSameAsync(job, token);
                 bool isComplete = same?.Phase == JobPhase.Completed;

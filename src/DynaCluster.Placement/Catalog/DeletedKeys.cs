@@ -15,10 +15,15 @@ public static class DeletedKeys
         => all.DeletedKeys.Contains(HashOf(userId, id));
 
     internal static void NoteDeleted(this Identities all, string userId, IEnumerable<AccessKeyDefinition> keys)
-        => all.NoteDeleted(keys.Select(key => HashOf(userId, key.Id)));
+        => all.NoteDeleted([.. keys.Select(key => HashOf(userId, key.Id))]);
 
-    internal static void NoteDeleted(this Identities all, IEnumerable<ulong> hashes)
+    internal static void NoteDeleted(this Identities all, IReadOnlyCollection<ulong> hashes)
     {
+        if (hashes.Count == 0)
+        {
+            return;
+        }
+
         ulong[] kept = [.. all.DeletedKeys.Union(hashes).TakeLast(Limits.DeletedKeysMax)];
         all.DeletedKeys.Clear();
         all.DeletedKeys.Add(kept);
