@@ -2,7 +2,7 @@
 # ./dev bench NAME. bench/DynaCluster.Bench implements the benchmarks. Every benchmark needs a short run in .ci/steps.
 
 # The build that nightly compares with. After a gain, move it to that commit, so that the gain is kept.
-pinned_build=b52a22a3
+pinned_build=495dab0d
 
 bench_usage() {
   cat <<'END'
