@@ -110,7 +110,16 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     /// The read barrier. If it returns true, this replica has applied everything that was committed before the call.
     /// </summary>
     public async ValueTask<bool> ConfirmAsync(CancellationToken token)
-        => Sequencer.Leadership is { } leadership && await Log.ConfirmLeadershipAsync(leadership, token);
+    {
+        try
+        {
+            return Sequencer.Leadership is { } leadership && await Log.ConfirmLeadershipAsync(leadership, token);
+        }
+        catch (OperationCanceledException) when (!token.IsCancellationRequested)
+        {
+            return false; // the log was closed while the barrier waited for entries to be applied
+        }
+    }
 
     /// <summary>Transfers leadership to the first other voter that accepts it.</summary>
     /// <returns>False if no voter accepted in time, or if this replica is not the leader.</returns>
