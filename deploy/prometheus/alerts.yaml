@@ -123,6 +123,14 @@ groups:
         annotations:
           summary: 'The Kinesis destination of table {{ $labels.table }} has missed changes.'
           runbook: docs/runbooks/kinesis.md
+      - alert: DynaClusterStreamTrimmedEarly
+        expr: 'sum by (job) (increase(dynacluster_stream_early_trims_total[1h])) > 0'
+        for: 0m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Stream records older than 24 hours were deleted to free disk space.'
+          runbook: docs/runbooks/disk-full.md
       - alert: DynaClusterRegionLate
         expr: 'max by (job, receiving_region) (dynacluster_replication_lag_seconds) > 60'
         for: 1m

@@ -34,6 +34,7 @@ public static class FeatureLevels
         (NodeDefinition.PatternsLevel, "policies that name the actions of access patterns"),
         (NodeDefinition.ClaimsLevel,
             "claims to promotions, the handover of tokens, rewinds with Denies and patterns for GitHub's ids"),
+        (NodeDefinition.StreamsLevel, "shard ids with a time, and longer retention of streams"),
     ];
 
     /// <summary>The level that this version supports.</summary>

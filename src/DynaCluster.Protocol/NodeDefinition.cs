@@ -70,6 +70,9 @@ public sealed partial class NodeDefinition
     /// </summary>
     public const uint ClaimsLevel = 22;
 
+    /// <summary>The level of versions that put a time into shard ids, and keep streams longer than a day.</summary>
+    public const uint StreamsLevel = 23;
+
     public Evacuation Evacuation => Standing?.Evacuation ?? Evacuation.None;
 
     /// <summary>Whether replicas may be placed on the node.</summary>

@@ -96,7 +96,7 @@ public static partial class ApiErrors
         + $"seconds. Number of decreases today: {today}. Last decrease at {last:u}. Next decrease can be made at "
         + $"{next:u}");
 
-    public static ApiError CapacityTagInvalid(string key, string value, string allowed) => Validation(
+    public static ApiError SettingTagInvalid(string key, string value, string allowed) => Validation(
         $"One or more parameter values were invalid: The value of the tag {key} must be {allowed}, not '{value}'");
 
     public static ApiError InsightsIndexMissing(string table, string index) => new(

@@ -178,7 +178,11 @@ public enum StreamImages : byte
 
 /// <param name="Id">Never used twice in a cluster.</param>
 /// <param name="Label">The last part of its ARN.</param>
-public sealed record StreamSchema(uint Id, string Label, StreamImages Images);
+public sealed record StreamSchema(uint Id, string Label, StreamImages Images)
+{
+    /// <summary>Whether the ids of new shards show their creation time.</summary>
+    public bool HasTimedShards { get; init; }
+}
 
 /// <param name="Attribute">Name of the number attribute with the time of expiry, in Unix seconds.</param>
 /// <param name="Generation">Grows each time that TTL is enabled.</param>

@@ -205,8 +205,8 @@ internal sealed class CatalogAuthority(
             => OfTable(TableRules.UpdateTimeToLive(edit, request.UpdateTtl, now, ttlChangeInterval)),
         CatalogRequest.ChangeOneofCase.TagTable when request.TagTable.StreamLabel.Length > 0 => (edit, _, _)
             => TableRules.TagStream(edit, request.TagTable) is { } error ? error : new CatalogResponse(),
-        CatalogRequest.ChangeOneofCase.TagTable => (edit, _, _)
-            => OfTable(TableRules.TagTable(edit, request.TagTable)),
+        CatalogRequest.ChangeOneofCase.TagTable => (edit, now, _)
+            => OfTable(TableRules.TagTable(edit, request.TagTable, now)),
         CatalogRequest.ChangeOneofCase.ProtectTable => (edit, now, random)
             => OfTable(new JobRules(edit, now, random).Protect(request.ProtectTable)),
         CatalogRequest.ChangeOneofCase.DeleteTable => (edit, now, _)

@@ -5,8 +5,7 @@ using DynaCluster.Node.Groups;
 using DynaCluster.Node.Recovery;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Streams;
-using DynaCluster.Placement.Catalog;
-using DynaCluster.Placement.Rules;
+using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
@@ -16,14 +15,15 @@ namespace DynaCluster.Node.Hosting;
 
 /// <summary>
 /// Maintains the change logs of the groups that this node leads: detaches regions that lag too far, rolls over stream
-/// shards, trims changes and tombstones that are no longer needed, and removes expired streams from the catalog. It
-/// also sets back a commit clock that is in the future. It depends only on the replicated state, so the next
-/// leader can continue.
+/// shards, and trims changes and tombstones that are no longer needed. It also sets back a commit clock that is in
+/// the future. It depends only on the replicated state, so the next leader can continue.
 /// </summary>
-internal sealed class ChangeLogMaintainer(
-    ReplicaTable replicas, CatalogAuthority catalog, CatalogView view, NodeParts parts)
+internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMaintainer streams, NodeParts parts)
     : BackgroundTask(parts.Failed)
 {
+    /// <summary>The tables whose early trim is logged. A group's entry ends when its disks have space again.</summary>
+    private readonly HashSet<(uint Group, uint Table)> _reported = [];
+
     protected override async Task ActAsync()
     {
         await Task.Delay(parts.Groups.Streams.KeepingPause, parts.Time, Stopping);
@@ -32,7 +32,7 @@ internal sealed class ChangeLogMaintainer(
             await MaintainAsync(replica);
         }
 
-        await RemoveExpiredStreamsAsync();
+        await streams.MaintainAsync(Stopping);
     }
 
     private async Task MaintainAsync(GroupReplica replica)
@@ -50,6 +50,8 @@ internal sealed class ChangeLogMaintainer(
             }
 
             await replica.Regions.KeepAsync(Stopping);
+            bool isDiskLow = parts.IsDiskLow(replica.Log.Members);
+            _reported.RemoveWhere(one => !isDiskLow && one.Group == replica.Group);
             foreach (uint table in await replica.Core.Reads.RunAsync(0, replica.Retention.Tables))
             {
                 await RollShardAsync(replica, table);
@@ -57,6 +59,11 @@ internal sealed class ChangeLogMaintainer(
                 if (await replica.Core.Reads.RunAsync(table, () => trim.IsNeeded(replica.State)))
                 {
                     await replica.Sequencer.SubmitAsync(trim).WaitAsync(Stopping);
+                }
+
+                if (isDiskLow)
+                {
+                    await TrimEarlyAsync(replica, table);
                 }
             }
         }
@@ -68,6 +75,27 @@ internal sealed class ChangeLogMaintainer(
         {
             replica.Gate.Exit();
         }
+    }
+
+    /// <summary>Gives up the records that only a longer retention keeps, so that they do not stop writes.</summary>
+    private async Task TrimEarlyAsync(GroupReplica replica, uint table)
+    {
+        (ChangeRetention whole, ChangeRetention shortened) = (replica.Retention, replica.Retention.Shortened());
+        if (!await replica.Core.Reads.RunAsync(
+            table, () => whole.RetentionOf(table) is not null && shortened.NextMark(table) > whole.NextMark(table)))
+        {
+            return;
+        }
+
+        // Reported first, because a trim with an unknown outcome may have deleted the records too.
+        replica.Core.Metrics.StreamTrimmedEarly();
+        if (_reported.Add((replica.Group, table)))
+        {
+            replica.Core.Events.StreamTrimmedEarly(streams.NameOf(table), replica.Group);
+        }
+
+        await replica.Sequencer.SubmitAsync(new ChangeTrim(table, ChangeTrim.Everything, shortened))
+            .WaitAsync(Stopping);
     }
 
     /// <summary>
@@ -94,28 +122,4 @@ internal sealed class ChangeLogMaintainer(
             await replica.Sequencer.SubmitAsync(roll).WaitAsync(Stopping);
         }
     }
-
-    private async Task RemoveExpiredStreamsAsync()
-    {
-        foreach (StreamDefinition stream in view.Current.Streams.Where(HasExpired))
-        {
-            if (!catalog.IsLed)
-            {
-                return;
-            }
-
-            await catalog.DecideAsync(
-                (edit, now, _) =>
-                {
-                    TableRules.RemoveStream(edit, stream, parts.Groups.Streams.Retention, now);
-                    return new CatalogResponse();
-                },
-                stream.CalculateSize(),
-                Stopping);
-        }
-    }
-
-    private bool HasExpired(StreamDefinition stream)
-        => replicas.Find(CatalogAuthority.Group)?.Core.Clock.ExpiryTime is { } now
-            && TableRules.HasPassed(stream, parts.Groups.Streams.Retention, now);
 }

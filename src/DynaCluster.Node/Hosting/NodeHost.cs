@@ -98,7 +98,7 @@ public sealed class NodeHost : IAsyncDisposable
         [
             .. voters,
             new TableLifecycle(cluster, _catalog, Catalog, parts, events),
-            new ChangeLogMaintainer(_composer.Replicas, _catalog, Catalog, parts),
+            new ChangeLogMaintainer(_composer.Replicas, new(_composer.Replicas, _catalog, parts), parts),
             new SplitRecorder(_catalog, parts),
             _composer.Children,
             new ReplicaChecker(_composer),

@@ -40,7 +40,7 @@ internal sealed partial class GroupSequencer
 
         if (write.DropsTable)
         {
-            _controlEntries.Enqueue(new ControlEntry(table, null));
+            _controlEntries.Enqueue(new ControlEntry(table, null, write.Definition?.StreamRetention));
             return Admission.Waits;
         }
 
@@ -58,7 +58,7 @@ internal sealed partial class GroupSequencer
             return Admission.Ended;
         }
 
-        _controlEntries.Enqueue(new ControlEntry(table, definition));
+        _controlEntries.Enqueue(new ControlEntry(table, definition, definition.StreamRetention));
         return Admission.Waits;
     }
 

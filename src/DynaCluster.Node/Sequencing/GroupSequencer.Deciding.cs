@@ -373,6 +373,7 @@ internal sealed partial class GroupSequencer
             Table = control.Table,
             Before = _parts.Schemas.Find(control.Table),
             After = control.Definition is { } newDefinition ? TableSchemas.From(newDefinition) : null,
+            StreamRetention = control.Retention,
             Index = _lastAppended + 1,
             At = _parts.Time.GetUtcNow(),
         };
@@ -460,5 +461,5 @@ internal sealed partial class GroupSequencer
     private Task WhenSideTasksComplete() => Task.WhenAll(_sideTasks);
 
     /// <param name="Definition">The new definition, or null to drop the table.</param>
-    private readonly record struct ControlEntry(uint Table, TableDefinition? Definition);
+    private readonly record struct ControlEntry(uint Table, TableDefinition? Definition, StreamRetention? Retention);
 }

@@ -27,6 +27,9 @@ internal sealed record SchemaChange
     /// <summary>The new schema, or null if the table is dropped.</summary>
     public required TableSchema? After { get; init; }
 
+    /// <summary>The retention of the table's streams from now on, also after a drop.</summary>
+    public StreamRetention? StreamRetention { get; init; }
+
     /// <summary>A log index above those of all changes in earlier entries.</summary>
     public required long Index { get; init; }
 
@@ -54,6 +57,11 @@ internal sealed record SchemaChange
         if (definition.Recording is { Rewind: not 0 })
         {
             writer.NeedReaderOfRewinds();
+        }
+
+        if (definition.Stream is { HasTimedShards: true } || definition.StreamRetention is not null)
+        {
+            writer.NeedReaderOfStreams();
         }
 
         if (definition.Recording is not null)

@@ -32,6 +32,8 @@ internal sealed class DropTableWrite(TableDefinition definition) : GroupWrite<Sc
 
     public override bool DropsTable => true;
 
+    public override TableDefinition? Definition => definition;
+
     public override void Evaluate(Evaluation evaluation) => Decide(new SchemaResponse());
 
     protected override SchemaResponse Failure(RequestError error) => new() { Error = error };

@@ -1,3 +1,4 @@
+using DynaCluster.Model.Tables;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
@@ -13,13 +14,14 @@ namespace DynaCluster.Node.Sequencing;
 /// <param name="newest">Returns a Meta key's value from the effects in flight, or else from the store.</param>
 internal sealed class ShardRegistry(PartitionState state, MetaLookup newest)
 {
+    /// <summary>Above the log indexes that ids without a time show, so that ids sort even if the clock is wrong.
+    /// </summary>
+    private const long IdMsMin = 1_000_000_000_000;
+
     /// <summary>Returns the stream's open shard, or null.</summary>
     public Shard? FindOpen(uint table, uint stream)
     {
-        byte[] low = MetaKeys.Shards(table, stream);
-        byte[] high = MetaKeys.Shards(table, checked(stream + 1));
-        using IStorageCursor cursor = state.OpenCursor(ColumnFamily.Meta, low, high, reverse: true);
-        byte[]? key = cursor.MoveNext() ? cursor.Key.ToArray() : null;
+        byte[]? key = LastKey(MetaKeys.Shards(table, stream), MetaKeys.Shards(table, checked(stream + 1)));
 
         // An entry in flight that closed this shard has opened the next shard at its end index.
         while (key is not null && newest(key) is { } value)
@@ -37,51 +39,65 @@ internal sealed class ShardRegistry(PartitionState state, MetaLookup newest)
     }
 
     /// <summary>
-    /// Closes the old stream's shard and opens the new stream's, when a schema change or a drop changes a table's
-    /// stream.
+    /// Follows a schema change or a drop: closes the old stream's shard, opens the new stream's, and stores the
+    /// retention in the table's newest shard.
     /// </summary>
-    /// <param name="ended">The id of the previous stream, or 0 if there was none.</param>
-    /// <param name="begun">The id of the new stream, or 0 if there is none.</param>
-    /// <param name="edge">The log index and the time of the change.</param>
     /// <returns>The records to write to the Meta column family.</returns>
-    public IReadOnlyList<(byte[] Key, byte[] Value)> Change(uint table, uint ended, uint begun, ShardEdge edge)
+    public IEnumerable<(byte[] Key, byte[] Value)> Change(SchemaChange change)
     {
-        List<(byte[] Key, byte[] Value)> changed = [];
-        if (ended == begun)
+        (uint table, StreamRetention? retention) = (change.Table, change.StreamRetention);
+        (StreamSchema? before, StreamSchema? after) = (change.Before?.Stream, change.After?.Stream);
+        ShardEdge edge = new(change.Index, change.At.ToUnixTimeMilliseconds());
+        if (before is not null && FindOpen(table, before.Id) is { } open)
         {
-            return changed;
+            Shard changed = new(open) { Retention = retention };
+            if (before.Id != after?.Id || !changed.Equals(open))
+            {
+                yield return Record(table, before.Id, before.Id == after?.Id ? changed : Closed(changed, edge));
+            }
+        }
+        else if (after is null && retention is not null
+            && LastKey(MetaKeys.Shards(table), MetaKeys.Shards(checked(table + 1))) is { } key
+            && newest(key) is { } disabled)
+        {
+            Shard last = new(Shard.Parser.ParseFrom(disabled.Span)) { Retention = retention };
+            yield return (key, last.ToByteArray());
         }
 
-        if (ended != 0 && FindOpen(table, ended) is { } open)
+        if (after is not null && after.Id != before?.Id)
         {
-            changed.Add(Close(table, ended, open, edge));
+            yield return Record(table, after.Id, ChildOf(new Shard { Retention = retention }, after, edge));
         }
-
-        if (begun != 0)
-        {
-            changed.Add(Open(table, begun, parent: 0, edge));
-        }
-
-        return changed;
     }
 
     /// <summary>Closes an open shard and opens its child.</summary>
     public static IReadOnlyList<(byte[] Key, byte[] Value)> Roll(
-        uint table, uint stream, Shard open, ShardEdge edge)
-        => [Close(table, stream, open, edge), Open(table, stream, open.StartIndex, edge)];
+        uint table, StreamSchema stream, Shard open, ShardEdge edge)
+        => [Record(table, stream.Id, Closed(open, edge)), Record(table, stream.Id, ChildOf(open, stream, edge))];
 
-    private static (byte[] Key, byte[] Value) Close(uint table, uint stream, Shard open, ShardEdge edge)
+    /// <param name="parent">Has no start index if the new shard is its stream's first.</param>
+    public static Shard ChildOf(Shard parent, StreamSchema stream, ShardEdge edge) => new()
     {
-        Shard closed = open.Clone();
-        closed.EndIndex = edge.Index;
-        closed.EndedAtMs = edge.TimeMs;
-        return (MetaKeys.Shard(table, stream, closed.StartIndex), closed.ToByteArray());
-    }
+        StartIndex = edge.Index,
+        StartedAtMs = edge.TimeMs,
+        IdMs = stream.HasTimedShards
+            ? Math.Max(Math.Max(edge.TimeMs, IdMsMin), Math.Max(parent.IdMs, parent.StartIndex) + 1)
+            : 0,
+        ParentStart = parent.StartIndex,
+        ParentIdMs = parent.IdMs,
+        Retention = parent.Retention,
+    };
 
-    private static (byte[] Key, byte[] Value) Open(uint table, uint stream, long parent, ShardEdge edge)
+    private static Shard Closed(Shard open, ShardEdge edge)
+        => new(open) { EndIndex = edge.Index, EndedAtMs = edge.TimeMs };
+
+    private static (byte[] Key, byte[] Value) Record(uint table, uint stream, Shard shard)
+        => (MetaKeys.Shard(table, stream, shard.StartIndex), shard.ToByteArray());
+
+    private byte[]? LastKey(byte[] low, byte[] high)
     {
-        var shard = new Shard { StartIndex = edge.Index, ParentStart = parent, StartedAtMs = edge.TimeMs };
-        return (MetaKeys.Shard(table, stream, edge.Index), shard.ToByteArray());
+        using IStorageCursor cursor = state.OpenCursor(ColumnFamily.Meta, low, high, reverse: true);
+        return cursor.MoveNext() ? cursor.Key.ToArray() : null;
     }
 }
 

@@ -57,7 +57,7 @@ internal sealed class SplitEntry(GroupCore core, GroupSplit split, EntryHeader h
 
     private void WriteParent(EntryWriter writer)
     {
-        foreach ((uint table, uint stream, Shard open) in OpenShards())
+        foreach ((uint table, StreamSchema stream, Shard open) in OpenShards())
         {
             foreach ((byte[] key, byte[] value) in ShardRegistry.Roll(table, stream, open, _edge))
             {
@@ -82,15 +82,11 @@ internal sealed class SplitEntry(GroupCore core, GroupSplit split, EntryHeader h
         byte[] voters = PartitionState.EncodeMembership(split.Index, VotersOfChild(split).Encode());
         writer.Put(ColumnFamily.Meta, MetaKeys.Membership, voters);
         writer.DeleteRange(ColumnFamily.Meta, MetaKeys.All(RecordKind.Shard).Low, MetaKeys.All(RecordKind.Shard).High);
-        foreach ((uint table, uint stream, Shard open) in OpenShards())
+        foreach ((uint table, StreamSchema stream, Shard open) in OpenShards())
         {
-            Put(writer, MetaKeys.Shard(table, stream, split.Index), new Shard
-            {
-                StartIndex = split.Index,
-                StartedAtMs = _edge.TimeMs,
-                ParentStart = open.StartIndex,
-                ParentGroup = split.Parent,
-            });
+            Shard first = ShardRegistry.ChildOf(open, stream, _edge);
+            first.ParentGroup = split.Parent;
+            Put(writer, MetaKeys.Shard(table, stream.Id, split.Index), first);
         }
 
         foreach (TableSchema table in Tables().Where(static one => one.HasIndexEntries))
@@ -155,9 +151,9 @@ internal sealed class SplitEntry(GroupCore core, GroupSplit split, EntryHeader h
     private IEnumerable<TableSchema> Tables()
         => core.State.Tables.Known.Keys.Order().Select(core.Schemas.Find).OfType<TableSchema>();
 
-    private IEnumerable<(uint Table, uint Stream, Shard Open)> OpenShards()
+    private IEnumerable<(uint Table, StreamSchema Stream, Shard Open)> OpenShards()
         => from one in MetaRecords.All(core.State, RecordKind.Shard, Shard.Parser)
            where one.Record.EndIndex == 0
            let table = MetaKeys.TableOf(one.Key)
-           select (table, core.Schemas.Find(table)!.Stream!.Id, one.Record); // only an enabled stream has an open shard
+           select (table, core.Schemas.Find(table)!.Stream!, one.Record); // only an enabled stream has an open shard
 }

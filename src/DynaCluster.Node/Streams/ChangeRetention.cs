@@ -16,8 +16,11 @@ namespace DynaCluster.Node.Streams;
 /// </summary>
 internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
 {
-    /// <summary>How long streams keep records.</summary>
+    /// <summary>How long streams keep records by default.</summary>
     public TimeSpan Kept { get; init; } = Limits.StreamRetention;
+
+    /// <summary>Whether records are kept only for the default period, to free disk space.</summary>
+    public bool IsShortened { get; init; }
 
     /// <summary>
     /// Returns the offset before which all consumers of a table, such as GSI destinations and other regions, have
@@ -25,6 +28,9 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
     /// need changes before an offset that was already returned.
     /// </summary>
     public required Func<uint, ChangeOffset?> Confirmed { get; init; }
+
+    /// <summary>The same rules with <see cref="IsShortened"/>.</summary>
+    public ChangeRetention Shortened() => new(state, clock) { Kept = Kept, Confirmed = Confirmed, IsShortened = true };
 
     /// <summary>The ids of all tables for which the group keeps changes or shards, in ascending order.</summary>
     public IReadOnlySet<uint> Tables()
@@ -54,8 +60,9 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
     public ChangeOffset FirstKept(uint table)
     {
         ChangeOffset last = LastOffset(table) is { } place ? place.Next : default;
-        ulong cutoff = Cutoff();
-        ChangeOffset kept = HasStream(table)
+        long cutoffMs = CutoffMs(IsShortened ? null : RetentionOf(table));
+        ulong cutoff = HybridTime.Of(Math.Max(cutoffMs, 0));
+        ChangeOffset kept = HasStream(table, cutoffMs)
             ? First(table, last, change => change.CommittedAt >= cutoff && change.Offset.Index > state.Meta.OriginIndex)
             : last;
         return Confirmed(table) is { } confirmed && confirmed < kept ? confirmed : kept;
@@ -85,10 +92,11 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
             ? DateTimeOffset.FromUnixTimeMilliseconds(HybridTime.Milliseconds(change.CommittedAt))
             : null;
 
-    /// <summary>The keys of the shards that ended before the retention period.</summary>
+    /// <summary>The keys of the shards that ended before the retention period. Shards whose records were trimmed
+    /// early stay, so that their readers learn of the loss.</summary>
     public IReadOnlyList<byte[]> ExpiredShards(uint table)
     {
-        long cutoff = CutoffMs();
+        long cutoff = CutoffMs(RetentionOf(table));
         List<byte[]> passed = [];
         using IStorageCursor cursor = OpenShards(table);
         while (cursor.MoveNext())
@@ -114,9 +122,15 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
         return new ChangeOffset(position.Index, position.Ordinal);
     }
 
-    private bool HasStream(uint table)
+    /// <returns>Null if the table has never had a retention of its own, or has no shards.</returns>
+    public StreamRetention? RetentionOf(uint table)
     {
-        long cutoff = CutoffMs();
+        using IStorageCursor cursor = OpenShards(table, reverse: true);
+        return cursor.MoveNext() ? Shard.Parser.ParseFrom(cursor.Value).Retention : null;
+    }
+
+    private bool HasStream(uint table, long cutoff)
+    {
         using IStorageCursor cursor = OpenShards(table);
         while (cursor.MoveNext())
         {
@@ -130,8 +144,8 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
         return false;
     }
 
-    private IStorageCursor OpenShards(uint table) => state.OpenCursor(
-        ColumnFamily.Meta, MetaKeys.Shards(table), MetaKeys.Shards(checked(table + 1)), reverse: false);
+    private IStorageCursor OpenShards(uint table, bool reverse = false) => state.OpenCursor(
+        ColumnFamily.Meta, MetaKeys.Shards(table), MetaKeys.Shards(checked(table + 1)), reverse);
 
     /// <summary>
     /// Finds the first wanted change by binary search, which works because commit times and schema versions grow with
@@ -185,13 +199,20 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
     }
 
     /// <summary>While deletions are postponed, streams keep everything.</summary>
-    private long CutoffMs() => clock.ExpiryTime is { } now
-        ? (now - Kept).ToUnixTimeMilliseconds() - BackdatedMs(now.ToUnixTimeMilliseconds())
-        : 0;
+    private long CutoffMs(StreamRetention? retention)
+    {
+        if (clock.ExpiryTime is not { } now)
+        {
+            return 0;
+        }
+
+        TimeSpan period = StreamRetention.PeriodOf(retention, now, Kept);
+        return (now - period).ToUnixTimeMilliseconds() - BackdatedMs(now.ToUnixTimeMilliseconds(), period);
+    }
 
     /// <summary>If the clock has returned to the time from which the group's was set back, it may have been behind.
     /// The changes of that period then look older than they are, until they have expired in any case.</summary>
-    private long BackdatedMs(long nowMs)
+    private long BackdatedMs(long nowMs, TimeSpan period)
     {
         if (!state.Meta.MayHaveResetClock || JournalRecords.StateOf(state) is not { Reset: { } reset } journal)
         {
@@ -199,12 +220,10 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
         }
 
         long fromMs = HybridTime.Milliseconds(journal.ResetFrom);
-        return nowMs >= fromMs && nowMs - fromMs < 2 * Kept.TotalMilliseconds
+        return nowMs >= fromMs && nowMs - fromMs < 2 * period.TotalMilliseconds
             ? fromMs - HybridTime.Milliseconds(reset.Time)
             : 0;
     }
-
-    private ulong Cutoff() => HybridTime.Of(Math.Max(CutoffMs(), 0));
 
     private sealed record FoundChange(uint Table, ChangeOffset Offset, ulong CommittedAt, uint SchemaVersion);
 }

@@ -24,14 +24,14 @@ internal sealed class ShardRoll(TableVersion table, uint stream, long start) : G
     public override void Evaluate(Evaluation evaluation)
     {
         Decide(new ChangeAnswer(null));
-        if (evaluation.Schema.Stream?.Id != stream
+        if (evaluation.Schema.Stream is not { } schema || schema.Id != stream
             || evaluation.Shards.FindOpen(table.Table, stream) is not { } open || open.StartIndex != start)
         {
             return;
         }
 
         var edge = new ShardEdge(evaluation.NextIndex, evaluation.Now.ToUnixTimeMilliseconds());
-        foreach ((byte[] key, byte[] value) in ShardRegistry.Roll(table.Table, stream, open, edge))
+        foreach ((byte[] key, byte[] value) in ShardRegistry.Roll(table.Table, schema, open, edge))
         {
             evaluation.Put(RecordKind.Shard, key, value);
         }

@@ -5,7 +5,7 @@ using DynaCluster.Storage.Records;
 
 namespace DynaCluster.Node.Streams;
 
-/// <summary>Opens and closes shards when a table's stream begins or ends.</summary>
+/// <summary>Opens and closes shards when a table's stream begins or ends, and keeps their retention.</summary>
 internal static class StreamShards
 {
     /// <summary>
@@ -15,9 +15,7 @@ internal static class StreamShards
     public static void Change(EntryWriter writer, SchemaChange change)
     {
         ShardRegistry registry = new(change.State, key => change.Epoch.Newest(RecordKind.Shard, key));
-        ShardEdge edge = new(change.Index, change.At.ToUnixTimeMilliseconds());
-        foreach ((byte[] key, byte[] value) in registry.Change(
-            change.Table, change.Before?.Stream?.Id ?? 0, change.After?.Stream?.Id ?? 0, edge))
+        foreach ((byte[] key, byte[] value) in registry.Change(change))
         {
             writer.Put(ColumnFamily.Meta, key, value);
         }

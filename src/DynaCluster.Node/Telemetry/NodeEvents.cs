@@ -177,6 +177,11 @@ internal static partial class NodeEvents
             + "backups fail, and point-in-time recovery restarts. Repair the archive or add disk space")]
     public static partial void JournalGivenUp(this ILogger logger, uint group);
 
+    [LoggerMessage(EventName = "StreamTrimmedEarly", Level = LogLevel.Warning,
+        Message = "The stream of table {Table} keeps only 24 hours of records in group {Group}, because disk space is "
+            + "low. Consumers that are further behind lose changes. Add disk space, or shorten the retention")]
+    public static partial void StreamTrimmedEarly(this ILogger logger, string table, uint group);
+
     [LoggerMessage(EventName = "KinesisUnavailable", Level = LogLevel.Warning,
         Message = "Group {Group} cannot send the changes of table {Table} to Kinesis, and keeps retrying. Check the "
             + "endpoint, the stream and the credentials: {Reason}")]

@@ -25,6 +25,7 @@ public sealed class NodeMetrics : IDisposable
     private readonly Counter<long> _checks;
     private readonly Counter<long> _checksRead;
     private long _repairs;
+    private long _earlyTrims;
     private long _cacheHits;
     private long _cacheMisses;
     private long _codeRows;
@@ -40,6 +41,7 @@ public sealed class NodeMetrics : IDisposable
         _stampsAhead = _meter.Counter<long>(MetricList.StampsAhead);
         _paused = _meter.Counter<double>(MetricList.WritesPaused);
         _meter.Observe(MetricList.ReplicaRepairs, () => Interlocked.Read(ref _repairs)); // an alert needs its zero
+        _meter.Observe(StreamMetricList.EarlyTrims, () => Interlocked.Read(ref _earlyTrims));
         _checks = _meter.Counter<long>(MetricList.Checks);
         _checksRead = _meter.Counter<long>(MetricList.ChecksRead);
         Kinesis = new KinesisMetrics(_meter, _tables);
@@ -103,6 +105,8 @@ public sealed class NodeMetrics : IDisposable
     /// clock offset.
     /// </summary>
     public void StampsAhead(uint group, int versions) => _stampsAhead.Add(versions, Tag(group));
+
+    public void StreamTrimmedEarly() => Interlocked.Increment(ref _earlyTrims);
 
     public void Repaired() => Interlocked.Increment(ref _repairs);
 

@@ -29,9 +29,9 @@ public static class CapacityTags
 
     public static ApiError? Check(string key, string value) => key switch
     {
-        Throughput when ParseMode(value) is null => ApiErrors.CapacityTagInvalid(key, value, "off, on or strict"),
+        Throughput when ParseMode(value) is null => ApiErrors.SettingTagInvalid(key, value, "off, on or strict"),
         RefuseEvery when ParseInterval(value) == 0
-            => ApiErrors.CapacityTagInvalid(key, value, "a whole number of at least 1"),
+            => ApiErrors.SettingTagInvalid(key, value, "a whole number of at least 1"),
         _ => null,
     };
 
@@ -41,12 +41,6 @@ public static class CapacityTags
 
     /// <returns>0 if the table has no such tag.</returns>
     public static int IntervalOf(TableDefinition table) => ParseInterval(ValueOf(table, RefuseEvery));
-
-    /// <summary>A tag that would have no effect is not accepted.</summary>
-    internal static ApiError? CheckSupport(CatalogEdit edit, IEnumerable<TableTag> tags)
-        => tags.Any(static tag => Includes(tag.Key)) && !AreSupported(edit.ReadNodes())
-            ? ApiErrors.NodesKnowNoCapacity
-            : null;
 
     private static int ParseInterval(string? text)
         => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int interval) ? interval : 0;

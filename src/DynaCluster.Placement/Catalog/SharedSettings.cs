@@ -42,6 +42,8 @@ public static class SharedSettings
     {
         TableDefinition shared = table.Clone();
         shared.Tags.Clear();
+        (shared.StreamRetention, shared.IsChangingStreams) = (null, false);
+        shared.Stream?.HasTimedShards = false;
         shared.Kinesis.Clear();
         shared.UnconfirmedSettings.Clear();
         shared.RecoveryPeriodDays = 0;

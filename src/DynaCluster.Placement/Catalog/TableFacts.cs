@@ -18,7 +18,7 @@ public static class TableFacts
             ? table.AppliedVersion != table.Version
             : table.Status != TableStatus.Active
                 || table.Ttl is { Status: TtlStatus.Enabling or TtlStatus.Disabling }
-                || table.Recording is { IsSettled: false } || KinesisFacts.IsChanging(table);
+                || table.Recording is { IsSettled: false } || KinesisFacts.IsChanging(table) || table.IsChangingStreams;
 
     /// <summary>It waits until everything has been copied to it; groups have nothing to do for that.</summary>
     internal static bool IsAwaitingCopy(TableDefinition table)

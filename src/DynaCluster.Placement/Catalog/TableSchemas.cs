@@ -24,6 +24,9 @@ public static class TableSchemas
         Rewind = definition.Recording?.Rewind ?? 0,
         Stream = definition.Stream is { } stream
             ? new StreamSchema(stream.Id, stream.Label, (StreamImages)stream.View)
+            {
+                HasTimedShards = stream.HasTimedShards,
+            }
             : null,
         Ttl = definition.Ttl is { Status: TtlStatus.Enabling or TtlStatus.Enabled } ttl
             ? new TtlSchema(ttl.Attribute, ttl.Generation)

@@ -217,6 +217,7 @@ public static partial class NodeRules
             => ApiErrors.NodeLacksIam,
         < NodeDefinition.ClaimsLevel when edit.ReadRecovery().OpenJobs.Any(
             id => edit.FindJob(id) is { Rewind.Caller: not null }) => ApiErrors.NodeAppliesNoRewindDenies,
+        < NodeDefinition.StreamsLevel when edit.ReadCounters().HasUsedStreamsLevel => ApiErrors.NodeLacksStreamsLevel,
         _ => null,
     };
 

@@ -23,6 +23,58 @@ public static partial class TableRules
         => stream.Status == StreamStatus.Disabled
             && now.ToUnixTimeMilliseconds() - stream.DisabledAtMs > (long)retention.TotalMilliseconds;
 
+    /// <summary>Whether a table's stream settings lag behind its tag or the feature level. That happens after an
+    /// upgrade, and if the tag changes while the table is being created.</summary>
+    public static bool HasOutdatedStreamSettings(TableDefinition table)
+        => table.Status is TableStatus.Active or TableStatus.Updating
+            && (table.Stream is { HasTimedShards: false } || !IsFollowingTag(table));
+
+    /// <summary>Brings the settings up to date. Idempotent.</summary>
+    public static void UpdateStreamSettings(CatalogEdit edit, string tableName, DateTimeOffset now)
+    {
+        if (edit.FindTable(tableName) is { } table && UpdateStreamSettings(edit, table, now))
+        {
+            edit.Store(table);
+        }
+    }
+
+    /// <returns>Whether the table has changed.</returns>
+    private static bool UpdateStreamSettings(CatalogEdit edit, TableDefinition table, DateTimeOffset now)
+    {
+        if (!HasOutdatedStreamSettings(table) || !edit.Reaches(NodeDefinition.StreamsLevel))
+        {
+            return false;
+        }
+
+        CatalogCounters counters = edit.ReadCounters();
+        FollowRetentionTag(table, counters, now);
+        table.Stream?.HasTimedShards = true;
+        counters.HasUsedStreamsLevel = true;
+        edit.Store(counters);
+        if (table.LastStreamLabel.Length > 0 && edit.FindStream(table.Name, table.LastStreamLabel) is { } newest)
+        {
+            newest.Retention = table.StreamRetention;
+            edit.Store(newest);
+        }
+
+        table.IsChangingStreams = true;
+        table.Version++;
+        return true;
+    }
+
+    private static bool IsFollowingTag(TableDefinition table)
+        => StreamRetention.HoursOf(table.Tags) == (table.StreamRetention?.Hours ?? StreamRetention.DefaultHours);
+
+    private static void FollowRetentionTag(TableDefinition table, CatalogCounters counters, DateTimeOffset now)
+    {
+        if (!IsFollowingTag(table))
+        {
+            table.StreamRetention =
+                StreamRetention.Change(table.StreamRetention, StreamRetention.HoursOf(table.Tags), now);
+            counters.HasUsedStreamsLevel = true;
+        }
+    }
+
     private static ApiError? CheckStream(TableDefinition table, UpdateTableChange change)
         => change.Stream is not { } stream ? null
             : !stream.Enabled && table.IsGlobal() && table.Global.Ownership is null ? ApiErrors.StreamOfReplica
@@ -65,6 +117,8 @@ public static partial class TableRules
         }
 
         table.Stream = new TableStream { Id = counters.LastStreamId, Label = LabelOf(time), View = view };
+        table.Stream.HasTimedShards = edit.Reaches(NodeDefinition.StreamsLevel);
+        counters.HasUsedStreamsLevel |= table.Stream.HasTimedShards;
         table.LastStreamLabel = table.Stream.Label;
         var stream = new StreamDefinition
         {
@@ -76,6 +130,7 @@ public static partial class TableRules
             View = view,
             Status = StreamStatus.Enabling,
             CreatedAtMs = time.ToUnixTimeMilliseconds(),
+            Retention = table.StreamRetention,
         };
         stream.Key.Add(table.PartitionKey);
         if (table.SortKey is { } sortKey)

@@ -8,19 +8,20 @@ namespace DynaCluster.Placement.Rules;
 
 public static partial class TableRules
 {
-    /// <summary>Tags are the catalog's alone: groups learn nothing of them, and the table stays as it is.</summary>
-    public static Outcome<TableDefinition> TagTable(CatalogEdit edit, TagTableChange change)
+    /// <summary>The table keeps its status. Of all tags, groups learn only the retention of streams.</summary>
+    public static Outcome<TableDefinition> TagTable(CatalogEdit edit, TagTableChange change, DateTimeOffset now)
     {
         if (edit.FindTable(change.Table) is not { Status: not TableStatus.Deleting } table)
         {
             return ApiErrors.TableNotFound(change.Table);
         }
 
-        if ((CapacityTags.CheckSupport(edit, change.Tags) ?? ChangeTags(table.Tags, change)) is { } error)
+        if ((SettingTags.CheckSupport(change.Tags, edit.Reaches) ?? ChangeTags(table.Tags, change)) is { } error)
         {
             return error;
         }
 
+        UpdateStreamSettings(edit, table, now);
         edit.Store(table);
         return table;
     }

@@ -24,7 +24,7 @@ public static partial class TableRules
                 : ApiErrors.TableAlreadyExists(existing.Name);
         }
 
-        if ((CapacityTags.CheckSupport(edit, change.Draft.Tags)
+        if ((SettingTags.CheckSupport(change.Draft.Tags, edit.Reaches)
             ?? (change.Draft.VectorIndexes.Any() ? VectorIndexRules.CheckSupport(edit.ReadNodes()) : null)
             ?? (change.Draft.Encryption is null ? null : EncryptionRules.Require(edit))) is { } unsupported)
         {
@@ -63,6 +63,8 @@ public static partial class TableRules
             global.Status = IndexStatus.Creating;
         }
 
+        (table.StreamRetention, table.IsChangingStreams) = (null, false); // a backup's definition may have them
+        FollowRetentionTag(table, counters, now);
         if (table.Stream is { } stream)
         {
             BeginStream(edit, table, stream.View, counters, now);
@@ -148,6 +150,8 @@ public static partial class TableRules
             own.Status = TableReplicaStatus.Deleting;
         }
 
+        // A group that lacks the newest version must not take this definition for it, and write without the stream.
+        table.Version += table.Stream is not null && TableFacts.IsSchemaUnfinished(table) ? 1u : 0u;
         EndStream(edit, table, now);
         table.Status = TableStatus.Deleting;
         edit.Store(table);
@@ -164,7 +168,9 @@ public static partial class TableRules
             return;
         }
 
-        bool settled = SettleTimeToLive(table) | KinesisRules.Settle(table) || table.Recording is { IsSettled: false };
+        bool settled = SettleTimeToLive(table) | KinesisRules.Settle(table) || table.Recording is { IsSettled: false }
+            || table.IsChangingStreams;
+        table.IsChangingStreams = false;
         table.Recording?.IsSettled = true;
         if (settled || table.Status != TableStatus.Active)
         {

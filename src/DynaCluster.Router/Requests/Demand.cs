@@ -59,7 +59,7 @@ public sealed record Demand(PolicyAction Action, string Resource)
         [
             action, table.Tags.Count > 0 ? "TagResource" : null,
             table.ResourcePolicy.Length > 0 ? "PutResourcePolicy" : null,
-            table.Tags.Any(static tag => CapacityTags.Includes(tag.Key)) ? "UpdateTable" : null,
+            table.Tags.Any(static tag => SettingTags.Includes(tag.Key)) ? "UpdateTable" : null,
         ];
         return actions.OfType<string>().Select(one => new Demand(one, table.TableName) { Details = Of(table.Tags) });
     }
@@ -69,9 +69,9 @@ public sealed record Demand(PolicyAction Action, string Resource)
         action, $"arn:aws:dynamodb::{context.Options.Account}:global-table/{table}",
         context.Catalog.Current.Find(table)?.Definition.Tags);
 
-    /// <summary>The tags that throttle a table are settings of it, so changing them needs UpdateTable too.</summary>
+    /// <summary>Some tags are settings of their table, so changing them needs UpdateTable too.</summary>
     public static IEnumerable<Demand> ToChangeTags(string arn, IEnumerable<string> keys)
-        => keys.Any(CapacityTags.Includes) ? [new Demand("UpdateTable", arn)] : [];
+        => keys.Any(SettingTags.Includes) ? [new Demand("UpdateTable", arn)] : [];
 
     public static IEnumerable<Demand> ToRestore(string action, string source, string target)
         => ToCopy(action, source).Concat(ToFill(target));

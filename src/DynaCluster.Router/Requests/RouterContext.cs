@@ -109,11 +109,11 @@ public sealed class RouterContext
     internal ApiError? CheckSupport(CatalogRequest change)
     {
         TableDefinition? draft = change.CreateTable?.Draft ?? change.BeginImport?.Draft;
-        return !Catalog.Current.SupportsCapacity
-            && (draft?.Tags ?? change.TagTable?.Tags ?? []).Any(static tag => CapacityTags.Includes(tag.Key))
-            ? ApiErrors.NodesKnowNoCapacity
-            : CheckVectorIndexes(draft)
-                ?? CheckEncryption(draft?.Encryption is not null || change.UpdateTable is { Encrypted: true });
+        return SettingTags.CheckSupport(
+                draft?.Tags ?? change.TagTable?.Tags ?? [],
+                level => Catalog.Current.Nodes.Values.All(node => node.Reaches(level)))
+            ?? CheckVectorIndexes(draft)
+            ?? CheckEncryption(draft?.Encryption is not null || change.UpdateTable is { Encrypted: true });
     }
 
     /// <inheritdoc cref="CheckSupport"/>

@@ -41,7 +41,9 @@ internal sealed class DescribeStreamOperation(RouterContext context)
                 .Where(shard => string.CompareOrdinal(shard.Id, input.AfterShardId) > 0)
                 .OrderBy(shard => shard.Id, StringComparer.Ordinal),
         ];
-        int limit = input.Limit ?? Limits.ShardsPageMax;
+
+        // Some connectors never ask for a second page, and even a small table has shards in every group.
+        int limit = input.Limit ?? (context.Options.IsStrict ? Limits.ShardsPageMax : Limits.ShardsUnlimitedPageMax);
         StreamShard[] page = behind.Length > limit ? behind[..limit] : behind;
         return new StreamAnswer(stream.Value, page, behind.Length > limit ? page[^1].Id : null);
     }

@@ -47,7 +47,7 @@ internal sealed class GetShardIteratorOperation(RouterContext context)
             return stream.Error == ApiErrors.InvalidStreamArn ? stream.Error : ApiErrors.StreamMissing;
         }
 
-        Outcome<(ShardIds Id, Shard Shard)> shard = await FindShardAsync(stream.Value, input.ShardId!, token);
+        Outcome<FoundShard> shard = await FindShardAsync(stream.Value, input.ShardId!, token);
         if (shard.Error is not null)
         {
             return shard.Error;
@@ -58,14 +58,14 @@ internal sealed class GetShardIteratorOperation(RouterContext context)
             ? place.Error
             : new ShardIterator(
                 input.StreamArn!,
-                shard.Value.Id,
+                shard.Value.Address,
                 place.Value,
                 input.Type is "TRIM_HORIZON" or "AT_TIMESTAMP",
                 context.Time.GetUtcNow().ToUnixTimeMilliseconds())
             .Encode(context.Catalog.Current.Cluster.ClusterId);
     }
 
-    private async ValueTask<Outcome<(ShardIds Id, Shard Shard)>> FindShardAsync(
+    private async ValueTask<Outcome<FoundShard>> FindShardAsync(
         StreamDefinition stream, string shardId, CancellationToken token)
     {
         bool isId = ShardIds.TryParse(shardId, out ShardIds id);
@@ -89,13 +89,13 @@ internal sealed class GetShardIteratorOperation(RouterContext context)
             return shards.Error;
         }
 
-        return shards.Value.Shards.FirstOrDefault(shard => shard.StartIndex == id.Start) is { } found
-            ? (id, found)
+        return shards.Value.Shards.FirstOrDefault(shard => ShardIds.Of(shard, id.Group) == id) is { } found
+            ? new FoundShard(new ShardAddress(found.StartIndex, id.Group), found)
             : ApiErrors.ShardNotFound;
     }
 
     private async ValueTask<Outcome<ChangeOffset>> PlaceAsync(
-        StreamDefinition stream, GetShardIteratorWire wire, (ShardIds Id, Shard Shard) shard, CancellationToken token)
+        StreamDefinition stream, GetShardIteratorWire wire, FoundShard shard, CancellationToken token)
     {
         if (wire.Type == "TRIM_HORIZON")
         {
@@ -104,7 +104,7 @@ internal sealed class GetShardIteratorOperation(RouterContext context)
 
         if (wire.TimestampMs is { } time)
         {
-            return await new ShardTimeSearch(context, stream, shard.Id).FindAsync(time, token);
+            return await new ShardTimeSearch(context, stream, shard.Address).FindAsync(time, token);
         }
 
         bool isLatest = wire.Type == "LATEST";
@@ -124,10 +124,10 @@ internal sealed class GetShardIteratorOperation(RouterContext context)
         Outcome<ChangesResponse> read = await context.Partitions.AskAsync(
             new ChangesRequest
             {
-                Group = shard.Id.Group,
+                Group = shard.Address.Group,
                 Table = stream.Table,
                 Stream = stream.Id,
-                Shard = shard.Id.Start,
+                Shard = shard.Address.Start,
                 From = new ChangePosition { Index = asked.Index, Ordinal = asked.Ordinal },
                 Start = isLatest ? ChangeStart.Latest : ChangeStart.At,
                 Limit = 1,
@@ -143,4 +143,6 @@ internal sealed class GetShardIteratorOperation(RouterContext context)
             : isLatest ? new ChangeOffset(read.Value.Next.Index, read.Value.Next.Ordinal)
             : asked;
     }
+
+    private sealed record FoundShard(ShardAddress Address, Shard Shard);
 }

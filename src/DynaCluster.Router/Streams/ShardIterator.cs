@@ -15,7 +15,7 @@ namespace DynaCluster.Router.Streams;
 /// <param name="IsHorizon">Reading starts at the oldest retained change; changes trimmed in the meantime are
 /// skipped.</param>
 /// <param name="IssuedMs">Unix time.</param>
-internal sealed record ShardIterator(string Arn, ShardIds Shard, ChangeOffset Place, bool IsHorizon, long IssuedMs)
+internal sealed record ShardIterator(string Arn, ShardAddress Shard, ChangeOffset Place, bool IsHorizon, long IssuedMs)
 {
     public const int LengthMax = 2048;
 
@@ -60,7 +60,7 @@ internal sealed record ShardIterator(string Arn, ShardIds Shard, ChangeOffset Pl
         return CryptographicOperations.FixedTimeEquals(bytes[CheckAt..], Check(arn, bytes, cluster))
             ? new ShardIterator(
                 arn,
-                new ShardIds(
+                new ShardAddress(
                     BinaryPrimitives.ReadInt64BigEndian(bytes[ShardAt..]),
                     BinaryPrimitives.ReadUInt32BigEndian(bytes[GroupAt..])),
                 new ChangeOffset(

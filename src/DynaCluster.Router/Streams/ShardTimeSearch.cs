@@ -8,7 +8,7 @@ namespace DynaCluster.Router.Streams;
 
 /// <summary>Finds the position of a time in a shard by binary search over the group's log indexes. The changes of one
 /// log entry have the same time, and times rise with the index.</summary>
-internal sealed class ShardTimeSearch(RouterContext context, StreamDefinition stream, ShardIds shard)
+internal sealed class ShardTimeSearch(RouterContext context, StreamDefinition stream, ShardAddress shard)
 {
     /// <returns>The position from which on no record's ApproximateCreationDateTime is earlier than the time.</returns>
     public async Task<Outcome<ChangeOffset>> FindAsync(long timeMs, CancellationToken token)

@@ -8,12 +8,10 @@ internal sealed class StreamShard(uint group, Shard shard)
 {
     private const uint OrdinalMax = 999_999;
 
-    public string Id { get; } = new ShardIds(shard.StartIndex, group).ToString();
+    public string Id { get; } = ShardIds.Of(shard, group).ToString();
 
     /// <summary>Null: it is the first of its group and stream.</summary>
-    public string? ParentId { get; } =
-        shard.ParentStart == 0 ? null
-        : new ShardIds(shard.ParentStart, shard.ParentGroup == 0 ? group : shard.ParentGroup).ToString();
+    public string? ParentId { get; } = ShardIds.OfParent(shard, group)?.ToString();
 
     public string StartingSequenceNumber { get; } = new ChangeOffset(shard.StartIndex, 0).SequenceNumber;
 

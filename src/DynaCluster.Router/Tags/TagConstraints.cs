@@ -65,7 +65,7 @@ internal static class TagConstraints
                 return ApiErrors.TagTwice(tag.Key);
             }
 
-            if (CapacityTags.Check(tag.Key, tag.Value) is { } invalid)
+            if (SettingTags.Check(tag.Key, tag.Value) is { } invalid)
             {
                 return invalid;
             }

@@ -26,7 +26,10 @@ internal sealed class TagResourceOperation(RouterContext context)
             ?? (request.Tags.Count == 0 ? ApiErrors.TagsMissing : null)
             ?? TagConstraints.CheckKeys(request.Tags)
             ?? (context.Options.IsStrict ? TagConstraints.CheckCharacters(request.Tags) : null)
-            ?? resource.Error;
+            ?? resource.Error
+            ?? (resource.Value.StreamLabel is not null && request.Tags.Any(static tag => tag.Key == StreamRetention.Tag)
+                ? ApiErrors.RetentionTagOnStream
+                : null);
         if (refusal is not null)
         {
             return refusal;

@@ -21,7 +21,7 @@ internal static class EntryFormat
     public const byte Format = 1;
 
     /// <summary>This build's reader version. It can read every entry whose minimum reader is not higher.</summary>
-    public const byte Reader = 12;
+    public const byte Reader = 13;
 
     /// <summary>
     /// The minimum reader for the schema of a table with a bulk import in progress. An older version would treat the
@@ -44,6 +44,10 @@ internal static class EntryFormat
     /// <summary>The minimum reader for the schema of a table that is being rewound. An older version would keep no
     /// tombstones (hazard X11).</summary>
     public const byte RewindReader = 11;
+
+    /// <summary>The minimum reader for the schema of a table with timed shard ids or a retention of its streams. An
+    /// older version would show other ids, and trim after a day.</summary>
+    public const byte StreamsReader = 13;
 
     /// <summary>The flag of an entry that copies old images from the state.</summary>
     public const byte ReadsState = 1;

@@ -101,6 +101,9 @@ public sealed class EntryWriter : IDisposable
     /// <inheritdoc cref="EntryFormat.RewindReader"/>
     public void NeedReaderOfRewinds() => NeedReader(EntryFormat.RewindReader);
 
+    /// <inheritdoc cref="EntryFormat.StreamsReader"/>
+    public void NeedReaderOfStreams() => NeedReader(EntryFormat.StreamsReader);
+
     public void Put(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
         => Put(family, key, default, value);
 

@@ -125,6 +125,12 @@ public static class AlertList
             Summary = "The Kinesis destination of table {{ $labels.table }} has missed changes.",
             IsCritical = true,
         },
+        new("StreamTrimmedEarly", "Stream records were deleted before their retention ended.", "runbooks/disk-full.md")
+        {
+            Condition = $"sum by (job) (increase({StreamMetricList.EarlyTrims}[1h])) > 0",
+            Minutes = 0,
+            Summary = "Stream records older than 24 hours were deleted to free disk space.",
+        },
         new("RegionLate", "Replication to another region is more than a minute behind.", "runbooks/region-lag.md")
         {
             Condition = $"max by (job, receiving_region) ({RegionLag}) > 60",

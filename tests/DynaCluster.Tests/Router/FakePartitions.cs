@@ -194,7 +194,7 @@ internal sealed class FakePartitions : IPartitionChannel
                 => TableRules.UpdateTable(edit, request.UpdateTable, now, _random, Limits.SeedHold),
             CatalogRequest.ChangeOneofCase.UpdateTtl => TableRules.UpdateTimeToLive(
                 edit, request.UpdateTtl, now, TimeSpan.FromHours(1)),
-            CatalogRequest.ChangeOneofCase.TagTable => TableRules.TagTable(edit, request.TagTable),
+            CatalogRequest.ChangeOneofCase.TagTable => TableRules.TagTable(edit, request.TagTable, now),
             CatalogRequest.ChangeOneofCase.ProtectTable => Protect(edit, request.ProtectTable),
             CatalogRequest.ChangeOneofCase.NoteImport => TableRules.NoteImport(edit, request.NoteImport, now),
             _ => TableRules.DeleteTable(edit, request.DeleteTable, now, Limits.SeedHold),

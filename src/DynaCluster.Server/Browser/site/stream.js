@@ -67,7 +67,7 @@ export function Stream({ table, reload }) {
     <//>`
   }
   return html`<section><${Form} act=${turnOn}>
-    <p>This table has no stream. A stream keeps each change for 24 hours.</p>
+    <p>This table has no stream. A stream keeps each change for at least 24 hours.</p>
     <div class="row">
       <${Choice} label="Stream view type" name="StreamViewType" options=${STREAM_VIEWS} />
       <${Submit} needs=${needs}>Turn stream on<//>

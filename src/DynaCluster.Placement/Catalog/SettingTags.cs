@@ -1,0 +1,26 @@
+using DynaCluster.Model.Errors;
+using DynaCluster.Protocol;
+
+namespace DynaCluster.Placement.Catalog;
+
+/// <summary>The tags that are settings of their table. DynamoDB ignores them.</summary>
+public static class SettingTags
+{
+    public static bool Includes(string key) => CapacityTags.Includes(key) || key == StreamRetention.Tag;
+
+    public static ApiError? Check(string key, string value)
+        => key == StreamRetention.Tag && StreamRetention.ParseHours(value) is null
+            ? ApiErrors.SettingTagInvalid(
+                key, value, $"a whole number from {StreamRetention.DefaultHours} to {StreamRetention.HoursMax}")
+            : CapacityTags.Check(key, value);
+
+    /// <summary>Rejects a tag that would have no effect.</summary>
+    /// <param name="reaches">Whether every node has a feature level.</param>
+    public static ApiError? CheckSupport(IEnumerable<TableTag> tags, Func<uint, bool> reaches) => tags
+        .Select(tag => CapacityTags.Includes(tag.Key) && !reaches(NodeDefinition.CapacityLevel)
+            ? ApiErrors.NodesKnowNoCapacity
+            : tag.Key == StreamRetention.Tag && !reaches(NodeDefinition.StreamsLevel)
+            ? ApiErrors.NodesKeepStreamsForADay
+            : null)
+        .OfType<ApiError>().FirstOrDefault();
+}
