@@ -215,6 +215,23 @@ tests:
               summary: The Kinesis destination of table t has missed changes.
               runbook: docs/runbooks/kinesis.md
 
+  - name: the first early trim of a stream fires at once
+    interval: 1m
+    input_series:
+      - series: dynacluster_stream_early_trims_total{job="dynacluster", instance="a"}
+        values: 0x10 1x10
+    alert_rule_test:
+      - alertname: DynaClusterStreamTrimmedEarly
+        eval_time: 5m
+        exp_alerts: []
+      - alertname: DynaClusterStreamTrimmedEarly
+        eval_time: 12m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: warning }
+            exp_annotations:
+              summary: Stream records older than 24 hours were deleted to free disk space.
+              runbook: docs/runbooks/disk-full.md
+
   - name: a lagging region fires one alert for all tables
     interval: 1m
     input_series:

@@ -37,7 +37,8 @@ public sealed class CapacityPolicyTests(PolicyServer server)
     [Theory]
     [InlineData(CapacityTable.ModeTag, "on")]
     [InlineData(CapacityTable.RefuseTag, "3")]
-    public async Task HazardK18_Setting_or_removing_a_tag_that_throttles_needs_UpdateTable(string key, string value)
+    [InlineData("dynacluster:stream-retention-hours", "48")]
+    public async Task HazardK18_Setting_or_removing_a_tag_that_is_a_setting_needs_UpdateTable(string key, string value)
     {
         string table = await server.CreateTableAsync();
         PolicyCaller tagger = await server.CreateUserAsync(Allow("TagResource UntagResource", table));

@@ -33,4 +33,34 @@ public sealed class ChangeLogMaintainerTests
             Assert.Equal("other", Assert.Single(trimmed.Streams).TableName);
             Assert.InRange(kept, s_times.Retention, s_times.Retention + (3 * s_times.KeepingPause));
         });
+
+    [Fact]
+    public void A_longer_retention_outlives_a_split_and_ends_early_when_a_disk_is_low()
+        => SplitBed.Run(nodes: 1, new ElasticForms(), s_times, async bed =>
+        {
+            TableTag week = new() { Key = StreamRetention.Tag, Value = "168" };
+            await bed.WaitUntilActiveAsync();
+            CatalogSnapshot tagged = await new BackupClient(bed.Cluster, bed.Client).ChangeAsync(
+                new CatalogRequest { TagTable = new() { Table = "rows", Tags = { week } } },
+                static catalog => catalog.Find("rows")?.Definition is { Tags.Count: 1, IsChangingStreams: false });
+            GroupSplit split = await bed.SplitAsync();
+            RowTable table = new(tagged.Find("rows")!.Definition, bed.Cluster.Ring.Map);
+            await bed.Client.WriteAsync(table.Update(SplitBed.Moved, 1));
+            ChangesRequest read = new()
+            {
+                Group = split.Child,
+                Table = table.Schema.Id,
+                Stream = table.Schema.Stream!.Id,
+                Shard = split.Index,
+                Limit = 9,
+                MaxBytes = 9999,
+            };
+
+            await Task.Delay(3 * s_times.Retention, bed.Cluster.World.Time); // virtual time, past the default
+            Assert.Single((await bed.AskAsync(read)).Changes);
+
+            bed.Cluster.Nodes[0].IsDiskLow = true;
+            await Task.Delay(s_times.Retention, bed.Cluster.World.Time); // virtual time, well within the week
+            Assert.True((await bed.AskAsync(read)).Trimmed);
+        });
 }

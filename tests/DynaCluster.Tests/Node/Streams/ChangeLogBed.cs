@@ -68,13 +68,14 @@ internal sealed class ChangeLogBed : IDisposable
     }
 
     /// <summary>Writes a shard as an entry does.</summary>
-    public void PutShard(long start, long end = 0, DateTimeOffset? ended = null)
+    public void PutShard(long start, long end = 0, DateTimeOffset? ended = null, StreamRetention? retention = null)
     {
         _writer.BeginEffects();
         var shard = new Shard
         {
             StartIndex = start,
             EndIndex = end,
+            Retention = retention,
             EndedAtMs = end == 0 ? 0 : (ended ?? Time.GetUtcNow()).ToUnixTimeMilliseconds(),
         };
         _writer.Put(ColumnFamily.Meta, MetaKeys.Shard(Table, Stream, start), shard.ToByteArray());

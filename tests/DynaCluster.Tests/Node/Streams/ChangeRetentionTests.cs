@@ -28,6 +28,35 @@ public sealed class ChangeRetentionTests : IDisposable
         Assert.Equal(new ChangeOffset(young, 0), Kept());
     }
 
+    [Theory]
+    [InlineData(47, true)]
+    [InlineData(49, false)]
+    public void The_retention_of_the_newest_shard_keeps_the_records_and_shards_of_a_disabled_stream(
+        int hours, bool isKept)
+    {
+        long first = _bed.Change();
+        _bed.PutShard(2, end: first + 1);
+        _bed.PutShard(first + 1, end: first + 2, retention: new() { Hours = 48 });
+        _bed.Time.Advance(TimeSpan.FromHours(hours));
+
+        Assert.Equal(new ChangeOffset(first, isKept ? 0u : 1u), Kept());
+        Assert.Equal(isKept ? 0 : 2, _bed.Retention.ExpiredShards(ChangeLogBed.Table).Count);
+    }
+
+    [Fact]
+    public void An_early_trim_keeps_the_last_day_and_all_shards()
+    {
+        long old = _bed.Change();
+        _bed.PutShard(2, end: old + 1);
+        _bed.PutShard(old + 1, retention: new() { Hours = 168 });
+        _bed.Time.Advance(TimeSpan.FromHours(2));
+        long young = _bed.Change();
+        _bed.Time.Advance(TimeSpan.FromHours(23));
+
+        Assert.Equal(new ChangeOffset(young, 0), _bed.Retention.Shortened().FirstKept(ChangeLogBed.Table));
+        Assert.Empty(_bed.Retention.Shortened().ExpiredShards(ChangeLogBed.Table));
+    }
+
     [Fact]
     public void The_first_young_change_is_found_among_many()
     {

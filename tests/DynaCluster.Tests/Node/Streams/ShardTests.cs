@@ -131,6 +131,48 @@ public sealed class ShardTests
             },
             Streamed(3));
 
+    [Fact]
+    public void An_open_shard_keeps_its_id_when_its_stream_gets_timed_ids_and_its_child_has_one()
+        => SequencerBed.RunLeading(
+            async bed =>
+            {
+                Shard before = Assert.Single(Shards(bed, 3));
+                Next(bed, 3).Stream.HasTimedShards = true;
+                await CommitAsync(bed, bed.Sequencer.SubmitAsync(new SchemaWrite(bed.Definition)));
+                Assert.Equal(before, Assert.Single(Shards(bed, 3)));
+
+                await CommitAsync(bed, RollAsync(bed, before.StartIndex));
+                Assert.Equal([false, true], Shards(bed, 3).Select(static shard => shard.IdMs != 0));
+                Assert.Equal(13, bed.State.Meta.NeededReader);
+            },
+            Streamed(3));
+
+    [Theory]
+    [InlineData(1_800_000_000_000, 0, 1_800_000_000_000)]
+    [InlineData(1_800_000_000_000, 1_900_000_000_000, 1_900_000_000_001)]
+    [InlineData(5, 0, 1_000_000_000_000)]
+    public void An_id_has_the_time_unless_it_would_then_sort_too_early(long nowMs, long parentMs, long idMs)
+    {
+        Shard child = ShardRegistry.ChildOf(
+            new() { StartIndex = 70, IdMs = parentMs }, new(3, "l", default) { HasTimedShards = true }, new(90, nowMs));
+        Assert.Equal((idMs, parentMs), (child.IdMs, child.ParentIdMs));
+    }
+
+    [Theory]
+    [InlineData(3)]
+    [InlineData(0)]
+    public void The_newest_shard_has_the_retention_of_its_table_even_if_only_the_drop_brings_it(uint stream)
+        => SequencerBed.RunLeading(
+            async bed =>
+            {
+                await CommitAsync(bed, RollAsync(bed, Shards(bed, 3)[0].StartIndex));
+                await ChangeAsync(bed, stream);
+                Next(bed, stream).StreamRetention = new() { Hours = 48 };
+                await CommitAsync(bed, bed.Sequencer.SubmitAsync(new DropTableWrite(bed.Definition)));
+                Assert.Equal(48u, Shards(bed, 3)[^1].Retention?.Hours);
+            },
+            Streamed(3));
+
     private static TableDefinition Streamed(uint stream)
     {
         TableDefinition table = SequencerBed.Table();

@@ -3,6 +3,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Workloads;
 
 namespace DynaCluster.Tests.Placement.Rules;
 
@@ -54,6 +55,61 @@ public sealed class CatalogStreamTests
         Create(StreamView.NewImage);
         Activate();
         Assert.Equal(StreamStatus.Enabled, Stream().Status);
+    }
+
+    [Fact]
+    public void The_retention_tag_reaches_the_groups_and_a_disabled_stream_while_the_table_stays_active()
+    {
+        Create(StreamView.NewImage);
+        Activate();
+        Update(enabled: false);
+        Activate();
+        uint version = Edit().FindTable("tab")!.Version;
+
+        TableDefinition tagged = SetRetention("48").Value;
+
+        Assert.Equal((TableStatus.Active, version + 1), (tagged.Status, tagged.Version));
+        Assert.Equal((48u, 48u), (tagged.StreamRetention.Hours, Stream().Retention.Hours));
+        Assert.True(TableFacts.IsSchemaUnfinished(tagged));
+        Activate();
+        Assert.False(TableFacts.IsSchemaUnfinished(SetRetention("48").Value));
+    }
+
+    [Fact]
+    public void A_version_that_groups_may_lack_never_stands_for_the_table_without_its_stream()
+    {
+        Create(StreamView.NewImage);
+        Activate();
+        uint tagged = SetRetention("48").Value.Version;
+
+        TableDefinition deleting = Apply(edit => TableRules.DeleteTable(
+            edit, new DeleteTableChange { Name = "tab" }, _now, Limits.SeedHold)).Value;
+
+        Assert.True(deleting.Version > tagged);
+    }
+
+    [Fact]
+    public void The_retention_tag_and_timed_ids_wait_for_every_node_and_then_keep_older_nodes_out()
+    {
+        Assert.Null(Register(NodeDefinition.StreamsLevel - 1));
+        Assert.False(Create(StreamView.NewImage).Stream.HasTimedShards);
+        Activate();
+        Assert.Equal(ApiErrors.NodesKeepStreamsForADay, SetRetention("48").Error);
+        Assert.False(UpdateSettings().Stream.HasTimedShards);
+
+        Assert.Null(Register(NodeDefinition.StreamsLevel));
+
+        Assert.True(UpdateSettings().Stream.HasTimedShards);
+        Assert.Equal(ApiErrors.NodeLacksStreamsLevel, Register(NodeDefinition.StreamsLevel - 1));
+    }
+
+    [Fact]
+    public void A_tag_that_is_set_while_the_table_is_created_takes_effect_afterwards()
+    {
+        Create(StreamView.NewImage);
+        Assert.Null(SetRetention("48").Value.StreamRetention);
+        Activate();
+        Assert.Equal(48u, UpdateSettings().StreamRetention.Hours);
     }
 
     [Fact]
@@ -207,6 +263,20 @@ public sealed class CatalogStreamTests
             return new Outcome<TableDefinition>();
         });
     }
+
+    private Outcome<TableDefinition> SetRetention(string hours) => Apply(edit => TableRules.TagTable(
+        edit, new() { Table = "tab", Tags = { new TableTag { Key = StreamRetention.Tag, Value = hours } } }, _now));
+
+    private TableDefinition UpdateSettings() => Apply(edit =>
+    {
+        TableRules.UpdateStreamSettings(edit, "tab", _now);
+        return edit.FindTable("tab")!; // made by the test
+    }).Value;
+
+    private ApiError? Register(uint level) => Apply(edit =>
+        NodeRules.RegisterNode(edit, BackupClient.Registration(1, level).RegisterNode, _now).Error is { } error
+            ? error
+            : new Outcome<TableDefinition>()).Error;
 
     private void Sweep() => Apply(edit =>
     {

@@ -12,7 +12,7 @@ public sealed class StreamOperationTests
 {
     private const string Shard = "shardId-00000000000000000011-00000001";
 
-    private readonly RouterHost _host = new();
+    private RouterHost _host = new();
 
     [Fact]
     public async Task A_table_shows_its_stream()
@@ -131,6 +131,50 @@ public sealed class StreamOperationTests
         while (after is not null);
 
         Assert.Equal((8, 8), (ids.Count, ids.Distinct().Count()));
+    }
+
+    [Theory]
+    [InlineData(false, 3900)]
+    [InlineData(true, 100)]
+    public async Task Without_a_limit_a_page_has_up_to_1_MB_unless_validation_is_strict(bool isStrict, int count)
+    {
+        _host = new(new() { IsStrict = isStrict });
+        string arn = await CreateAsync("NEW_IMAGE");
+        Shard closed = new() { EndIndex = 2000, ParentStart = 1 };
+        _host.Partitions.OnShards = _ => new ShardsResponse
+        {
+            Shards = { from at in Enumerable.Range(2, 999) select new Shard(closed) { StartIndex = at } },
+        };
+
+        DoorAnswer page = await _host.CallStreamsAsync("DescribeStream", $"{{\"StreamArn\":\"{arn}\"}}");
+
+        Assert.Equal(count, page.Json["StreamDescription"]!["Shards"]!.AsArray().Count);
+        Assert.NotNull(page.Json["StreamDescription"]!["LastEvaluatedShardId"]);
+        Assert.InRange(page.Text.Length, 1, 1_000_000);
+    }
+
+    [Fact]
+    public async Task A_shard_with_a_time_is_not_found_by_its_start_index()
+    {
+        string arn = await CreateAsync("NEW_IMAGE");
+        _host.Partitions.OnShards = _ => new() { Shards = { new Shard { StartIndex = 11, IdMs = 1_800_000_000_000 } } };
+        Assert.Contains("ResourceNotFoundException", (await IteratorAsync(arn)).Text);
+    }
+
+    [Theory]
+    [InlineData("23", false, "a whole number from 24 to 168, not '23'")]
+    [InlineData("169", false, "from 24 to 168")]
+    [InlineData("48h", false, "from 24 to 168")]
+    [InlineData("", false, "from 24 to 168")]
+    [InlineData("48", true, "Use the table's ARN")]
+    public async Task A_retention_that_would_have_no_effect_is_rejected(string value, bool isOnStream, string message)
+    {
+        string arn = await CreateAsync("NEW_IMAGE");
+        DoorAnswer answer = await _host.CallAsync("TagResource", $$"""
+            {"ResourceArn":"{{(isOnStream ? arn : arn.Split("/stream/")[0])}}",
+             "Tags":[{"Key":"{{StreamRetention.Tag}}","Value":"{{value}}"}]}
+            """);
+        Assert.Contains(message, answer.Json.AsObject().Last().Value!.GetValue<string>());
     }
 
     [Fact]
