@@ -1,6 +1,9 @@
 using System.CommandLine;
+using System.Globalization;
+using DynaCluster.Cli.Triggers;
 using DynaCluster.Client;
 using DynaCluster.Client.Errors;
+using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using Google.Protobuf;
 
@@ -11,9 +14,61 @@ internal static class StreamCommands
 {
     public static Command Create(CliContext context)
     {
-        Command stream = new("stream", "Read the stream of a table.");
+        Command stream = new("stream", "Read the stream of a table, or set how long it keeps records.");
         stream.Subcommands.Add(CreateTail(context));
+        stream.Subcommands.Add(CreateRetention(context));
         return stream;
+    }
+
+    private static Command CreateRetention(CliContext context)
+    {
+        Argument<string> table = new("TABLE") { Description = "Name of the table." };
+        Option<int?> hours = Arguments.Number(
+            "--hours", "N",
+            $"Keep records for N hours, from {StreamRetention.DefaultHours} to {StreamRetention.HoursMax}. A shorter "
+            + "period takes effect after 24 hours. Default: change nothing.",
+            (int)StreamRetention.DefaultHours, (int)StreamRetention.HoursMax);
+        ClusterConnector connector = new(context);
+        Command command = new(
+            "retention", $"Show or set how long a table's streams keep records. It is the tag {StreamRetention.Tag}.")
+        {
+            table, hours,
+        };
+        connector.AddTo(command);
+        command.SetAction(async (parsed, token) =>
+        {
+            await using DynaClient client = await connector.ConnectAsync(parsed, token);
+            try
+            {
+                TableDescription found = await client.DescribeTableAsync(parsed.GetValue(table)!, token); // required
+                await SetRetentionAsync(context, client, found, parsed.GetValue(hours), token);
+            }
+            catch (DynaException failure)
+            {
+                await connector.ReachAsync(parsed, token); // if no node responds, this says why
+                throw new CliException(failure.Message, failure);
+            }
+
+            return CliExitCodes.Done;
+        });
+        return command;
+    }
+
+    private static async Task SetRetentionAsync(
+        CliContext context, DynaClient client, TableDescription table, int? hours, CancellationToken token)
+    {
+        uint? before = await StreamRetentionTag.ReadAsync(client, table, token);
+        if (hours is { } wanted)
+        {
+            await client.TagAsync(
+                table.TableArn, [new(StreamRetention.Tag, wanted.ToString(CultureInfo.InvariantCulture))], token);
+        }
+
+        int current = hours ?? (int?)before
+            ?? throw new CliException("Showing the retention needs the permission dynamodb:ListTagsOfResource.");
+        context.WriteLine($"The retention of the streams of {table.TableName} is {current} hours."
+            + (hours < before ? " The former period applies for another 24 hours." : "")
+            + (table.LatestStreamArn.Length == 0 ? " The table has no stream yet." : ""));
     }
 
     private static Command CreateTail(CliContext context)
@@ -21,7 +76,7 @@ internal static class StreamCommands
         Argument<string> table = new("TABLE") { Description = "Name of a table that has a stream." };
         Option<bool> all = new("--all")
         {
-            Description = "Start at the oldest record. A stream keeps its records for 24 hours. Default: start now.",
+            Description = "Start at the oldest record that the stream has kept. Default: start now.",
         };
         ClusterConnector connector = new(context);
         Command command = new(

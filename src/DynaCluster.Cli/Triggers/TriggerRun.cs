@@ -46,7 +46,7 @@ internal sealed class TriggerRun(DynaClient client, TriggerSettings settings, Pr
             progress.Say($"Warning: {warning} The trigger passes over the changes that do not match.");
         }
 
-        WarnOfEarlyStart(table);
+        await WarnOfEarlyStartAsync(table, token);
         StreamConsumerOptions options = settings.Consumer with
         {
             IsTrigger = true,
@@ -160,13 +160,19 @@ internal sealed class TriggerRun(DynaClient client, TriggerSettings settings, Pr
                 + $"{Table} --stream-specification StreamEnabled=true,StreamViewType=NEW_AND_OLD_IMAGES "
                 + settings.AwsOptions);
 
-    private void WarnOfEarlyStart(TableDescription table)
+    private async Task WarnOfEarlyStartAsync(TableDescription table, CancellationToken token)
     {
+        if (settings.Consumer.FromTime is not { } from)
+        {
+            return;
+        }
+
         DateTimeOffset enabled = DateTimeOffset.Parse(
             table.LatestStreamLabel, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal);
-        DateTimeOffset retained = progress.Time.GetUtcNow() - Limits.StreamRetention;
+        uint hours = await StreamRetentionTag.ReadAsync(client, table, token) ?? StreamRetention.DefaultHours;
+        DateTimeOffset retained = progress.Time.GetUtcNow().AddHours(-hours);
         DateTimeOffset oldest = enabled > retained ? enabled : retained;
-        if (settings.Consumer.FromTime < oldest)
+        if (from < oldest)
         {
             progress.Say(
                 $"Warning: the stream of {Table} has no changes from before {oldest:u}. If the handler needs earlier "
