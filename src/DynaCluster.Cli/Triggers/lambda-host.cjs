@@ -2,12 +2,46 @@
 // with the mark reports that the handler is loaded, or its result. The handler's own output has no mark.
 const { randomUUID } = require('node:crypto')
 const { createInterface } = require('node:readline')
+const { PassThrough } = require('node:stream')
+const { text: readText } = require('node:stream/consumers')
 const { pathToFileURL } = require('node:url')
 
 /** @typedef {(event: unknown, context: object, done: (error: unknown, result?: unknown) => void) => unknown} Handler */
+/** @typedef {(event: unknown, response: PassThrough, context: object) => unknown} StreamingHandler */
 
 const [file, name, mark, timeoutMs] = process.argv.slice(1)
 const write = process.stdout.write.bind(process.stdout)
+
+/** The text that a streaming handler has written, which is not encoded again. */
+class Streamed {
+  /** @param {string} text */
+  constructor(text) {
+    this.text = text
+  }
+}
+
+/** @type {(handler: StreamingHandler) => Handler} */
+const streamifyResponse = (handler) => async (event, context) => {
+  const response = Object.assign(new PassThrough(), { setContentType() {} })
+  const [text] = await Promise.all([readText(response), (async () => handler(event, response, context))()])
+  return new Streamed(text)
+}
+
+/** @type {(result: unknown) => string} */
+const encode = (result) => result instanceof Streamed ? result.text : JSON.stringify(result) ?? 'null'
+
+/**
+ * Whether a handler's return value is its result. One that has only started its work may return a timer, a Boolean or
+ * a list of requests, and a wrapper of a handler that calls back declares fewer parameters than it has.
+ * @type {(handler: Handler, returned: unknown) => boolean}
+ */
+function isResult(handler, returned) {
+  if (handler.length >= 3 || returned === undefined) return false
+  const object = Object(returned)
+  const isData = returned === null || typeof returned === 'string'
+    || [Object.prototype, null].includes(Object.getPrototypeOf(returned))
+  return 'batchItemFailures' in Object(object.toJSON?.() ?? object) || (isData && handler.length > 0)
+}
 
 /** @type {(status: 'ok' | 'error', text: string) => void} */
 function respond(status, text) {
@@ -22,8 +56,10 @@ function fail(error) {
 
 /** @type {() => Promise<Handler>} */
 async function load() {
+  const from = (/** @type {PassThrough} */ response) => response // an event source has no use for HTTP's metadata
+  Object.assign(globalThis, { awslambda: { streamifyResponse, HttpResponseStream: { from } } })
   const loaded = await import(pathToFileURL(file).href)
-  const handler = [loaded, loaded.default].map((from) => name.split('.').reduce((part, key) => part?.[key], from))
+  const handler = [loaded, loaded.default].map((root) => name.split('.').reduce((part, key) => part?.[key], root))
     .find((found) => typeof found === 'function')
   if (!handler) throw new Error(`${file} exports no function ${name}`)
   return handler
@@ -32,7 +68,7 @@ async function load() {
 /** Completes the present invocation when the event loop is empty. @type {(() => void) | undefined} */
 let whenIdle
 
-/** A handler returns a promise or calls back. @type {(handler: Handler, event: unknown) => Promise<unknown>} */
+/** A handler returns a result or calls back. @type {(handler: Handler, event: unknown) => Promise<unknown>} */
 const invoke = (handler, event) => new Promise((resolve, reject) => {
   const deadline = Date.now() + Number(timeoutMs), functionName = process.env.AWS_LAMBDA_FUNCTION_NAME
   const done = (/** @type {unknown} */ error, /** @type {unknown} */ result) => error ? reject(error) : resolve(result)
@@ -46,7 +82,7 @@ const invoke = (handler, event) => new Promise((resolve, reject) => {
     if (error || !context.callbackWaitsForEmptyEventLoop) done(error, result)
     else whenIdle = () => resolve(result)
   })
-  if (typeof Object(returned).then === 'function') resolve(returned)
+  if (typeof Object(returned).then === 'function' || isResult(handler, returned)) resolve(returned)
   else whenIdle ??= () => resolve(null)
 })
 
@@ -58,7 +94,7 @@ async function main() {
   respond('ok', '')
   for await (const line of createInterface({ input })) {
     input.unref()
-    await invoke(handler, JSON.parse(line)).then((result) => respond('ok', JSON.stringify(result) ?? 'null')).catch(fail)
+    await invoke(handler, JSON.parse(line)).then((result) => respond('ok', encode(result))).catch(fail)
     whenIdle = undefined
     input.ref()
   }

@@ -7,6 +7,7 @@ its result. The handler's own output has no mark.
 import importlib
 import json
 import logging
+import math
 import os
 import signal
 import sys
@@ -47,11 +48,23 @@ def fail(error: Exception) -> None:
     respond("error", f"{type(error).__name__}: {error}")
 
 
-def encode(value: object) -> float:
-    """Lambda accepts the Decimal values that boto3 returns."""
+def simplify(value: object) -> object:
+    """Converts what Lambda's JSON encoder accepts and the standard one does not, such as boto3's Decimal values."""
+    as_dict = getattr(value, "_asdict", None)
+    if callable(as_dict):  # a named tuple becomes an object
+        return simplify(as_dict())
+    if isinstance(value, dict):
+        return {simplify(key): simplify(one) for key, one in value.items()}
+    if isinstance(value, (list, tuple)):
+        return [simplify(one) for one in value]
     if isinstance(value, Decimal):
-        return float(value)
-    raise TypeError(f"{type(value).__name__} is not JSON serializable")
+        return math.nan if value.is_nan() else float(value)
+    return value.decode() if isinstance(value, bytes) else value
+
+
+def encode(result: object) -> str:
+    """A result of bytes is the response itself."""
+    return result.decode(errors="replace") if isinstance(result, bytes) else json.dumps(simplify(result))
 
 
 def main() -> None:
@@ -66,7 +79,7 @@ def main() -> None:
     respond("ok", "")
     for line in sys.stdin.buffer:
         try:
-            respond("ok", json.dumps(handler(json.loads(line), Context()), default=encode))
+            respond("ok", encode(handler(json.loads(line), Context())))
         except Exception as error:
             fail(error)
 

@@ -81,6 +81,53 @@ public sealed class LocalTriggerTests : IAsyncLifetime
     }
 
     [Theory(Explicit = true)]
+    [InlineData("(event) => respond(event)")]
+    [InlineData("(...all) => respond(all[0])")]
+    [InlineData("(event, context) => Object.assign(new (class Response {})(), respond(event))")]
+    [InlineData("(event) => { setInterval(() => {}, 1000); return respond(event) }")]
+    [InlineData("(event, ...rest) => void setTimeout(() => rest[1](null, respond(event)), 1500)")]
+    [InlineData("(event, context) => event.Records.map(() => setTimeout(() => context.succeed(respond(event)), 50))")]
+    [InlineData("(event) => ({ then: (resolve) => resolve(respond(event)) })")]
+    [InlineData("(event, context, callback) => setTimeout(() => callback(null, respond(event)), 50)")]
+    [InlineData("(...all) => setTimeout(() => all[2](null, respond(all[0])), 50) && true")]
+    [InlineData("(event, context) => setTimeout(() => context.succeed(respond(event)), 50)")]
+    [InlineData("awslambda.streamifyResponse(async (event, out) => out.end(JSON.stringify(respond(event))))")]
+    public Task A_record_that_a_Node_handler_reports_as_failed_is_delivered_again(string handler)
+        => DeliverTwiceAsync("index.js", $$"""
+            let calls = 0
+            function respond({ Records: [{ dynamodb }] }) {
+              require('fs').appendFileSync('seen', 'x')
+              return { batchItemFailures: ++calls === 1 ? [{ itemIdentifier: dynamodb.SequenceNumber }] : [] }
+            }
+            exports.handler = {{handler}}
+            """);
+
+    [Theory(Explicit = true)]
+    [InlineData("{'batchItemFailures': [{'itemIdentifier': one} for one in failed], 'n': decimal.Decimal('1.5')}")]
+    [InlineData("json.dumps({'batchItemFailures': [{'itemIdentifier': one} for one in failed]}, indent=1).encode()")]
+    [InlineData("Response(tuple(Failure(one.encode()) for one in failed))")]
+    public Task A_record_that_a_Python_handler_reports_as_failed_is_delivered_again(string result)
+        => DeliverTwiceAsync("index.py", $"""
+            import collections, decimal, json, os
+            Response = collections.namedtuple("Response", "batchItemFailures")
+            Failure = collections.namedtuple("Failure", "itemIdentifier")
+            def handler(event, context):
+                failed = [] if os.path.getsize("seen") else [event["Records"][0]["dynamodb"]["SequenceNumber"]]
+                with open("seen", "a") as seen:
+                    seen.write("x")
+                return {result}
+            """);
+
+    [Fact(Explicit = true)]
+    public async Task The_retention_of_a_stream_is_shown_and_set()
+    {
+        Assert.Contains("is 24 hours.", await RunAsync("stream retention users", 0));
+        Assert.Contains("is 72 hours.", await RunAsync("stream retention users --hours 72", 0));
+        Assert.Contains("former period applies for", await RunAsync("stream retention users --hours 48", 0));
+        Assert.Contains("is 48 hours.", await RunAsync("stream retention users", 0));
+    }
+
+    [Theory(Explicit = true)]
     [InlineData("exports.other = () => {}", "exports no function handler")]
     [InlineData("process.exit(7)", "exit code 7")]
     public async Task A_handler_that_cannot_be_loaded_ends_the_command(string source, string message)
@@ -141,6 +188,14 @@ public sealed class LocalTriggerTests : IAsyncLifetime
     {
         await _client.CreateTableAsync("plain", ("id", "S"), token: Token);
         Assert.Contains($"--endpoint-url {_database.Endpoint}\n", await RunAsync("trigger plain --exec true", 1));
+    }
+
+    private async Task DeliverTwiceAsync(string file, string source)
+    {
+        await File.WriteAllTextAsync(At(file), source, Token);
+        using DynaProcess trigger = Start("trigger users --handler index.handler --report-batch-item-failures");
+        await PutAndWaitAsync("a");
+        Assert.Equal("xx", Seen);
     }
 
     private string At(string file) => Path.Combine(_folder.Path, file);
