@@ -49,6 +49,9 @@ internal sealed class Announcement(ServerOptions options, ILogger startupLog, IL
 
     private void ReportLocalMode(LocalOptions local, string endpoint, bool asksForCredentials)
     {
+        int port = new Uri(endpoint).Port;
+        string origins = options.Origins.Count > 0 ? string.Join(',', options.Origins) : "null";
+        startupLog.LocalStartLine(port, options.IsEphemeral ? "true" : "false", origins);
         if (!asksForCredentials) // after dyna auth require, even local mode does
         {
             log.LocalMode();

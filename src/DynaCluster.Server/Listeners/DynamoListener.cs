@@ -18,17 +18,13 @@ namespace DynaCluster.Server.Listeners;
 /// </summary>
 public static class DynamoListener
 {
-    /// <summary>DynamoDB Local's response to a request without credentials.</summary>
-    private const string MissingToken = """{"__type":"com.amazonaws.dynamodb.v20120810#MissingAuthenticationToken","""
-        + "\"Message\":\"Request must contain either a valid (registered) AWS access key ID or X.509 certificate.\"}";
-
     public static WebApplication Build(
         ServerOptions options, ILoggerFactory logging, ServerSecrets secrets, DynamoEndpoint endpoint,
         Func<string?> whyNotReady, GrpcLocation grpc, SharedPort? shared, DatabaseReset? reset,
         CancellationToken stopping)
     {
-        IPEndPoint address = new(options.Bind, options.Port);
-        WebApplication app = HttpHost.BuildForRequests(address, logging, secrets.ForClients, shared);
+        IPEndPoint[] addresses = [new(options.Bind, options.Port), .. LocalImitation.FindIPv6(options, logging)];
+        WebApplication app = HttpHost.BuildForRequests(addresses, logging, secrets.ForClients, shared);
 
         // Before all guards: a probe has no key, and does not come by the proxies.
         app.Use((context, next) =>
@@ -76,7 +72,7 @@ public static class DynamoListener
 
         if (options.Local is not null)
         {
-            app.Use(ImitateLocalAsync);
+            app.Use(LocalImitation.RespondAsync);
         }
 
         HttpHost.FollowTraces(app);
@@ -95,23 +91,6 @@ public static class DynamoListener
         }
 
         return next(context);
-    }
-
-    /// <summary>Test tools and health checks for DynamoDB Local wait for its status 400.</summary>
-    private static Task ImitateLocalAsync(HttpContext context, RequestDelegate next)
-    {
-        if (context.Request is not { Method: "GET" or "HEAD", Path.Value: "/", QueryString.HasValue: false })
-        {
-            return next(context);
-        }
-
-        context.Response.StatusCode = StatusCodes.Status400BadRequest;
-        context.Response.ContentType = "application/x-amz-json-1.0";
-        context.Response.ContentLength = MissingToken.Length;
-
-        // @shelf/jest-dynamodb never reads the body, and Jest does not exit while that connection is open.
-        context.Response.Headers.Connection = "close";
-        return context.Response.WriteAsync(MissingToken);
     }
 
     private static async Task ResetAsync(HttpContext context, DatabaseReset? reset, AuthMode? auth)

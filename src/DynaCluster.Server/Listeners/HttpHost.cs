@@ -26,8 +26,13 @@ public static class HttpHost
     public static WebApplicationBuilder CreateBuilder(
         IPEndPoint address, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls,
         HttpProtocols protocols = HttpProtocols.Http1, Action<ListenOptions>? extend = null)
+        => CreateBuilder([address], logging, tls, protocols, extend);
+
+    private static WebApplicationBuilder CreateBuilder(
+        IPEndPoint[] addresses, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls,
+        HttpProtocols protocols, Action<ListenOptions>? extend)
     {
-        WebApplicationBuilder builder = CreateKestrel(address, logging, listen =>
+        WebApplicationBuilder builder = CreateKestrel(addresses, logging, listen =>
         {
             listen.Protocols = protocols;
             if (tls is not null)
@@ -63,20 +68,20 @@ public static class HttpHost
 
     /// <summary>An HTTP/1.1 listener for many small requests, on <see cref="SocketLoop"/>s if the system has them.
     /// </summary>
-    /// <inheritdoc cref="CreateBuilder" path="/param[@name='tls']"/>
+    /// <param name="tls">Null for plaintext only. Otherwise the listener accepts both.</param>
     /// <param name="shared">Null if the port serves no gRPC calls.</param>
     public static WebApplication BuildForRequests(
-        IPEndPoint address, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls,
+        IPEndPoint[] addresses, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls,
         SharedPort? shared = null)
     {
         tls = tls is null || shared is null ? tls : WithHttp2(tls);
         if (!OperatingSystem.IsLinux())
         {
-            return CreateBuilder(address, logging, tls, extend: listen => shared?.Divert(listen)).Build();
+            return CreateBuilder(addresses, logging, tls, HttpProtocols.Http1, one => shared?.Divert(one)).Build();
         }
 
         ILogger log = logging.CreateLogger("DynaCluster.Server");
-        WebApplicationBuilder builder = CreateKestrel(address, logging, listen =>
+        WebApplicationBuilder builder = CreateKestrel(addresses, logging, listen =>
         {
             listen.Protocols = HttpProtocols.Http1;
             HandshakeMetrics metrics =
@@ -163,7 +168,7 @@ public static class HttpHost
     };
 
     private static WebApplicationBuilder CreateKestrel(
-        IPEndPoint address, ILoggerFactory logging, Action<ListenOptions> configure)
+        IPEndPoint[] addresses, ILoggerFactory logging, Action<ListenOptions> configure)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logging).AddSingleton<IHostLifetime, SignalFreeLifetime>();
@@ -179,11 +184,14 @@ public static class HttpHost
             kestrel.Limits.RequestHeadersTimeout = Limits.HttpHeadersDuration;
             // The endpoint bounds the body itself, to answer in DynamoDB's words.
             kestrel.Limits.MaxRequestBodySize = null;
-            kestrel.Listen(address, listen =>
+            foreach (IPEndPoint address in addresses)
             {
-                listen.Use(next => connection => connections.ServeAsync(connection, next));
-                configure(listen);
-            });
+                kestrel.Listen(address, listen =>
+                {
+                    listen.Use(next => connection => connections.ServeAsync(connection, next));
+                    configure(listen);
+                });
+            }
         });
         return builder;
     }

@@ -138,6 +138,17 @@ internal static partial class ServerEvents
             + "and any region are accepted")]
     public static partial void LocalMode(this ILogger log);
 
+    [LoggerMessage(EventName = "LocalStartLine", Level = LogLevel.Information,
+        Message = "Initializing DynamoDB Local with the following configuration: Port: {Port} InMemory: {InMemory} "
+            + "SharedDb: true CorsParams: {Origins} (DynaCluster is ready, and prints this for launchers that wait "
+            + "for it)")]
+    public static partial void LocalStartLine(this ILogger log, int port, string inMemory, string origins);
+
+    [LoggerMessage(EventName = "LocalhostTaken", Level = LogLevel.Warning,
+        Message = "Another process has port {Port} on ::1, so clients of localhost may reach it instead of this "
+            + "server. Stop that process and restart, or connect to 127.0.0.1")]
+    public static partial void LocalhostTaken(this ILogger log, int port);
+
     [LoggerMessage(EventName = "TablesShared", Level = LogLevel.Warning,
         Message = "All access keys and regions see the same tables, as with -sharedDb. For separate tables, start a "
             + "server for each")]

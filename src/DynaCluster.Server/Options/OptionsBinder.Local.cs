@@ -39,7 +39,12 @@ public sealed partial class OptionsBinder
         string? dbPath = inMemory || hasData ? null : Path.GetFullPath(flags[LocalFlags.DbPath] ?? ".", workingFolder);
         return options with
         {
-            Local = new LocalOptions(dbPath, flags[LocalFlags.SharedDb] is not null, [.. flags.WithoutEffect]),
+            Local = new LocalOptions(dbPath, flags[LocalFlags.SharedDb] is not null, [.. flags.WithoutEffect])
+            {
+                HasIPv6Loopback = options.Port != 0
+                    && (values.Find(OptionTable.Bind) is not { } bind
+                        || bind.Equals("localhost", StringComparison.OrdinalIgnoreCase)),
+            },
             IsEphemeral = inMemory,
             Data = inMemory ? "" : dbPath is null ? options.Data : Path.Combine(dbPath, LocalOptions.DataName),
             Bind = flags.IsInImage && values.Find(OptionTable.Bind) is null ? IPAddress.Any : options.Bind,

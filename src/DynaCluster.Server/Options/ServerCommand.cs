@@ -34,7 +34,8 @@ public sealed class ServerCommand
             + "A SIZE is a number of bytes or has a unit (64MB, 2GiB). A TIME is a number of seconds or has a unit "
             + "(500ms, 5m). A setting shown without a value is a switch, which is off by default and also accepts "
             + "true or false. DynamoDB Local's flags (-inMemory, -sharedDb, -dbPath DIR, -port N, -cors ORIGINS and "
-            + "-jar FILE) select local mode, which replaces that program and has no authentication.");
+            + "-jar FILE) select local mode, which replaces that program and has no authentication. So do "
+            + "--inMemory, --sharedDb and --dbPath.");
         foreach (OptionDefinition definition in OptionTable.All)
         {
             // Only these options may be repeated.

@@ -1,4 +1,6 @@
 using System.Net;
+using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using Amazon.DynamoDBv2;
 using DynaCluster.Cluster.Tests.Cli.Moving;
 using DynaCluster.Cluster.Tests.Fixtures;
@@ -49,6 +51,36 @@ public sealed class LocalModeTests : IDisposable
         http.DefaultRequestHeaders.Add("Accept", "text/html,application/xhtml+xml");
         Assert.Contains("<html", await http.GetStringAsync(new Uri(Endpoint), Token));
         Assert.Equal(0, (await ServerProcess.RunAsync("--health", "-port", _port)).ExitCode);
+    }
+
+    public static bool HasIPv6 => NetworkInterface.GetAllNetworkInterfaces().Any(static one
+        => one.GetIPProperties().UnicastAddresses.Any(static own => own.Address.Equals(IPAddress.IPv6Loopback)));
+
+    [Fact(Explicit = true)]
+    public async Task A_launcher_can_connect_when_it_has_seen_the_start_line_of_DynamoDB_Local()
+    {
+        await using var server = ServerProcess.Launch(["--inMemory", "--port", _port, "--log-level", "error"]);
+        await Eventually.IsSoAsync("the line is printed", () => Task.FromResult(server.Output.Contains(
+            $"Initializing DynamoDB Local with the following configuration: Port: {_port}")));
+        using HttpClient http = new();
+        Assert.Contains("console", await http.GetStringAsync(new Uri($"{Endpoint}/shell/"), Token));
+    }
+
+    [Fact(Explicit = true, Skip = "needs the address ::1", SkipUnless = nameof(HasIPv6))]
+    public async Task The_port_is_on_the_IPv6_loopback_address_too()
+    {
+        await using ServerProcess server = await StartAsync("-inMemory");
+        using AmazonDynamoDBClient client = Clients.Create($"http://[::1]:{_port}");
+        Assert.Empty((await client.ListTablesAsync(Token)).TableNames ?? []);
+    }
+
+    [Fact(Explicit = true, Skip = "needs the address ::1", SkipUnless = nameof(HasIPv6))]
+    public async Task Another_process_on_the_IPv6_loopback_address_causes_only_a_warning()
+    {
+        using TcpListener other = new(IPAddress.IPv6Loopback, new Uri(Endpoint).Port);
+        other.Start();
+        await using ServerProcess server = await StartAsync("-inMemory");
+        Assert.Contains("LocalhostTaken", server.Output);
     }
 
     [Theory(Explicit = true)]

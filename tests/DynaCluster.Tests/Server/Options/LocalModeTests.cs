@@ -17,6 +17,33 @@ public sealed class LocalModeTests
         Assert.Equal(["-Djava.library.path=./DynamoDBLocal_lib"], options.Local?.WithoutEffect);
     }
 
+    [Theory]
+    [InlineData("--sharedDb --port 8001 --dbPath=/db")]
+    [InlineData("--dbPath /db -port 8001 --disableTelemetry --cors *")]
+    [InlineData("--enable-native-access=ALL-UNNAMED --add-opens a/b=c -jar x.jar --DBPATH /db --port=8001")]
+    public void Flags_may_have_two_dashes(string line)
+        => Assert.True(Bind(line, isInImage: true) is { Local.DbPath: "/db", Port: 8001 });
+
+    [Theory]
+    [InlineData("--port 8001")]
+    [InlineData("--data --inMemory")]
+    public void The_servers_own_options_and_their_values_never_select_local_mode(string line)
+        => Assert.Null(Bind(line).Local);
+
+    [Theory]
+    [InlineData("--cors * --port 8001", "--cors")]
+    [InlineData("--enable-native-access=ALL-UNNAMED", "--enable-native-access=ALL-UNNAMED")]
+    public void Other_flags_with_two_dashes_need_one_that_selects_local_mode(string line, string flag)
+        => Assert.Contains($"{flag} alone does not select local mode", Rejection(line));
+
+    [Theory]
+    [InlineData("-inMemory", true)]
+    [InlineData("-inMemory --bind localhost", true)]
+    [InlineData("-inMemory --bind 127.0.0.1", false)]
+    [InlineData("-inMemory -port 0", false)]
+    public void A_known_port_is_on_both_loopback_addresses_unless_one_was_chosen(string line, bool hasBoth)
+        => Assert.Equal(hasBoth, Bind(line).Local?.HasIPv6Loopback);
+
     [Fact]
     public void A_server_in_memory_has_port_8000_and_outlives_its_input()
         => Assert.True(Bind("-inMemory") is { IsEphemeral: true, IsChild: false, Port: 8000 });
@@ -46,6 +73,7 @@ public sealed class LocalModeTests
 
     [Theory]
     [InlineData("-sharedDb --bind 0.0.0.0", "does not allow the setting bind")]
+    [InlineData("--sharedDb --bind 0.0.0.0", "does not allow the setting bind")]
     [InlineData("-inMemory -dbPath .", "Use only one of")]
     [InlineData("-dbPath a --data b", "Use only one of")]
     [InlineData("-inMemory --data b", "Use only one of")]
