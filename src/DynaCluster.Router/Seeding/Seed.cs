@@ -16,6 +16,8 @@ public sealed class Seed
 
     internal OrderedDictionary<string, SeedTable> Tables { get; } = [];
 
+    private List<NamedItems> Named { get; } = [];
+
     private string TableList => $"[{string.Join(", ", Tables.Keys.Take(20))}]";
 
     /// <param name="paths">Files and directories.</param>
@@ -26,9 +28,16 @@ public sealed class Seed
         try
         {
             List<(string File, List<string> Batch)> items = [];
-            foreach (string path in paths.SelectMany(path => SeedFiles.In(path, settings)).Distinct())
+
+            // A serverless.yml comes first, because it may name files of items beside it.
+            foreach (string path in paths.SelectMany(path => SeedFiles.In(path, settings)).Distinct()
+                .OrderBy(static path => Path.GetFileNameWithoutExtension(path) != "serverless"))
             {
-                if (SeedFiles.SchemaOfDump(path) is { } schema)
+                if (CloudAssembly.Is(path))
+                {
+                    seed.DefineAssembly(path, settings);
+                }
+                else if (SeedFiles.SchemaOfDump(path) is { } schema)
                 {
                     seed.Define(schema, settings)
                         .ForEach(table => table.AddItems(SeedFiles.HasPages(path) ? InputFiles.Of(path) : []));
@@ -38,12 +47,15 @@ public sealed class Seed
                 {
                     items.Add((path, batch));
                 }
-                else
+                else if (!seed.Named.Exists(one => one.File == Path.GetFullPath(path)))
                 {
                     seed.Define(path, settings);
                 }
             }
 
+            HashSet<string> loaded =
+                [.. seed.Named.Where(one => seed.TryAddItems(one, settings)).Select(one => one.File)];
+            items.RemoveAll(one => loaded.Contains(Path.GetFullPath(one.File)));
             items.ForEach(one => seed.AddItems(one.File, one.Batch, settings));
         }
         catch (Exception e) when (e is InputException or IOException or UnauthorizedAccessException)
@@ -64,7 +76,7 @@ public sealed class Seed
         SeedNode RequestOf(SeedNode node)
             => DescribedTables.Unwrap(node) is { } table ? DescribedTables.Convert(table, settings) : node;
         return root.Members is null ? root.Elements?.Exists(IsTable) == true ? root.Elements.Select(RequestOf) : []
-            : root["Resources"] is not null ? new TemplateTables(root, settings).Read()
+            : root["Resources"] is not null ? new TemplateTables(new(root, settings), settings).Read()
             : root["DataModel"] is { } model ? model.AsList().Select(table => WorkbenchTables.Convert(table, settings))
             : IsTable(root) ? [RequestOf(root)]
             : [];
@@ -74,18 +86,20 @@ public sealed class Seed
     private List<SeedTable> Define(string file, SeedSettings settings)
     {
         SeedNode root = SeedFiles.Parse(file);
-        root = ServerlessFile.Is(root) ? ServerlessFile.ToTemplate(root, settings) : root;
+        if (ServerlessFile.Is(root))
+        {
+            SeedNode template = ServerlessFile.ToTemplate(root, settings);
+            Named.AddRange(new ServerlessItems(root, new(template, settings), settings).Read());
+            root = template;
+        }
+
         List<SeedTable> defined = [];
         foreach (SeedTable table in TablesOf(root, settings).Select(node => new SeedTable(node, settings)))
         {
-            defined.Add(Tables.TryAdd(table.Name, table)
+            defined.Add(TryAdd(table)
                 ? table
                 : throw table.At.Error(
                     $"The table {table.Name} is also defined at {Tables[table.Name].At}. Remove one."));
-            if (Tables.Count > Limits.TablesMax)
-            {
-                throw table.At.Error(ApiErrors.TooManyTables().Message);
-            }
         }
 
         if (defined.Count == 0 && root.Members?.ContainsKey("Resources") != true)
@@ -101,6 +115,42 @@ public sealed class Seed
         }
 
         return defined;
+    }
+
+    /// <summary>An application may have a stack for each stage or region, with tables of the same names.</summary>
+    private void DefineAssembly(string directory, SeedSettings settings)
+    {
+        SeedTable[] tables = [.. new CloudAssembly(directory).Stacks(settings)
+            .Where(static stack => stack.Template["Resources"] is not null)
+            .SelectMany(stack => new TemplateTables(stack, settings).Read())
+            .Select(node => new SeedTable(node, settings))];
+        foreach (SeedTable table in tables.Where(table => !TryAdd(table)))
+        {
+            settings.Warn($"{table.At}: This table is not created, because {Tables[table.Name].At} defines "
+                + $"{table.Name} too. To choose a stack, pass its template instead of the directory.");
+        }
+
+        if (tables.Length == 0)
+        {
+            settings.Warn($"{directory}: No stack creates a table.");
+        }
+    }
+
+    private bool TryAdd(SeedTable table) => Tables.Count < Limits.TablesMax
+        ? Tables.TryAdd(table.Name, table)
+        : throw table.At.Error(ApiErrors.TooManyTables().Message);
+
+    private bool TryAddItems(NamedItems items, SeedSettings settings)
+    {
+        string? problem = Tables.GetValueOrDefault(items.Table.AsText()) is { } table
+            ? table.TryAddItems(items.File)
+            : $"{items.Table.At}: The seed defines no table {items.Table.Scalar}, but only {TableList}";
+        if (problem is not null)
+        {
+            settings.Warn($"{problem.TrimEnd('.')}. No item of {items.File} is loaded.");
+        }
+
+        return problem is null;
     }
 
     /// <param name="batch">The tables that the file names as a request for batch-write-item.</param>

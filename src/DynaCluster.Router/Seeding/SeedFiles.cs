@@ -23,7 +23,7 @@ internal static partial class SeedFiles
     private static partial Regex DumpStart { get; }
 
     /// <summary>Lists the files that a path of --seed stands for, and its directories that dynamodump has written.
-    /// </summary>
+    /// The directory of a dump or of cdk synth stands for itself.</summary>
     public static string[] In(string path, SeedSettings settings)
     {
         if (!Directory.Exists(path))
@@ -31,7 +31,7 @@ internal static partial class SeedFiles
             return File.Exists(path) ? [path] : throw new SeedException($"{path} does not exist. Check --seed.");
         }
 
-        if (SchemaOfDump(path) is not null && HasPages(path))
+        if ((SchemaOfDump(path) is not null && HasPages(path)) || CloudAssembly.Is(path))
         {
             return [path];
         }

@@ -75,6 +75,24 @@ internal sealed class SeedTable
     public void AddItems(IReadOnlyList<InputFile> files, string? batch = null)
         => AddItems(files, format: null, batch, static row => $"{row.File}:{row.Line}");
 
+    /// <summary>Adds all items of a file, or none.</summary>
+    /// <returns>Why none were added; null on success.</returns>
+    public string? TryAddItems(string file)
+    {
+        (int rows, long bytes) = (Rows.Count, _settings.ItemBytes);
+        try
+        {
+            AddItems([new InputFile(file, file)]);
+            return null;
+        }
+        catch (Exception e) when (e is SeedException or InputException or IOException or UnauthorizedAccessException)
+        {
+            Rows.RemoveRange(rows, Rows.Count - rows);
+            _settings.ItemBytes = bytes;
+            return e.Message;
+        }
+    }
+
     private bool IsTyped(SeedNode item)
         => item[Request.KeySchema[0].AttributeName]?.Members?.Keys.FirstOrDefault() is "S" or "N" or "B";
 

@@ -10,6 +10,7 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
     private const int StepsMax = 1_000_000;
     private const int TextLengthMax = 64 * 1024;
 
+    private readonly Dictionary<string, TemplateEvaluator?> _nested = [];
     private int _depth;
     private int _steps;
 
@@ -18,6 +19,31 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
 
     [GeneratedRegex(@"\{\{resolve:([^}]+)\}\}")]
     private static partial Regex DynamicReference { get; }
+
+    public SeedNode Template => template;
+
+    /// <summary>Has the templates of nested stacks; null for a template that was passed as a file.</summary>
+    public CloudAssembly? Assembly { get; init; }
+
+    /// <summary>Evaluates the value that the parent stack passes for a parameter, if it passes one.</summary>
+    private Func<string, string?> Passed { get; init; } = static _ => null;
+
+    /// <param name="id">The logical ID of a resource of the type AWS::CloudFormation::Stack.</param>
+    /// <returns>Null if its template is not available.</returns>
+    public TemplateEvaluator? OpenNested(string id)
+    {
+        if (!_nested.TryGetValue(id, out TemplateEvaluator? nested))
+        {
+            SeedNode stack = template.Required("Resources").Required(id);
+            _nested[id] = nested = Assembly?.ReadNested(stack) is not { } inner ? null : new(inner, settings)
+            {
+                Assembly = Assembly,
+                Passed = name => Evaluate(stack["Properties"]?["Parameters"]?[name])?.AsText(),
+            };
+        }
+
+        return nested;
+    }
 
     /// <returns>Null for AWS::NoValue.</returns>
     public SeedNode? Evaluate(SeedNode? node)
@@ -58,10 +84,9 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
 
     private SeedNode? Call(string function, SeedNode argument) => (function, argument.Elements) switch
     {
-        ("Ref", null) => Resolve(TextOf(argument), argument),
-        ("Fn::ImportValue" or "Fn::GetAtt", null) => argument.NewText(Supplied(TextOf(argument), argument)),
-        ("Fn::GetAtt", [var resource, var attribute])
-            => argument.NewText(Supplied($"{TextOf(resource)}.{TextOf(attribute)}", argument)),
+        ("Ref" or "Fn::GetAtt", null) => Resolve(TextOf(argument), argument),
+        ("Fn::ImportValue", null) => argument.NewText(Supplied(TextOf(argument), argument)),
+        ("Fn::GetAtt", [var resource, var attribute]) => Resolve($"{TextOf(resource)}.{TextOf(attribute)}", argument),
         ("Fn::Sub", null) => Substitute(argument, null),
         ("Fn::Sub", [var text, var variables]) => Substitute(text, variables),
         ("Fn::Join", [var separator, var list])
@@ -88,7 +113,7 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
     {
         SeedNode? parameter = template["Parameters"]?[name];
         string type = parameter?["Type"]?.Scalar ?? "";
-        string? text = settings.Find(name) ?? name switch
+        string? text = settings.Find(name) ?? Passed(name) ?? name switch
         {
             "AWS::NoValue" => null,
             "AWS::Region" => settings.Router.Region,
@@ -100,12 +125,29 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
             // The default of an SSM parameter is its name, not its value.
             _ when parameter?["Default"] is { } value && !type.StartsWith("AWS::SSM", StringComparison.Ordinal)
                 => value.AsText(),
-            _ => throw SeedSettings.Missing(name, use.At),
+            _ => OfResource(name.Split('.', 2)) ?? throw SeedSettings.Missing(name, use.At),
         };
         return text is null ? null
             : type is "CommaDelimitedList" or "List<Number>"
                 ? use.NewList(text.Split(',', StringSplitOptions.TrimEntries).Select(use.NewText))
             : use.NewText(text);
+    }
+
+    /// <param name="path">A logical ID, and for Fn::GetAtt an attribute.</param>
+    /// <returns>Null if only AWS could resolve it.</returns>
+    private string? OfResource(string[] path)
+    {
+        SeedNode? resource = template["Resources"]?[path[0]];
+        string? type = resource?.Members?.GetValueOrDefault("Type")?.Scalar;
+        return (type, path) switch
+        {
+            (_, [var id]) when TemplateTables.IsTable(type) => Evaluate(
+                resource?["Properties"]?[AmplifyTables.Is(type) ? "tableName" : "TableName"])?.AsText() ?? id,
+            ("AWS::AppSync::GraphQLApi", [_, "ApiId"]) => "local", // Amplify puts it into the names of its tables
+            (TemplateTables.Stack, [var id, var output]) when output.Split('.', 2) is ["Outputs", var name]
+                && OpenNested(id) is { } nested => nested.Evaluate(nested.Template["Outputs"]?[name]?["Value"])?.Scalar,
+            _ => null,
+        };
     }
 
     /// <summary>A value that only AWS could resolve.</summary>

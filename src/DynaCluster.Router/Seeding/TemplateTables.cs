@@ -2,8 +2,10 @@ namespace DynaCluster.Router.Seeding;
 
 /// <summary>Converts the tables of a CloudFormation or SAM template to the form that <see cref="SeedTable"/> reads.
 /// </summary>
-internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
+internal sealed class TemplateTables(TemplateEvaluator evaluator, SeedSettings settings)
 {
+    public const string Stack = "AWS::CloudFormation::Stack";
+
     private const string Table = "AWS::DynamoDB::Table";
     private const string GlobalTable = "AWS::DynamoDB::GlobalTable";
     private const string SimpleTable = "AWS::Serverless::SimpleTable";
@@ -19,44 +21,13 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
         "GlobalTableSettingsReplicationMode",
     ];
 
-    private readonly TemplateEvaluator _evaluator = new(template, settings);
+    public static bool IsTable(string? type) => type is Table or GlobalTable or SimpleTable || AmplifyTables.Is(type);
 
     public IEnumerable<SeedNode> Read()
     {
-        settings.KnownParameters.UnionWith(template["Parameters"]?.AsObject().Keys.ToArray() ?? []);
+        settings.KnownParameters.UnionWith(evaluator.Template["Parameters"]?.AsObject().Keys.ToArray() ?? []);
         settings.KnownParameters.Add("AWS::StackName");
-        foreach ((string id, SeedNode resource) in template.Required("Resources").AsObject())
-        {
-            if (resource.Failure is { } failure)
-            {
-                settings.Warn($"{failure.Message} If {id} is a table, it is not created.");
-                continue;
-            }
-
-            string? type = id.StartsWith("Fn::", StringComparison.Ordinal) ? null : resource.Required("Type").AsText();
-            if (type is null or "AWS::CloudFormation::Stack" or "AWS::Serverless::Application")
-            {
-                settings.Warn($"{resource.At}: {id} is not expanded, so its tables, if any, are not created.");
-            }
-            else if (Array.Find([Table, GlobalTable, SimpleTable], known => known != type
-                && known.Equals(type, StringComparison.OrdinalIgnoreCase)) is { } meant)
-            {
-                settings.Warn($"{resource.At}: {id} is not created, because its Type must be spelled {meant}.");
-            }
-            else if (type is Table or GlobalTable or SimpleTable && IsActive(id, resource))
-            {
-                SeedNode table = _evaluator.Evaluate(WithoutSkipped(resource["Properties"])) ?? resource.NewObject();
-                table = WithKeyList(table).With(
-                    ("TableName", table["TableName"] ?? resource.NewText(id)),
-                    (Indexes, NotEmpty(table[Indexes])),
-                    ("LocalSecondaryIndexes", NotEmpty(table["LocalSecondaryIndexes"])),
-                    ("StreamSpecification", StreamOf(table)));
-                yield return type == SimpleTable ? FromSimpleTable(table)
-                    : type == GlobalTable ? OnDemand(WithReplica(table))
-                    : table["BillingMode"]?.Scalar == "PAY_PER_REQUEST" ? OnDemand(table)
-                    : table;
-            }
-        }
+        return evaluator.Template.Required("Resources").AsObject().SelectMany(one => TablesOf(one.Key, one.Value));
     }
 
     private static SeedNode? NotEmpty(SeedNode? list) => list?.Elements is [] ? null : list;
@@ -103,6 +74,69 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
                 .Select(tag => tags.NewObject(("Key", tags.NewText(tag.Key)), ("Value", tag.Value))))));
     }
 
+    private SeedNode[] TablesOf(string id, SeedNode resource)
+    {
+        if (resource.Failure is { } failure)
+        {
+            return Skip($"{failure.Message} If {id} is a table, it is not created.");
+        }
+
+        string? type = id.StartsWith("Fn::", StringComparison.Ordinal) ? null : resource.Required("Type").AsText();
+        return type switch
+        {
+            Stack when evaluator.OpenNested(id) is { } nested
+                => IsActive(id, resource) ? [.. new TemplateTables(nested, settings).Read()] : [],
+            null or Stack or "AWS::Serverless::Application" => Skip(
+                $"{resource.At}: {id} is not expanded, so its tables, if any, are not created." + (type is null ? ""
+                    : " Pass its template too, or the whole directory cdk.out.")),
+            Table or GlobalTable or SimpleTable
+                => IsActive(id, resource) ? [Convert(id, type, resource, resource["Properties"])] : [],
+            _ when AmplifyTables.Is(type) => FromAmplify(id, resource),
+            _ when Array.Find([Table, GlobalTable, SimpleTable],
+                known => known.Equals(type, StringComparison.OrdinalIgnoreCase)) is { } meant
+                => Skip($"{resource.At}: {id} is not created, because its Type must be spelled {meant}."),
+            _ when type.Contains("DynamoDB", StringComparison.OrdinalIgnoreCase)
+                => Skip($"{resource.At}: {id} is not applied, because a seed does not support the type {type}."),
+            _ => [],
+        };
+    }
+
+    private SeedNode Convert(string id, string type, SeedNode resource, SeedNode? properties)
+    {
+        SeedNode table = evaluator.Evaluate(WithoutSkipped(properties)) ?? resource.NewObject();
+        table = WithKeyList(table).With(
+            ("TableName", table["TableName"] ?? resource.NewText(id)),
+            (Indexes, NotEmpty(table[Indexes])),
+            ("LocalSecondaryIndexes", NotEmpty(table["LocalSecondaryIndexes"])),
+            ("StreamSpecification", StreamOf(table)));
+        return type == SimpleTable ? FromSimpleTable(table)
+            : type == GlobalTable ? OnDemand(WithReplica(table))
+            : table["BillingMode"]?.Scalar == "PAY_PER_REQUEST" ? OnDemand(table)
+            : table;
+    }
+
+    /// <summary>A model that cannot be evaluated does not keep the template's other tables from being created.
+    /// </summary>
+    private SeedNode[] FromAmplify(string id, SeedNode resource)
+    {
+        try
+        {
+            return IsActive(id, resource)
+                ? [Convert(id, Table, resource, AmplifyTables.Convert(resource.Required("Properties")))]
+                : [];
+        }
+        catch (SeedException e)
+        {
+            return Skip($"{e.Message} The Amplify table {id} is not created.");
+        }
+    }
+
+    private SeedNode[] Skip(string warning)
+    {
+        settings.Warn(warning);
+        return [];
+    }
+
     private SeedNode? StreamOf(SeedNode table)
     {
         if (table["StreamSpecification"]?["Tags"] is { } tags)
@@ -115,7 +149,7 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
 
     private bool IsActive(string id, SeedNode resource)
     {
-        if (resource["Condition"] is not { } condition || _evaluator.Holds(condition))
+        if (resource["Condition"] is not { } condition || evaluator.Holds(condition))
         {
             return true;
         }
@@ -143,7 +177,7 @@ internal sealed class TemplateTables(SeedNode template, SeedSettings settings)
     {
         try
         {
-            return _evaluator.Evaluate(tag);
+            return evaluator.Evaluate(tag);
         }
         catch (SeedException e)
         {
