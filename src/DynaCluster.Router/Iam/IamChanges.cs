@@ -25,7 +25,7 @@ internal static class IamChanges
                 AccessKind.Policy => given.Required("PolicyDocument"),
                 _ => "",
             },
-            Boundary = given.Optional("PermissionsBoundary") is null ? "" : BoundaryOf(request),
+            Boundary = given.Optional("PermissionsBoundary") is null ? "" : await BoundaryOfAsync(request),
             MaxSessionSeconds = SessionSecondsOf(given),
             Tags = { given.Tags() },
             Audiences = { given.List("ClientIDList") },
@@ -57,14 +57,14 @@ internal static class IamChanges
     public static Task<string> DeleteInlineAsync(IamRequest request)
         => request.UpdateAsync(null, new() { InlinePolicies = { [request.Parameters.Name("PolicyName")] = "" } });
 
-    public static Task<string> AttachAsync(IamRequest request)
-        => request.UpdateAsync(new() { Policies = { request.FindPolicy("PolicyArn").Name } });
+    public static async Task<string> AttachAsync(IamRequest request)
+        => await request.UpdateAsync(new() { Policies = { await request.PrepareAttachmentAsync("PolicyArn") } });
 
     public static Task<string> DetachAsync(IamRequest request)
         => request.UpdateAsync(null, new() { Policies = { request.FindPolicy("PolicyArn").Name } });
 
-    public static Task<string> PutBoundaryAsync(IamRequest request)
-        => request.UpdateAsync(new() { Boundary = BoundaryOf(request) });
+    public static async Task<string> PutBoundaryAsync(IamRequest request)
+        => await request.UpdateAsync(new() { Boundary = await BoundaryOfAsync(request) });
 
     public static Task<string> DeleteBoundaryAsync(IamRequest request)
         => request.UpdateAsync(null, new() { Boundary = Cleared });
@@ -117,7 +117,8 @@ internal static class IamChanges
     public static Task<string> RemoveAudienceAsync(IamRequest request)
         => request.UpdateAsync(null, new() { Audiences = { request.Parameters.Required("ClientID") } });
 
-    private static string BoundaryOf(IamRequest request) => request.FindPolicy("PermissionsBoundary").Name;
+    private static Task<string> BoundaryOfAsync(IamRequest request)
+        => request.PrepareAttachmentAsync("PermissionsBoundary");
 
     private static int SessionSecondsOf(IamParameters given)
         => given.Number("MaxSessionDuration", Limits.SessionSecondsDefault, Limits.SessionSecondsMax) ?? 0;

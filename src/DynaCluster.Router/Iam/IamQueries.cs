@@ -77,7 +77,8 @@ internal static class IamQueries
         request, UnderPath(request, request.Subject.Policies.Select(name => request.Find(AccessKind.Policy, name))),
         static policy => policy.Name,
         page => Members("AttachedPolicies", page.Select(policy
-            => Element("PolicyName", policy.Name) + Element("PolicyArn", request.Shapes.ArnOf(policy)))));
+            => Element("PolicyName", PlaceholderPolicies.NameOf(policy))
+                + Element("PolicyArn", request.Shapes.ArnOf(policy)))));
 
     public static string ListInline(IamRequest request) => Page(
         request, request.Subject.InlinePolicies.Keys, static name => name,

@@ -20,6 +20,7 @@ internal sealed partial class IamRequest(
     public required Access.AccessBase Service { get; init; }
     public required ILogger Log { get; init; }
     public required CancellationToken Token { get; init; }
+    public required bool AcceptsAnyAwsPolicy { get; init; }
     public IamParameters Parameters => parameters;
     public AccessKind Kind => action.Kind;
 
@@ -68,12 +69,34 @@ internal sealed partial class IamRequest(
 
     /// <summary>The policy whose exact ARN is in a parameter.</summary>
     public AccessRecord FindPolicy(string parameter)
-        => Directory.Find(AccessKind.Policy, PolicyName(parameter)) is { } policy
-            && Shapes.ArnOf(policy) == parameters.Required(parameter)
-            ? policy
-            : throw Missing(
+        => ((AccessRecord?[])[Directory.Find(AccessKind.Policy, PolicyName(parameter)), FindPlaceholder(parameter)])
+            .FirstOrDefault(policy => policy is not null && Shapes.ArnOf(policy) == parameters.Required(parameter))
+            ?? throw Missing(
                 $"Policy {parameters.Required(parameter)} does not exist or is not attachable. ListPolicies shows the "
                 + "stored and the built-in policies.");
+
+    /// <summary>The stored name of a policy that is about to be attached. Stores its placeholder if it needs one.
+    /// </summary>
+    public async Task<string> PrepareAttachmentAsync(string parameter)
+    {
+        AccessRecord policy = FindPolicy(parameter);
+        if (PlaceholderPolicies.Is(policy) && Directory.Find(policy.Kind, policy.Name) is null)
+        {
+            try
+            {
+                await ChangeAsync(new AccessChange { Action = AccessAction.Create, Record = policy }, policy);
+                IamChangeWarning(
+                    Log, access.Permit.Operation, parameters.Required(parameter),
+                    "This AWS managed policy is not built in, so it allows nothing.");
+            }
+            catch (ApiException e) when (e.Error.Code == ErrorCode.EntityAlreadyExists)
+            {
+                // A concurrent request has stored it.
+            }
+        }
+
+        return policy.Name;
+    }
 
     /// <summary>Changes the record that the request names, unless it has been replaced since it was authorized.
     /// </summary>
@@ -82,6 +105,11 @@ internal sealed partial class IamRequest(
     public async Task<string> ChangeAsync(AccessChange change, AccessRecord? target = null)
     {
         target ??= change.Action == AccessAction.Create ? new AccessRecord { Kind = Kind, Name = Name } : Subject;
+        if (change.Action != AccessAction.Create && PlaceholderPolicies.Is(target))
+        {
+            throw IamParameters.Invalid("An AWS managed policy cannot be changed. Create a policy of your own.");
+        }
+
         change.Record ??= new AccessRecord();
         (change.Record.Kind, change.Record.Name, change.Record.Id) = (target.Kind, target.Name, target.Id);
         change.Strict = true;
@@ -119,6 +147,20 @@ internal sealed partial class IamRequest(
     [LoggerMessage(EventName = "IamChangeWarning", Level = LogLevel.Warning,
         Message = "{Operation} on {Resource} may not do what is intended. {Warning}")]
     private static partial void IamChangeWarning(ILogger log, string operation, string resource, string warning);
+
+    private AccessRecord? FindPlaceholder(string parameter)
+    {
+        const string Start = "arn:aws:iam::aws:policy";
+        (string arn, string name) = (parameters.Required(parameter), PolicyName(parameter));
+        if (!AcceptsAnyAwsPolicy || !arn.StartsWith(Start + "/", StringComparison.Ordinal)
+            || ManagedPolicies.Documents.ContainsKey(name))
+        {
+            return null;
+        }
+
+        AccessRecord placeholder = PlaceholderPolicies.Create(name, arn[Start.Length..^name.Length]);
+        return Directory.Find(placeholder.Kind, placeholder.Name) ?? placeholder;
+    }
 
     private string PolicyName(string parameter)
         => parameters.Required(parameter) is { Length: <= 2 * Limits.AccessPathLengthMax } arn

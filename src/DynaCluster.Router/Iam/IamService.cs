@@ -37,6 +37,7 @@ internal sealed class IamService(RouterContext context, Access.AccessBase? ident
         {
             Service = identities,
             Log = context.Log,
+            AcceptsAnyAwsPolicy = context.Options.IsEphemeral,
             Token = token,
         };
         return access.Authorize(DemandsOf(action, request)) is { } denial

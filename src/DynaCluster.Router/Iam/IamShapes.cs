@@ -26,7 +26,8 @@ internal sealed class IamShapes(AccessDirectory directory)
     private IEnumerable<AccessRecord> Holders
         => ((AccessKind[])[AccessKind.User, AccessKind.Group, AccessKind.Role]).SelectMany(directory.All);
 
-    public static bool IsBuiltIn(AccessRecord record) => record is { Kind: AccessKind.Policy, ChangedAtMs: 0 };
+    public static bool IsBuiltIn(AccessRecord record)
+        => record is { Kind: AccessKind.Policy, ChangedAtMs: 0 } || PlaceholderPolicies.Is(record);
 
     public static string PathOf(AccessRecord record) => record.Path.Length > 0 ? record.Path
         : IsBuiltIn(record) && record.Name == "AWSLambdaDynamoDBExecutionRole" ? "/service-role/"
@@ -57,7 +58,7 @@ internal sealed class IamShapes(AccessDirectory directory)
 
     public string ArnOf(AccessRecord record)
         => IsBuiltIn(record)
-            ? $"arn:aws:iam::aws:policy{PathOf(record)}{record.Name}"
+            ? $"arn:aws:iam::aws:policy{PathOf(record)}{PlaceholderPolicies.NameOf(record)}"
             : record.ArnIn(directory.Account);
 
     public string PolicyArn(string name) => directory.Find(AccessKind.Policy, name) is { } policy
@@ -66,7 +67,7 @@ internal sealed class IamShapes(AccessDirectory directory)
 
     /// <summary>A user, group, role or policy.</summary>
     public string Entity(AccessRecord record)
-        => Element("Path", PathOf(record)) + Element($"{record.Kind}Name", record.Name)
+        => Element("Path", PathOf(record)) + Element($"{record.Kind}Name", PlaceholderPolicies.NameOf(record))
             + Element($"{record.Kind}Id", IdOf(record)) + Element("Arn", ArnOf(record))
             + Date("CreateDate", CreatedAtMs(record))
             + Element("Description", record.Description.Length > 0 ? record.Description : null)

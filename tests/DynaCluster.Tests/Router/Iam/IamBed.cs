@@ -40,13 +40,13 @@ internal sealed class IamBed : IDisposable
 
     public IamBed(AuthMode mode = AuthMode.On, bool isEphemeral = false, bool hasConsole = true)
     {
-        Gate = new GateBed(mode);
+        Gate = new GateBed(mode, isEphemeral: isEphemeral);
         Editor = new(new NodeIdentity(default, 1, default, 1), Gate.State, Gate.Router.Context.Partitions, null);
         OperatorBridge bridge = new(Gate.Router.Context, new(null, Editor.ForConsole, null, null, null));
         _endpoint = new DynamoEndpoint(
             Gate.Router.Context, OperationTable.Of(Gate.Router.Context, hasConsole ? bridge : null))
         {
-            Gate = new Gatekeeper(Gate.State, Gate.Router.Context.Options with { IsEphemeral = isEphemeral }),
+            Gate = Gate.Gate,
         };
         Admin = Gate.Add("admin", ManagedPolicies.Administrator);
     }

@@ -26,8 +26,9 @@ internal sealed class GateBed : IDisposable
     private readonly DynamoEndpoint _door;
     private readonly Random _random = new(1);
 
-    public GateBed(AuthMode mode = AuthMode.On, bool isEncrypted = false)
+    public GateBed(AuthMode mode = AuthMode.On, bool isEncrypted = false, bool isEphemeral = false)
     {
+        Router = new(new() { IsEphemeral = isEphemeral });
         State = new AccessState(Router.Partitions.View, new Keyring(KeyringFile), mode, Time)
         {
             IsOperatorLocal = isEncrypted,
@@ -40,7 +41,7 @@ internal sealed class GateBed : IDisposable
     }
 
     /// <summary>The same tables behind a door that asks for nothing.</summary>
-    public RouterHost Router { get; } = new();
+    public RouterHost Router { get; }
 
     public FakeTimeProvider Time => Router.Time;
 
