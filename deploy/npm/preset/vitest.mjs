@@ -2,13 +2,17 @@
 // @ts-expect-error Vitest belongs to the project under test
 import { beforeEach } from 'vitest'
 import { start } from '../index.js'
+import { reset } from '../reset.js'
 import { readConfig } from './config.js'
+import { useEnvironment } from './environment.js'
 
-/** Without isolation, a worker runs this file again for each test file. */
-const worker = /** @type {{ dynacluster?: import('../index.d.ts').Database }} */ (globalThis)
+// A worker may run this file again for each test file. The VM pools then give it new globals, but the same process.
+const key = Symbol.for('dynacluster.database')
+const worker = /** @type {Record<symbol, import('../index.d.ts').Database | undefined>} */ (
+  /** @type {unknown} */ (process))
 const { options, resetsEachTest } = await readConfig(process.cwd())
-await worker.dynacluster?.reset()
-worker.dynacluster ??= await start(options)
-const database = worker.dynacluster
-Object.assign(process.env, database.env)
-if (resetsEachTest) beforeEach(() => database.reset({ keepTables: true }))
+if (worker[key]) await reset(worker[key].endpoint, false)
+worker[key] ??= await start(options)
+const { endpoint, env } = worker[key]
+useEnvironment(env)
+if (resetsEachTest) beforeEach(() => reset(endpoint, true))

@@ -1,0 +1,2 @@
+// For Jest with injectGlobals: false.
+require('./isolation.cjs')(require('@jest/globals'))
