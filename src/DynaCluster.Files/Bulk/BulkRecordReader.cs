@@ -46,6 +46,7 @@ public sealed class BulkRecordReader : IDisposable
         {
             while (next is null && _text.Skip(Blanks))
             {
+                CheckEncoding();
                 next = _ion is null ? ReadJson() : ReadIon(_ion);
             }
         }
@@ -130,6 +131,15 @@ public sealed class BulkRecordReader : IDisposable
         }
 
         return text.WrittenSpan.ToArray();
+    }
+
+    /// <summary>In UTF-16, the first character is a byte-order mark or has a zero byte.</summary>
+    private void CheckEncoding()
+    {
+        if (_text.Span is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..] or [0, ..] or [_, 0, ..])
+        {
+            throw new FormatException("the text seems to be UTF-16. Save the object as UTF-8.");
+        }
     }
 
     /// <summary>Whether a closing brace in the current line is followed by the start of a record. The end of a damaged

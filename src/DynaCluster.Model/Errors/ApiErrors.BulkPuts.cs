@@ -52,7 +52,8 @@ public static partial class ApiErrors
     public static ApiError BulkOperationEnded(string status)
         => Validation($"The bulk operation cannot be cancelled, because its status is {status}.");
 
-    /// <summary>Whether a value could not be parsed at all, as opposed to breaking a rule.</summary>
-    public static bool IsUnparsable(ApiError error) => error == AttributeValueEmpty || error == AttributeValueAmbiguous
-        || error.Message.Contains(NotNumeric, StringComparison.Ordinal);
+    /// <summary>Whether a value could not be parsed at all, as opposed to breaking a rule. A value without a type, such
+    /// as {"S": null}, is well-formed.</summary>
+    public static bool IsUnparsable(ApiError error)
+        => error == AttributeValueAmbiguous || error.Message.Contains(NotNumeric, StringComparison.Ordinal);
 }

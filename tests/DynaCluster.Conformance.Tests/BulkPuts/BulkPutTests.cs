@@ -68,6 +68,14 @@ public sealed class BulkPutTests(RecoveryServer server) : IClassFixture<Recovery
     }
 
     [Fact]
+    public async Task An_empty_value_fails_only_its_record()
+    {
+        string table = await CreateAsync("{'Item':{'pk':{'S':'x'},'v':{'S':null}}}", "{'Item':{'pk':{'S':'c'}}}");
+        Assert.Equal(("COMPLETED_WITH_ERRORS", 2, 1), CountsOf(await RunAsync(RequestOf(table))));
+        Assert.Equal("abc", await server.KeysAsync(table));
+    }
+
+    [Fact]
     public async Task Compressed_Ion_is_read_and_only_the_requested_report_is_written()
     {
         string table = await CreateAsync();

@@ -53,6 +53,14 @@ public sealed class BulkRecordReaderTests
     public void Text_that_is_not_UTF8_is_an_error()
         => Assert.Contains("not UTF-8", Assert.Single(Read(Encoding.Latin1.GetBytes(Record))).Error);
 
+    [Theory]
+    [InlineData("utf-16", "")]
+    [InlineData("utf-16", "\uFEFF")]
+    [InlineData("utf-16BE", "")]
+    [InlineData("utf-16BE", "\uFEFF")]
+    public void Text_in_UTF16_is_named(string encoding, string mark) => Assert.Contains(
+        "seems to be UTF-16", Assert.Single(Read(Encoding.GetEncoding(encoding).GetBytes(mark + Record))).Error);
+
     [Fact]
     public void Records_of_any_size_are_found_across_the_ends_of_the_window()
     {
