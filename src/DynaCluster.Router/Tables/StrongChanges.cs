@@ -69,7 +69,7 @@ internal static class StrongChanges
             : !context.Catalog.Current.Reaches(NodeDefinition.StrongLevel) ? ApiErrors.NodesKnowNoStrongTables
             : !context.Options.IsStrict || known is null ? null
             : known.LocalIndexes.Count > 0 ? ApiErrors.StrongLacks("Local secondary indexes are")
-            : SharedSettings.ExpiryAttribute(known) is not null ? ApiErrors.StrongLacks("Time to live is")
+            : SharedSettings.ExpiryAttribute(known) is not null ? ApiErrors.StrongLacks("Time To Live is")
             : null;
 
     /// <summary>Owners of every version accept the name of a lost replica, but need at least one replica.</summary>

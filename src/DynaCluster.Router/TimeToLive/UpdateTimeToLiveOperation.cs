@@ -33,7 +33,7 @@ internal sealed class UpdateTimeToLiveOperation(RouterContext context)
         if (context.Options.IsStrict && wanted.Enabled
             && context.FindTable(access, name.Value)?.Definition.IsStrong() == true)
         {
-            return ApiErrors.StrongLacks("Time to live is");
+            return ApiErrors.StrongLacks("Time To Live is");
         }
 
         UpdateTimeToLiveChange change = new()

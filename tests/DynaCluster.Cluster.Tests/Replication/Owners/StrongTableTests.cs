@@ -342,8 +342,8 @@ public sealed class StrongTableTests(StrongLab lab) : IClassFixture<StrongLab>
         foreach ((string operation, string? table, string members, string lack) in ((string, string?, string, string)[])
         [
             ("UpdateTable", "indexed", convert, "Local secondary indexes are"),
-            ("UpdateTable", "expiring", convert, "Time to live is"),
-            ("UpdateTimeToLive", "plain", Ttl, "Time to live is"),
+            ("UpdateTable", "expiring", convert, "Time To Live is"),
+            ("UpdateTimeToLive", "plain", Ttl, "Time To Live is"),
             ("TransactWriteItems", null, $"`TransactItems`:[{{`Delete`:{Item}}}]", "Transactions are"),
             ("TransactGetItems", null, $"`TransactItems`:[{{`Get`:{Item}}}]", "Transactions are"),
         ])
