@@ -1,6 +1,7 @@
 # Builds an image with the server and the admin tool dyna. Run these commands from the repository root:
 #   docker build -f deploy/Dockerfile -t dynacluster .
 #   docker run -p 127.0.0.1:8000:8000 -v dynacluster:/data dynacluster --bind 0.0.0.0 --insecure
+# With --target local, it builds the image for tests, which replaces DynamoDB Local's.
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 # Native AOT needs a linker.
 RUN command -v gcc >/dev/null || { apt-get update && apt-get install -y --no-install-recommends gcc libc6-dev zlib1g-dev; }
@@ -20,7 +21,25 @@ RUN for project in Server Cli; do \
     && mkdir -p /image/app /image/data \
     && cp /publish/Server/dynacluster /publish/Server/librocksdb.so /publish/Cli/dyna /image/app/
 
-# The runtime image has no shell and no package manager. It runs only the server and dyna.
+# Health checks and launchers for DynamoDB Local need a shell, curl and a program named java. They also rely on that
+# image's user, its working directory, and on sh being bash.
+FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble AS local
+RUN { command -v curl >/dev/null \
+      || { apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*; }; } \
+    && ln -sf bash /bin/sh && ln -s /app/dynacluster /usr/local/bin/java \
+    && useradd --non-unique --uid 1000 --no-create-home dynamodblocal \
+    && install -d -m 777 -o 1000 /home/dynamodblocal /home/dynamodblocal/data /data
+COPY --from=build /image/app /app
+COPY --from=build /usr/share/zoneinfo /usr/share/zoneinfo
+ENV PATH="/app:$PATH" DYNA_DATA=/data DYNACLUSTER_IN_IMAGE=true DOTNET_GCHeapHardLimitPercent=32
+USER 1000
+WORKDIR /home/dynamodblocal
+EXPOSE 8000
+HEALTHCHECK --start-period=60s --start-interval=1s --timeout=10s CMD ["dynacluster", "--health"]
+ENTRYPOINT ["dynacluster"]
+CMD ["-inMemory", "-sharedDb"]
+
+# The production image has no shell and no package manager. It runs only the server and dyna.
 FROM mcr.microsoft.com/dotnet/runtime-deps:10.0-noble-chiseled
 COPY --from=build /image/app /app
 COPY --from=build /usr/share/zoneinfo /usr/share/zoneinfo
