@@ -26,6 +26,7 @@ Use from outside
   tutorials           The commands of the README and the tutorials, as written. Needs the AWS CLI and user namespaces.
   migration           dyna copy under random faults, kills and long breaks.
   triggers            dyna trigger, also under kills of triggers and nodes, and the Orders sample. Needs node.
+  streams             The rules of stream connectors over days of moved clocks, and DuckDB on an export. Needs cc.
   local               DynamoDB Local's flags, --health, and dyna through the HTTP port.
   backups             Backups, restores and exports under kills and archive faults, also with S3. Installs SeaweedFS.
   terraform           OpenTofu with the AWS provider against three regions. Needs micromamba.
@@ -57,7 +58,7 @@ Deployment
   production          The files of dyna cluster init with HAProxy, dyna doctor, the debug bundle, and a rewind among a
                       million items. Needs root.
   monitoring          The alert rules and the dashboard with a real Prometheus. Needs root.
-  image               Build the image from the Dockerfile and test one container. Needs a container engine.
+  image               Build both images from the Dockerfile and test containers. Needs a container engine.
   containers          The same, then the compose lab and the pods. With a DIRECTORY, the image takes the programs in it.
   pods                The Kubernetes pods as containers, replaced under load. Needs kubectl and the image.
 
@@ -204,6 +205,11 @@ suite_tutorials() {
 
 suite_migration() {
   run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=migration
+}
+
+suite_streams() {
+  from_conda duckdb duckdb-cli=1.5.3 || return
+  run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=streams
 }
 
 suite_local() {
@@ -401,8 +407,9 @@ suite_image() {
     context=(--build-context "build=$stage")
   fi
   docker build --file deploy/Dockerfile "${context[@]}" --tag dynacluster .
+  docker build --file deploy/Dockerfile "${context[@]}" --target local --tag dynacluster:local .
   rm -rf "$stage"
-  DYNACLUSTER_IMAGE=dynacluster:latest run_tests DynaCluster.Container.Tests
+  DYNACLUSTER_IMAGE=dynacluster:latest DYNACLUSTER_LOCAL_IMAGE=dynacluster:local run_tests DynaCluster.Container.Tests
   local recipe=(docker compose --file deploy/compose/compose.test.yaml) status=0
   "${recipe[@]}" up --wait && curl --silent --show-error --fail-with-body -X POST http://127.0.0.1:8000/reset &&
     "${recipe[@]}" exec -T dynamodb dyna export songs-dev --endpoint http://127.0.0.1:8000 | grep Sinnerman || status=$?
