@@ -20,8 +20,9 @@ public sealed class VectorIndexRulesTests
     {
         NodeDefinition old = CatalogBed.Node(2, "a");
         old.Level = NodeDefinition.VectorLevel - 1;
-        Assert.Null(Us.Register(old).Error);
-        Assert.Equal(ApiErrors.NodesKnowNoVectorIndexes, Add(Us, 3));
+        RegionCatalog mixed = RegionCatalog.Make("us")[0]; // a global table's stream would keep the node out
+        Assert.Null(mixed.Register(old).Error);
+        Assert.Equal(ApiErrors.NodesKnowNoVectorIndexes, Add(mixed, 3));
 
         Assert.Null(Add(Eu, 3));
         Assert.Equal(ApiErrors.NodeLacksVectorIndexes, Eu.Register(old).Error);
