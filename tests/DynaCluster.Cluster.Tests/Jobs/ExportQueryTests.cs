@@ -18,7 +18,7 @@ public sealed class ExportQueryTests
         await using ServerProcess server = await ServerProcess.StartAsync(
             data.Path, ["--groups", "4", "--disk-reserve", "0", "--buckets", buckets.Path]);
         await using DynaClient client = new(new Uri(server.Grpc).Authority);
-        using BackupClient backups = new(server.Endpoint, server.Grpc);
+        using BackupClient backups = new(server.Endpoint, new Uri(server.Grpc).Authority);
         await client.CreateTableAsync("orders", ("id", "N"), token: Token);
         await client.PutAsync("orders", new() { ["id"] = 1, ["customer"] = "ada", ["total"] = 1.25m }, Token);
         await client.PutAsync("orders", new() { ["id"] = 2, ["customer"] = "ada", ["total"] = 10 }, Token);
