@@ -33,10 +33,19 @@ public sealed class StreamRulesTests : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         // A failed start leaves some of them null.
-        foreach (IAsyncDisposable part in new IAsyncDisposable?[] { _table?.Client, _server, _clock }
-            .OfType<IAsyncDisposable>())
+        if (_table is not null)
         {
-            await part.DisposeAsync();
+            await _table.Client.DisposeAsync();
+        }
+
+        if (_server is not null)
+        {
+            await _server.DisposeAsync();
+        }
+
+        if (_clock is not null)
+        {
+            await _clock.DisposeAsync();
         }
     }
 
