@@ -208,7 +208,7 @@ suite_migration() {
 }
 
 suite_streams() {
-  from_conda duckdb duckdb-cli=1.5.3 || return
+  from_conda duckdb duckdb-cli=1.5.1 || return
   run_tests DynaCluster.Cluster.Tests -explicit on -trait Suite=streams
 }
 
