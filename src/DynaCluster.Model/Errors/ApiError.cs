@@ -25,6 +25,10 @@ public sealed record ApiError(string Type, int Status, string Message)
     /// <summary>Because an index is missing or not filled yet, which its type does not say.</summary>
     public bool IsOfAbsentIndex { get; init; }
 
+    /// <summary>Because the table is a replica that is being created. Another region may report it as ACTIVE already.
+    /// </summary>
+    public bool IsOfNewReplica { get; init; }
+
     /// <summary>Encoded map: the item that failed a condition, when the caller asked for it.</summary>
     public ReadOnlyMemory<byte> Item { get; init; }
 

@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using DynaCluster.Capacity.Patterns;
+using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Flows;
 using DynaCluster.Router.Metering;
 using DynaCluster.Telemetry.Traces;
 
@@ -85,7 +87,7 @@ internal sealed class RequestPipeline(RouterContext context)
     /// </summary>
     /// <param name="revision">Of the copy that the request was looked at with.</param>
     private async ValueTask<ApiError?> ConfirmAsync<TCall>(
-        TCall call, RequestAccess access, ApiError denial, long revision, CancellationToken token)
+        TCall call, RequestAccess access, ApiError? denial, long revision, CancellationToken token)
         where TCall : IOperationCall
     {
         try
@@ -93,18 +95,31 @@ internal sealed class RequestPipeline(RouterContext context)
             if (!await _refresh.RefreshAsync())
             {
                 // Without stored policies, permissions change only with keys, whose changes reach all nodes first.
-                return denial.Type == ApiErrors.AccessDeniedType && !context.Catalog.Current.Identities.HasPolicies
+                return denial?.Type == ApiErrors.AccessDeniedType && !context.Catalog.Current.Identities.HasPolicies
                     ? denial
                     : ApiErrors.CatalogUnconfirmed;
             }
 
-            if (context.Catalog.Current.Revision == revision)
+            for (long begun = context.Time.GetTimestamp(); ;)
             {
-                return denial;
-            }
+                Task replaced = context.Catalog.Replaced;
+                if (context.Catalog.Current.Revision is var current && current != revision)
+                {
+                    revision = current;
+                    access.Restart();
+                    denial = access.Settle(await call.ExecuteAsync(access, token));
+                }
 
-            access.Restart();
-            return access.Settle(await call.ExecuteAsync(access, token));
+                // The region that has completed a replica reports it as ACTIVE one exchange before this region knows.
+                TimeSpan left = Limits.RegionSyncPause - context.Time.GetElapsedTime(begun);
+                if (denial is not { IsOfNewReplica: true } || left <= TimeSpan.Zero)
+                {
+                    return denial;
+                }
+
+                await Task.WhenAny(replaced, Task.Delay(left, context.Time, token).OnContext());
+                token.ThrowIfCancellationRequested();
+            }
         }
         catch (Exception failure)
         {

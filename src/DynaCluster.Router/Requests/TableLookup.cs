@@ -110,7 +110,10 @@ internal readonly struct TableLookup
 
     private static TableLookup Of(CatalogSnapshot catalog, TableEntry? entry)
         => entry is not { Definition.Status: TableStatus.Active or TableStatus.Updating }
-                ? new TableLookup(null, null, ApiErrors.ResourceMissing())
+                ? new TableLookup(null, null, ApiErrors.ResourceMissing() with
+                {
+                    IsOfNewReplica = entry?.Definition is { Status: TableStatus.Creating, Global: not null },
+                })
             : catalog.IsRolledBack && entry.Definition.IsGlobal() ? Denied(ApiErrors.RegionRolledBack)
             : new TableLookup(entry, null, null);
 }

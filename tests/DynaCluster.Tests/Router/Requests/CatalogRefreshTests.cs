@@ -72,6 +72,27 @@ public sealed class CatalogRefreshTests
         Assert.Equal("late", found.Table.TableName);
     }
 
+    [Theory]
+    [InlineData(300, 200)]
+    [InlineData(1500, 400)]
+    public async Task A_request_waits_briefly_for_a_replica_that_another_region_may_report_as_active(int ms, int status)
+    {
+        void SetStatus(TableStatus value) => _host.Partitions.Edit(edit =>
+        {
+            TableDefinition table = edit.FindTable("late")!;
+            (table.Status, table.Global) = (value, value == TableStatus.Creating ? new GlobalTable() : null);
+            edit.Store(table);
+        });
+
+        Create();
+        SetStatus(TableStatus.Creating);
+        using ITimer exchange = _host.Time.CreateTimer(
+            _ => SetStatus(TableStatus.Active), null, TimeSpan.FromMilliseconds(ms), Timeout.InfiniteTimeSpan);
+        DoorAnswer answer =
+            await CallWhileTimePassesAsync("PutItem", """{"TableName": "late", "Item": {"pk": {"S": "a"}}}""");
+        Assert.Equal(status, answer.Status);
+    }
+
     [Fact]
     public async Task A_table_that_nobody_made_is_missing()
         => Assert.Equal(400, (await _host.CallAsync("DescribeTable", Named)).Status);
