@@ -9,7 +9,11 @@ internal sealed class CloudAssembly(string directory)
     /// <summary>Also ends a template that includes itself, before the thread's stack does.</summary>
     private const int NestedMax = 500;
 
+    private readonly List<TemplateEvaluator> _stacks = [];
     private int _nested;
+
+    /// <summary>The stack whose table is named after each logical ID. All stages share it.</summary>
+    private Dictionary<string, TemplateEvaluator> Namesakes { get; init; } = [];
 
     /// <summary>The source of each file asset, by the hash that its URL contains.</summary>
     private Dictionary<string, string> Assets => field ??= Directory.GetFiles(directory, "*.assets.json")
@@ -22,28 +26,44 @@ internal sealed class CloudAssembly(string directory)
         => File.Exists(Path.Join(path, Manifest)) && File.Exists(Path.Join(path, "cdk.out"));
 
     /// <summary>The top-level stacks, including those of stages.</summary>
-    public IEnumerable<TemplateEvaluator> Stacks(SeedSettings settings, int depth = 0)
+    public List<TemplateEvaluator> ReadStacks(SeedSettings settings, int depth = 0)
     {
         SeedNode manifest = SeedFiles.Parse(Path.Join(directory, Manifest));
-        foreach (SeedNode artifact in manifest["artifacts"]?.AsObject().Values.ToArray() ?? [])
+        foreach ((string id, SeedNode artifact) in manifest["artifacts"]?.AsObject() ?? [])
         {
             string PathIn(string property)
                 => Path.Join(directory, artifact.Required("properties").Required(property).AsText());
-            IEnumerable<TemplateEvaluator> stacks = artifact["type"]?.Scalar switch
+            if (artifact["type"]?.Scalar == "aws:cloudformation:stack")
             {
-                "aws:cloudformation:stack"
-                    => [new(SeedFiles.Parse(PathIn("templateFile")), settings) { Assembly = this }],
-                "cdk:cloud-assembly" => depth < StageDepthMax
-                    ? new CloudAssembly(PathIn("directoryName")).Stacks(settings, depth + 1)
-                    : throw artifact.At.Error("The stages are nested too deeply. Run cdk synth again."),
-                _ => [],
-            };
-            foreach (TemplateEvaluator stack in stacks)
+                _stacks.Add(new(SeedFiles.Parse(PathIn("templateFile")), settings)
+                {
+                    Assembly = this,
+                    StackName = artifact["properties"]?["stackName"]?.Scalar ?? id,
+                });
+            }
+            else if (artifact["type"]?.Scalar == "cdk:cloud-assembly")
             {
-                yield return stack;
+                CloudAssembly stage = new(PathIn("directoryName")) { Namesakes = Namesakes };
+                _stacks.AddRange(depth < StageDepthMax
+                    ? stage.ReadStacks(settings, depth + 1)
+                    : throw artifact.At.Error("The stages are nested too deeply. Run cdk synth again."));
             }
         }
+
+        return _stacks;
     }
+
+    /// <returns>Null if no top-level stack exports the name.</returns>
+    public string? FindExport(string name) => (
+        from stack in _stacks
+        from output in stack.Template["Outputs"]?.AsObject().Values.ToArray() ?? []
+        where output["Export"]?["Name"]?.Scalar == name
+        select stack.Evaluate(output["Value"])?.Scalar).FirstOrDefault();
+
+    /// <summary>Logical IDs are unique only within a stack, so later tables get their stack's name as a prefix.
+    /// </summary>
+    public string NameTable(TemplateEvaluator stack, string id)
+        => Namesakes.TryAdd(id, stack) || Namesakes[id] == stack ? id : $"{stack.StackName}-{id}";
 
     /// <param name="stack">A resource of the type AWS::CloudFormation::Stack.</param>
     /// <returns>Null if its template is not in the directory.</returns>

@@ -120,7 +120,7 @@ public sealed class Seed
     /// <summary>An application may have a stack for each stage or region, with tables of the same names.</summary>
     private void DefineAssembly(string directory, SeedSettings settings)
     {
-        SeedTable[] tables = [.. new CloudAssembly(directory).Stacks(settings)
+        SeedTable[] tables = [.. new CloudAssembly(directory).ReadStacks(settings)
             .Where(static stack => stack.Template["Resources"] is not null)
             .SelectMany(stack => new TemplateTables(stack, settings).Read())
             .Select(node => new SeedTable(node, settings))];
@@ -143,7 +143,7 @@ public sealed class Seed
     private bool TryAddItems(NamedItems items, SeedSettings settings)
     {
         string? problem = Tables.GetValueOrDefault(items.Table.AsText()) is { } table
-            ? table.TryAddItems(items.File)
+            ? table.TryAddItems(items)
             : $"{items.Table.At}: The seed defines no table {items.Table.Scalar}, but only {TableList}";
         if (problem is not null)
         {

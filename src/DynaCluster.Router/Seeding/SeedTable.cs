@@ -73,16 +73,16 @@ internal sealed class SeedTable
 
     /// <param name="batch">The table's name in a file for batch-write-item; null for other files.</param>
     public void AddItems(IReadOnlyList<InputFile> files, string? batch = null)
-        => AddItems(files, format: null, batch, static row => $"{row.File}:{row.Line}");
+        => AddItems(files, format: null, batch, PositionOf);
 
     /// <summary>Adds all items of a file, or none.</summary>
     /// <returns>Why none were added; null on success.</returns>
-    public string? TryAddItems(string file)
+    public string? TryAddItems(NamedItems items)
     {
         (int rows, long bytes) = (Rows.Count, _settings.ItemBytes);
         try
         {
-            AddItems([new InputFile(file, file)]);
+            AddItems([new InputFile(items.File, items.File)], format: null, batch: null, PositionOf, items);
             return null;
         }
         catch (Exception e) when (e is SeedException or InputException or IOException or UnauthorizedAccessException)
@@ -93,11 +93,14 @@ internal sealed class SeedTable
         }
     }
 
+    private static string PositionOf(Row row) => $"{row.File}:{row.Line}";
+
     private bool IsTyped(SeedNode item)
         => item[Request.KeySchema[0].AttributeName]?.Members?.Keys.FirstOrDefault() is "S" or "N" or "B";
 
     private void AddItems(
-        IReadOnlyList<InputFile> files, FileFormat? format, string? batch, Func<Row, string> positionOf)
+        IReadOnlyList<InputFile> files, FileFormat? format, string? batch, Func<Row, string> positionOf,
+        NamedItems? named = null)
     {
         using ItemWriter scratch = new();
         using RowSource source = new(files, new ReadOptions
@@ -113,7 +116,8 @@ internal sealed class SeedTable
         while (source.Next() is { } row)
         {
             scratch.Reset();
-            LoadRow item = new() { Json = UnsafeByteOperations.UnsafeWrap(row.Json), Deletes = row.Deletes };
+            byte[] json = named is null || row.Error is not null ? row.Json : named.DecodeBuffers(row.Json);
+            LoadRow item = new() { Json = UnsafeByteOperations.UnsafeWrap(json), Deletes = row.Deletes };
             _settings.ItemBytes += row.Json.Length;
             string? error = _settings.ItemBytes > Seed.BytesMax
                 ? Seed.TooManyItems

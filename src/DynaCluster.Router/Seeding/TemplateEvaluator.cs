@@ -25,6 +25,8 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
     /// <summary>Has the templates of nested stacks; null for a template that was passed as a file.</summary>
     public CloudAssembly? Assembly { get; init; }
 
+    public string StackName { get; init; } = "local";
+
     /// <summary>Evaluates the value that the parent stack passes for a parameter, if it passes one.</summary>
     private Func<string, string?> Passed { get; init; } = static _ => null;
 
@@ -38,6 +40,7 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
             _nested[id] = nested = Assembly?.ReadNested(stack) is not { } inner ? null : new(inner, settings)
             {
                 Assembly = Assembly,
+                StackName = $"{StackName}-{id}",
                 Passed = name => Evaluate(stack["Properties"]?["Parameters"]?[name])?.AsText(),
             };
         }
@@ -66,6 +69,9 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
         }
     }
 
+    /// <summary>The name of a table that has no TableName.</summary>
+    public string NameTable(string id) => Assembly?.NameTable(this, id) ?? id;
+
     public bool Holds(SeedNode condition) => IsTrue(template["Conditions"]?[condition.AsText()]
         ?? throw condition.At.Error($"Define the condition {condition.Scalar} under Conditions."));
 
@@ -85,7 +91,7 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
     private SeedNode? Call(string function, SeedNode argument) => (function, argument.Elements) switch
     {
         ("Ref" or "Fn::GetAtt", null) => Resolve(TextOf(argument), argument),
-        ("Fn::ImportValue", null) => argument.NewText(Supplied(TextOf(argument), argument)),
+        ("Fn::ImportValue", null) => argument.NewText(Import(TextOf(argument), argument)),
         ("Fn::GetAtt", [var resource, var attribute]) => Resolve($"{TextOf(resource)}.{TextOf(attribute)}", argument),
         ("Fn::Sub", null) => Substitute(argument, null),
         ("Fn::Sub", [var text, var variables]) => Substitute(text, variables),
@@ -120,7 +126,7 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
             "AWS::AccountId" => settings.Router.Account,
             "AWS::Partition" => "aws",
             "AWS::URLSuffix" => "amazonaws.com",
-            "AWS::StackName" when parameter is null => "local",
+            "AWS::StackName" when parameter is null => StackName,
 
             // The default of an SSM parameter is its name, not its value.
             _ when parameter?["Default"] is { } value && !type.StartsWith("AWS::SSM", StringComparison.Ordinal)
@@ -142,13 +148,17 @@ internal sealed partial class TemplateEvaluator(SeedNode template, SeedSettings 
         return (type, path) switch
         {
             (_, [var id]) when TemplateTables.IsTable(type) => Evaluate(
-                resource?["Properties"]?[AmplifyTables.Is(type) ? "tableName" : "TableName"])?.AsText() ?? id,
+                resource?["Properties"]?[AmplifyTables.Is(type) ? "tableName" : "TableName"])?.AsText()
+                ?? NameTable(id),
             ("AWS::AppSync::GraphQLApi", [_, "ApiId"]) => "local", // Amplify puts it into the names of its tables
             (TemplateTables.Stack, [var id, var output]) when output.Split('.', 2) is ["Outputs", var name]
                 && OpenNested(id) is { } nested => nested.Evaluate(nested.Template["Outputs"]?[name]?["Value"])?.Scalar,
             _ => null,
         };
     }
+
+    private string Import(string name, SeedNode use)
+        => settings.Find(name) ?? Assembly?.FindExport(name) ?? throw SeedSettings.Missing(name, use.At);
 
     /// <summary>A value that only AWS could resolve.</summary>
     private string Supplied(string name, SeedNode use)

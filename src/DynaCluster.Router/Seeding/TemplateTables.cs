@@ -105,7 +105,7 @@ internal sealed class TemplateTables(TemplateEvaluator evaluator, SeedSettings s
     {
         SeedNode table = evaluator.Evaluate(WithoutSkipped(properties)) ?? resource.NewObject();
         table = WithKeyList(table).With(
-            ("TableName", table["TableName"] ?? resource.NewText(id)),
+            ("TableName", table["TableName"] ?? resource.NewText(evaluator.NameTable(id))),
             (Indexes, NotEmpty(table[Indexes])),
             ("LocalSecondaryIndexes", NotEmpty(table["LocalSecondaryIndexes"])),
             ("StreamSpecification", StreamOf(table)));

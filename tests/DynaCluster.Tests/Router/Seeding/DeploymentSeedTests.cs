@@ -63,7 +63,7 @@ public sealed class DeploymentSeedTests : SeedFolder
     }
 
     [Theory]
-    [InlineData($"'Staged': {{{Simple}}}", "defines Staged too")]
+    [InlineData($"'A': {{{Simple}, 'Properties': {{'TableName': 'Staged'}}}}", "defines Staged too")]
     [InlineData("'Data': {'Type': 'AWS::CloudFormation::Stack', 'Properties': {'TemplateURL': 'x'}}", "not expanded")]
     [InlineData("'Copy': {'Type': 'Custom::DynamoDBReplica'}", "the type Custom::DynamoDBReplica")]
     [InlineData(
@@ -74,6 +74,37 @@ public sealed class DeploymentSeedTests : SeedFolder
         Assert.Equal("Staged", Assert.Single(ReadAssembly(resources)).Name);
         Assert.Contains(warning, Assert.Single(Warnings));
     }
+
+    [Fact]
+    public void Stacks_import_from_each_other_and_keep_their_tables_apart()
+    {
+        SeedTable[] tables = Read([.. ((IEnumerable<(string Name, string Text)>)
+        [
+            ("cdk.out", "{}"),
+            ("manifest.json", """
+                {'artifacts': {'A': {'type': 'aws:cloudformation:stack', 'properties': {'templateFile': 'a.json'}},
+                  'B': {'type': 'aws:cloudformation:stack', 'properties': {'templateFile': 'b.json'}}}}
+                """),
+            ("a.json", $$$$"""
+                {'Resources': {'Items': { {{{{Simple}}}} }, 'Log': { {{{{Simple}}}}, 'Properties': {'TableName':
+                  {'Fn::Join': ['.', [{'Ref': 'AWS::StackName'}, {'Fn::ImportValue': 'B:Name'}]]} } } } }
+                """),
+            ("b.json", $$$$"""
+                {'Resources': {'Items': { {{{{Simple}}}} } },
+                 'Outputs': {'Name': {'Value': {'Ref': 'Items'}, 'Export': {'Name': 'B:Name'} } } }
+                """),
+        ]).Select(static file => (file.Name, file.Text.Replace('\'', '"')))]);
+
+        Assert.Equal(["Items", "A.B-Items", "B-Items"], tables.Select(static one => one.Name));
+        Assert.Empty(Warnings);
+    }
+
+    [Fact]
+    public void A_Buffer_in_a_serverless_source_is_a_binary_value() => Assert.Contains(
+        "{'id':{'S':'e'},'b':{'B':'AQI='}}",
+        ItemsOf(ReadService("dynamodb", "true", """
+            {table: shop-users, sources: [a.json, b.json, empty.json, .fixtures/buffer.json]}
+            """)));
 
     [Fact]
     public void A_stack_that_includes_itself_is_an_error() => Assert.Contains(
@@ -99,6 +130,7 @@ public sealed class DeploymentSeedTests : SeedFolder
     [InlineData("true", "{table: shop-users, sources: [none.json]}", "none.json does not exist")]
     [InlineData("true", "{table: shop-users, sources: [items.js]}", "runs no program")]
     [InlineData("true", "{table: shop-users, sources: [.fixtures/bad.json]}", "No item of")]
+    [InlineData("true", "{table: shop-users, source: [a.json]}", "names no file")]
     [InlineData("true", "{table: other, sources: [a.json]}", "defines no table other")]
     [InlineData("true", "{table: '${ssm:/name}', sources: [a.json]}", "ssm:/name has no value")]
     public void Items_that_are_not_loaded_are_named(string start, string source, string warning)
@@ -121,6 +153,7 @@ public sealed class DeploymentSeedTests : SeedFolder
             resources: {Resources: {Users: { {{Simple}}, Properties: {TableName: '${self:service}-users'} } } }
             """),
         ("a.json", """[{"id": "a"}]"""), ("b.json", """[{"id":{"S":"b"}}]"""), ("empty.json", "[]"),
+        (".fixtures/buffer.json", """[{"id": "e", "b": {"type": "Buffer", "data": [1, 2]}}]"""),
         (".fixtures/c.json", """{"id": "c"}"""), (".fixtures/bad.json", """[{"id": "d"}, {"id": 1}]""")));
 
     private SeedTable[] ReadAssembly(string resources) => Read([.. ((IEnumerable<(string Name, string Text)>)
