@@ -18,6 +18,8 @@ internal sealed class BatchDelivery(
     /// <summary>Events are large objects, so their buffers are reused. There is at most one for each shard.</summary>
     private readonly ConcurrentQueue<ArrayBufferWriter<byte>> _buffers = new();
 
+    private volatile bool _hasWarned;
+
     public async Task DeliverAsync(StreamBatch batch, CancellationToken token)
     {
         ArrayBufferWriter<byte> payload = _buffers.TryDequeue(out ArrayBufferWriter<byte>? free) ? free : new();
@@ -43,6 +45,7 @@ internal sealed class BatchDelivery(
             HandlerResponse response = await handler.InvokeAsync(payload.WrittenMemory, token);
             (int succeeded, string? error) = response.Evaluate(
                 [.. records.Take(sent).Select(static record => record.SequenceNumber)], policy.ReportsItemFailures);
+            WarnOfIgnoredFailures(response);
             if (succeeded > 0)
             {
                 batch.MarkProcessed(records[succeeded - 1]);
@@ -74,6 +77,19 @@ internal sealed class BatchDelivery(
             {
                 await PauseAsync(pauses++, token);
             }
+        }
+    }
+
+    private void WarnOfIgnoredFailures(HandlerResponse response)
+    {
+        if (!policy.ReportsItemFailures && !_hasWarned && response.ListsFailures)
+        {
+            _hasWarned = true;
+            status.Report(
+                TriggerCounter.Errors,
+                "Warning: The handler returned batchItemFailures, but those records count as delivered. To retry them, "
+                + "add --report-batch-item-failures.",
+                amount: 0);
         }
     }
 

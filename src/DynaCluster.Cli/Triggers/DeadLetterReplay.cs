@@ -46,7 +46,10 @@ internal sealed class DeadLetterReplay(ITriggerHandler handler, bool reportsItem
         {
             HandlerResponse response = await handler.InvokeAsync(
                 Encoding.UTF8.GetBytes($$"""{"Records":[{{record.GetRawText()}}]}"""), token);
-            if (response.Evaluate([change.At("SequenceNumber").ToString()], reportsItemFailures).Error is not { } error)
+
+            // A dead letter may be the last copy of its record, so a listed failure counts even without the option.
+            bool isPartial = reportsItemFailures || response.ListsFailures;
+            if (response.Evaluate([change.At("SequenceNumber").ToString()], isPartial).Error is not { } error)
             {
                 return true;
             }

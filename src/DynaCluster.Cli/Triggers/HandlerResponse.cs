@@ -13,6 +13,10 @@ internal sealed record HandlerResponse(string? Error = null, bool IsUnavailable 
 
     public byte[] Body { get; init; } = [];
 
+    /// <summary>Whether the body names failed records, which count only in a partial batch response.</summary>
+    public bool ListsFailures => Body.AsSpan().IndexOf("itemIdentifier"u8) >= 0
+        && Parse(Body).At("batchItemFailures") is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() > 0;
+
     /// <summary>
     /// Lambda reports a function error with status 200 and the header X-Amz-Function-Error. Its runtime emulator sends
     /// status 200 with only an error object, or with plain text after a timeout.

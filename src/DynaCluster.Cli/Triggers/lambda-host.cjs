@@ -31,8 +31,17 @@ const streamifyResponse = (handler) => async (event, context) => {
 const encode = (result) => result instanceof Streamed ? result.text : JSON.stringify(result) ?? 'null'
 
 /**
- * Whether a handler's return value is its result. One that has only started its work may return a timer, a Boolean or
- * a list of requests, and a wrapper of a handler that calls back declares fewer parameters than it has.
+ * Whether a handler has no way to call back. Its length omits rest parameters and those with defaults.
+ * @type {(handler: Handler) => boolean}
+ */
+function takesOnlyEvent(handler) {
+  const source = Function.prototype.toString.call(handler)
+  return handler.length === 1 && /^[\w$\s]*(=>|\([^,()]*\))/.test(source) && !/\barguments\b|native code/.test(source)
+}
+
+/**
+ * Whether a handler is finished when it returns this value. One that has only started its work may return a timer, a
+ * Boolean or a list of requests, and one that calls back later may return anything.
  * @type {(handler: Handler, returned: unknown) => boolean}
  */
 function isResult(handler, returned) {
@@ -40,7 +49,7 @@ function isResult(handler, returned) {
   const object = Object(returned)
   const isData = returned === null || typeof returned === 'string'
     || [Object.prototype, null].includes(Object.getPrototypeOf(returned))
-  return 'batchItemFailures' in Object(object.toJSON?.() ?? object) || (isData && handler.length > 0)
+  return 'batchItemFailures' in Object(object.toJSON?.() ?? object) || (isData && takesOnlyEvent(handler))
 }
 
 /** @type {(status: 'ok' | 'error', text: string) => void} */

@@ -87,6 +87,10 @@ public sealed class LocalTriggerTests : IAsyncLifetime
     [InlineData("(event) => { setInterval(() => {}, 1000); return respond(event) }")]
     [InlineData("(event, ...rest) => void setTimeout(() => rest[1](null, respond(event)), 1500)")]
     [InlineData("(event, context) => event.Records.map(() => setTimeout(() => context.succeed(respond(event)), 50))")]
+    [InlineData("(event, ...rest) => { setTimeout(() => rest[1](null, respond(event)), 50); return null }")]
+    [InlineData("(event, context, done = () => {}) => { setTimeout(() => done(null, respond(event)), 50); return {} }")]
+    [InlineData("(event, context) => { setTimeout(() => context.succeed(respond(event)), 50); return 'started' }")]
+    [InlineData("function (event) { setTimeout(() => arguments[2](null, respond(event)), 50); return null }")]
     [InlineData("(event) => ({ then: (resolve) => resolve(respond(event)) })")]
     [InlineData("(event, context, callback) => setTimeout(() => callback(null, respond(event)), 50)")]
     [InlineData("(...all) => setTimeout(() => all[2](null, respond(all[0])), 50) && true")]
@@ -117,6 +121,18 @@ public sealed class LocalTriggerTests : IAsyncLifetime
                     seen.write("x")
                 return {result}
             """);
+
+    [Fact(Explicit = true)]
+    public async Task Failures_that_are_ignored_without_the_option_get_a_warning()
+    {
+        await File.WriteAllTextAsync(At("index.js"), """
+            exports.handler = async ({ Records: [{ dynamodb }] }) =>
+              ({ batchItemFailures: [{ itemIdentifier: dynamodb.SequenceNumber }] })
+            """, Token);
+        using DynaProcess trigger = Start("trigger users --handler index.handler");
+        await PutAndWaitAsync("a");
+        Assert.Contains("add --report-batch-item-failures", trigger.Errors);
+    }
 
     [Fact(Explicit = true)]
     public async Task The_retention_of_a_stream_is_shown_and_set()
