@@ -4,6 +4,7 @@ using DynaCluster.Cli.Lab;
 using DynaCluster.Cli.Moving;
 using DynaCluster.Client;
 using DynaCluster.Client.Admin;
+using DynaCluster.Client.Errors;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
@@ -101,7 +102,23 @@ internal sealed partial class ClusterConnector
         return new DynaClient(OptionsOf(parsed));
     }
 
-    /// <summary>The same for long work: it says at once if nobody is there, and later waits out a restart.</summary>
+    /// <summary>Runs work with a client, and explains its failure.</summary>
+    public async Task<int> RunAsync(ParseResult parsed, Func<DynaClient, Task> work, CancellationToken token)
+    {
+        await using DynaClient client = await ConnectAsync(parsed, token);
+        try
+        {
+            await work(client);
+            return CliExitCodes.Done;
+        }
+        catch (DynaException failure)
+        {
+            await ReachAsync(parsed, token); // if no node responds, this says why
+            throw new CliException(failure.Message, failure);
+        }
+    }
+
+    /// <summary>A client for long work: it says at once if nobody is there, and later waits out a restart.</summary>
     /// <param name="retriesThrottled">False if the caller handles throttling itself.</param>
     public async Task<DynaClient> ConnectPatientlyAsync(
         ParseResult parsed, CancellationToken token, bool retriesThrottled = true)

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Globalization;
 using DynaCluster.Cli.Triggers;
 using DynaCluster.Client;
-using DynaCluster.Client.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using Google.Protobuf;
@@ -35,22 +34,14 @@ internal static class StreamCommands
             table, hours,
         };
         connector.AddTo(command);
-        command.SetAction(async (parsed, token) =>
-        {
-            await using DynaClient client = await connector.ConnectAsync(parsed, token);
-            try
+        command.SetAction((parsed, token) => connector.RunAsync(
+            parsed,
+            async client =>
             {
                 TableDescription found = await client.DescribeTableAsync(parsed.GetValue(table)!, token); // required
                 await SetRetentionAsync(context, client, found, parsed.GetValue(hours), token);
-            }
-            catch (DynaException failure)
-            {
-                await connector.ReachAsync(parsed, token); // if no node responds, this says why
-                throw new CliException(failure.Message, failure);
-            }
-
-            return CliExitCodes.Done;
-        });
+            },
+            token));
         return command;
     }
 
@@ -66,8 +57,10 @@ internal static class StreamCommands
 
         int current = hours ?? (int?)before
             ?? throw new CliException("Showing the retention needs the permission dynamodb:ListTagsOfResource.");
-        context.WriteLine($"The retention of the streams of {table.TableName} is {current} hours."
+        context.WriteLine(
+            $"The retention setting of {table.TableName} in {table.TableArn.Split(':')[3]} is {current} hours."
             + (hours < before ? " The former period applies for another 24 hours." : "")
+            + (table.Replicas.Count > 0 ? " Each other region has its own setting." : "")
             + (table.LatestStreamArn.Length == 0 ? " The table has no stream yet." : ""));
     }
 
@@ -87,25 +80,17 @@ internal static class StreamCommands
             table, all,
         };
         connector.AddTo(command);
-        command.SetAction(async (parsed, token) =>
-        {
-            await using DynaClient client = await connector.ConnectAsync(parsed, token);
-            try
+        command.SetAction((parsed, token) => connector.RunAsync(
+            parsed,
+            async client =>
             {
                 await foreach (StreamRecord record in client.TailAsync(
                     parsed.GetValue(table)!, parsed.GetValue(all), token)) // required
                 {
                     context.WriteLine(LineOf(record));
                 }
-            }
-            catch (DynaException failure)
-            {
-                await connector.ReachAsync(parsed, token); // if no node responds, this says why
-                throw new CliException(failure.Message, failure);
-            }
-
-            return CliExitCodes.Done;
-        });
+            },
+            token));
         return command;
     }
 

@@ -179,7 +179,7 @@ internal static partial class NodeEvents
 
     [LoggerMessage(EventName = "StreamTrimmedEarly", Level = LogLevel.Warning,
         Message = "The stream of table {Table} keeps only 24 hours of records in group {Group}, because disk space is "
-            + "low. Consumers that are further behind lose changes. Add disk space, or shorten the retention")]
+            + "low. Consumers that are further behind lose changes. Add disk space, or delete data")]
     public static partial void StreamTrimmedEarly(this ILogger logger, string table, uint group);
 
     [LoggerMessage(EventName = "KinesisUnavailable", Level = LogLevel.Warning,
