@@ -58,9 +58,12 @@ internal sealed partial class HostTrio
         await FillAsync(table, LargeRows);
         foreach (int node in others)
         {
-            // A log is truncated only after its state has been flushed, which takes a while on a busy machine.
+            // A log is truncated by the first entry after a flush, and on a busy machine the flush outlasts the rows.
             await UntilAsync($"node {node} to truncate its log", async () =>
-                await TryControlAsync(node, $"log-start {Group}") is not ("" or "0"));
+            {
+                await FillAsync(table, rows: 1);
+                return await TryControlAsync(node, $"log-start {Group}") is not ("" or "0");
+            });
         }
     }
 
