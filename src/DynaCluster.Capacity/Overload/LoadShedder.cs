@@ -31,10 +31,17 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
     /// <summary>A delay in which fewer requests were started is no backlog of requests, but for example a collection
     /// or a compilation.</summary>
     private const int BacklogRequests = 128;
+
+    /// <summary>A backlog that ends within so many requests is a burst, for example of clients that connect at once.
+    /// Serving it takes less time than their retries would.</summary>
+    private const int BurstRequests = 1024;
     private const int LargeReadsOverloaded = 16;
     private const double OpenMin = 0.05;
 
     private readonly Dictionary<TableMeter, Share> _shares = [];
+
+    /// <summary>The requests that have been started from the queues since the delay began.</summary>
+    private long _delayedRequests;
 
     /// <summary>Whether a table is being throttled for a part of the time.</summary>
     public bool IsShedding { get; private set; }
@@ -43,10 +50,12 @@ internal sealed class LoadShedder(TableMeters meters, Func<bool> isAlone)
     {
         Share[] active = [.. meters.All.Select(meter => Measure(meter, sample))
             .Where(static share => share.Requests > 0 || share.Load > 0)];
-        double backlog =
-            (active.Sum(static share => share.Requests) - sample.InlineRequests) * (sample.DelayMin / sample.Duration);
+        long queued = Math.Max(0, active.Sum(static share => share.Requests) - sample.InlineRequests);
+        double backlog = queued * (sample.DelayMin / sample.Duration);
+        bool isDelayed = IsShedding || (sample.DelayMin > Calm && sample.Processors >= BusyProcessors);
+        _delayedRequests = isDelayed ? _delayedRequests + queued : 0;
         bool isOverloaded = sample.Processors >= BusyProcessors && (active.Length > 1 || !isAlone())
-            && ((sample.DelayMin > Overloaded && backlog >= BacklogRequests)
+            && ((sample.DelayMin > Overloaded && backlog >= BacklogRequests && _delayedRequests > BurstRequests)
                 || sample.LargeReads >= LargeReadsOverloaded);
         if (isOverloaded)
         {

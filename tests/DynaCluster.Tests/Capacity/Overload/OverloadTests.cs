@@ -77,6 +77,20 @@ public sealed class OverloadTests
     }
 
     [Fact]
+    public void HazardK14_a_burst_is_served_and_only_a_backlog_that_lasts_is_throttled()
+    {
+        (TableMeter table, _isAlone) = (Table("burst", 0), false);
+        LoadSample slow = s_overloaded with { DelayMin = 5 * s_tenth, DelayMax = 5 * s_tenth };
+        for (int burst = 0; burst < 10; burst++)
+        {
+            Assert.Equal([1], Run(4, slow, (table, 50)));
+            Assert.Equal([1], Run(1, s_calm, (table, 1)));
+        }
+
+        Assert.InRange(Run(25, slow, (table, 50))[0], 0, 0.9);
+    }
+
+    [Fact]
     public void HazardK05_K16_only_the_reads_and_writes_of_clients_are_shed()
     {
         TableMeter table = Table("shed", 0);
