@@ -85,11 +85,9 @@ internal sealed class BatchDelivery(
         if (!policy.ReportsItemFailures && !_hasWarned && response.ListsFailures)
         {
             _hasWarned = true;
-            status.Report(
-                TriggerCounter.Errors,
-                "Warning: The handler returned batchItemFailures, but those records count as delivered. To retry them, "
-                + "add --report-batch-item-failures.",
-                amount: 0);
+            status.Warn(
+                "The handler returned batchItemFailures, but those records count as delivered. To retry them, add "
+                + "--report-batch-item-failures.");
         }
     }
 

@@ -58,6 +58,9 @@ internal sealed class TriggerStatus(ProgressLine progress)
         }
     }
 
+    /// <summary>For what is said only once, and so must not give way to another message.</summary>
+    public void Warn(string message) => progress.Say("Warning: " + message);
+
     public void SetPending(string shard, StreamRecord oldest) => _pendingSince[shard] = oldest.CreationSeconds;
 
     /// <summary>Keeps the age for a moment, so that a shard with a backlog does not show 0 between batches.</summary>

@@ -135,6 +135,25 @@ public sealed class LocalTriggerTests : IAsyncLifetime
     }
 
     [Fact(Explicit = true)]
+    public async Task A_replay_keeps_a_dead_letter_whose_failure_is_listed_without_the_option()
+    {
+        await File.WriteAllTextAsync(At("index.js"), """
+            exports.listing = async ({ Records: [{ dynamodb }] }) =>
+              ({ batchItemFailures: [{ itemIdentifier: dynamodb.SequenceNumber }] })
+            exports.handler = async ({ Records }) => require('fs').appendFileSync('seen', Records[0].dynamodb.Keys.id.S)
+            """, Token);
+        using (Start("trigger users --exec false --max-retries 0 --dead-letter-file letters"))
+        {
+            await PutAndWaitAsync("a");
+        }
+
+        const string Replay = "trigger users --dead-letter-file letters --replay --handler index.";
+        Assert.Contains("listed in batchItemFailures", await RunAsync(Replay + "listing", 1));
+        await RunAsync(Replay + "handler", 0);
+        Assert.Equal("a", Seen);
+    }
+
+    [Fact(Explicit = true)]
     public async Task The_retention_of_a_stream_is_shown_and_set()
     {
         Assert.Contains("is 24 hours.", await RunAsync("stream retention users", 0));
