@@ -1,7 +1,6 @@
 using System.CommandLine;
 using DynaCluster.Cli.Views;
 using DynaCluster.Client;
-using DynaCluster.Client.Errors;
 using DynaCluster.Protocol.Api;
 
 namespace DynaCluster.Cli.Commands;
@@ -40,12 +39,11 @@ internal static class QueryCommand
         connector.AddTo(command);
         command.SetAction(async (parsed, token) =>
         {
-            await using DynaClient client = await connector.ConnectAsync(parsed, token);
             IAsyncEnumerable<string> statements = parsed.GetValue(statement) is { } one
                 ? new[] { one }.ToAsyncEnumerable()
                 : StatementText.ReadAsync(Console.In, token);
             int code = CliExitCodes.Done;
-            try
+            async Task RunAllAsync(DynaClient client)
             {
                 await foreach (string text in statements)
                 {
@@ -67,12 +65,8 @@ internal static class QueryCommand
                     }
                 }
             }
-            catch (DynaException failure)
-            {
-                await connector.ReachAsync(parsed, token); // if no node responds, this says why
-                throw new CliException(failure.Message, failure);
-            }
 
+            await connector.RunAsync(parsed, RunAllAsync, token);
             return code;
         });
         return command;
