@@ -228,6 +228,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             new JournalMarkerTask(replica.Core, parts.Groups.Journal, () => parts.IsDiskLow(replica.Log.Members)),
             new SplitCleaner(replica.Core, cluster),
             new SpaceReclaimer(replica.Core, parts.FlushScheduler, _reclaiming),
+            new DeletionReclaimer(replica.Core, parts, _reclaiming),
             new KinesisDelivery(replica.Core, new KinesisParts(
                 parts.Groups.Kinesis, settings.Region, () => parts.IsDiskLow(replica.Log.Members), NextRandom)
             {
@@ -402,6 +403,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
         Observe(MetricList.OldestLock, replica => replica.Sequencer.Locks?.AgeOfOldest(parts.Time).TotalSeconds ?? 0);
         Observe(MetricList.CompactionDebt, static replica => DebtOf(replica).Bytes);
         Observe(MetricList.WritePressure, static replica => DebtOf(replica).Pressure);
+        Observe(StorageMetricList.SkippedTombstones, static replica => replica.State.SkippedTombstones);
         Observe(MetricList.GroupSize, static replica => replica.MeasureLoad()?.Bytes ?? 0);
         Observe(MetricList.GroupBusy, static replica => replica.MeasureLoad()?.Busy ?? 0);
         Metrics.Meter.Observe(VectorMetricList.CodeCache, () => parts.VectorMemory.UsedBytes);

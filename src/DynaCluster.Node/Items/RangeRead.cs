@@ -103,7 +103,8 @@ internal sealed class RangeRead
         var use = CursorUse.ForPage(
             _request.Limit, isScan && !isFirstPiece ? bytesMax : Math.Min(bytesMax, QueryReadaheadBytes), isScan);
         ReadPool.NoteResultSize(use.ExpectedBytes); // the readahead takes that much for each file
-        using IStorageCursor cursor = _state.OpenCursor(family, low, high, _request.Reverse, use);
+        using IStorageCursor cursor =
+            _state.OpenCursor(family, low, high, _request.Reverse, use with { SkipsGaps = !low.IsEmpty });
         while (cursor.MoveNext())
         {
             MapView item = new(isTable ? ItemHeader.ItemOf(cursor.Value) : cursor.Value);

@@ -18,6 +18,9 @@ public sealed record FlushLimits
     /// </summary>
     public TimeSpan ScarceAgeMax { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>Replaces <see cref="AgeMax"/> for a state with many deletions.</summary>
+    public TimeSpan DeletionAgeMax { get; init; } = TimeSpan.FromMinutes(1);
+
     /// <summary>How often sizes and ages are checked.</summary>
     public TimeSpan Interval { get; init; } = TimeSpan.FromMilliseconds(200);
 }

@@ -28,6 +28,9 @@ public sealed class CachedReads : IDisposable
     /// <summary>The open scope of this thread; null if reads may wait for the disk.</summary>
     internal static CachedReads? Current => s_threadScope is { _isOpen: true } open ? open : null;
 
+    /// <summary>Whether this thread is in a scope whose results must be discarded.</summary>
+    internal static bool IsDiscarded => Current is { HasMissed: true };
+
     /// <param name="throws">The first miss throws <see cref="CacheMissException"/>, for callers that must not continue
     /// with a wrong value.</param>
     public static CachedReads Begin(bool throws = false)

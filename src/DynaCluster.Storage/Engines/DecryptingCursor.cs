@@ -4,7 +4,7 @@ using DynaCluster.Model.Encryption;
 namespace DynaCluster.Storage.Engines;
 
 /// <summary>A cursor of an encrypted store. It decrypts a key or a value when it is first read.</summary>
-internal sealed class DecryptingCursor(RocksCursor stored, StoreCipher cipher) : IStorageCursor
+internal sealed class DecryptingCursor(IStorageCursor stored, StoreCipher cipher) : IStorageCursor
 {
     private const int NotDecrypted = -1;
 

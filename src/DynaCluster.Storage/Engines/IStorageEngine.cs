@@ -59,6 +59,23 @@ public interface IStorageEngine : IDisposable
     /// <summary>Bytes written and not flushed yet.</summary>
     long UnflushedBytes { get; }
 
+    /// <summary>Whether a flush would let compactions free a noticeable part of the store.</summary>
+    bool HasManyDeletions => false;
+
+    /// <summary>The tombstones that cursors with <see cref="CursorUse.SkipsGaps"/> have passed since the store was
+    /// opened, without the short runs that they pass in the cache.</summary>
+    long SkippedTombstones => 0;
+
+    /// <summary>Called on any thread when <see cref="Reclaim"/> may have work.</summary>
+    Action? ReclaimDue { get => null; set => _ = value; }
+
+    /// <summary>Compacts deleted ranges, and tombstones that slow reads down, if that is worthwhile. It blocks, and
+    /// calls must not overlap.</summary>
+    /// <param name="closing">Cancels this compaction and all later ones.</param>
+    void Reclaim(CancellationToken closing)
+    {
+    }
+
     /// <summary>How far flushes and compactions are behind.</summary>
     CompactionDebt MeasureDebt();
 
@@ -107,6 +124,12 @@ public interface IStorageCursor : IDisposable
 public readonly record struct CursorUse(int ExpectedBytes, bool IsScan)
 {
     private const long TypicalRecordBytes = 1024;
+
+    /// <summary>
+    /// The cursor may seek over ranges that earlier cursors found empty. It needs both bounds, in the family of items
+    /// or of indexes, and must stay on one thread. Digests, checks and backups read the store without this help.
+    /// </summary>
+    public bool SkipsGaps { get; init; }
 
     public static CursorUse LongScan => new(int.MaxValue, IsScan: true);
 

@@ -1,4 +1,5 @@
 using DynaCluster.Model.Encryption;
+using DynaCluster.Storage.Engines.Gaps;
 
 namespace DynaCluster.Storage.Engines;
 
@@ -8,6 +9,13 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
     private readonly List<DeletedRange> _deletedRanges = [];
 
     public RocksEngine Engine => engine;
+
+    public PutKeys ItemKeys { get; } = new();
+
+    public PutKeys IndexKeys { get; } = new();
+
+    /// <summary>The number of items and index entries that the batch deletes one by one.</summary>
+    public int Deletions { get; private set; }
 
     /// <summary>The native batch; 0 after disposal.</summary>
     public nint Handle { get; private set; } = RocksNative.rocksdb_writebatch_create();
@@ -26,6 +34,7 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
     private protected override void AddPut(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
         ObjectDisposedException.ThrowIf(Handle == 0, this);
+        KeysOf(family)?.Add(key);
         if (engine.Cipher is not { } cipher)
         {
             AddStored(family, key, value);
@@ -37,6 +46,9 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
         cipher.EncryptValue(storedKey, value, stored.Content);
         AddStored(family, storedKey, stored.Content);
     }
+
+    private PutKeys? KeysOf(ColumnFamily family)
+        => family == ColumnFamily.Items ? ItemKeys : family == ColumnFamily.LocalIndex ? IndexKeys : null;
 
     private void AddStored(ColumnFamily family, ReadOnlySpan<byte> key, ReadOnlySpan<byte> value)
     {
@@ -50,6 +62,7 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
     private protected override void AddDelete(ColumnFamily family, ReadOnlySpan<byte> key)
     {
         ObjectDisposedException.ThrowIf(Handle == 0, this);
+        Deletions += KeysOf(family) is null ? 0 : 1;
         key = StoreCipher.Stored(engine.Cipher, family, key);
         fixed (byte* bytes = key)
         {
@@ -75,5 +88,8 @@ internal sealed unsafe class RocksBatch(RocksEngine engine) : StorageBatch
     {
         RocksNative.rocksdb_writebatch_clear(Handle);
         _deletedRanges.Clear();
+        ItemKeys.Clear();
+        IndexKeys.Clear();
+        Deletions = 0;
     }
 }

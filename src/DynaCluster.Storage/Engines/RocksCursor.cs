@@ -3,6 +3,9 @@ using DynaCluster.Model;
 
 namespace DynaCluster.Storage.Engines;
 
+/// <param name="Snapshot">0 to read the newest state.</param>
+internal readonly record struct CursorMode(bool IsReverse, CursorUse Use, nint Snapshot = 0);
+
 /// <summary>A RocksDB iterator and the native memory for its bounds, which the iterator points to.</summary>
 internal sealed unsafe class RocksCursor : IStorageCursor
 {
@@ -10,6 +13,9 @@ internal sealed unsafe class RocksCursor : IStorageCursor
 
     /// <summary>A cursor that reads less than this needs one or two blocks from each file.</summary>
     private const int ReadaheadBytesMin = 16 * 1024;
+
+    /// <summary>One step on the cache passes at most this many dead entries. More count as a miss.</summary>
+    private const ulong CachedSkipsMax = 128;
 
     private readonly RocksEngine _engine;
     private readonly CachedReads? _cached = CachedReads.Current;
@@ -21,9 +27,9 @@ internal sealed unsafe class RocksCursor : IStorageCursor
     private bool _ended;
 
     public RocksCursor(
-        RocksEngine engine, ColumnFamily family, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high,
-        (bool IsReverse, CursorUse Use) mode)
+        RocksEngine engine, ColumnFamily family, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, CursorMode mode)
     {
+        engine.CursorOpened();
         _engine = engine;
         _reverse = mode.IsReverse;
         low = low.IsEmpty ? low : StoreCipher.Stored(engine.Cipher, family, low);
@@ -43,9 +49,17 @@ internal sealed unsafe class RocksCursor : IStorageCursor
                 _options, _bounds + low.Length, (nuint)high.Length);
         }
 
+        if (mode.Snapshot != 0)
+        {
+            RocksNative.rocksdb_readoptions_set_snapshot(_options, mode.Snapshot);
+        }
+
         SetUse(mode.Use);
         _iterator = RocksNative.rocksdb_create_iterator_cf(engine.Handle, _options, engine.Family(family));
     }
+
+    /// <summary>The cursor has ended before the end of its range, because it may read only the cache.</summary>
+    public bool HasMissed { get; private set; }
 
     public ReadOnlySpan<byte> Key
     {
@@ -104,6 +118,7 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         }
         else if (_engine.IsIncomplete(error))
         {
+            HasMissed = true;
             _cached.Miss();
         }
 
@@ -131,6 +146,11 @@ internal sealed unsafe class RocksCursor : IStorageCursor
         if (_cached is not null)
         {
             RocksNative.rocksdb_readoptions_set_read_tier(_options, RocksNative.CacheTier);
+            if (use.SkipsGaps)
+            {
+                RocksNative.rocksdb_readoptions_set_max_skippable_internal_keys(_options, CachedSkipsMax);
+            }
+
             return;
         }
 

@@ -3,6 +3,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Encryption;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Files;
+using DynaCluster.Storage.Engines.Gaps;
 using DynaCluster.Storage.Folders;
 
 namespace DynaCluster.Storage.Engines;
@@ -24,8 +25,12 @@ public sealed unsafe class RocksEngine : IStorageEngine
     private readonly nint _flushedReadOptions;
     private readonly nint _writeOptions;
     private readonly nint _flushOptions;
-    private readonly DeletedRanges _deletedRanges;
+    private readonly RangeCompactions _compactions;
+    private readonly GapMap _itemGaps;
+    private readonly GapMap _indexGaps;
     private long _unflushedBytes;
+    private long _unflushedDeletions;
+    private long _flushedKeys;
     private int _openCursors;
     private volatile bool _disposed;
 
@@ -49,12 +54,30 @@ public sealed unsafe class RocksEngine : IStorageEngine
         RocksNative.rocksdb_writeoptions_disable_WAL(_writeOptions, 1);
         _flushOptions = RocksNative.rocksdb_flushoptions_create();
         RocksNative.rocksdb_flushoptions_set_wait(_flushOptions, 1);
-        _deletedRanges = new DeletedRanges(this, resources.BaseLevelBytes);
+        _compactions = new RangeCompactions(this);
+        Reclamation = new Reclamation(this, _compactions, resources.BaseLevelBytes);
+        (_itemGaps, _indexGaps) = (new GapMap(this), new GapMap(this));
+        _flushedKeys = EstimateKeys();
     }
 
     public Action<StoreException>? Failing { get; set; }
 
+    public Action? ReclaimDue
+    {
+        get;
+        set
+        {
+            field = value;
+            Reclamation.NoteFlushed(0); // a flush may have left work already
+        }
+    }
+
     public long UnflushedBytes => Interlocked.Read(ref _unflushedBytes);
+
+    public bool HasManyDeletions
+        => RocksTuning.AreManyDeletions(Interlocked.Read(ref _unflushedDeletions), Interlocked.Read(ref _flushedKeys));
+
+    public long SkippedTombstones => Reclamation.SkippedTotal;
 
     public uint KeyGeneration => Cipher?.Key.Generation ?? 0;
 
@@ -64,6 +87,8 @@ public sealed unsafe class RocksEngine : IStorageEngine
     internal nint Handle { get; }
 
     internal RocksResources Resources { get; }
+
+    internal Reclamation Reclamation { get; }
 
     /// <summary>Opens a group's directory, or creates it if it does not exist.</summary>
     /// <param name="compacts">False for a store that is closed again at once. Closing waits for the threads of running
@@ -157,13 +182,18 @@ public sealed unsafe class RocksEngine : IStorageEngine
     }
 
     public long EstimateBytes(ColumnFamily family, byte[] low, byte[] high)
-        => _deletedRanges.SizeOf(new DeletedRange(family, low, high));
+        => _compactions.SizeOf(new DeletedRange(family, low, high));
 
     public void Compact(ColumnFamily family, CancellationToken closing)
     {
-        using CancellationTokenRegistration cancellation =
-            closing.Register(() => RocksNative.rocksdb_disable_manual_compaction(Handle));
-        _deletedRanges.Compact(family);
+        using CancellationTokenRegistration cancellation = closing.Register(EndCompactions);
+        _compactions.Compact(family);
+    }
+
+    public void Reclaim(CancellationToken closing)
+    {
+        using CancellationTokenRegistration cancellation = closing.Register(EndCompactions);
+        Reclamation.Run();
     }
 
     public StorageBatch CreateBatch() => new RocksBatch(this);
@@ -174,12 +204,17 @@ public sealed unsafe class RocksEngine : IStorageEngine
         Invariant.That(rocksBatch.Engine == this);
         ObjectDisposedException.ThrowIf(_disposed, this);
         nint error = 0;
+        _itemGaps.BeginWrite(rocksBatch.ItemKeys);
+        _indexGaps.BeginWrite(rocksBatch.IndexKeys);
         RocksNative.rocksdb_write(Handle, _writeOptions, rocksBatch.Handle, &error);
+        _itemGaps.EndWrite();
+        _indexGaps.EndWrite();
         Check(error);
         Interlocked.Add(ref _unflushedBytes, batch.Bytes);
+        Interlocked.Add(ref _unflushedDeletions, rocksBatch.Deletions);
         foreach (DeletedRange range in batch.DefersCompaction ? [] : rocksBatch.DeletedRanges)
         {
-            _deletedRanges.Add(range);
+            Reclamation.NoteWritten(range);
         }
     }
 
@@ -187,8 +222,13 @@ public sealed unsafe class RocksEngine : IStorageEngine
         ColumnFamily family, ReadOnlySpan<byte> low, ReadOnlySpan<byte> high, bool reverse, CursorUse use = default)
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        Interlocked.Increment(ref _openCursors);
-        RocksCursor cursor = new(this, family, low, high, (reverse, use));
+        Invariant.That(!use.SkipsGaps || !(low.IsEmpty || high.IsEmpty));
+
+        // On the cache, a range without gaps needs no view: many tombstones end the cursor, and the read is repeated.
+        IStorageCursor cursor =
+            use.SkipsGaps && GapsOf(family).Open(low, high, reverse, CachedReads.Current is not null) is { } view
+                ? new GapCursor(this, family, view, new CursorMode(reverse, use))
+                : new RocksCursor(this, family, low, high, new CursorMode(reverse, use));
         return Cipher is null ? cursor : new DecryptingCursor(cursor, Cipher);
     }
 
@@ -212,8 +252,8 @@ public sealed unsafe class RocksEngine : IStorageEngine
     public void Flush()
     {
         ObjectDisposedException.ThrowIf(_disposed, this);
-        long bytes = UnflushedBytes;
-        int deletedRanges = _deletedRanges.Written;
+        (long bytes, long deletions) = (UnflushedBytes, Interlocked.Read(ref _unflushedDeletions));
+        int deletedRanges = Reclamation.Written;
         nint error = 0;
         fixed (nint* families = _families)
         {
@@ -222,7 +262,9 @@ public sealed unsafe class RocksEngine : IStorageEngine
 
         Check(error);
         Interlocked.Add(ref _unflushedBytes, -bytes);
-        _deletedRanges.Reclaim(deletedRanges);
+        Interlocked.Add(ref _unflushedDeletions, -deletions);
+        Interlocked.Exchange(ref _flushedKeys, EstimateKeys());
+        Reclamation.NoteFlushed(deletedRanges);
     }
 
     public void Verify(Action<int> pace)
@@ -277,7 +319,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
         RocksNative.rocksdb_readoptions_destroy(_flushedReadOptions);
         RocksNative.rocksdb_writeoptions_destroy(_writeOptions);
         RocksNative.rocksdb_flushoptions_destroy(_flushOptions);
-        _deletedRanges.Dispose();
+        _compactions.Dispose();
         _store.Dispose();
         Cipher?.Dispose();
     }
@@ -313,6 +355,14 @@ public sealed unsafe class RocksEngine : IStorageEngine
         Check(isIncomplete ? 0 : error);
         return isIncomplete;
     }
+
+    internal GapMap GapsOf(ColumnFamily family)
+    {
+        Invariant.That(family is ColumnFamily.Items or ColumnFamily.LocalIndex);
+        return family == ColumnFamily.Items ? _itemGaps : _indexGaps;
+    }
+
+    internal void CursorOpened() => Interlocked.Increment(ref _openCursors);
 
     internal void CursorClosed() => Interlocked.Decrement(ref _openCursors);
 
@@ -359,6 +409,11 @@ public sealed unsafe class RocksEngine : IStorageEngine
             };
         }
     }
+
+    private long EstimateKeys() => Property(ColumnFamily.Items, "rocksdb.estimate-num-keys")
+        + Property(ColumnFamily.LocalIndex, "rocksdb.estimate-num-keys");
+
+    private void EndCompactions() => RocksNative.rocksdb_disable_manual_compaction(Handle);
 
     private byte[]? Copy(ReadOnlySpan<byte> storedKey, nint pinned)
     {

@@ -204,6 +204,12 @@ internal static unsafe partial class RocksNative
     [LibraryImport(Library)]
     public static partial void rocksdb_readoptions_set_read_tier(nint options, int value);
 
+    [LibraryImport(Library)]
+    public static partial void rocksdb_readoptions_set_snapshot(nint options, nint snapshot);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_readoptions_set_max_skippable_internal_keys(nint options, ulong value);
+
     /// <summary>The bound's bytes must live as long as the options do. The same applies to the upper bound.</summary>
     [LibraryImport(Library)]
     public static partial void rocksdb_readoptions_set_iterate_lower_bound(nint options, byte* key, nuint length);
@@ -237,4 +243,7 @@ internal static unsafe partial class RocksNative
 
     [LibraryImport(Library)]
     public static partial void rocksdb_compactoptions_set_exclusive_manual_compaction(nint options, byte value);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_compactoptions_set_bottommost_level_compaction(nint options, byte value);
 }

@@ -22,6 +22,12 @@ internal static unsafe partial class RocksNative
     /// <summary>The read tier that uses only what is flushed.</summary>
     public const int PersistedTier = 2;
 
+    public const int PerfDisabled = 1;
+    public const int PerfCounts = 2;
+
+    /// <summary>The performance counter of the tombstones that this thread's iterators have passed.</summary>
+    public const int SkippedDeletes = 11;
+
     /// <summary>Throws the error that a function returned in its last argument; 0 means no error.</summary>
     /// <exception cref="RocksException">The message is RocksDB's own.</exception>
     public static void Check(nint error)
@@ -141,6 +147,24 @@ internal static unsafe partial class RocksNative
 
     [LibraryImport(Library)]
     public static partial void rocksdb_checkpoint_object_destroy(nint checkpoint);
+
+    [LibraryImport(Library)]
+    public static partial nint rocksdb_create_snapshot(nint store);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_release_snapshot(nint store, nint snapshot);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_set_perf_level(int level);
+
+    [LibraryImport(Library)]
+    public static partial nint rocksdb_perfcontext_create();
+
+    [LibraryImport(Library), SuppressGCTransition]
+    public static partial ulong rocksdb_perfcontext_metric(nint context, int metric);
+
+    [LibraryImport(Library)]
+    public static partial void rocksdb_perfcontext_destroy(nint context);
 
     [LibraryImport(Library)]
     public static partial nint rocksdb_create_iterator_cf(nint store, nint options, nint family);

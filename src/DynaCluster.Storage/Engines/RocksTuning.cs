@@ -47,8 +47,14 @@ internal static class RocksTuning
     private const double DebtBytesBeforePressure = 8L << 30;
     private const double DebtBytesAtFullPressure = 48L << 30;
 
-    /// <summary>A file in which this fraction of the entries are deletions is compacted immediately.</summary>
+    /// <summary>A file is compacted immediately if this fraction of its entries are deletions, or of any window of
+    /// consecutive entries. The window finds one table's deletions among the puts of others.</summary>
     private const double DeletionRatioBeforeCompaction = 0.75;
+    private const int DeletionWindow = 1024;
+    private const int DeletionsInWindow = (int)(DeletionRatioBeforeCompaction * DeletionWindow);
+
+    /// <summary>Deleting one in this many keys of a store justifies an early flush.</summary>
+    private const int KeysPerDeletionMax = 50;
 
     /// <summary>
     /// RocksDB keeps evicting a deleted file's blocks from the cache as long as about one in this many lookups finds a
@@ -120,10 +126,10 @@ internal static class RocksTuning
         rocksdb_options_set_max_compaction_bytes(options, (ulong)resources.CompactionBytesMax);
 
         // Otherwise the space of deleted items is reclaimed only after enough other items have been written.
-        if (family == ColumnFamily.Items)
+        if (family != ColumnFamily.Changes) // it has only range deletions
         {
             rocksdb_options_add_compact_on_deletion_collector_factory_del_ratio(
-                options, 0, 0, DeletionRatioBeforeCompaction);
+                options, DeletionWindow, DeletionsInWindow, DeletionRatioBeforeCompaction);
         }
 
         return options;
@@ -145,6 +151,9 @@ internal static class RocksTuning
 
         return options;
     }
+
+    public static bool AreManyDeletions(long deletions, long keys)
+        => deletions >= Math.Max(DeletionsInWindow, keys / KeysPerDeletionMax);
 
     /// <inheritdoc cref="CompactionDebt.Pressure"/>
     public static double PressureOf(long level0Files, long unflushedBuffers, long debtBytes)

@@ -4,9 +4,9 @@ using DynaCluster.Storage.Disks;
 namespace DynaCluster.Storage.Partitions;
 
 /// <summary>
-/// Flushes the states of a node's groups in the background, one at a time, in this priority: a requested flush, the
-/// oldest state past the age limit, then the largest if a size limit is reached. The owner starts the flusher;
-/// disposing stops and awaits it.
+/// Flushes the states of a node's groups in the background, one at a time, in this priority: a requested flush or one
+/// that frees many deleted keys, the oldest state past the age limit, then the largest if a size limit is reached. The
+/// owner starts the flusher; disposing stops and awaits it.
 /// </summary>
 public sealed class Flusher : IAsyncDisposable
 {
@@ -85,7 +85,7 @@ public sealed class Flusher : IAsyncDisposable
             PartitionState? oldest = null;
             foreach (PartitionState state in _states.Where(static one => !one.HasStopped))
             {
-                if (state.FlushRequested)
+                if (state.FlushRequested || (state.HasManyDeletions && state.UnflushedAge >= _limits.DeletionAgeMax))
                 {
                     return state;
                 }

@@ -117,6 +117,18 @@ public sealed partial class PartitionState : IDisposable
     /// <inheritdoc cref="IStorageEngine.Compact"/>
     public void Compact(ColumnFamily family, CancellationToken closing) => _engine.Compact(family, closing);
 
+    /// <inheritdoc cref="IStorageEngine.HasManyDeletions"/>
+    public bool HasManyDeletions => _engine.HasManyDeletions;
+
+    /// <inheritdoc cref="IStorageEngine.SkippedTombstones"/>
+    public long SkippedTombstones => _engine.SkippedTombstones;
+
+    /// <inheritdoc cref="IStorageEngine.ReclaimDue"/>
+    public Action? ReclaimDue { get => _engine.ReclaimDue; set => _engine.ReclaimDue = value; }
+
+    /// <inheritdoc cref="IStorageEngine.Reclaim"/>
+    public void Reclaim(CancellationToken closing) => _engine.Reclaim(closing);
+
     /// <inheritdoc cref="IStorageEngine.MeasureDebt"/>
     public CompactionDebt MeasureDebt() => _engine.MeasureDebt();
 

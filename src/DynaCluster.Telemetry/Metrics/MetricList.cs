@@ -11,8 +11,8 @@ public static class MetricList
     private static readonly List<MetricDefinition> s_all = [];
 
     public static IReadOnlyList<MetricDefinition> All
-        => [.. s_all, .. StreamMetricList.All, .. StrongMetricList.All, .. VectorMetricList.All,
-            .. OperationMetricList.All];
+        => [.. s_all, .. StorageMetricList.All, .. StreamMetricList.All, .. StrongMetricList.All,
+            .. VectorMetricList.All, .. OperationMetricList.All];
 
     /// <summary>Whose instruments are exported.</summary>
     public static IReadOnlyList<string> Meters { get; } =

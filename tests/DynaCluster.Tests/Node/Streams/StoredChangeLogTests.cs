@@ -42,6 +42,7 @@ public sealed class StoredChangeLogTests : IDisposable
             kept.RemoveAt(0);
             _bed.Trim(_bed.Retention.FirstKept(ChangeLogBed.Table));
             _bed.State.Flush();
+            _bed.State.Reclaim(TestContext.Current.CancellationToken);
             Assert.Equal(kept, Places());
             _bed.Time.Advance(TimeSpan.FromHours(2));
         }

@@ -76,7 +76,8 @@ public sealed class EncryptedEngineTests : StorageEngineContract
         typeof(RocksNative).GetMethods(BindingFlags.Static | BindingFlags.Public)
             .Where(static method => method.IsDefined(typeof(SuppressGCTransitionAttribute)))
             .Select(static method => method.Name)
-            .Except(["rocksdb_pinnableslice_value", "rocksdb_iter_valid", "rocksdb_iter_key", "rocksdb_iter_value"]));
+            .Except(["rocksdb_pinnableslice_value", "rocksdb_iter_valid", "rocksdb_iter_key", "rocksdb_iter_value"])
+            .Except(["rocksdb_perfcontext_metric"]));
 
     [Fact]
     public void HazardR46_The_estimate_of_an_encrypted_copy_ignores_compression()

@@ -189,6 +189,7 @@ public sealed class RocksEngineTests : StorageEngineContract
         batch.DeleteRange(ColumnFamily.Items, "a"u8, "b"u8);
         engine.Write(batch);
         engine.Flush();
+        engine.Reclaim(TestContext.Current.CancellationToken);
         Assert.InRange(engine.Property(ColumnFamily.Items, "rocksdb.live-sst-files-size"), 0, TableBytes / 2);
     }
 

@@ -1,0 +1,62 @@
+using DynaCluster.Model.Flows;
+using DynaCluster.Node.Sequencing;
+
+namespace DynaCluster.Node.Hosting;
+
+/// <summary>
+/// Runs the compactions that a replica's store requests for deleted data. One replica of the node compacts at a time,
+/// and then pauses for as long as that took, unless the disk is nearly full.
+/// </summary>
+internal sealed class DeletionReclaimer : BackgroundTask
+{
+    private static readonly TimeSpan s_slotPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly GroupCore _core;
+    private readonly NodeParts _parts;
+    private readonly SemaphoreSlim _compactionSlot;
+    private readonly ChangeSignal _requested = new();
+    private volatile bool _isDue;
+
+    public DeletionReclaimer(GroupCore core, NodeParts parts, SemaphoreSlim compactionSlot)
+        : base(core.Failed)
+    {
+        (_core, _parts, _compactionSlot) = (core, parts, compactionSlot);
+        core.State.ReclaimDue = () =>
+        {
+            _isDue = true;
+            _requested.Pulse();
+        };
+    }
+
+    protected override async Task ActAsync()
+    {
+        Task requested = _requested.Next;
+        if (!_isDue)
+        {
+            await requested.WaitAsync(Stopping);
+            return;
+        }
+
+        while (!_compactionSlot.Wait(0))
+        {
+            await Task.Delay(s_slotPause, _core.Time, Stopping);
+        }
+
+        try
+        {
+            _isDue = false;
+            long begun = _core.Time.GetTimestamp();
+            await Task.Factory.StartNew(
+                () => _core.State.Reclaim(Stopping), Stopping, TaskCreationOptions.LongRunning, _parts.FlushScheduler);
+            TimeSpan withPause = 2 * _core.Time.GetElapsedTime(begun);
+            while (withPause - _core.Time.GetElapsedTime(begun) > s_slotPause && !_parts.IsDiskNearlyFull())
+            {
+                await Task.Delay(s_slotPause, _core.Time, Stopping);
+            }
+        }
+        finally
+        {
+            _compactionSlot.Release();
+        }
+    }
+}
