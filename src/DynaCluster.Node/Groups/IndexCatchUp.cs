@@ -58,23 +58,21 @@ internal static class IndexCatchUp
 
         try
         {
-            if (source.FindSchema(table) is not { HasIndexEntries: true })
+            if (source.FindSchema(table) is not { HasIndexEntries: true }
+                || source.Consumers?.HasDelivered(table, applied) == true)
             {
                 return null;
             }
 
             if (source.Consumers?.ShippingOf(table) is not { } shipping)
             {
-                return Task.Delay(s_startPause, source.Core.Time); // the leadership or the index is just beginning
-            }
-
-            if (shipping.ConfirmedIndex >= applied)
-            {
-                return null;
+                return Task.Delay(s_startPause, source.Core.Time); // the leadership or the shipping is just beginning
             }
 
             Task moved = shipping.NextProgress;
-            return shipping.ConfirmedIndex >= applied ? null : moved;
+            return shipping.ConfirmedIndex >= applied ? null
+                : source.Consumers.ShippingOf(table) == shipping ? moved
+                : Task.CompletedTask;
         }
         finally
         {

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
@@ -41,6 +42,8 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
 
     private readonly Lock _randomLock = new();
     private readonly SemaphoreSlim _reclaiming = new(1);
+    private readonly ConcurrentDictionary<uint, ParsedTable> _parsedTables = new();
+    private readonly QuestionLimiter _questions = new();
 
     /// <summary>The replicas that are open and started.</summary>
     public ReplicaTable Replicas { get; } = new();
@@ -106,7 +109,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     {
         void Failed(Exception fault) => Fail(identity, condition, fault);
         var inFlight = new EntriesInFlight();
-        var schemas = new GroupSchemas(state);
+        var schemas = new GroupSchemas(state, _parsedTables);
         var changes = new TableSignals();
         state.Changed = changes.Pulse;
         var schemasChanged = new ChangeSignal();
@@ -218,6 +221,8 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Cluster = cluster,
             Map = () => catalog.Current.Map,
             IsDiskNearlyFull = () => parts.LacksRoom(replica.Log.Members),
+            Questions = _questions,
+            StorePause = parts.Groups.Streams.KeepingPause,
             NewRandom = NextRandom,
         });
         return
@@ -348,7 +353,14 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
     /// <summary>Returns how far the GSIs lag behind the groups that this node leads.</summary>
     private List<IndexLag> FindIndexLags()
     {
-        List<IndexLag> lags = [];
+        bool leads = Replicas.Unordered.Any(static one => one is { IsServing: true, Consumers: not null });
+        List<IndexLag> lags = // an idle table has a series too
+        [
+            .. from table in leads ? catalog.Current.Tables : CatalogTables.Empty
+               where table.Schema.HasIndexEntries
+               from index in table.Definition.GlobalIndexes
+               select new IndexLag(table.Definition.Name, index.Name, default),
+        ];
         foreach (GroupReplica replica in Replicas.All.Where(static one => one.IsServing && one.Gate.TryEnter()))
         {
             try

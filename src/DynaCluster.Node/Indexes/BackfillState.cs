@@ -1,5 +1,9 @@
 using System.Buffers.Binary;
 using DynaCluster.Model;
+using DynaCluster.Model.Tables;
+using DynaCluster.Node.Sequencing;
+using DynaCluster.Storage.Engines;
+using DynaCluster.Storage.Partitions;
 
 namespace DynaCluster.Node.Indexes;
 
@@ -13,6 +17,13 @@ internal readonly record struct BackfillState(bool Finished, ulong Items, ReadOn
 {
     private const byte Format = 1;
     private const int HeaderBytes = 2 + sizeof(ulong);
+
+    public static BackfillState Read(PartitionState state, uint index)
+        => Decode(state.Get(ColumnFamily.Meta, ChangeKeys.Backfill(index)));
+
+    /// <summary>The first index of a table that the group has yet to backfill, or null.</summary>
+    public static GlobalIndexSchema? FindUnfinished(PartitionState state, TableSchema? table)
+        => table?.GlobalIndexes.FirstOrDefault(index => index.Backfill && !Read(state, index.Id).Finished);
 
     /// <param name="value">The stored state; empty if the backfill has not begun.</param>
     public static BackfillState Decode(ReadOnlyMemory<byte> value)

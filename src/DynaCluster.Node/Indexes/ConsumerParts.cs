@@ -18,5 +18,11 @@ internal sealed record ConsumerParts
     /// <summary>Whether the group currently rejects writes that add data.</summary>
     public Func<bool> IsDiskNearlyFull { get; init; } = static () => false;
 
+    /// <summary>Shared by all groups of the node.</summary>
+    public required QuestionLimiter Questions { get; init; }
+
+    /// <summary>How often the progress of the GSIs is stored.</summary>
+    public required TimeSpan StorePause { get; init; }
+
     public required Func<Random> NewRandom { get; init; }
 }

@@ -10,7 +10,7 @@ namespace DynaCluster.Node.Indexes;
 /// <summary>
 /// Ships a table's index entries from this group to one destination group, one batch at a time, each continuing from
 /// the offset that the destination reports. The destination applies a batch only once, so redelivery, deposed senders
-/// and unknown outcomes are harmless.
+/// and unknown outcomes are harmless. The lane first contacts its destination when it has something to send.
 /// </summary>
 internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, GroupCore core, ConsumerParts parts)
 {
@@ -19,10 +19,10 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
 
     private volatile LaneProgress? _progress;
 
-    /// <summary>The destination's progress; null until it has responded.</summary>
+    /// <summary>The destination's progress; null until it has responded, or nothing is left to send.</summary>
     public LaneProgress? Progress => _progress;
 
-    /// <summary>The offset after which shipping starts. Changes up to it do not concern the table's indexes.</summary>
+    /// <summary>The offset after which shipping starts. Changes up to it are delivered, or concern no index.</summary>
     public ChangeOffset Begin { get; init; }
 
     /// <summary>Called when the destination has split, and the node's map shows it.</summary>
@@ -33,59 +33,58 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
     /// <param name="moved">Pulsed whenever <see cref="Progress"/> changes.</param>
     public async Task RunAsync(ChangeWindow window, ChangeSignal moved, CancellationToken token)
     {
-        ChangeOffset storedOffset = default;
+        ChangeOffset? stored = null;
         ChangeOffset at = Begin;
-        bool knowsStoredOffset = false;
         long bytesSinceSend = 0;
         while (true)
         {
-            Task next = core.Changes.Of(table).Next;
-            ChangeChunk? chunk = knowsStoredOffset ? await window.ReadAsync(at) : null;
-            if (knowsStoredOffset && chunk is null)
+            Task next = core.Changes.NextOf(table);
+            if (await window.ReadAsync(at) is not { } chunk)
             {
                 Report(new LaneProgress(at, IsIdle: true), moved);
                 await next.WaitAsync(token);
                 continue;
             }
 
-            IndexBatchResponse? response = null;
-            bytesSinceSend += chunk?.Bytes ?? 0;
-            if (chunk is null || chunk.For(destination).Count > 0 || bytesSinceSend >= Limits.IndexPassedBytesMax)
+            if (chunk.For(destination).Count == 0 && bytesSinceSend + chunk.Bytes < Limits.IndexPassedBytesMax)
             {
-                response = await SendAsync(chunk, storedOffset, token);
-                if (response.Dropped)
+                (at, bytesSinceSend) = (chunk.To, bytesSinceSend + chunk.Bytes);
+                if (_progress is not null) // until then, the destination may be far ahead of this offset
                 {
-                    Report(new LaneProgress(new ChangeOffset(long.MaxValue, 0), IsIdle: true), moved);
-                    return;
+                    Report(new LaneProgress(at, IsIdle: false), moved);
                 }
 
-                if (response.Error is not null)
-                {
-                    if (parts.Map()?.EpochOf(destination) > rangeEpoch)
-                    {
-                        Outdated();
-                    }
+                continue;
+            }
 
-                    await Task.Delay(_backoff.Next(), core.Time, token);
-                    continue;
+            IndexBatchResponse response = stored is { } previous
+                ? await SendAsync(chunk, previous, token)
+                : await parts.Questions.RunAsync(destination, () => SendAsync(null, default, token), token);
+            if (response.Dropped)
+            {
+                Report(new LaneProgress(new ChangeOffset(long.MaxValue, 0), IsIdle: true), moved);
+                return;
+            }
+
+            if (response.Error is not null)
+            {
+                if (parts.Map()?.EpochOf(destination) > rangeEpoch)
+                {
+                    Outdated();
                 }
 
-                _backoff.Reset();
-                bytesSinceSend = 0;
-                storedOffset = ChangePositions.PlaceOf(response.Stored);
-                knowsStoredOffset = true;
+                await Task.Delay(_backoff.Next(), core.Time, token);
+                continue;
             }
 
             // The destination's offset may differ from the end of this batch, in either direction, if another leader
             // has also sent to it.
-            at = chunk is not null && (response is null || storedOffset == chunk.To)
-                ? chunk.To
-                : Later(storedOffset, at);
+            _backoff.Reset();
+            stored = ChangePositions.PlaceOf(response.Stored);
+            (at, bytesSinceSend) = stored > at ? (stored.Value, 0) : (at, bytesSinceSend);
             Report(new LaneProgress(at, IsIdle: false), moved);
         }
     }
-
-    private static ChangeOffset Later(ChangeOffset left, ChangeOffset right) => left >= right ? left : right;
 
     private void Report(LaneProgress progress, ChangeSignal moved)
     {

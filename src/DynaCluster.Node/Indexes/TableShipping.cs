@@ -18,7 +18,8 @@ namespace DynaCluster.Node.Indexes;
 /// A group leader's work for the GSIs of one table: an <see cref="IndexLane"/> to each destination group, and backfills
 /// of indexes that were added to an existing table. Runs until it is cancelled.
 /// </summary>
-internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts parts)
+/// <param name="delivered">Every destination is known to have the changes up to this offset.</param>
+internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts parts, ChangeOffset delivered)
 {
     private static readonly TimeSpan s_mapPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(100);
@@ -33,6 +34,9 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     /// The offset up to which every destination has the table's changes; null until all have responded.
     /// </summary>
     public ChangeOffset? Confirmed => SlowestProgress()?.Place;
+
+    /// <summary>Whether every destination has all changes that are applied.</summary>
+    public bool IsCaughtUp => SlowestProgress() is { IsIdle: true } slowest && IsNewest(slowest.Place);
 
     /// <summary>The log index up to which every destination has the table's changes; 0 if it is unknown.</summary>
     public long ConfirmedIndex
@@ -60,6 +64,11 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     {
         get
         {
+            if (IsCaughtUp)
+            {
+                return default;
+            }
+
             DateTimeOffset now = core.Time.GetUtcNow();
             DateTimeOffset since = SlowestProgress() is { } slowest
                 ? parts.Retention.TimeAfter(table, slowest.Place) ?? now
@@ -74,7 +83,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     /// </summary>
     public BackfillResponse Report(uint index)
     {
-        BackfillState state = Read(index); // a cache miss reads as unfinished, which has no side effect below
+        BackfillState state = BackfillState.Read(core.State, index); // a cache miss reads as unfinished
         long finishedAt = state.Finished ? _finishedAt.GetOrAdd(index, core.State.AppliedIndex) : long.MaxValue;
         return new BackfillResponse
         {
@@ -85,6 +94,9 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
 
     /// <summary>Signals that the table may have a new index to backfill.</summary>
     public void NoteSchemaChange() => _schemaChanged.Pulse();
+
+    /// <summary>Wakes those who wait for progress, so that they turn to the next shipping.</summary>
+    public void NoteEnd() => _progressed.Pulse();
 
     public async Task RunAsync(CancellationToken token)
     {
@@ -107,7 +119,8 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         {
             PartitionMap map = await FindMapAsync(token);
             var window = new ChangeWindow(table, core.State, core.Reads, core.Schemas, map);
-            ChangeOffset begin = await core.Reads.RunAsync(table, FindBegin);
+            ChangeOffset first = await core.Reads.RunAsync(table, FindBegin);
+            ChangeOffset begin = first > delivered ? first : delivered;
             using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(token);
             _lanes = [.. map.Owners.Select(one =>
                 new IndexLane(table, one.Group, one.Epoch, core, parts) { Begin = begin, Outdated = ending.Cancel })];
@@ -218,8 +231,8 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
         while (true)
         {
             Task changed = _schemaChanged.Next;
-            GlobalIndexSchema? unfinished = await core.Reads.RunAsync(table, () => core.Schemas.Find(table)
-                ?.GlobalIndexes.FirstOrDefault(index => index.Backfill && !Read(index.Id).Finished));
+            GlobalIndexSchema? unfinished = await core.Reads.RunAsync(
+                table, () => BackfillState.FindUnfinished(core.State, core.Schemas.Find(table)));
             if (unfinished is null)
             {
                 await changed.WaitAsync(token);
@@ -245,7 +258,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
             return;
         }
 
-        BackfillState before = await core.Reads.RunAsync(table, () => Read(index.Id));
+        BackfillState before = await core.Reads.RunAsync(table, () => BackfillState.Read(core.State, index.Id));
         (List<(byte[] Key, Prefetched)> items, bool isEnd) =
             await core.Reads.RunAsync(table, () => NextItems(before.Last.Span));
         var after = new BackfillState(
@@ -321,7 +334,4 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
     /// <summary>Whether no change after the offset has been applied.</summary>
     private bool IsNewest(ChangeOffset place)
         => core.State.NewestChangeOf(table) is not { } newest || newest <= place;
-
-    private BackfillState Read(uint index)
-        => BackfillState.Decode(core.State.Get(ColumnFamily.Meta, ChangeKeys.Backfill(index)));
 }

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
+using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
 
@@ -18,12 +19,33 @@ internal static class ChangeKeys
     public static byte[] Watermark(uint table, uint sourceGroup)
         => Key(RecordKind.IndexWatermark, table, sourceGroup);
 
+    /// <summary>An offset up to which every destination has this group's changes. It is stored like a watermark of the
+    /// catalog's group, which is never a source, so earlier versions ignore it.</summary>
+    public static byte[] Delivered(uint table) => Watermark(table, sourceGroup: 0);
+
     public static byte[] Shipping(uint table, uint region) => Key(RecordKind.ShippingPlace, table, region);
 
     public static byte[] Backfill(uint index) => MetaKeys.Of(RecordKind.IndexBackfill, index);
 
     /// <summary>Exists in a new group until its parent has delivered the table's earlier changes to the GSIs.</summary>
     public static byte[] Handover(uint table) => MetaKeys.Of(RecordKind.IndexHandover, table);
+
+    /// <summary>The ids of all tables for which the group keeps changes, in ascending order.</summary>
+    public static IReadOnlySet<uint> TablesWithChanges(PartitionState state)
+    {
+        SortedSet<uint> tables = [];
+        for (uint next = 0; ; next = checked(tables.Max + 1))
+        {
+            using IStorageCursor cursor =
+                state.OpenCursor(ColumnFamily.Changes, default(ChangeOffset).Key(next), [], reverse: false);
+            if (!cursor.MoveNext())
+            {
+                return tables;
+            }
+
+            tables.Add(ChangeOffset.TableOf(cursor.Key));
+        }
+    }
 
     public static byte[] Encode(ChangeOffset offset)
     {

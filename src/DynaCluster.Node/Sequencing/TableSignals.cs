@@ -7,7 +7,16 @@ internal sealed class TableSignals
 {
     private readonly ConcurrentDictionary<uint, ChangeSignal> _signals = new();
 
-    public ChangeSignal Of(uint table) => _signals.GetOrAdd(table, static _ => new ChangeSignal());
+    /// <summary>Called with every pulse, by the apply task.</summary>
+    public Action<uint>? Listener { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Completes at the table's next pulse, or earlier.</summary>
+    public Task NextOf(uint table)
+    {
+        ChangeSignal signal = _signals.GetOrAdd(table, static _ => new ChangeSignal());
+        Task next = signal.Next;
+        return _signals.GetValueOrDefault(table) == signal ? next : Task.CompletedTask; // it was just forgotten
+    }
 
     public void Pulse(uint table)
     {
@@ -15,6 +24,8 @@ internal sealed class TableSignals
         {
             signal.Pulse();
         }
+
+        Listener?.Invoke(table);
     }
 
     /// <summary>

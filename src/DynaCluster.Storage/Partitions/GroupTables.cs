@@ -26,7 +26,15 @@ public sealed record GroupTables
     public IEnumerable<uint> ChangedSince(GroupTables earlier)
         => _changes - earlier._changes is var count && count <= _latest.Length
             ? _latest.TakeLast((int)count)
-            : Known.Keys.Union(earlier.Known.Keys);
+            : Known.Values.Where(table => !ReferenceEquals(table, earlier.Find(table.Id))).Select(table => table.Id)
+                .Concat(Dropped.Where(table => !earlier.Dropped.Contains(table)));
+
+    internal static GroupTables Of(List<GroupTable> known, List<uint> dropped) => new()
+    {
+        _changes = known.Count + dropped.Count,
+        Known = known.ToImmutableDictionary(static table => table.Id),
+        Dropped = [.. dropped],
+    };
 
     internal GroupTables With(GroupTable table) => Changed(table.Id) with { Known = Known.SetItem(table.Id, table) };
 

@@ -107,10 +107,10 @@ public sealed partial class PartitionState
 
         _batch.Put(ColumnFamily.Meta, MetaKeys.State, meta.Encode());
         bool dropped = tables.Dropped.Count > _tables.Dropped.Count;
-        foreach ((uint table, ChangeOffset offset) in _changed)
+        foreach ((uint table, ChangeTail added) in _changed)
         {
             // Set before the applied index, so that a reader who sees the new index also sees this offset.
-            _newestChanges[table] = offset;
+            _tails[table] = added with { Bytes = added.Bytes + _tails.GetValueOrDefault(table).Bytes };
         }
 
         Recent.Cover(meta.AppliedIndex);
@@ -125,7 +125,7 @@ public sealed partial class PartitionState
         Interlocked.CompareExchange(ref _unflushedSince, Math.Max(_time.GetTimestamp(), 1), 0);
         if (dropped)
         {
-            RequestFlush(); // the flush reclaims the space of the dropped table
+            RequestFlush(); // the space of the dropped table is reclaimed after a flush
         }
     }
 
@@ -272,7 +272,11 @@ public sealed partial class PartitionState
             }
 
             RecordChangeTags(reader.Mutation, reader.Family, reader.Key, index);
-            if (reader.Family == ColumnFamily.Catalog)
+            if (reader.Family == ColumnFamily.Meta)
+            {
+                NoteMetaChange(reader.Key, index);
+            }
+            else if (reader.Family == ColumnFamily.Catalog)
             {
                 CatalogChanged?.Invoke(reader.Key, reader.Mutation == MutationKind.Put ? reader.Value.ToArray() : null);
             }
@@ -330,6 +334,6 @@ public sealed partial class PartitionState
         offset.WriteKey(table, key);
         _batch.Put(ColumnFamily.Changes, key, stored.AsSpan(0, length));
         ArrayPool<byte>.Shared.Return(stored);
-        _changed[table] = offset;
+        _changed[table] = new ChangeTail(offset, _changed.GetValueOrDefault(table).Bytes + length);
     }
 }

@@ -18,8 +18,8 @@ public sealed partial class PartitionState : IDisposable
     private readonly StorageBatch _batch;
     private readonly TimeProvider _time;
     private readonly Lock _flushLock = new();
-    private readonly Dictionary<uint, ChangeOffset> _changed = [];
-    private readonly ConcurrentDictionary<uint, ChangeOffset> _newestChanges = new();
+    private readonly Dictionary<uint, ChangeTail> _changed = [];
+    private readonly ConcurrentDictionary<uint, ChangeTail> _tails = new();
     private volatile GroupMeta _meta;
     private volatile GroupTables _tables;
     private volatile bool _flushRequested;
@@ -37,6 +37,7 @@ public sealed partial class PartitionState : IDisposable
         _meta = GroupMeta.Decode(engine.Get(ColumnFamily.Meta, MetaKeys.State), group);
         _tables = LoadTables(engine);
         NextRangeEpoch = _meta.RangeEpoch;
+        OpenedIndex = _meta.AppliedIndex;
         Recent = new RecentTags(_meta.AppliedIndex, Limits.RecentTagsMax);
         _flushedIndex = ReadFlushedIndex();
         Invariant.That(_flushedIndex <= _meta.AppliedIndex);
@@ -58,6 +59,9 @@ public sealed partial class PartitionState : IDisposable
     public RecentTags Recent { get; }
 
     public long AppliedIndex => _meta.AppliedIndex;
+
+    /// <summary>The applied index at which the state was opened.</summary>
+    public long OpenedIndex { get; }
 
     public long AppliedTerm => _meta.AppliedTerm;
 
@@ -161,7 +165,10 @@ public sealed partial class PartitionState : IDisposable
     /// null if there is none.
     /// </summary>
     public ChangeOffset? NewestChangeOf(uint table)
-        => _newestChanges.TryGetValue(table, out ChangeOffset newest) ? newest : null;
+        => _tails.TryGetValue(table, out ChangeTail tail) ? tail.Newest : null;
+
+    /// <summary>The tables for which <see cref="NewestChangeOf"/> has an offset, in no particular order.</summary>
+    public IEnumerable<KeyValuePair<uint, ChangeTail>> ChangeTails => _tails;
 
     /// <summary>The index and payload of the latest applied membership entry; null if there is none.</summary>
     public (long Index, ReadOnlyMemory<byte> Payload)? Membership
@@ -226,24 +233,25 @@ public sealed partial class PartitionState : IDisposable
 
     private static GroupTables LoadTables(IStorageEngine engine)
     {
-        GroupTables tables = GroupTables.Empty;
+        List<GroupTable> known = [];
         using (IStorageCursor schemas = OpenAll(engine, RecordKind.Schema))
         {
             while (schemas.MoveNext())
             {
                 uint version = BinaryPrimitives.ReadUInt32LittleEndian(schemas.Value);
                 byte[] schema = schemas.Value[sizeof(uint)..].ToArray();
-                tables = tables.With(new GroupTable(MetaKeys.TableOf(schemas.Key), version, schema));
+                known.Add(new GroupTable(MetaKeys.TableOf(schemas.Key), version, schema));
             }
         }
 
-        using IStorageCursor dropped = OpenAll(engine, RecordKind.DroppedTable);
-        while (dropped.MoveNext())
+        List<uint> dropped = [];
+        using IStorageCursor marks = OpenAll(engine, RecordKind.DroppedTable);
+        while (marks.MoveNext())
         {
-            tables = tables.WithDropped(MetaKeys.TableOf(dropped.Key));
+            dropped.Add(MetaKeys.TableOf(marks.Key));
         }
 
-        return tables;
+        return GroupTables.Of(known, dropped);
     }
 
     private static IStorageCursor OpenAll(IStorageEngine engine, RecordKind kind)
@@ -255,3 +263,6 @@ public sealed partial class PartitionState : IDisposable
     private long ReadFlushedIndex()
         => GroupMeta.Decode(_engine.GetFlushed(ColumnFamily.Meta, MetaKeys.State), Group).AppliedIndex;
 }
+
+/// <summary>What a table has added to the change log since the state was opened.</summary>
+public readonly record struct ChangeTail(ChangeOffset Newest, long Bytes);

@@ -59,6 +59,43 @@ public sealed class IndexBacklogTests
     });
 
     [Fact]
+    public void A_new_leader_asks_no_destination_about_a_table_that_is_delivered() => Run(static async bed =>
+    {
+        Assert.Equal(0, bed.Requests);
+        await bed.PutAsync();
+        await bed.PassAsync();
+        await bed.PassAsync();
+        (ChangeOffset stored, int requests) = (bed.Stored, bed.Requests);
+        bed.Log.Depose();
+        await bed.PassAsync();
+        await bed.LeadAsync();
+        Assert.Equal((2, 2), (requests, bed.Requests)); // one question and one batch
+
+        await bed.PutAsync();
+        await bed.PassAsync();
+        Assert.True(bed.Stored > stored);
+    });
+
+    [Theory]
+    [InlineData(6)]
+    [InlineData(7)]
+    [InlineData(8)]
+    [InlineData(20)]
+    public void A_change_after_a_quiet_time_is_delivered(int periods) => Run(async bed =>
+    {
+        await bed.PutAsync();
+        for (int period = 0; period < periods; period++)
+        {
+            await bed.PassAsync();
+        }
+
+        ChangeOffset stored = bed.Stored;
+        await bed.PutAsync();
+        await bed.PassAsync();
+        Assert.True(bed.Stored > stored);
+    });
+
+    [Fact]
     public void The_lag_of_an_index_is_among_the_metrics() => Run(static async bed =>
     {
         await bed.PassAsync();
@@ -177,6 +214,8 @@ public sealed class IndexBacklogTests
         /// <summary>What it has taken.</summary>
         public ChangeOffset Stored { get; private set; }
 
+        public int Requests { get; private set; }
+
         public async Task LeadAsync()
         {
             Log.CommitsAtOnce = true;
@@ -227,6 +266,7 @@ public sealed class IndexBacklogTests
 
         private IndexBatchResponse Take(IndexBatchRequest request)
         {
+            Requests++;
             if (IsSilent || (TakesNothing && !request.Ask))
             {
                 return new IndexBatchResponse { Error = ScriptedGroups.NotApplied() };
