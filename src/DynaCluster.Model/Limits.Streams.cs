@@ -12,6 +12,9 @@ public static partial class Limits
 
     public static readonly TimeSpan ShardIteratorDuration = TimeSpan.FromMinutes(15);
 
+    /// <summary>A table that has logged this much in a group is trimmed without waiting for its hourly turn.</summary>
+    public const long ChangeTrimBytes = 1024 * 1024;
+
     /// <summary>Between two looks at which shards and records have passed.</summary>
     public static readonly TimeSpan ChangeKeepingPause = TimeSpan.FromSeconds(15);
 

@@ -21,12 +21,22 @@ namespace DynaCluster.Node.Hosting;
 internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMaintainer streams, NodeParts parts)
     : BackgroundTask(parts.Failed)
 {
+    /// <summary>Trims are submitted together, because the first read after each range deletion is slow.</summary>
+    private const int TrimsPerEntry = 64;
+
+    private readonly Dictionary<uint, (long Epoch, long PolledAtMs, TrimSchedule Schedule)> _schedules = [];
+
     /// <summary>The tables whose early trim is logged. A group's entry ends when its disks have space again.</summary>
     private readonly HashSet<(uint Group, uint Table)> _reported = [];
 
     protected override async Task ActAsync()
     {
         await Task.Delay(parts.Groups.Streams.KeepingPause, parts.Time, Stopping);
+        foreach (uint group in _schedules.Keys.Where(one => replicas.Find(one) is not { IsServing: true }).ToArray())
+        {
+            _schedules.Remove(group);
+        }
+
         foreach (GroupReplica replica in replicas.All.Where(static one => one.IsServing))
         {
             await MaintainAsync(replica);
@@ -52,18 +62,13 @@ internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMa
             await replica.Regions.KeepAsync(Stopping);
             bool isDiskLow = parts.IsDiskLow(replica.Log.Members);
             _reported.RemoveWhere(one => !isDiskLow && one.Group == replica.Group);
-            foreach (uint table in await replica.Core.Reads.RunAsync(0, replica.Retention.Tables))
+            long nowMs = replica.Core.Clock.GetUtcNow().ToUnixTimeMilliseconds();
+            TrimSchedule schedule = await ScheduleOfAsync(replica, nowMs);
+            foreach (TableSchedule[] tables in schedule.FindDue(nowMs, isDiskLow).Chunk(TrimsPerEntry))
             {
-                await RollShardAsync(replica, table);
-                var trim = new ChangeTrim(table, ChangeTrim.Everything, replica.Retention);
-                if (await replica.Core.Reads.RunAsync(table, () => trim.IsNeeded(replica.State)))
+                foreach ((TableSchedule table, bool isAwaited) in await VisitAsync(replica, tables, isDiskLow))
                 {
-                    await replica.Sequencer.SubmitAsync(trim).WaitAsync(Stopping);
-                }
-
-                if (isDiskLow)
-                {
-                    await TrimEarlyAsync(replica, table);
+                    schedule.NoteVisit(table, await ReadResultAsync(replica, table, isAwaited), nowMs);
                 }
             }
         }
@@ -76,6 +81,60 @@ internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMa
             replica.Gate.Exit();
         }
     }
+
+    /// <summary>A new leadership reads a new schedule from the store, and so does a clock that has gone back.</summary>
+    private async Task<TrimSchedule> ScheduleOfAsync(GroupReplica replica, long nowMs)
+    {
+        (long epoch, StreamTimes times) = (replica.Sequencer.Epoch, parts.Groups.Streams);
+        (long knownEpoch, long polledAtMs, TrimSchedule? schedule) = _schedules.GetValueOrDefault(replica.Group);
+        if (schedule is null || epoch == 0 || knownEpoch != epoch || nowMs < polledAtMs)
+        {
+            schedule = await replica.Core.Reads.RunAsync(0, () => new TrimSchedule(
+                replica.State, times.TrimPause, replica.State.Tables, ChangeKeys.TablesWithChanges(replica.State),
+                replica.Retention.ShardDeadlines(null, times.ShardDuration)));
+        }
+
+        _schedules[replica.Group] = (epoch, nowMs, schedule);
+        return schedule;
+    }
+
+    /// <returns>The tables whose trims have succeeded or were not needed. The others stay due.</returns>
+    private async Task<List<(TableSchedule Table, bool IsAwaited)>> VisitAsync(
+        GroupReplica replica, TableSchedule[] tables, bool isDiskLow)
+    {
+        List<(TableSchedule Table, bool IsAwaited, ChangeTrim? Trim)> visits = [];
+        foreach (TableSchedule one in tables)
+        {
+            await RollShardAsync(replica, one.Table);
+            ChangeTrim trim = new(one.Table, ChangeTrim.Everything, replica.Retention)
+            {
+                TrimsChanges = one.HasChanges,
+            };
+
+            // A confirmation that arrives between the two reads is then used by the next visit.
+            (bool isAwaited, bool isNeeded) = await replica.Core.Reads.RunAsync(one.Table, () => (
+                one is { HasChanges: true, UrgentUpTo: > 0 } && replica.Retention.IsAwaited(one.Table, one.UrgentUpTo),
+                trim.IsNeeded()));
+            visits.Add((one, isAwaited, isNeeded ? trim : null));
+        }
+
+        ChangeAnswer[] answers = await Task.WhenAll(visits.Select(one => one.Trim is null
+            ? Task.FromResult(new ChangeAnswer(null))
+            : replica.Sequencer.SubmitAsync(one.Trim))).WaitAsync(Stopping);
+        foreach (TableSchedule one in tables.Where(one => isDiskLow && one.HasChanges))
+        {
+            await TrimEarlyAsync(replica, one.Table);
+        }
+
+        return [.. visits.Where((_, at) => answers[at].Error is null).Select(static one => (one.Table, one.IsAwaited))];
+    }
+
+    private ValueTask<TrimResult> ReadResultAsync(GroupReplica replica, TableSchedule one, bool isAwaited)
+        => replica.Core.Reads.RunAsync(one.Table, () => new TrimResult(
+            one.HasChanges && replica.Retention.HasChanges(one.Table),
+            isAwaited,
+            replica.Retention.ShardDeadlines(one.Table, parts.Groups.Streams.ShardDuration)
+                .GetValueOrDefault(one.Table, long.MaxValue)));
 
     /// <summary>Gives up the records that only a longer retention keeps, so that they do not stop writes.</summary>
     private async Task TrimEarlyAsync(GroupReplica replica, uint table)

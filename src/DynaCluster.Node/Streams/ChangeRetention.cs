@@ -2,6 +2,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Recovery;
+using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Partitions;
@@ -32,26 +33,34 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
     /// <summary>The same rules with <see cref="IsShortened"/>.</summary>
     public ChangeRetention Shortened() => new(state, clock) { Kept = Kept, Confirmed = Confirmed, IsShortened = true };
 
-    /// <summary>The ids of all tables for which the group keeps changes or shards, in ascending order.</summary>
-    public IReadOnlySet<uint> Tables()
+    /// <summary>For each table with shards, the Unix time in milliseconds at which one rolls over or expires.</summary>
+    /// <param name="table">Null for all tables.</param>
+    public Dictionary<uint, long> ShardDeadlines(uint? table, TimeSpan shardDuration)
     {
-        var tables = new SortedSet<uint>();
-        uint? next = 0;
-        while (next is { } from && FirstChange(new ChangeOffset(0, 0).Key(from), default) is { } first)
-        {
-            tables.Add(first.Table);
-            next = first.Table == uint.MaxValue ? null : first.Table + 1;
-        }
-
-        (byte[] low, byte[] high) = MetaKeys.All(RecordKind.Shard);
-        using IStorageCursor shards = state.OpenCursor(ColumnFamily.Meta, low, high, reverse: false);
-        while (shards.MoveNext())
-        {
-            tables.Add(MetaKeys.TableOf(shards.Key));
-        }
-
-        return tables;
+        DateTimeOffset now = clock.GetUtcNow();
+        (long nowMs, long durationMs) = (now.ToUnixTimeMilliseconds(), (long)shardDuration.TotalMilliseconds);
+        long DeadlineOf(Shard shard, StreamRetention? retention) => shard.EndIndex != 0
+            ? shard.EndedAtMs + (long)StreamRetention.PeriodOf(retention, now, Kept).TotalMilliseconds
+            : shard.StartedAtMs - nowMs >= durationMs ? nowMs // a wrong clock has started it in the future
+            : shard.StartedAtMs + durationMs;
+        (byte[] Low, byte[] High) range =
+            table is { } one ? (MetaKeys.Shards(one), MetaKeys.Shards(one + 1)) : MetaKeys.All(RecordKind.Shard);
+        return MetaRecords.Read(state, range, Shard.Parser)
+            .GroupBy(static record => MetaKeys.TableOf(record.Key), static record => record.Record)
+            .ToDictionary(
+                static shards => shards.Key,
+                shards => Math.Min( // a shorter period may take effect before then
+                    nowMs + durationMs, shards.Min(shard => DeadlineOf(shard, shards.Last().Retention))));
     }
+
+    /// <summary>Whether the table has changes after its trim mark.</summary>
+    public bool HasChanges(uint table) => state.NewestChangeOf(table) is { } newest
+        ? newest >= MarkOf(table)
+        : LastOffset(table) is not null;
+
+    /// <summary>Whether a consumer has yet to confirm a change up to this log index.</summary>
+    public bool IsAwaited(uint table, long index) => Confirmed(table) is { } confirmed && confirmed.Index <= index
+        && LastOffset(table, confirmed, new ChangeOffset(index + 1, 0)) is not null;
 
     /// <summary>
     /// The first offset that a stream or a consumer needs. It is never past the end of the stored changes, so the next
@@ -72,7 +81,7 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
     /// between that change and the next one that it has lost records.</summary>
     public ChangeOffset NextMark(uint table)
     {
-        ChangeOffset mark = MarkOf(state.Get(ColumnFamily.Meta, MetaKeys.Of(RecordKind.TrimMark, table)));
+        ChangeOffset mark = MarkOf(table);
         ChangeOffset kept = FirstKept(table);
         return mark < kept && LastOffset(table, mark, kept) is { } last ? last.Next : mark;
     }
@@ -110,6 +119,10 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
 
         return passed;
     }
+
+    /// <summary>The offset before which the table's changes are trimmed.</summary>
+    public ChangeOffset MarkOf(uint table)
+        => MarkOf(state.Get(ColumnFamily.Meta, MetaKeys.Of(RecordKind.TrimMark, table)));
 
     public static ChangeOffset MarkOf(ReadOnlyMemory<byte>? stored)
     {
@@ -156,9 +169,18 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
     /// <param name="isWanted">Must be false up to some change and true from there on.</param>
     private ChangeOffset First(uint table, ChangeOffset end, Func<FoundChange, bool> isWanted)
     {
+        if (end == default || FirstChange(default(ChangeOffset).Key(table), end.Key(table)) is not { } oldest)
+        {
+            return end;
+        }
+
+        if (isWanted(oldest) && !state.Meta.MayHaveResetClock)
+        {
+            return oldest.Offset;
+        }
+
         ChangeOffset found = end;
-        long low = FirstChange(new ChangeOffset(0, 0).Key(table), end.Key(table))?.Offset.Index ?? 0;
-        long high = end.Index;
+        (long low, long high) = (oldest.Offset.Index, end.Index);
         while (low <= high)
         {
             long middle = low + ((high - low) / 2);
@@ -176,7 +198,7 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
         return found;
     }
 
-    private FoundChange? FirstChange(byte[] low, byte[]? high)
+    private FoundChange? FirstChange(byte[] low, byte[] high)
     {
         using IStorageCursor cursor = state.OpenCursor(ColumnFamily.Changes, low, high, reverse: false);
         if (!cursor.MoveNext())
@@ -185,8 +207,7 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
         }
 
         var record = new ChangeRecord(cursor.Value);
-        return new FoundChange(
-            ChangeOffset.TableOf(cursor.Key), ChangeOffset.OfKey(cursor.Key), record.CommittedAt, record.SchemaVersion);
+        return new FoundChange(ChangeOffset.OfKey(cursor.Key), record.CommittedAt, record.SchemaVersion);
     }
 
     private ChangeOffset? LastOffset(uint table) => LastOffset(table, default, new(long.MaxValue, uint.MaxValue));
@@ -225,5 +246,5 @@ internal sealed class ChangeRetention(PartitionState state, GroupClock clock)
             : 0;
     }
 
-    private sealed record FoundChange(uint Table, ChangeOffset Offset, ulong CommittedAt, uint SchemaVersion);
+    private sealed record FoundChange(ChangeOffset Offset, ulong CommittedAt, uint SchemaVersion);
 }

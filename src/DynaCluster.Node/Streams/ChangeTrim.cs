@@ -20,8 +20,12 @@ internal sealed class ChangeTrim(uint table, ChangeOffset upTo, ChangeRetention 
 {
     private ChangeOffset _kept;
     private IReadOnlyList<byte[]> _expiredShards = [];
+    private bool _isPrepared;
 
     public static ChangeOffset Everything { get; } = new(long.MaxValue, 0);
+
+    /// <summary>False if the table is known to have no changes, so that only its shards are examined.</summary>
+    public bool TrimsChanges { get; init; } = true;
 
     public override TableVersion Table => default;
 
@@ -30,14 +34,20 @@ internal sealed class ChangeTrim(uint table, ChangeOffset upTo, ChangeRetention 
     /// <summary>
     /// Runs outside the sequencer. That is safe, because changes that are needed later come after the offset found now.
     /// </summary>
-    public override void Prefetch(PartitionState state, GroupSchemas schemas) => FindTrimmable();
+    public override void Prefetch(PartitionState state, GroupSchemas schemas)
+    {
+        if (!_isPrepared)
+        {
+            FindTrimmable();
+        }
+    }
 
-    /// <summary>Whether the applied state has anything to trim.</summary>
-    public bool IsNeeded(PartitionState state)
+    /// <summary>Whether the applied state has anything to trim. The write then uses what this call has found.</summary>
+    public bool IsNeeded()
     {
         FindTrimmable();
-        return _expiredShards.Count > 0 || Limit() > ChangeRetention.MarkOf(state.Get(
-            ColumnFamily.Meta, MetaKeys.Of(RecordKind.TrimMark, table)));
+        _isPrepared = true;
+        return _expiredShards.Count > 0 || (TrimsChanges && Limit() > retention.MarkOf(table));
     }
 
     public override void Evaluate(Evaluation evaluation)
@@ -63,7 +73,7 @@ internal sealed class ChangeTrim(uint table, ChangeOffset upTo, ChangeRetention 
 
     private void FindTrimmable()
     {
-        _kept = retention.NextMark(table);
+        _kept = TrimsChanges ? retention.NextMark(table) : default;
         _expiredShards = retention.ExpiredShards(table);
     }
 

@@ -13,4 +13,7 @@ public sealed record StreamTimes
     /// The pause between two checks for changes and shards that have outlived their retention or duration.
     /// </summary>
     public TimeSpan KeepingPause { get; init; } = Limits.ChangeKeepingPause;
+
+    /// <summary>How long a table with few changes waits for its next trim.</summary>
+    public TimeSpan TrimPause => Retention / 24;
 }

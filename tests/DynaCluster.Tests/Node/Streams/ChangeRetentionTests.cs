@@ -1,4 +1,5 @@
 using DynaCluster.Model.Changes;
+using DynaCluster.Node.Sequencing;
 using Xunit;
 
 namespace DynaCluster.Tests.Node.Streams;
@@ -147,7 +148,8 @@ public sealed class ChangeRetentionTests : IDisposable
         _bed.Change(table: 1);
         _bed.Change(table: 7);
         _bed.PutShard(2);
-        Assert.Equal([1u, ChangeLogBed.Table, 7u], _bed.Retention.Tables());
+        Assert.Equal([1u, 7u], ChangeKeys.TablesWithChanges(_bed.State));
+        Assert.Equal([ChangeLogBed.Table], _bed.Retention.ShardDeadlines(null, TimeSpan.FromHours(4)).Keys);
     }
 
     private ChangeOffset Kept() => _bed.Retention.FirstKept(ChangeLogBed.Table);
