@@ -38,6 +38,29 @@ internal sealed class ExpiryFloors
         }
     }
 
+    /// <summary>Whether no entry below an expiry time is left to scan.</summary>
+    /// <param name="horizon">A floor above this time is from a clock that was ahead, and proves nothing.</param>
+    public bool IsAbove(uint table, uint generation, long end, long horizon)
+    {
+        lock (_gate)
+        {
+            return _floors.TryGetValue(table, out (uint Generation, long Seconds) floor)
+                && floor.Generation == generation && floor.Seconds > end && floor.Seconds <= horizon;
+        }
+    }
+
+    /// <summary>Raises a floor that nothing has lowered since its scan began. The caller must then look for entries
+    /// between the two times, and lower it to the first.</summary>
+    public bool TryRaise(uint table, uint generation, long end, long horizon)
+    {
+        lock (_gate)
+        {
+            bool isUnchanged = _floors.GetValueOrDefault(table) == (generation, end);
+            _floors[table] = isUnchanged ? (generation, horizon) : _floors.GetValueOrDefault(table);
+            return isUnchanged;
+        }
+    }
+
     /// <summary>Records that an entry with this expiry time exists and still has to be scanned.</summary>
     public void Lower(uint table, uint generation, long seconds)
     {

@@ -16,6 +16,9 @@ namespace DynaCluster.Node.Expiry;
 /// </summary>
 internal sealed class ExpirySweeper : BackgroundTask
 {
+    /// <summary>A table with nothing to delete is not scanned again before its next entry, or this time.</summary>
+    private const long QuietSecondsMax = 600;
+
     private readonly GroupCore _core;
     private readonly CatalogView _catalog;
     private readonly TimeSpan _interval;
@@ -63,10 +66,10 @@ internal sealed class ExpirySweeper : BackgroundTask
     {
         Queue<TableWalk> walks = new();
         long end = Now() + 1;
-        foreach (TableEntry entry in _catalog.Current.Tables)
+        foreach (TableEntry entry in _catalog.Current.Tables.Expiring)
         {
-            if (entry.Schema.Ttl is not null
-                && _core.Schemas.Find(entry.Schema.Id) is { Ttl: { } ttl, IsClosed: false } schema)
+            if (_core.Schemas.Find(entry.Schema.Id) is { Ttl: { } ttl, IsClosed: false } schema
+                && !_floors.IsAbove(schema.Id, ttl.Generation, end, end + QuietSecondsMax))
             {
                 long begin = Math.Max(_floors.Begin(schema.Id, ttl.Generation, end), end - 1 - Limits.TtlAgeMaxSeconds);
                 walks.Enqueue(new TableWalk(schema, ttl, begin, end));
@@ -146,6 +149,11 @@ internal sealed class ExpirySweeper : BackgroundTask
         List<byte[]> entries = walk.IsOver ? [] : await _core.Reads.RunAsync(walk.Schema.Id, () => Next(walk));
         if (entries.Count == 0)
         {
+            if (walk is { IsOver: false, Last: null } && _floors.IsBackfilled(walk.Schema.Id, walk.Ttl.Generation))
+            {
+                await LookAheadAsync(walk);
+            }
+
             walk.IsOver = true;
             return false;
         }
@@ -175,6 +183,27 @@ internal sealed class ExpirySweeper : BackgroundTask
         }
 
         return !walk.IsOver;
+    }
+
+    private async Task LookAheadAsync(TableWalk walk)
+    {
+        (uint table, uint generation, long horizon) = (walk.Schema.Id, walk.Ttl.Generation, walk.End + QuietSecondsMax);
+        long next = walk.End; // if the read fails
+        try
+        {
+            next = !_floors.TryRaise(table, generation, walk.End, horizon) ? horizon
+                : await _core.Reads.RunAsync(table, () =>
+                {
+                    using IStorageCursor cursor = _core.State.OpenCursor(
+                        ColumnFamily.LocalIndex, ExpiryKeys.Edge(table, generation, walk.End),
+                        ExpiryKeys.Edge(table, generation, horizon), reverse: false);
+                    return cursor.MoveNext() ? ExpiryKeys.SecondsOf(cursor.Key) : horizon;
+                });
+        }
+        finally
+        {
+            _floors.Lower(table, generation, next);
+        }
     }
 
     private List<byte[]> Next(TableWalk walk)

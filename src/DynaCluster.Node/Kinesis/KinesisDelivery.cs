@@ -3,6 +3,7 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
+using DynaCluster.Storage.Partitions;
 
 namespace DynaCluster.Node.Kinesis;
 
@@ -25,6 +26,7 @@ internal sealed class KinesisDelivery(GroupCore core, KinesisParts parts) : Back
 
         using CancellationTokenSource ending =
             CancellationTokenSource.CreateLinkedTokenSource(Stopping, leadership.Lost);
+        GroupTables seen = core.State.Tables;
         Dictionary<FeedKey, KinesisFeed> feeds = [];
         await using KeyedTasks<FeedKey> tasks = new(
             (key, token) => SendAsync(feeds[key], token), (_, fault) => core.Failed(fault), restart: null,
@@ -33,6 +35,12 @@ internal sealed class KinesisDelivery(GroupCore core, KinesisParts parts) : Back
         {
             for (; !ending.IsCancellationRequested; changed = core.SchemasChanged.Next)
             {
+                (GroupTables earlier, seen) = (seen, core.State.Tables);
+                foreach (uint table in seen.ChangedSince(earlier).Order())
+                {
+                    core.Changes.Forget(table); // wakes an idle sender, whose feed may have changed or ended
+                }
+
                 feeds = (await core.Reads.RunAsync(0, () => KinesisFeeds.All(core.State))).ToDictionary(KeyOf);
                 tasks.Start(feeds.Keys); // a sender ends by itself when its feed is removed
                 await changed.WaitAsync(ending.Token);

@@ -46,7 +46,7 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
         for (KinesisCheckpoint? at = stored; at is not null;)
         {
             token.ThrowIfCancellationRequested();
-            Task changed = core.Changes.Of(_feed.Table).Next;
+            Task changed = core.Changes.NextOf(_feed.Table);
             if (await core.Reads.RunOnDiskAsync(
                 _feed.Table, () => KinesisBatch.Read(core.State, _feed, at, parts.Region)) is not { } batch)
             {
@@ -64,7 +64,9 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
             }
             else if (batch.OldestMs == 0)
             {
-                await changed.WaitAsync(s_checkpointInterval, core.Time, token).ConfigureAwait(
+                bool isIdle = at.Equals(stored) && _feed.EndIndex == 0;
+                TimeSpan wait = isIdle ? Timeout.InfiniteTimeSpan : s_checkpointInterval;
+                await changed.WaitAsync(wait, core.Time, token).ConfigureAwait(
                     ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
             }
         }

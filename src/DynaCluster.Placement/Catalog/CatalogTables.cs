@@ -26,6 +26,7 @@ public sealed class CatalogTables : IReadOnlyList<TableEntry>
     private TableEntry[] _unfinished = [];
     private TableEntry[] _protected = [];
     private TableEntry[] _scaled = [];
+    private TableEntry[] _expiring = [];
 
     private CatalogTables()
     {
@@ -43,6 +44,9 @@ public sealed class CatalogTables : IReadOnlyList<TableEntry>
 
     /// <summary>The tables that have a scaling target, or a GSI with one.</summary>
     public IReadOnlyList<TableEntry> Scaled => _scaled;
+
+    /// <summary>The tables that have or had a time to live.</summary>
+    public IReadOnlyList<TableEntry> Expiring => _expiring;
 
     /// <summary>The tables that other regions have or had as well, by their global ids.</summary>
     public ImmutableDictionary<ByteString, TableEntry> Global { get; private set; }
@@ -162,6 +166,11 @@ public sealed class CatalogTables : IReadOnlyList<TableEntry>
         if (CapacityResource.AllOf(definition).Any(static one => (one.Target(false) ?? one.Target(true)) is not null))
         {
             Change(ref _scaled, table, isAdded);
+        }
+
+        if (definition.Ttl is not null)
+        {
+            Change(ref _expiring, table, isAdded);
         }
 
         if (definition.Global is { Id: var id })
