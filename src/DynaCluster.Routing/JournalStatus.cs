@@ -12,13 +12,15 @@ public sealed class JournalStatus
 
     private JournalStatus(JournalState?[] groups) => _groups = groups;
 
+    private Dictionary<uint, long> Bytes => field ??= JournalState.SumBytes(_groups);
+
     public static async Task<JournalStatus> ReadAsync(
         PartitionClient partitions, RecoveryState state, CancellationToken token)
     {
         while (state.ArchiveId != 0 && partitions.Map is { } map)
         {
             Outcome<JournalResponse>[] all = await Task.WhenAll(map.Owners.Select(async one
-                => await partitions.AskAsync(new JournalRequest { Group = one.Group, RangeEpoch = one.Epoch }, token)));
+                => await partitions.AskAsync(JournalRequest.StatusOf(one.Group, one.Epoch), token)));
             if (!all.Any(static one => one.Error?.Code == ErrorCode.RangeChanged))
             {
                 return new([.. all.Select(static one => one.Error is null ? one.Value.State : null)]);
@@ -34,8 +36,7 @@ public sealed class JournalStatus
         ? 0
         : Math.Max(earliestMs, HybridTime.Milliseconds(_groups.Min(static group => group?.Archived.Resolved ?? 0)));
 
-    public long BytesOf(uint table) => _groups.SelectMany(static group => group?.ArchivedBytes ?? [])
-        .Where(total => total.Table == table).Sum(static total => total.Bytes);
+    public long BytesOf(uint table) => Bytes.GetValueOrDefault(table);
 
     /// <returns>The error if a group knows that the time is inexact; otherwise null.</returns>
     public ApiError? CheckExact(long timeMs, bool isExport) => FindNearestExact(timeMs) is var (before, after)

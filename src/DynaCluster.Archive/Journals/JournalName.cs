@@ -42,8 +42,16 @@ public sealed record JournalName(string Key, JournalMarker From, JournalMarker T
     }
 
     /// <summary>Lists a group's journal files, oldest first.</summary>
-    public static async Task<JournalName[]> ListAsync(IObjectStore store, string directory, CancellationToken token)
-        => [.. (await store.ListAsync(directory, token)).Select(name => Parse(directory, name)).OfType<JournalName>()];
+    public static Task<JournalName[]> ListAsync(IObjectStore store, string directory, CancellationToken token)
+        => ListAsync(store, directory, 0, token);
+
+    /// <summary>Lists the files whose end marker has at least this time.</summary>
+    public static async Task<JournalName[]> ListAsync(
+        IObjectStore store, string directory, ulong time, CancellationToken token) =>
+    [
+        .. (await store.ListAfterAsync(directory, time == 0 ? "" : $"{time:x16}", token))
+            .Select(name => Parse(directory, name)).OfType<JournalName>(),
+    ];
 
     /// <param name="part">0 for the file itself.</param>
     public string KeyOf(uint part) => part == 0 ? Key : $"{Key}.{part}";

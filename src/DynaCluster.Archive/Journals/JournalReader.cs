@@ -23,15 +23,19 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
     /// <inheritdoc cref="Reading.PointInTime.ExactTimes"/>
     public IReadOnlyList<ulong> ExactTimes { get; init; } = [];
 
+    /// <inheritdoc cref="Reading.PointInTime.ListsFrom"/>
+    public ulong ListsFrom { get; init; }
+
+    /// <inheritdoc cref="Reading.PointInTime.Index"/>
+    public JournalIndex? Index { get; init; }
+
     /// <summary>Returns at least all changes before the time, and all that the copy may contain.</summary>
     /// <param name="skipsBefore">Files that end before this time are not read.</param>
     /// <exception cref="ArchiveDamagedException">The journal does not cover the time exactly.</exception>
     public async IAsyncEnumerable<ArchiveRecord> ReadAsync(
         ulong time, ulong skipsBefore, [EnumeratorCancellation] CancellationToken token)
     {
-        string directory = JournalName.DirectoryOf(timeline, range.Group);
-        JournalName[] all = await JournalName.ListAsync(store, directory, token);
-        List<JournalName> chain = JournalChain.Find(all, directory, range, time);
+        (JournalName[] all, List<JournalName> chain) = await FindChainAsync(time, ListsFrom, token);
         ClockHistory clock = new(all);
         if (!AllowsInexact && (clock.MayBeFromFuture(chain[^1].To)
             || (!IsLatest && clock.WasShownBefore(time, range.StartIndex, chain[^1].To))))
@@ -44,12 +48,12 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
         IEnumerable<JournalSplit> splits = [];
         async IAsyncEnumerable<Section> FindSectionsAsync()
         {
-            await foreach ((JournalName name, byte[] start) in chain
+            await foreach ((JournalName name, byte[] start, JournalHeader header) in chain
                 .Where(name => name.To.Time >= skipsBefore).ToAsyncEnumerable()
-                .LoadAheadAsync(async name => (name, await LoadStartAsync(store, name, token))))
+                .LoadAheadAsync(name => LoadIfNeededAsync(name, isLast: name == chain[^1], token))
+                .OfType<JournalStart>())
             {
-                JournalHeader header = JournalHeader.Parser.ParseFrom(Blocks.Decode(start, name.Key));
-                (end, splits) = (Math.Min(end, Check(header, name, time)), header.Splits);
+                (end, splits) = (Math.Min(end, Check(header, time)), header.Splits);
                 foreach (JournalSection place in header.Sections.Where(section => section.Table == table.Id))
                 {
                     yield return new Section(name, place, start, end);
@@ -74,6 +78,7 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
                 AllowsInexact = AllowsInexact,
                 IsLatest = IsLatest,
                 ExactTimes = ExactTimes,
+                Index = Index,
             };
             await foreach (ArchiveRecord change in reader.ReadAsync(time, skipsBefore, token))
             {
@@ -86,10 +91,11 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
     /// <exception cref="ArchiveDamagedException">The file is missing or damaged.</exception>
     public static async Task<IReadOnlyList<JournalSplit>> ReadSplitsAsync(
         IObjectStore store, JournalName name, CancellationToken token)
-        => JournalHeader.Parser.ParseFrom(Blocks.Decode(await LoadStartAsync(store, name, token), name.Key)).Splits;
+        => (await LoadStartAsync(store, name, token)).Header.Splits;
 
-    /// <summary>Reads at least the header.</summary>
-    private static async Task<byte[]> LoadStartAsync(IObjectStore store, JournalName name, CancellationToken token)
+    /// <summary>Reads at least the header, and checks it.</summary>
+    private static async Task<JournalStart> LoadStartAsync(
+        IObjectStore store, JournalName name, CancellationToken token)
     {
         byte[]? start = await store.GetAsync(name.Key, 0, FirstReadBytes, token);
         if (start is not null && Blocks.LengthOf(start, name.Key) is var length && length > start.Length)
@@ -97,12 +103,39 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
             start = await store.GetAsync(name.Key, 0, length, token);
         }
 
-        return start ?? throw ArchiveDamagedException.Missing(name.Key);
+        JournalHeader header = JournalHeader.Parser.ParseFrom(
+            Blocks.Decode(start ?? throw ArchiveDamagedException.Missing(name.Key), name.Key));
+        ArchiveDamagedException.CheckReader(header.MinimumReader, name.Key);
+        return header.From.Id == name.From.Id && header.To.Equals(name.To)
+            ? new JournalStart(name, start, header)
+            : throw ArchiveDamagedException.Damaged(name.Key);
     }
 
     private static ArchiveDamagedException ClockWasSetBack() => new(
         "The table cannot be restored exactly to this time, because a clock was wrong and was set back. Choose an "
         + "earlier time or the latest time, or accept an inexact result with `dyna backup restore --inexact`.");
+
+    private async Task<(JournalName[] All, List<JournalName> Chain)> FindChainAsync(
+        ulong time, ulong listsFrom, CancellationToken token)
+    {
+        string directory = JournalName.DirectoryOf(timeline, range.Group);
+        JournalName[] all = await JournalName.ListAsync(store, directory, listsFrom, token);
+        try
+        {
+            return (all, JournalChain.Find(all, directory, range, time));
+        }
+        catch (ArchiveDamagedException) when (listsFrom > 0)
+        {
+            return await FindChainAsync(time, 0, token); // a clock was set back, or a file is really missing
+        }
+    }
+
+    /// <summary>The last file is always needed, because it lists the splits. So are all files if the time must be
+    /// exact, because each has inexact intervals.</summary>
+    private async Task<JournalStart?> LoadIfNeededAsync(JournalName name, bool isLast, CancellationToken token)
+        => Index is null || isLast || !AllowsInexact || ExactTimes.Count > 0
+            ? await LoadStartAsync(store, name, token)
+            : await Index.LoadIfNeededAsync(name, table.Id, () => LoadStartAsync(store, name, token), token);
 
     private void CheckExactTimes(Func<ulong, bool> isInexact)
     {
@@ -115,14 +148,8 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
     }
 
     /// <returns>The log index at which the table's recording ends, or the highest index if it continues.</returns>
-    private long Check(JournalHeader header, JournalName name, ulong time)
+    private long Check(JournalHeader header, ulong time)
     {
-        ArchiveDamagedException.CheckReader(header.MinimumReader, name.Key);
-        if (header.From.Id != name.From.Id || !header.To.Equals(name.To))
-        {
-            throw ArchiveDamagedException.Damaged(name.Key);
-        }
-
         CheckExactTimes(exact => header.Inexact.Any(one => one.Low < exact && exact <= one.High));
         if (!AllowsInexact && header.Inexact.FirstOrDefault(one => one.Low < time && time <= one.High) is { } inexact)
         {

@@ -198,6 +198,8 @@ public sealed class TableAsOf(IObjectStore store, SortSpace space, string direct
             AllowsInexact = point.AllowsInexact,
             IsLatest = point.IsLatest,
             ExactTimes = point.ExactTimes,
+            ListsFrom = point.ListsFrom,
+            Index = point.Index,
         };
 }
 
@@ -211,4 +213,11 @@ public sealed record PointInTime(string Timeline, TableDefinition Table, ulong T
 
     /// <summary>Earlier times that must be exact too.</summary>
     public IReadOnlyList<ulong> ExactTimes { get; init; } = [];
+
+    /// <summary>Journal files that end before this time are listed only if the others are not enough. Only a whole
+    /// listing shows clock faults, so it must be 0 unless there was none, or the time may be inexact.</summary>
+    public ulong ListsFrom { get; init; }
+
+    /// <summary>Lets a reader omit the files that do not concern its table; null to read all.</summary>
+    public JournalIndex? Index { get; init; }
 }

@@ -1,4 +1,5 @@
 using DynaCluster.Archive.Formats;
+using DynaCluster.Archive.Journals;
 using DynaCluster.Archive.Reading;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Running;
@@ -12,7 +13,8 @@ namespace DynaCluster.Jobs.Backups;
 /// Verifies point-in-time recovery against the table. A new base copy shows the table as it is, and the previous copy
 /// with the journal since then must give the same items for the same time. This needs no snapshot of the table.
 /// </summary>
-internal sealed class CopyComparison(JobContext context, ClusterArchive archive, ArchiveSources sources)
+internal sealed class CopyComparison(
+    JobContext context, ClusterArchive archive, ArchiveSources sources, JournalIndex index)
 {
     /// <summary>The timeline in which a job writes: the first two parts of its directory.</summary>
     public static string TimelineOf(Job job) => string.Join('/', job.Directory.Split('/')[..2]);
@@ -30,13 +32,16 @@ internal sealed class CopyComparison(JobContext context, ClusterArchive archive,
         TableAsOf live = new(
             archive, context.SortSpace, job.Directory, manifest.Ranges.Single(range => range.Group == part.Group))
         {
-            Point = new PointInTime(TimelineOf(job), job.Table, job.Time, AllowsInexact: true),
+            Point = new PointInTime(TimelineOf(job), job.Table, job.Time, AllowsInexact: true)
+            {
+                ListsFrom = part.StartTime,
+            },
         };
         await live.CheckAsync(token); // damage to the new copy fails the job, and says nothing about the old one
         try
         {
             Job earlier = new(job) { Source = new JobSource { Timeline = TimelineOf(job), AllowsInexact = true } };
-            HashRangeAsOf archived = await sources.OpenAsync(earlier, part.LowHash, part.HighHash, token);
+            HashRangeAsOf archived = await sources.OpenAsync(earlier, (part.LowHash, part.HighHash), index, token);
             return await context.PaceAsync(live.ReadAsync(default, token), token).SequenceEqualAsync(
                 archived.ReadAsync(default, token),
                 EqualityComparer<ArchiveRecord>.Create(static (x, y) => x.New.Span.SequenceEqual(y.New.Span)),

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using DynaCluster.Archive.Formats;
+using DynaCluster.Archive.Journals;
 using DynaCluster.Archive.Reading;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Jobs.Driving;
@@ -23,12 +24,19 @@ internal sealed class CopyHandler(
     JobContext context, ClusterArchive archive, TimelineGuard guard, JournalArchiver journals, ArchiveSources sources)
     : JobHandler
 {
+    /// <summary>Each journal file is read at most this often between two verifications of a table.</summary>
+    private const int ReadsPerInterval = 7;
+
+    private readonly JournalIndex _index = new(context.Time, context.Settings.VerifyInterval / ReadsPerInterval);
+
+    public override void ReleaseUnused(CatalogSnapshot catalog) => _index.Expire();
+
     public override async Task RunPartAsync(PartRun run, CancellationToken token)
     {
         (Job job, JobPart part) = (run.Job, run.Part);
         if (job.Phase == JobPhase.Comparing)
         {
-            CopyComparison comparison = new(context, archive, sources);
+            CopyComparison comparison = new(context, archive, sources, _index);
             (ErrorCode code, part.Mismatch) = await comparison.FindMismatchAsync(job, part, token);
             part.MismatchCode = (uint)code;
             return;
@@ -57,12 +65,9 @@ internal sealed class CopyHandler(
         await files.FlushAsync(range.Files, token);
         if (job.Source is null)
         {
-            await journals.FlushAsync(CopyComparison.TimelineOf(job), range, job.Time, isNewCopy: true, token);
-        }
-
-        if (job is { Source: null, Backup: not null })
-        {
-            await CorrectAsync(run, range, token);
+            ulong listsFrom =
+                await journals.FlushAsync(CopyComparison.TimelineOf(job), range, job.Time, part.StartTime, token);
+            await (job.Backup is null ? Task.CompletedTask : CorrectAsync(run, range, listsFrom, token));
         }
 
         await SaveCheckpointAsync(run, range, token);
@@ -148,12 +153,16 @@ internal sealed class CopyHandler(
         range.EndIndex = Math.Max(range.EndIndex, index);
     }
 
-    private async Task CorrectAsync(PartRun run, ArchiveRange range, CancellationToken token)
+    private async Task CorrectAsync(PartRun run, ArchiveRange range, ulong listsFrom, CancellationToken token)
     {
         Job job = run.Job;
         TableAsOf copy = new(archive, context.SortSpace, job.Directory, range)
         {
-            Point = new PointInTime(CopyComparison.TimelineOf(job), job.Table, job.Time) { IsLatest = true },
+            Point = new PointInTime(CopyComparison.TimelineOf(job), job.Table, job.Time)
+            {
+                IsLatest = true,
+                ListsFrom = listsFrom,
+            },
         };
         using DataFileWriter files = NewWriter(job, $"{range.Group}-corrections");
         await foreach (ArchiveRecord correction in context.PaceAsync(copy.ReadCorrectionsAsync(default, token), token))

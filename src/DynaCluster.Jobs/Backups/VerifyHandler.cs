@@ -27,7 +27,7 @@ internal sealed class VerifyHandler(JobContext context, ArchiveSources sources) 
     /// <summary>The backups whose last verification did not succeed.</summary>
     public static async Task<HashSet<JobId>> FindFailedAsync(JobContext context, CancellationToken token) =>
     [
-        .. (await context.ListJobsAsync(JobKind.Verify, token))
+        .. (await context.Summaries.ListAsync(JobKind.Verify, token))
             .Where(static job => job is { IsActive: false, Source.Backup: not null })
             .GroupBy(static job => job.Source.Backup).Where(static jobs => jobs.Last().FailureMessage.Length > 0)
             .Select(static jobs => jobs.Key),

@@ -119,6 +119,8 @@ public sealed record JobContext
     /// <summary>Called with an exception that stopped the job driver itself.</summary>
     public required Action<Exception> Failed { get; init; }
 
+    internal JobSummaries Summaries => LazyInitializer.EnsureInitialized(ref field, () => new JobSummaries(this));
+
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Whether a wrong clock has put a time so far ahead that nothing should wait for it.</summary>

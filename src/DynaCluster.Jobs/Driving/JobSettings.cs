@@ -25,6 +25,7 @@ public sealed record JobSettings
 
     public TimeSpan RequestDeadline { get; init; } = TimeSpan.FromSeconds(25);
 
-    /// <summary>The uncompressed size of a data file, and of one part of a journal file.</summary>
+    /// <summary>The uncompressed size of a data file, and of one part of a journal file. A smaller journal is no reason
+    /// for a new base copy.</summary>
     public long FileBytes { get; init; } = 8 * 1024 * 1024;
 }

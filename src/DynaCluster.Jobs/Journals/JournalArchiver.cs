@@ -1,8 +1,10 @@
 using System.Collections.Concurrent;
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Journals;
+using DynaCluster.Archive.Reading;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Timelines;
+using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
@@ -12,14 +14,18 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Jobs.Journals;
 
 /// <summary>
-/// Copies a group's recorded changes to the archive, one file for each pair of markers. Each group's leader does so
-/// continuously. A job that needs the journal up to some point does not wait for that, but does the same itself; the
-/// worst outcome is a duplicate file.
+/// Copies a group's recorded changes to the archive, one file from each archived marker to a later one. Each group's
+/// leader does so continuously. A job that needs the journal up to some point does not wait for that, but does the same
+/// itself; the worst outcome is a duplicate file.
 /// </summary>
 internal sealed class JournalArchiver(JobContext context, ClusterArchive archive, TimelineGuard guard)
 {
     private const int IdlePollTicks = 10;
     private const int ListingAttemptsMax = 6;
+
+    /// <summary>One file covers the markers of this many ticks, such as those of a backup, but not of a whole
+    /// interval. It must stay small enough to be written again after a failure.</summary>
+    private const int SpanTicks = 5;
 
     private readonly ConcurrentDictionary<uint, ulong> _resolved = new();
 
@@ -34,10 +40,12 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
            select new JobTask($"journal of group {range.Group}", context.Node, token => RunAsync(range.Group, token));
 
     /// <summary>Completes when the archive leads from a copy's range to a time, also through later splits.</summary>
-    /// <param name="isNewCopy">Waits for the listing even if nothing had to be written.</param>
+    /// <param name="startTime">For a new copy, the time of its first marker, or 0 if that is unknown. The call then
+    /// waits for the listing even if nothing had to be written.</param>
+    /// <returns>The value for <see cref="PointInTime.ListsFrom"/>.</returns>
     /// <inheritdoc cref="WaitForChainAsync" path="/exception"/>
-    public async Task FlushAsync(
-        string timeline, ArchiveRange range, ulong time, bool isNewCopy, CancellationToken token)
+    public async Task<ulong> FlushAsync(
+        string timeline, ArchiveRange range, ulong time, ulong? startTime, CancellationToken token)
     {
         bool wasBehind = false;
         JournalResponse status = new();
@@ -45,7 +53,7 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
         // A reader recognizes a marker from the future by the later one that has set the clock back.
         bool Suffices(JournalMarker marker)
             => marker.Resolved >= time && marker.Index > range.EndIndex && !(marker.Index < status.State.Reset?.Index);
-        while ((status = await context.AskAsync(new JournalRequest { Group = range.Group }, token)).State is null
+        while ((status = await context.AskAsync(JournalRequest.StatusOf(range.Group), token)).State is null
             || !Suffices(status.State.Archived))
         {
             wasBehind = true;
@@ -54,28 +62,34 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
                 : ResolveAsync(range.Group, rangeEpoch: 0, time, token));
         }
 
-        if (wasBehind || isNewCopy)
+        // Files are named by their times, so those after a reset may be listed before the copy's first marker.
+        ulong listsFrom = status.State.Reset?.Index > range.StartIndex ? 0 : startTime ?? 0;
+        if (wasBehind || startTime is not null)
         {
-            await WaitForChainAsync(timeline, range, time, token);
+            await WaitForChainAsync(JournalName.DirectoryOf(timeline, range.Group), range, time, listsFrom, token);
         }
 
         foreach (ArchiveRange child in JournalChain.ChildrenOf(range, status.State.Splits, time))
         {
-            await FlushAsync(timeline, child, time, isNewCopy, token);
+            await FlushAsync(timeline, child, time, startTime is null ? null : 0, token);
         }
+
+        return listsFrom;
     }
 
     /// <summary>Completes when the archive lists the files that lead from a copy to a time. A listing may lack a file
     /// that was just written.</summary>
     /// <exception cref="ArchiveDamagedException">A file stays missing.</exception>
-    private async Task WaitForChainAsync(string timeline, ArchiveRange range, ulong time, CancellationToken token)
+    private async Task WaitForChainAsync(
+        string directory, ArchiveRange range, ulong time, ulong listsFrom, CancellationToken token)
     {
-        string directory = JournalName.DirectoryOf(timeline, range.Group);
         for (int attempt = 1; ; attempt++)
         {
             try
             {
-                JournalChain.Find(await JournalName.ListAsync(archive, directory, token), directory, range, time);
+                JournalName[] files = await JournalName.ListAsync(
+                    archive, directory, attempt < ListingAttemptsMax / 2 ? listsFrom : 0, token);
+                JournalChain.Find(files, directory, range, time);
                 return;
             }
             catch (ArchiveDamagedException) when (attempt < ListingAttemptsMax)
@@ -121,8 +135,9 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
     {
         while (true)
         {
-            JournalResponse status = await context.AskAsync(new JournalRequest { Group = group }, token);
-            if (status is { Recordings.Count: > 0, State: { } state })
+            JournalResponse status = await context.AskAsync(JournalRequest.StatusOf(group), token);
+            bool isRecording = status.IsRecording || status.Recordings.Count > 0; // older leaders send all of them
+            if (isRecording && status.State is { } state)
             {
                 _resolved[group] = state.Archived.Resolved;
             }
@@ -133,13 +148,36 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
 
             await (status.State is { Pending.Count: > 0 }
                 ? ArchiveNextAsync(group, status, token)
-                : context.DelayAsync((status.Recordings.Count > 0 ? 1 : IdlePollTicks) * context.Settings.Tick, token));
+                : context.DelayAsync((isRecording ? 1 : IdlePollTicks) * context.Settings.Tick, token));
         }
+    }
+
+    /// <summary>Readers find clock faults from the markers in the files' names, so a file never spans one.</summary>
+    private JournalMarker EndOfNextFile(JournalResponse status)
+    {
+        JournalMarker end = status.State.Pending[0];
+        double spanMs = Math.Min(
+            SpanTicks * context.Settings.Tick.TotalMilliseconds, context.Settings.Period.TotalMilliseconds / 2);
+        ulong limit = end.Time + HybridTime.Of((long)spanMs);
+
+        // The last marker of a full list may still be replaced.
+        foreach (JournalMarker next in status.State.Pending.Take(Limits.JournalMarkersMax - 1).Skip(1))
+        {
+            if (!status.SpansMarkers || next.Time < end.Time || next.Time > limit
+                || end.Index == status.State.Reset?.Index)
+            {
+                break;
+            }
+
+            end = next;
+        }
+
+        return end;
     }
 
     private async Task ArchiveNextAsync(uint group, JournalResponse status, CancellationToken token)
     {
-        (JournalMarker from, JournalMarker to) = (status.State.Archived, status.State.Pending[0]);
+        (JournalMarker from, JournalMarker to) = (status.State.Archived, EndOfNextFile(status));
         (ulong low, ulong high) = context.Catalog.Current.Map?.Find(group)
             ?? throw new ApiException(ApiErrors.RangeChanged);
         JournalHeader header = new()
@@ -166,6 +204,7 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
                 // The last marker may be days old, and a stream may have many records from before the recording.
                 long start = Math.Clamp(table.Min(static one => one.StartIndex), from.Index, to.Index);
                 JournalRead read = new() { FromMarker = from.Id, Table = table.Key, Index = start };
+                read.ToMarker = to.Id == status.State.Pending[0].Id ? 0 : to.Id;
                 await CopyAsync(group, read, writer, token);
             }
         }
@@ -178,6 +217,7 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
         JournalConfirm confirm = new()
         {
             Marker = to.Id,
+            FromMarker = from.Id,
             Bytes = { header.Sections.Select(static one => new TableBytes { Table = one.Table, Bytes = one.Length }) },
         };
         await context.AskAsync(new JournalRequest { Group = group, Confirm = confirm }, token);
@@ -189,6 +229,11 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
         {
             await Task.Yield(); // a local group responds without ever giving up the thread
             JournalResponse page = await context.AskAsync(new JournalRequest { Group = group, Read = read }, token);
+            if (read.ToMarker != 0 && !page.SpansMarkers)
+            {
+                throw new ApiException(ApiErrors.JournalMoved); // an older version leads now, and has read too little
+            }
+
             foreach (JournalChange change in page.Changes)
             {
                 await writer.AddAsync(read.Table, RecordOf(change), token);

@@ -1,7 +1,5 @@
-using System.Globalization;
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Journals;
-using DynaCluster.Archive.Reading;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Timelines;
@@ -15,6 +13,11 @@ namespace DynaCluster.Jobs.Maintenance;
 /// crashed jobs left. It runs on the catalog's leader, and only within the cluster's current timeline.</summary>
 internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive, TimelineGuard guard)
 {
+    /// <summary>For each journal directory, the first needed log index at its last complete sweep.</summary>
+    private readonly Dictionary<string, long> _swept = [];
+
+    private CopySweeper _copies = new(context, archive);
+
     public IEnumerable<JobTask> Tasks(CatalogSnapshot catalog)
         => catalog.Recovery.ArchiveId == 0 ? [] : [new JobTask("archive sweep", 0, RunAsync)];
 
@@ -36,19 +39,13 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
             .. catalog.Jobs.Where(static job => job.Source is null).SelectMany(static job => job.Parts)
                 .Select(static part => (part.Group, part.StartIndex)),
         ];
-        List<ArchiveManifest> copies = [];
-        foreach (string name in await archive.ListDirectoriesAsync($"{timeline}/copies", token))
-        {
-            if (uint.TryParse(name, NumberStyles.None, CultureInfo.InvariantCulture, out uint table))
-            {
-                copies.AddRange(await SweepCopiesAsync(catalog, table, oldMs, token));
-            }
-        }
+        List<ArchiveManifest> copies = await _copies.SweepAsync(catalog, oldMs, token);
+        ILookup<uint, ulong> times = copies.ToLookup(static copy => copy.Table.Id, static copy => copy.Time);
 
         // Only its manifest says where a window's journal begins. Until it is readable, no journal file is deleted.
         bool areWindowsKnown = context.Catalog.Current.Tables.Select(static table => table.Definition).All(
             table => table.RecoveryWindow is not { CopiedAtMs: > 0 } window
-                || copies.Exists(copy => copy.Table.Id == table.Id && copy.Time <= window.Since));
+                || times[table.Id].Any(time => time <= window.Since));
         needed.AddRange(
             copies.SelectMany(static copy => copy.Ranges).Select(static range => (range.Group, range.StartIndex)));
         foreach (GroupSplit split in catalog.Cluster.Splits)
@@ -73,6 +70,8 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
 
     private async Task RunAsync(CancellationToken token)
     {
+        _copies = new CopySweeper(context, archive); // another leader may have changed the archive
+        _swept.Clear();
         await context.DelayAsync(2 * context.Settings.Period, token);
         while (true)
         {
@@ -81,86 +80,28 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
         }
     }
 
-    /// <returns>The manifests of the copies that stay.</returns>
-    private async Task<List<ArchiveManifest>> SweepCopiesAsync(
-        CatalogSnapshot catalog, uint id, long oldMs, CancellationToken token)
-    {
-        string parent = BaseCopies.DirectoryOf(catalog.Recovery.Timeline, id);
-        List<(string Name, ArchiveManifest? Manifest)> copies = [];
-        foreach (string name in await archive.ListDirectoriesAsync(parent, token))
-        {
-            copies.Add((name, await FindManifestAsync($"{parent}/{name}/{Manifests.Copy}", token)));
-        }
-
-        // The window keeps the latest copy from before its period, and all later ones.
-        (ulong since, ulong start) = (ulong.MaxValue, 0);
-        if (catalog.Find(id)?.Definition is { RecoveryWindow: { } window } table)
-        {
-            long periodMs = (long)TimeSpan.FromDays(table.RecoveryPeriodDays).TotalMilliseconds;
-            ulong retained = HybridTime.Of(catalog.Recovery.RetentionTimeMs - periodMs);
-            start = Math.Min(retained, HybridTime.Of(Math.Max(0, context.NowMs - periodMs)));
-            since = copies.Select(static copy => copy.Manifest?.Time ?? 0).Where(time => time <= retained)
-                .Append(window.Since).Max();
-            if (since > window.Since && !IsPinned(id))
-            {
-                WindowChange change = new() { TableName = table.Name, Table = id, Since = since };
-                await context.AskCatalogAsync(new JobRequest { Window = change }, token);
-            }
-        }
-
-        // The catalog now rejects earlier times, so no job can begin to read these copies.
-        // A copy without a readable manifest may be the window's first one, which an operator can still repair.
-        bool isFirstKnown = since == ulong.MaxValue || copies.Exists(copy => copy.Manifest?.Time == since);
-        List<ArchiveManifest> kept = [];
-        foreach ((string name, ArchiveManifest? manifest) in copies)
-        {
-            long createdMs = JobId.Parse(JobKind.BaseCopy, name)?.CreatedAtMs ?? long.MaxValue;
-            bool hasExpired = createdMs < oldMs && (manifest is not null || isFirstKnown)
-                && (manifest?.Time ?? HybridTime.Of(createdMs)) < since
-                && !(context.Catalog.Current.Find(id)?.Definition.RecoveryWindow?.Since <= manifest?.Time);
-            if ((hasExpired || copies.Exists(later => IsMisdated(manifest, later.Manifest, start))) && !IsPinned(id))
-            {
-                await archive.DiscardAsync($"{parent}/{name}", token);
-            }
-            else if (manifest is not null)
-            {
-                kept.Add(manifest);
-            }
-        }
-
-        return kept;
-    }
-
-    /// <summary>Whether a copy is dated in the future, and one that was made later is from before the recovery period.
-    /// It would keep the journal until its date. The later copy must be that old, because the present clock may be
-    /// the wrong one.</summary>
-    private bool IsMisdated(ArchiveManifest? copy, ArchiveManifest? later, ulong periodStart)
-        => copy is { Ranges: [var range, ..] } && later?.Time <= periodStart
-            && context.IsInFuture(HybridTime.Milliseconds(copy.Time))
-            && later.Ranges.Any(other => other.Group == range.Group && other.StartIndex > range.StartIndex);
-
-    private bool IsPinned(uint table) => context.Catalog.Current.Jobs.Any(
-        job => job.IsActive && job.Table.Id == table && (job.BaseCopy is not null || job.Source?.Timeline.Length > 0));
-
-    private async Task<ArchiveManifest?> FindManifestAsync(string file, CancellationToken token)
-    {
-        try
-        {
-            return await Manifests.FindAsync(archive, file, token);
-        }
-        catch (ArchiveDamagedException)
-        {
-            return null; // the copy cannot be used, and expires by its name
-        }
-    }
-
     private async Task SweepJournalAsync(string directory, long firstIndex, ulong oldTime, CancellationToken token)
     {
+        if (_swept.GetValueOrDefault(directory, -1) == firstIndex)
+        {
+            return;
+        }
+
         // The further parts of a file, and what an interrupted write left, have its name and a suffix.
-        IEnumerable<string> expired = (await archive.ListAsync(directory, token)).Where(name
-            => JournalName.Parse(directory, name.Split('.')[0]) is { To: var end }
-                && end.Index <= firstIndex && end.Time < oldTime);
-        await archive.TryDeleteAsync(directory, expired, token);
+        (string Name, JournalMarker End)[] files =
+        [
+            .. from name in await archive.ListAsync(directory, token)
+               let file = JournalName.Parse(directory, name.Split('.')[0])
+               where file is not null
+               select (name, file.To),
+        ];
+        await archive.TryDeleteAsync(
+            directory,
+            from file in files where file.End.Index <= firstIndex && file.End.Time < oldTime select file.Name,
+            token);
+
+        // If every file is needed, so are all later ones.
+        _swept[directory] = files.Length > 0 && files.All(file => file.End.Index > firstIndex) ? firstIndex : -1;
     }
 
     /// <summary>A node that was paused can write files after their job was cleaned up. A directory with a manifest is
@@ -169,7 +110,7 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
     {
         HashSet<string> known =
         [
-            .. catalog.Jobs.Concat(await context.ListJobsAsync(JobKind.Backup, token))
+            .. catalog.Jobs.Concat(await context.Summaries.ListAsync(JobKind.Backup, token))
                 .Where(static job => job.Phase != JobPhase.Failed).Select(static job => job.Directory),
         ];
         foreach (string parent in (string[])["backups", "jobs"])

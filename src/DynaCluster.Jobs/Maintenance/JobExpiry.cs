@@ -39,7 +39,7 @@ internal sealed class JobExpiry(JobContext context, RecoveryPoints points)
             HashSet<JobId> damaged = await VerifyHandler.FindFailedAsync(context, token);
             foreach (JobKind kind in Enum.GetValues<JobKind>().Except([JobKind.Unspecified, JobKind.BulkPut]))
             {
-                List<Job> jobs = await context.ListJobsAsync(kind, token);
+                List<Job> jobs = await context.Summaries.ListAsync(kind, token);
                 if (kind == JobKind.Backup)
                 {
                     points.NoteBackups(jobs.Where(job => !damaged.Contains(job.Id)));

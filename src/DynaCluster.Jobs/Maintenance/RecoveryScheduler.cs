@@ -11,9 +11,14 @@ namespace DynaCluster.Jobs.Maintenance;
 internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints points)
 {
     private const int BaseCopiesMax = 64;
+
+    /// <summary>The others wait for their turn, so that users can still begin backups.</summary>
+    private const int ScheduledBackupsMax = 32;
+
     private const int StatusPollTicks = 10;
 
-    private volatile JournalState[] _journals = [];
+    private volatile Journals _journals = new(0, 0, []);
+    private OpenJobs? _open;
 
     public IEnumerable<JobTask> Tasks(CatalogSnapshot catalog)
     {
@@ -35,9 +40,13 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
         {
             (uint, JournalResponse Response)[] all = await context.WithDeadlineAsync(
                 async deadline => await context.Partitions.AskAllAsync(
-                    static (group, epoch) => new JournalRequest { Group = group, RangeEpoch = epoch }, deadline),
+                    static (group, epoch) => JournalRequest.StatusOf(group, epoch), deadline),
                 token);
-            _journals = [.. all.Select(static one => one.Response.State).OfType<JournalState>()];
+            JournalState[] states = [.. all.Select(static one => one.Response.State).OfType<JournalState>()];
+            _journals = new Journals(
+                states.Select(static one => one.GapTime).Append(0UL).Max(),
+                states.Sum(static one => one.ClockResets),
+                JournalState.SumBytes(states));
             points.NoteJournals(all.Select(static one => one.Response.State));
             await context.DelayAsync(StatusPollTicks * context.Settings.Tick, token);
         }
@@ -87,7 +96,8 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
             return null;
         }
 
-        Job[] open = [.. catalog.Jobs.Where(job => job.IsActive && job.Table.Id == table.Id)];
+        OpenJobs all = _open = ReferenceEquals(_open?.Catalog, catalog) ? _open : new OpenJobs(catalog);
+        IEnumerable<Job> open = all.ByTable[table.Id];
         bool isDeleting = table.Status == TableStatus.Deleting;
         RecoveryWindow? window = table.RecoveryWindow;
         if (isDeleting && window is not null && !open.Any(static job => job.Backup is { IsSystem: true }))
@@ -98,20 +108,19 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
             return Begin(system);
         }
 
-        if (RecoveryFacts.CheckArchive(catalog.Recovery, catalog.Nodes.Values) is not null)
+        if (!all.HasArchive)
         {
             return null;
         }
 
-        ulong gap = _journals.Select(static journal => journal.GapTime)
-            .Append(HybridTime.Of(catalog.Recovery.ForkedAtMs)).Max();
+        ulong gap = Math.Max(_journals.GapTime, HybridTime.Of(catalog.Recovery.ForkedAtMs));
         if (window is null ? table.RecoveryPeriodDays > 0 && !isDeleting : window.Since != 0 && window.Since < gap)
         {
             return new JobRequest { Window = new() { TableName = table.Name, Table = table.Id, GapTime = gap } };
         }
 
         if (window is not null && !open.Any(static job => job.BaseCopy is not null) && IsCopyDue(table, window)
-            && catalog.Jobs.Count(static job => job.BaseCopy is not null) < BaseCopiesMax)
+            && all.BaseCopies < BaseCopiesMax)
         {
             Job copy = NewJob(JobKind.BaseCopy, table);
             copy.BaseCopy = new() { Compares = HasPassed(window.VerifiedAtMs, context.Settings.VerifyInterval) };
@@ -119,7 +128,7 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
         }
 
         if (table.BackupSchedule is { } schedule && !isDeleting && !open.Any(static job => job.Backup is not null)
-            && context.NowMs >= schedule.FirstAtMs
+            && all.ScheduledBackups < ScheduledBackupsMax && context.NowMs >= schedule.FirstAtMs
             && HasPassed(schedule.LastAtMs, TimeSpan.FromMilliseconds(schedule.IntervalMs)))
         {
             Job backup = NewJob(JobKind.Backup, table);
@@ -130,24 +139,22 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
         return null;
     }
 
-    /// <summary>A restore then reads at most about twice the table's size, and the journal always reaches a copy.
-    /// After a group has set its clock back, exact restores need a new copy.</summary>
+    /// <summary>A restore then reads at most about twice the table's size plus one file, and the journal always
+    /// reaches a copy. After a group has set its clock back, exact restores need a new copy.</summary>
     private bool IsCopyDue(TableDefinition table, RecoveryWindow window)
     {
         JobSettings settings = context.Settings;
         long convertedAtMs = context.Catalog.Current.Cluster.Encryption?.ConvertedAtMs ?? 0;
         return HasPassed(window.FailedAtMs, settings.Period) && (window.CopiedAtMs == 0
-            || _journals.Sum(static journal => journal.ClockResets) > window.ClockResets
+            || _journals.ClockResets > window.ClockResets
             || (table.Status != TableStatus.Deleting
                 && window.CopiedAtMs < convertedAtMs && !context.IsInFuture(convertedAtMs)) // for new keys
             || (table.Status != TableStatus.Deleting && HasPassed(window.CopiedAtMs, settings.SweepInterval)
                 && (HasPassed(window.CopiedAtMs, TimeSpan.FromDays(table.RecoveryPeriodDays) / 2)
                     || HasPassed(window.VerifiedAtMs, settings.VerifyInterval)
-                    || JournalBytesOf(table.Id) - window.JournalBytes > window.CopyBytes)));
+                    || _journals.Bytes.GetValueOrDefault(table.Id) - window.JournalBytes
+                        > Math.Max(window.CopyBytes, settings.FileBytes))));
     }
-
-    private long JournalBytesOf(uint table) => _journals.SelectMany(static journal => journal.ArchivedBytes)
-        .Where(total => total.Table == table).Sum(static total => total.Bytes);
 
     private bool HasPassed(long sinceMs, TimeSpan duration)
         => context.NowMs - sinceMs >= duration.TotalMilliseconds || context.IsInFuture(sinceMs);
@@ -156,4 +163,23 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
         => new() { Id = context.NewId(kind), Table = new TableDefinition { Name = table.Name, Id = table.Id } };
 
     private static JobRequest Begin(Job job) => new() { Begin = new BeginJob { Job = job } };
+
+    /// <summary>The journal states of all groups together.</summary>
+    private sealed record Journals(ulong GapTime, long ClockResets, Dictionary<uint, long> Bytes);
+
+    /// <summary>What the decisions for all tables need of one catalog.</summary>
+    private sealed class OpenJobs(CatalogSnapshot catalog)
+    {
+        public CatalogSnapshot Catalog { get; } = catalog;
+
+        public bool HasArchive { get; } = RecoveryFacts.CheckArchive(catalog.Recovery, catalog.Nodes.Values) is null;
+
+        public ILookup<uint, Job> ByTable { get; } =
+            catalog.Jobs.Where(static job => job.IsActive).ToLookup(static job => job.Table.Id);
+
+        public int BaseCopies { get; } = catalog.Jobs.Count(static job => job.BaseCopy is not null);
+
+        public int ScheduledBackups { get; } =
+            catalog.Jobs.Count(static job => job is { IsActive: true, Backup.IsScheduled: true });
+    }
 }

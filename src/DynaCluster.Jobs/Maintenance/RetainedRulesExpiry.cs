@@ -23,8 +23,9 @@ internal sealed class RetainedRulesExpiry(JobContext context)
             CatalogSnapshot catalog = context.Catalog.Current;
             HashSet<string> needed =
             [
-                .. (await context.ListJobsAsync(JobKind.Backup, token))
-                    .Concat(await context.ListJobsAsync(JobKind.Export, token)).Select(static job => job.Table.Id)
+                .. (await context.Summaries.ListAsync(JobKind.Backup, token))
+                    .Concat(await context.Summaries.ListAsync(JobKind.Export, token))
+                    .Select(static job => job.Table.Id)
                     .Concat(catalog.Streams.Select(static stream => stream.Table)).Select(AccessRecords.NameOf),
             ];
 

@@ -1,4 +1,5 @@
 using DynaCluster.Archive.Formats;
+using DynaCluster.Archive.Journals;
 using DynaCluster.Archive.Reading;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Journals;
@@ -11,6 +12,9 @@ namespace DynaCluster.Jobs.Running;
 /// <summary>Opens what a job reads from the archive: a backup, or a table at a point in time.</summary>
 internal sealed class ArchiveSources(JobContext context, ClusterArchive archive, JournalArchiver journals)
 {
+    /// <summary>A copy's first markers are normally at most this much older than its time.</summary>
+    private static readonly ulong s_markerLead = HybridTime.Of(TimeSpan.MillisecondsPerHour);
+
     /// <summary>Finds the backup, or the base copy that leads to the job's time.</summary>
     /// <exception cref="ArchiveDamagedException">There is none.</exception>
     public async Task<(string Directory, ArchiveManifest Manifest)> FindAsync(Job job, CancellationToken token)
@@ -33,22 +37,29 @@ internal sealed class ArchiveSources(JobContext context, ClusterArchive archive,
     /// <summary>Opens a range of hashes. For a point in time of this cluster, it first brings the journals up to that
     /// time.</summary>
     /// <inheritdoc cref="FindAsync" path="/exception"/>
-    public async Task<HashRangeAsOf> OpenAsync(Job job, ulong low, ulong high, CancellationToken token)
+    public Task<HashRangeAsOf> OpenAsync(Job job, ulong low, ulong high, CancellationToken token)
+        => OpenAsync(job, (low, high), index: null, token);
+
+    /// <summary>Like the other overload, for a comparison, which reads only the journal files that it needs.</summary>
+    public async Task<HashRangeAsOf> OpenAsync(
+        Job job, (ulong Low, ulong High) hashes, JournalIndex? index, CancellationToken token)
     {
         (string directory, ArchiveManifest manifest) = await FindAsync(job, token);
-        JobSource source = job.Source;
+        (JobSource source, (ulong low, ulong high)) = (job.Source, hashes);
         PointInTime? point = source.Timeline.Length == 0
             ? null
             : new PointInTime(source.Timeline, manifest.Table, job.Time, source.AllowsInexact)
             {
                 IsLatest = source.IsLatest,
+                Index = index,
+                ListsFrom = index is null ? 0 : manifest.Time - Math.Min(manifest.Time, s_markerLead),
             };
         List<TableAsOf> parts = [];
         foreach (ArchiveRange range in manifest.Ranges.Where(one => one.LowHash <= high && one.HighHash >= low))
         {
             if (point is not null && !source.IsLost)
             {
-                await journals.FlushAsync(source.Timeline, range, job.Time, isNewCopy: false, token);
+                await journals.FlushAsync(source.Timeline, range, job.Time, startTime: null, token);
             }
 
             parts.Add(new TableAsOf(archive, context.SortSpace, directory, range) { Point = point });

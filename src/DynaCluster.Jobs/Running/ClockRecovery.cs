@@ -23,7 +23,7 @@ internal sealed class ClockRecovery(JobContext context)
         for (int tick = 0; ; tick++)
         {
             JournalResponse[] groups = await Task.WhenAll(map.Owners.Select(
-                one => context.AskAsync(new JournalRequest { Group = one.Group, RangeEpoch = one.Epoch }, token)));
+                one => context.AskAsync(JournalRequest.StatusOf(one.Group, one.Epoch), token)));
             ulong limit = HybridTime.Of(context.Time.GetUtcNow() + context.Clock.OffsetMax);
             if (tick == WaitTicksMax || groups.All(group => group.Clock <= limit))
             {

@@ -64,7 +64,7 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
 
         foreach ((JobPart part, JournalResponse response) in job.Parts.Zip(first))
         {
-            part.StartIndex = response.Marker.Index;
+            (part.StartIndex, part.StartTime) = (response.Marker.Index, response.Marker.Time);
         }
 
         job.BaseCopy?.ClockResets = ClockRecovery.CountResets(first);

@@ -14,12 +14,13 @@ namespace DynaCluster.Jobs.Timelines;
 internal static class ArchivedCatalogs
 {
     public static bool Differ(CatalogSnapshot one, CatalogSnapshot other)
-        => !one.Tables.SequenceEqual(other.Tables) || one.Access != other.Access
+        => (one.Tables != other.Tables && !one.Tables.SequenceEqual(other.Tables)) || one.Access != other.Access
             || one.Identities.Revision != other.Identities.Revision
             || one.Cluster.Encryption?.Generation != other.Cluster.Encryption?.Generation
             || one.Cluster.Throughput != other.Cluster.Throughput || one.Cluster.Replicas != other.Cluster.Replicas
             || !Equals(one.Cluster.DefaultProtection, other.Cluster.DefaultProtection)
-            || !one.Regions.SequenceEqual(other.Regions) || !one.Streams.SequenceEqual(other.Streams);
+            || !one.Regions.SequenceEqual(other.Regions)
+            || (one.Streams != other.Streams && !one.Streams.SequenceEqual(other.Streams));
 
     public static async Task<ArchivedCatalog> CreateAsync(
         JobContext context, CatalogSnapshot catalog, CancellationToken token)
@@ -27,10 +28,11 @@ internal static class ArchivedCatalogs
         long nowMs = context.NowMs;
         IdentityExport? identities =
             context.Store is EncryptedStore { Encrypts: true } ? context.ExportIdentities?.Invoke() : null;
-        ArchivedCatalog content = WithoutTables(catalog, nowMs, await context.ListJobsAsync(JobKind.Backup, token));
+        List<Job> backups = await context.Summaries.ListAsync(JobKind.Backup, token);
+        ArchivedCatalog content = WithoutTables(catalog, nowMs, backups);
         content.Identities = identities;
-        content.Tables.Add(
-            catalog.UserTables().Where(table => catalog.AwaitingSystemBackup().All(one => one.Id != table.Id)));
+        content.Tables.Add(catalog.UserTables().ExceptBy(
+            catalog.AwaitingSystemBackup().Select(static table => table.Id), static table => table.Id));
         content.Tables.Add(catalog.AwaitingSystemBackup());
         content.Format = content.MinimumReader = ArchiveIdentity.FormatOf(content.Tables);
         return content;

@@ -5,32 +5,32 @@ using DynaCluster.Storage.Partitions;
 
 namespace DynaCluster.Node.Recovery;
 
-/// <summary>Stores that the changes up to the first pending marker are in the archive, so that they can be trimmed.
+/// <summary>Stores that the changes up to a pending marker are in the archive, so that they can be trimmed.
 /// </summary>
 internal sealed class ConfirmWrite(JournalConfirm confirm) : GroupWrite<JournalResponse>
 {
-    private List<Recording> _recordings = [];
+    private IReadOnlyList<Recording> _recordings = [];
 
     public override TableVersion Table => default;
 
     public override int Bytes => confirm.CalculateSize();
 
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
-        => _recordings = JournalRecords.RecordingsOf(state);
+        => _recordings = JournalRecords.RecordingsOf(state).Ended;
 
     public override void Evaluate(Evaluation evaluation)
     {
         JournalState? journal = JournalRecords.StateOf(evaluation);
-        if (journal?.Pending is [var marker, ..] && marker.Id == confirm.Marker)
+        int at = journal?.Pending.ToList().FindIndex(pending => pending.Id == confirm.Marker) ?? -1;
+        if (journal is not null && (at == 0 || (at > 0 && journal.Archived.Id == confirm.FromMarker)))
         {
-            TableBytes[] totals =
-            [
-                .. journal.ArchivedBytes.Concat(confirm.Bytes).GroupBy(static one => one.Table).Select(
-                    static table => new TableBytes { Table = table.Key, Bytes = table.Sum(static one => one.Bytes) }),
-            ];
-            journal.ArchivedBytes.Clear();
-            journal.ArchivedBytes.Add(totals);
-            journal.Pending.RemoveAt(0);
+            JournalMarker marker = journal.Pending[at];
+            AddBytes(journal);
+            for (; at >= 0; at--)
+            {
+                journal.Pending.RemoveAt(at);
+            }
+
             JournalRecords.Advance(evaluation, journal, marker, _recordings);
             JournalRecords.Put(evaluation, journal);
         }
@@ -39,4 +39,23 @@ internal sealed class ConfirmWrite(JournalConfirm confirm) : GroupWrite<JournalR
     }
 
     protected override JournalResponse Failure(RequestError error) => new() { Error = error };
+
+    private void AddBytes(JournalState journal)
+    {
+        if (confirm.Bytes.Count == 0)
+        {
+            return;
+        }
+
+        Dictionary<uint, TableBytes> totals = journal.ArchivedBytes.ToDictionary(static one => one.Table);
+        foreach (TableBytes added in confirm.Bytes)
+        {
+            if (!totals.TryGetValue(added.Table, out TableBytes? total))
+            {
+                journal.ArchivedBytes.Add(totals[added.Table] = total = new TableBytes { Table = added.Table });
+            }
+
+            total.Bytes += added.Bytes;
+        }
+    }
 }

@@ -33,22 +33,44 @@ internal static class GroupJournal
         }
 
         return await core.Reads.RunAsync(
-            request.Read?.Table ?? 0, () => request.Read is { } read ? Read(core.State, read) : ReadStatus(core.State));
+            request.Read?.Table ?? 0,
+            () => request.Read is { } read ? Read(core.State, read) : ReadStatus(core.State, request.IsBrief));
     }
 
     /// <summary>The recordings must include every one that ended before a pending marker, or a journal file would lack
     /// its changes. They are deleted when the archived position moves, so the position is checked again.</summary>
-    private static JournalResponse ReadStatus(PartitionState state)
+    private static JournalResponse ReadStatus(PartitionState state, bool isBrief)
     {
+        JournalState? journal = JournalRecords.StateOf(state);
+        Recordings recordings = JournalRecords.RecordingsOf(state);
         JournalResponse status = new()
         {
-            State = JournalRecords.StateOf(state),
-            Recordings = { JournalRecords.RecordingsOf(state) },
+            State = journal,
+            Recordings = { isBrief ? FindPending(state, journal, recordings) : recordings.All },
+            IsRecording = recordings.All.Count > 0,
+            SpansMarkers = true,
             Clock = state.Meta.HighestCommittedAt,
         };
         return JournalRecords.StateOf(state)?.Archived.Id == status.State?.Archived.Id
             ? status
             : new JournalResponse { Error = RequestErrors.NotApplied() };
+    }
+
+    /// <summary>The recordings that have ended, and those of tables with changes after the archived marker.</summary>
+    private static IEnumerable<Recording> FindPending(PartitionState state, JournalState? journal, Recordings all)
+    {
+        if (journal is not { Pending.Count: > 0, Archived.Index: var start })
+        {
+            return [];
+        }
+
+        HashSet<uint> tables =
+        [
+            .. all.Ended.Select(static one => one.Table),
+            .. state.ChangeTails.Where(one => one.Value.Newest.Index >= start).Select(static one => one.Key),
+            .. start > state.OpenedIndex ? [] : ChangeKeys.TablesWithChanges(state).AsEnumerable(),
+        ];
+        return tables.Count == 0 ? [] : all.All.Where(one => tables.Contains(one.Table));
     }
 
     private static async Task<JournalResponse> MarkAsync(GroupCore core, JournalMark mark)
@@ -73,13 +95,13 @@ internal static class GroupJournal
     private static JournalResponse Read(PartitionState state, JournalRead read)
     {
         JournalResponse moved = new() { Error = RequestErrors.Refused(ApiErrors.JournalMoved) };
-        if (JournalRecords.StateOf(state) is not { Pending: [var end, ..] } journal
-            || journal.Archived.Id != read.FromMarker)
+        if (JournalRecords.StateOf(state) is not { } journal || journal.Archived.Id != read.FromMarker
+            || journal.Pending.FirstOrDefault(one => read.ToMarker == 0 || one.Id == read.ToMarker) is not { } end)
         {
             return moved;
         }
 
-        JournalResponse response = new();
+        JournalResponse response = new() { SpansMarkers = true };
         using IStorageCursor cursor = state.OpenCursor(
             ColumnFamily.Changes,
             new ChangeOffset(read.Index, read.Ordinal).Key(read.Table),

@@ -24,7 +24,7 @@ internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times, Func
     {
         Task changed = core.SchemasChanged.Next;
         if (core.Sequencer.Leadership is null
-            || await core.Reads.RunAsync(0, () => JournalRecords.RecordingsOf(core.State)) is not [_, ..] recordings)
+            || await core.Reads.RunAsync(0, () => JournalRecords.RecordingsOf(core.State)) is not { All: [_, ..] } all)
         {
             await changed.WaitAsync(Stopping);
             (_markedAt, _markedBytes, _polled) = (core.Time.GetTimestamp(), -1, null);
@@ -35,7 +35,7 @@ internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times, Func
         await Task.Delay(times.PollInterval, core.Time, Stopping);
         JournalState? journal = await core.Reads.RunAsync(0, () => JournalRecords.StateOf(core.State));
         long bytes = core.Sequencer.RecordedBytes;
-        bool isBusy = bytes != _markedBytes || recordings.Exists(static one => one.EndIndex != 0);
+        bool isBusy = bytes != _markedBytes || all.Ended.Count > 0;
         bool givesUp = HasWaitedTooLong(journal) && isDiskLow();
         if (givesUp || _jumpedFrom != 0 || bytes - _markedBytes > Limits.JournalMarkerBytes
             || core.Time.GetElapsedTime(_markedAt) >= (isBusy ? times.MarkerInterval : times.IdleMarkerInterval))

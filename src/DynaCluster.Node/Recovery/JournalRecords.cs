@@ -18,9 +18,13 @@ internal static class JournalRecords
 {
     public static byte[] StateKey => [RecordKind.JournalState.Mark()];
 
-    /// <returns>The applied state, or null if the group has no marker yet.</returns>
-    public static JournalState? StateOf(PartitionState state)
-        => state.Get(ColumnFamily.Meta, StateKey) is { } stored ? JournalState.Parser.ParseFrom(stored) : null;
+    /// <returns>The applied state, or null if the group has no marker yet. It is shared and must not be modified.
+    /// </returns>
+    public static JournalState? StateOf(PartitionState state) => state.Remember(
+        RecordKind.JournalState,
+        static one => one.Get(ColumnFamily.Meta, StateKey) is { } stored
+            ? JournalState.Parser.ParseFrom(stored)
+            : null);
 
     /// <summary>Like the other overload, but including the entries in flight.</summary>
     public static JournalState? StateOf(Evaluation evaluation)
@@ -31,14 +35,12 @@ internal static class JournalRecords
     public static void Put(Evaluation evaluation, JournalState journal)
         => evaluation.Put(RecordKind.JournalState, StateKey, journal.ToByteArray());
 
-    /// <param name="table">Null for all tables.</param>
-    public static List<Recording> RecordingsOf(PartitionState state, uint? table = null)
-    {
-        (byte[] low, byte[] high) = table is { } one
-            ? (MetaKeys.Of(RecordKind.Recording, one), MetaKeys.Of(RecordKind.Recording, one + 1))
-            : MetaKeys.All(RecordKind.Recording);
-        return [.. MetaRecords.Read(state, (low, high), Recording.Parser).Select(static one => one.Record)];
-    }
+    /// <summary>The applied recordings. They are shared and must not be modified.</summary>
+    public static Recordings RecordingsOf(PartitionState state) => state.Remember(
+        RecordKind.Recording, static one => new Recordings(Read(one, MetaKeys.All(RecordKind.Recording))));
+
+    public static List<Recording> RecordingsOf(PartitionState state, uint table)
+        => Read(state, (MetaKeys.Of(RecordKind.Recording, table), MetaKeys.Of(RecordKind.Recording, table + 1)));
 
     /// <summary>The offset from which the table's changes must be kept for the archive; null if none must.</summary>
     public static ChangeOffset? Confirmed(PartitionState state, uint table)
@@ -71,12 +73,12 @@ internal static class JournalRecords
     }
 
     /// <summary>Moves the archived position, and forgets the recordings that ended before it.</summary>
-    /// <param name="recordings">The recordings, read from the applied state at some time before the evaluation.</param>
+    /// <param name="recordings">The ended recordings, read from the applied state before the evaluation.</param>
     public static void Advance(
-        Evaluation evaluation, JournalState journal, JournalMarker marker, List<Recording> recordings)
+        Evaluation evaluation, JournalState journal, JournalMarker marker, IReadOnlyList<Recording> recordings)
     {
         journal.Archived = marker;
-        foreach (Recording ended in recordings.Where(one => one.EndIndex != 0 && one.EndIndex < marker.Index))
+        foreach (Recording ended in recordings.Where(one => one.EndIndex < marker.Index))
         {
             evaluation.Delete(RecordKind.Recording, KeyOf(ended));
             if (journal.ArchivedBytes.FirstOrDefault(one => one.Table == ended.Table) is { } total)
@@ -122,6 +124,9 @@ internal static class JournalRecords
         journal.Inexact.Add(all);
     }
 
+    private static List<Recording> Read(PartitionState state, (byte[] Low, byte[] High) range)
+        => [.. MetaRecords.Read(state, range, Recording.Parser).Select(static one => one.Record)];
+
     private static void Put(EntryWriter writer, Recording recording)
     {
         writer.NeedReader(RecordKind.Recording.ReaderNeeded());
@@ -134,4 +139,12 @@ internal static class JournalRecords
         BinaryPrimitives.WriteUInt32BigEndian(generation, recording.Generation);
         return MetaKeys.Of(RecordKind.Recording, recording.Table, generation);
     }
+}
+
+/// <summary>All recordings of a group, ordered by table.</summary>
+internal sealed class Recordings(List<Recording> all)
+{
+    public IReadOnlyList<Recording> All => all;
+
+    public IReadOnlyList<Recording> Ended { get; } = all.FindAll(static one => one.EndIndex != 0);
 }

@@ -19,6 +19,5 @@ public sealed record JournalTimes
 
     public TimeSpan PollInterval => MarkerInterval / 60 > PollIntervalMin ? MarkerInterval / 60 : PollIntervalMin;
 
-    /// <summary>Each poll reads the store, also while nothing changes.</summary>
     public TimeSpan PollIntervalMin { get; init; } = TimeSpan.FromMilliseconds(100);
 }

@@ -13,7 +13,7 @@ namespace DynaCluster.Node.Recovery;
 /// <param name="follow">A timestamp that the marker's time, and so that of every later change, must exceed.</param>
 internal sealed class MarkerWrite(ulong follow) : GroupWrite<JournalResponse>
 {
-    private List<Recording> _recordings = [];
+    private IReadOnlyList<Recording> _recordings = [];
 
     /// <summary>Whether to discard the changes that are not archived, so that they can be trimmed.</summary>
     public bool GivesUp { get; init; }
@@ -29,7 +29,7 @@ internal sealed class MarkerWrite(ulong follow) : GroupWrite<JournalResponse>
     public override bool BeginsEntry => true;
 
     public override void Prefetch(PartitionState state, GroupSchemas schemas)
-        => _recordings = GivesUp ? JournalRecords.RecordingsOf(state) : [];
+        => _recordings = GivesUp ? JournalRecords.RecordingsOf(state).Ended : [];
 
     public override void Evaluate(Evaluation evaluation)
     {

@@ -65,7 +65,7 @@ internal sealed class SplitEntry(GroupCore core, GroupSplit split, EntryHeader h
             }
         }
 
-        if (JournalRecords.StateOf(core.State) is { } journal)
+        if (JournalRecords.StateOf(core.State)?.Clone() is { } journal)
         {
             journal.Splits.Add(
                 new JournalSplit { Child = split.Child, Index = split.Index, Resolved = start.Resolved });

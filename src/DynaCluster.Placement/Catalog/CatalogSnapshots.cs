@@ -14,9 +14,7 @@ namespace DynaCluster.Placement.Catalog;
 public sealed class CatalogSnapshots
 {
     private static readonly Comparer<StreamDefinition> s_streamOrder = Comparer<StreamDefinition>.Create(
-        static (x, y) => string.CompareOrdinal(x.TableName, y.TableName) is var order and not 0
-            ? order
-            : string.CompareOrdinal(x.Label, y.Label));
+        static (x, y) => Compare(x, y.TableName, y.Label));
 
     private readonly PartitionState _state;
     private readonly SortedDictionary<uint, GroupPlacement> _placements = [];
@@ -26,6 +24,7 @@ public sealed class CatalogSnapshots
     private CatalogTables _tables = CatalogTables.Empty;
     private StreamDefinition[] _streams = [];
     private ImportJob[]? _imports;
+    private JobChanges _endedJobs = new();
     private Identities _identities = new();
     private AccessRecords _access = AccessRecords.Empty;
 
@@ -61,8 +60,16 @@ public sealed class CatalogSnapshots
             Placements = { _placements.Values },
             Jobs = { _rest.Recovery.OpenJobs.Select(FindOpenJob).OfType<Job>() },
         };
-        return Of(rest, _tables, _streams, (_identities, _access), _imports ??= [.. _importsById.Values]);
+        return Of(rest, _tables, _streams, (_identities, _access), _imports ??= [.. _importsById.Values]) with
+        {
+            EndedJobs = _endedJobs,
+        };
     }
+
+    internal static int Compare(StreamDefinition stream, string tableName, string label)
+        => string.CompareOrdinal(stream.TableName, tableName) is var order and not 0
+            ? order
+            : string.CompareOrdinal(stream.Label, label);
 
     /// <param name="rest">Everything but what the others name.</param>
     /// <param name="streams">Ascending by table name and label.</param>
@@ -172,10 +179,20 @@ public sealed class CatalogSnapshots
                 Store(_importsById, key, value, ImportJob.Parser);
                 _imports = null;
                 break;
-            case CatalogRecord.Job when value is not null && Job.Parser.ParseFrom(value) is var job:
-                _openJobs[job.Id] = job; // the next snapshot forgets it if it has ended
+            case CatalogRecord.Job:
+                NoteJob(key, value is null ? null : Job.Parser.ParseFrom(value));
                 break;
         }
+    }
+
+    private void NoteJob(ReadOnlySpan<byte> key, Job? job)
+    {
+        if (job is not null)
+        {
+            _openJobs[job.Id] = job; // the next snapshot forgets it if it has ended
+        }
+
+        _endedJobs = job is { IsOpen: true } ? _endedJobs : _endedJobs.With(key, job);
     }
 
     private void NoteStream(string[] names, byte[]? value)

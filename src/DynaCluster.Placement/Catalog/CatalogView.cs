@@ -142,6 +142,9 @@ public sealed record CatalogSnapshot
     /// the jobs that have ended, such as available backups.</summary>
     public IReadOnlyList<Job> Jobs { get; init; } = [];
 
+    /// <summary>Null if the snapshot is another node's copy.</summary>
+    public JobChanges? EndedJobs { get; init; }
+
     /// <summary>Users and their keys. Shared: never change them.</summary>
     public Identities Identities { get; init; } = new();
 
@@ -162,7 +165,21 @@ public sealed record CatalogSnapshot
 
     /// <summary>Null: there is none (any more).</summary>
     public StreamDefinition? FindStream(string tableName, string label)
-        => Streams.FirstOrDefault(stream => stream.Label == label && stream.TableName == tableName);
+    {
+        for ((int low, int high) = (0, Streams.Count); low < high;)
+        {
+            int middle = (low + high) / 2;
+            int order = CatalogSnapshots.Compare(Streams[middle], tableName, label);
+            if (order == 0)
+            {
+                return Streams[middle];
+            }
+
+            (low, high) = order < 0 ? (middle + 1, high) : (low, middle);
+        }
+
+        return null;
+    }
 
     /// <summary>Does not find the <see cref="SystemTables"/>.</summary>
     public TableEntry? Find(ReadOnlySpan<char> name) => name is SystemTables.AttributeLists ? null : Tables.Find(name);

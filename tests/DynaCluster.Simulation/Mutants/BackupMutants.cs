@@ -82,9 +82,13 @@ public static class BackupMutants
         static _ => null,
         answer =>
         {
-            if (answer is JournalResponse { State.Pending: [JournalMarker next, ..], Marker: null })
+            if (answer is JournalResponse { State: not null, Marker: null } status)
             {
-                next.Resolved = Math.Max(next.Resolved, resolved(next));
+                status.State = status.State.Clone(); // the group shares it
+                foreach (JournalMarker next in status.State.Pending)
+                {
+                    next.Resolved = Math.Max(next.Resolved, resolved(next));
+                }
             }
         });
 
