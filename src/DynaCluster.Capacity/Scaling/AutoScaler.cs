@@ -33,6 +33,9 @@ internal sealed partial class AutoScaler(Coordinators coordinators, CapacityCont
 
     private long _evaluatedMinute;
 
+    /// <summary>The earliest time of a schedule, and the tables from which it was computed.</summary>
+    private (CatalogTables? Tables, long AtMs) _next;
+
     protected override async Task ActAsync()
     {
         await RunRoundAsync(Stopping);
@@ -61,6 +64,14 @@ internal sealed partial class AutoScaler(Coordinators coordinators, CapacityCont
         return warm.ReadUnits + warm.WriteUnits > 0 ? new CapacityChange { Warm = warm } : null;
     }
 
+    private static IEnumerable<(CapacityResource Resource, bool IsWrite, ScalingSchedule Schedule)> SchedulesOf(
+        TableDefinition table)
+        => from resource in CapacityResource.AllOf(table)
+           from isWrite in s_kinds
+           from schedule in resource.Target(isWrite)?.Schedules ?? []
+           where schedule.NextMs > 0
+           select (resource, isWrite, schedule);
+
     private async Task RunRoundAsync(CancellationToken token)
     {
         CapacityCoordinator[] led = [.. coordinators.All];
@@ -71,7 +82,7 @@ internal sealed partial class AutoScaler(Coordinators coordinators, CapacityCont
             return;
         }
 
-        foreach (TableEntry table in context.Catalog.Current.Tables.Scaled)
+        foreach (TableEntry table in TablesWithDueSchedules())
         {
             if (coordinators.Find(CapacityContext.GroupOf(context.Catalog.Current.Map!, table.Schema.Id)) is not null)
             {
@@ -95,6 +106,18 @@ internal sealed partial class AutoScaler(Coordinators coordinators, CapacityCont
         }
     }
 
+    private IEnumerable<TableEntry> TablesWithDueSchedules()
+    {
+        CatalogTables tables = context.Catalog.Current.Tables;
+        if (!ReferenceEquals(tables, _next.Tables))
+        {
+            _next = (tables, tables.Scaled.SelectMany(static one => SchedulesOf(one.Definition))
+                .Select(static one => one.Schedule.NextMs).DefaultIfEmpty(long.MaxValue).Min());
+        }
+
+        return _next.AtMs <= context.UnixMs ? tables.Scaled : [];
+    }
+
     private async Task SendAsync(TableDefinition table, IEnumerable<CapacityChange> changes, CancellationToken token)
     {
         foreach (CapacityChange change in changes)
@@ -112,11 +135,7 @@ internal sealed partial class AutoScaler(Coordinators coordinators, CapacityCont
         long now = context.UnixMs;
         List<(long LastMs, ScheduleFiring Firing)> due = [];
         foreach ((CapacityResource resource, bool isWrite, ScalingSchedule schedule) in
-            from resource in CapacityResource.AllOf(table)
-            from isWrite in s_kinds
-            from schedule in resource.Target(isWrite)?.Schedules ?? []
-            where schedule.NextMs > 0 && schedule.NextMs <= now
-            select (resource, isWrite, schedule))
+            SchedulesOf(table).Where(one => one.Schedule.NextMs <= now))
         {
             Outcome<ScheduleTimes> times =
                 ScheduleTimes.Parse(schedule, DateTimeOffset.FromUnixTimeMilliseconds(schedule.NextMs));

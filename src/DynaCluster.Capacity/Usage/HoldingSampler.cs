@@ -36,8 +36,10 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
         ];
         foreach (TableDefinition[] some in tables.Chunk(TablesPerChange))
         {
-            TableHoldings?[] samples = await Task.WhenAll(some.Select(one => SampleAsync(
-                one, backups.Remove(one.Id, out TableHoldings? own) ? own.Resources[0].BackupBytes : 0, token)));
+            ILookup<uint, TableStatisticsResponse?> counts = await CountAsync(some, token);
+            TableHoldings?[] samples = [.. some.Select(one => SampleOf(
+                one, backups.Remove(one.Id, out TableHoldings? own) ? own.Resources[0].BackupBytes : 0,
+                [.. counts[one.Id]]))];
             if (!await TrySendAsync(untilMs, samples.OfType<TableHoldings>(), token))
             {
                 return;
@@ -76,36 +78,56 @@ internal sealed class HoldingSampler(Coordinators coordinators, CapacityContext 
             new CapacityChange { Samples = new HoldingSamples { UntilMs = untilMs, Tables = { tables } } },
             token) is null;
 
-    /// <returns>Null if a group did not answer. The next sample then covers this one's time too.</returns>
-    private async Task<TableHoldings?> SampleAsync(TableDefinition table, long backupBytes, CancellationToken token)
+    /// <returns>By table, the response of each group, or null where there was none.</returns>
+    private async Task<ILookup<uint, TableStatisticsResponse?>> CountAsync(
+        TableDefinition[] tables, CancellationToken token)
     {
-        IEnumerable<(uint Group, ulong Epoch)> groups = table.Status is TableStatus.Active or TableStatus.Updating
-            ? context.Catalog.Current.Map!.Owners // there is a table
-            : [];
-        Outcome<TableStatisticsResponse>[] answers = await Task.WhenAll(groups.Select(range => context.AskAsync(
-            new TableStatisticsRequest
+        tables = [.. tables.Where(static one => one.Status is TableStatus.Active or TableStatus.Updating)];
+        TableStatisticsResponse?[][] groups = tables.Length == 0 ? [] : await Task.WhenAll(
+            context.Catalog.Current.Map!.Owners.Select(range => CountAsync(range, tables, token))); // there is a table
+        return groups.SelectMany(group => tables.Zip(group))
+            .ToLookup(static one => one.First.Id, static one => one.Second);
+    }
+
+    private async Task<TableStatisticsResponse?[]> CountAsync(
+        (uint Group, ulong Epoch) range, TableDefinition[] tables, CancellationToken token)
+    {
+        TableStatisticsRequest request = new()
+        {
+            Target = new Target
             {
-                Target = new Target
-                {
-                    Group = range.Group,
-                    RangeEpoch = range.Epoch,
-                    Table = table.Id,
-                    SchemaVersion = table.Version,
-                },
-                AcceptsStale = true,
+                Group = range.Group,
+                RangeEpoch = range.Epoch,
+                Table = tables[0].Id,
+                SchemaVersion = tables[0].Version,
             },
-            token)));
-        if (answers.Any(static answer => answer.Error is not null))
+            AcceptsStale = true,
+            OtherTables = { tables.Skip(1).Select(static one => one.Id) },
+        };
+        Outcome<TableStatisticsResponse> answer = await context.AskAsync(request, token);
+        TableStatisticsResponse? first = answer.Error is null ? answer.Value : null;
+        IEnumerable<TableStatisticsResponse?> others = first?.Others.Count == tables.Length - 1
+            ? first.Others
+            : (await Task.WhenAll(tables.Skip(1).Select(one => CountAsync(range, [one], token))))
+                .Select(static one => one[0]);
+        return [first, .. others];
+    }
+
+    /// <returns>Null if a group did not answer. The next sample then covers this one's time too.</returns>
+    private static TableHoldings? SampleOf(TableDefinition table, long backupBytes, TableStatisticsResponse?[] groups)
+    {
+        if (groups.Contains(null))
         {
             return null;
         }
 
-        long BytesOf(CapacityResource resource) => answers.Sum(answer => resource.Index is { } index
-            ? answer.Value.Indexes.Where(one => one.Index == index.Id).Sum(static one => one.SizeBytes)
-            : answer.Value.SizeBytes + answer.Value.Indexes
-                .Where(one => one.Index < GlobalIndexSchema.FirstId
-                    || table.VectorIndexes.Any(own => own.Id == one.Index))
-                .Sum(static one => one.SizeBytes));
+        long BytesOf(CapacityResource resource) => groups.OfType<TableStatisticsResponse>().Sum(group
+            => resource.Index is { } index
+                ? group.Indexes.Where(one => one.Index == index.Id).Sum(static one => one.SizeBytes)
+                : group.SizeBytes + group.Indexes
+                    .Where(one => one.Index < GlobalIndexSchema.FirstId
+                        || table.VectorIndexes.Any(own => own.Id == one.Index))
+                    .Sum(static one => one.SizeBytes));
 
         TableHoldings sample = new() { Table = table.Id, Name = table.Name, CreatedAtMs = table.CreatedAtMs };
         sample.Resources.Add(CapacityResource.AllOf(table).Select(resource => new Holdings

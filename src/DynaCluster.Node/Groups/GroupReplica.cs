@@ -296,7 +296,8 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     {
         if (request.AcceptsStale && core.Schemas.Find(request.Target.Table) is { } known)
         {
-            return await ReadAsync(known.Id, request, (state, _) => StatisticsRead.Read(state, known));
+            TableSchema?[] others = [.. request.OtherTables.Select(core.Schemas.Find)];
+            return await ReadAsync(known.Id, request, (state, _) => StatisticsRead.Read(state, known, others));
         }
 
         return await AdmitAsync(request.Target, consistent: false, request.LeastIndex, token) is { } error

@@ -9,6 +9,14 @@ namespace DynaCluster.Node.Items;
 /// <summary>Reads a table's statistics in one group from the applied state.</summary>
 internal static class StatisticsRead
 {
+    /// <param name="others">They are left out if the group does not know one of them.</param>
+    public static TableStatisticsResponse Read(PartitionState state, TableSchema schema, TableSchema?[] others)
+    {
+        TableStatisticsResponse response = Read(state, schema);
+        response.Others.Add(others.Contains(null) ? [] : others.Select(other => Read(state, other)));
+        return response;
+    }
+
     /// <param name="schema">Null if the group does not know the table, and so has none of its items.</param>
     public static TableStatisticsResponse Read(PartitionState state, TableSchema? schema)
     {
