@@ -36,6 +36,11 @@ public static partial class Limits
     public static readonly TimeSpan ShipperLease = TimeSpan.FromSeconds(5);
     public static readonly TimeSpan ShipmentWaitMax = TimeSpan.FromSeconds(20);
 
+    /// <summary>How long a settled lane waits for a change on its leader's node, and from another node. A request from
+    /// there cannot be cancelled.</summary>
+    public static readonly TimeSpan ShipmentPark = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan ShipmentParkRemote = TimeSpan.FromMinutes(1);
+
     /// <summary>Between two entries that store how far a region is: while changes go there, and while there are none.
     /// </summary>
     public static readonly TimeSpan ShippingStorePause = TimeSpan.FromSeconds(1);

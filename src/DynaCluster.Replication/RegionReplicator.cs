@@ -33,6 +33,7 @@ public sealed class RegionReplicator : IAsyncDisposable
     private readonly KeyedTasks<(LaneKey Lane, RegionLink Link)> _lanes;
     private readonly KeyedTasks<uint> _handovers;
     private readonly CancellationTokenSource _stop = new();
+    private object? _chosen;
     private Task _running = Task.CompletedTask;
 
     /// <param name="trust">With null, other regions are not authenticated.</param>
@@ -122,8 +123,13 @@ public sealed class RegionReplicator : IAsyncDisposable
         CatalogSnapshot catalog = _parts.Catalog.Current;
         _links.Follow(catalog);
         await _exchanges.SetAsync([.. _links.All]);
-        await _lanes.SetAsync(_pump.Choose());
-        await _handovers.SetAsync(Handover.Choose(_parts, catalog));
+        if (_pump.Choose() is var chosen && !ReferenceEquals(chosen, _chosen))
+        {
+            await _lanes.SetAsync(chosen);
+            _chosen = chosen;
+        }
+
+        await _handovers.SetAsync(Handover.Choose(_parts, catalog, _survey.Busy));
         return catalog.Regions.Count == 0 ? null : Limits.ShippingLook;
     });
 
@@ -137,10 +143,10 @@ public sealed class RegionReplicator : IAsyncDisposable
         }
 
         long startedAt = _parts.Time.GetTimestamp();
-        await _survey.PollAsync(_service.Gossip.HorizonsOfMirrors(), _stop.Token);
+        await _survey.PollAsync(table => _service.Gossip.MergeOf(table).PurgeHorizon(), _stop.Token);
         TimeSpan rest = _parts.Time.GetElapsedTime(startedAt) * Limits.SurveyRest;
         await _disassociations.EndAsync(_stop.Token);
-        TimeSpan pause = RegionNews.IsAnyCreating(catalog) ? Limits.RegionSyncPauseMin : Limits.RegionSyncPause;
+        TimeSpan pause = _survey.Busy.IsAnyCreating ? Limits.RegionSyncPauseMin : Limits.RegionSyncPause;
         return rest > pause ? rest : pause;
     });
 

@@ -45,7 +45,7 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
         }
     }
 
-    /// <summary>Detaches regions that are too far behind, and purges tombstones that no region needs.</summary>
+    /// <summary>Detaches regions that are too far behind, raises floors, and purges tombstones.</summary>
     public async Task KeepAsync(CancellationToken token)
     {
         if (core.Sequencer.Leadership is not { } leadership)
@@ -55,6 +55,7 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
 
         GroupShipping shipping = ShippingOf(leadership);
         await shipping.DetachAsync(token);
+        await shipping.MarkAsync(token);
         await shipping.Tombstones.PurgeAsync(token);
     }
 

@@ -1,14 +1,10 @@
-using System.Collections.Concurrent;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
-using DynaCluster.Model.Changes;
 using DynaCluster.Model.Tables;
-using DynaCluster.Model.Time;
 using DynaCluster.Node.Items;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
-using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 
 namespace DynaCluster.Node.Regions;
@@ -21,7 +17,8 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
     /// <summary>Timers have a resolution of one millisecond, so a shorter wait would return immediately.</summary>
     private static readonly TimeSpan s_waitMin = TimeSpan.FromMilliseconds(1);
 
-    private readonly ConcurrentDictionary<(uint Table, uint Region), RegionLane> _lanes = new();
+    private readonly RegionLanes _lanes = new(core);
+    private long? _markedAt;
 
     public Leadership Leadership => leadership;
 
@@ -42,7 +39,12 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
             return new ReplicationResponse { Shipment = new ShipmentResponse { Unwanted = true } };
         }
 
-        var route = new Route(schema, destination, LaneOf(schema.Id, request.Region));
+        var route = new Route(schema, destination, _lanes.Of(schema.Id, request.Region));
+        if (request.ParkMs > 0 && await ParkAsync(route, request, token))
+        {
+            return new ReplicationResponse { Shipment = new ShipmentResponse { Next = stored.Place } };
+        }
+
         TimeSpan wait = TimeSpan.FromMilliseconds(
             Math.Min(request.WaitMs, Limits.ShipmentWaitMax.TotalMilliseconds));
         if (route.Lane.TryLease(request.Shipper, wait, request.Near) is var other and not 0)
@@ -56,65 +58,54 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
         return new ReplicationResponse { Shipment = await ReadAsync(route, request, wait, token) };
     }
 
-    /// <summary>Reports the progress of all destination regions, ordered by table and region.</summary>
     public ShippingStatusResponse Report(ShippingStatusRequest request)
     {
-        foreach ((uint mirror, ulong horizon) in request.PurgeHorizons)
+        foreach ((uint table, ulong horizon) in request.PurgeHorizons)
         {
-            Tombstones.Raise(mirror, horizon);
+            Tombstones.Raise(table, horizon);
         }
 
-        ShippingStatusResponse response = new();
-        foreach ((TableSchema schema, DestinationSchema destination, ShippingRecord stored) in Destinations())
+        return new ShippingStatusResponse
         {
-            RegionLane lane = LaneOf(schema.Id, destination.Region);
-            ShippingPlace place = lane.Follow(stored.Place);
-
-            // Read the totals after the checkpoint, so that they include every change before it.
-            TableTotals totals = TotalsOf(schema.Id);
-            long records = totals.Count(TableTotals.ChangeLog) - (long)place.PassedChanges;
-            long oldestAtMs = 0;
-            if (stored.Detached && !place.Copied)
-            {
-                // The abandoned changes are newer than the floor.
-                oldestAtMs = HybridTime.Milliseconds(Math.Max(stored.Floor, place.Membership));
-            }
-            else if (records != 0)
-            {
-                oldestAtMs = OldestPendingCommitMs(schema.Id, place);
-            }
-
-            response.States.Add(new ShippingState
-            {
-                Table = schema.Id,
-                Region = destination.Region,
-                Place = place,
-                PendingRecords = records,
-                PendingBytes = records == 0 ? 0 : BacklogBytes(place, totals),
-                OldestAtMs = oldestAtMs,
-                Floor = stored.Floor,
-                Detached = stored.Detached,
-                ShippedBy = lane.Shipper,
-            });
-        }
-
-        return response;
+            States = { _lanes.Report(request.IsPartial ? request.Tables : null) },
+            IsPartial = request.IsPartial,
+        };
     }
 
     /// <summary>Resets the checkpoint of each region whose backlog exceeds the limit.</summary>
     public async Task DetachAsync(CancellationToken token)
     {
-        foreach ((TableSchema schema, DestinationSchema destination, ShippingRecord stored)
-            in await core.Reads.RunAsync(0, () => Destinations().ToList()))
+        foreach (ShippingState lane in await core.Reads.RunOnDiskAsync(0, () => _lanes.Report([])))
         {
-            ShippingPlace place = LaneOf(schema.Id, destination.Region).Follow(stored.Place);
-            TableTotals totals = await core.Reads.RunAsync(schema.Id, () => TotalsOf(schema.Id));
-            if (BacklogBytes(place, totals) > bounds.BacklogBytesMax)
+            long backlog = await core.Reads.RunAsync(lane.Table, () => _lanes.BacklogBytes(lane.Table, lane.Place));
+            if (backlog > bounds.BacklogBytesMax && core.Schemas.Find(lane.Table) is { } schema
+                && schema.Replication?.Destinations.FirstOrDefault(one => one.Region == lane.Region) is { } destination)
             {
                 core.Events.RegionDetached(core.Log.Group, schema.Name, destination.Name);
-                await core.Sequencer.SubmitAsync(new DetachWrite(
-                    new TableVersion(schema.Id, schema.Version), destination.Region, place.Begun)).WaitAsync(token);
+                await SubmitDetachAsync(schema, lane.Region, lane.Place.Begun, token);
             }
+        }
+    }
+
+    /// <summary>Raises the floor of all settled lanes with one entry. The group has one clock, so the mark of any lane
+    /// holds for all. Calls must not overlap.</summary>
+    public async Task MarkAsync(CancellationToken token)
+    {
+        if ((_markedAt is { } last && core.Time.GetElapsedTime(last) < Limits.ShippingIdlePause)
+            || await core.Reads.RunOnDiskAsync(0, _lanes.FindSettled) is not { Table: var table, Region: var region }
+            || core.Schemas.Find(table) is not { } schema
+            || await core.Reads.RunAsync(table, () => _lanes.ReadIfSettled(table, region)) is not { } stored)
+        {
+            return;
+        }
+
+        _markedAt = core.Time.GetTimestamp();
+        await core.Sequencer
+            .SubmitAsync(new ShippingWrite(new(table, schema.Version), region, stored.Place, stored.Mark))
+            .WaitAsync(token);
+        if (await ReadPositionAsync(table, region) is { } marked)
+        {
+            _lanes.Mark = marked.Mark;
         }
     }
 
@@ -127,29 +118,42 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
             return new ReplicationResponse { Error = RequestErrors.NotApplied() };
         }
 
-        DetachWrite write = new(new TableVersion(schema.Id, schema.Version), request.Region, stored.Place.Begun);
-        return new ReplicationResponse { Error = (await core.Sequencer.SubmitAsync(write).WaitAsync(token)).Error };
+        return new() { Error = await SubmitDetachAsync(schema, request.Region, stored.Place.Begun, token) };
     }
 
-    /// <summary>Lists the destinations in the applied state, ordered by table and region.</summary>
-    private IEnumerable<(TableSchema Schema, DestinationSchema Destination, ShippingRecord Stored)> Destinations()
-        => from schema in core.State.Tables.Known.Keys.Order().Select(core.Schemas.Find).OfType<TableSchema>()
-           from destination in schema.Replication?.Destinations ?? []
-           let stored = ShippingPositions.Read(core.State, schema.Id, destination.Region)
-           where stored is not null
-           select (schema, destination, stored);
+    private async Task<RequestError?> SubmitDetachAsync(
+        TableSchema schema, uint region, long begun, CancellationToken token)
+    {
+        async Task<RequestError?> WriteAsync()
+        {
+            ChangeAnswer answer =
+                await core.Sequencer.SubmitAsync(new DetachWrite(new(schema.Id, schema.Version), region, begun));
+            _lanes.Unsettle(schema.Id); // also if the caller has given up
+            return answer.Error;
+        }
 
-    private static long BacklogBytes(ShippingPlace place, TableTotals totals)
-        => totals.Bytes(TableTotals.ChangeLog) - (long)place.PassedBytes;
+        return await WriteAsync().WaitAsync(token);
+    }
 
-    private RegionLane LaneOf(uint table, uint region)
-        => _lanes.GetOrAdd((table, region), _ => new RegionLane(core.Time));
+    /// <returns>Whether the lane was settled, so that the request has waited.</returns>
+    private async Task<bool> ParkAsync(Route route, ShipmentRequest request, CancellationToken token)
+    {
+        Task changed = core.Changes.NextOf(route.Schema.Id);
+        if (await core.Reads.RunAsync(route.Schema.Id, () => _lanes.ReadIfSettled(route.Schema.Id, request.Region))
+            is null)
+        {
+            return false;
+        }
+
+        Tombstones.Raise(route.Schema.Id, request.PurgeHorizon);
+        await WaitAsync(
+            changed, TimeSpan.FromMilliseconds(Math.Min(request.ParkMs, Limits.ShipmentPark.TotalMilliseconds)), token);
+        route.Lane.PostponeStore(); // the first change after a silence waits for no entry
+        return true;
+    }
 
     private ValueTask<ShippingRecord?> ReadPositionAsync(uint table, uint region)
         => core.Reads.RunAsync(table, () => ShippingPositions.Read(core.State, table, region));
-
-    private TableTotals TotalsOf(uint table)
-        => TableTotals.Decode(core.State.Get(ColumnFamily.Meta, TableTotals.Key(table)));
 
     /// <summary>
     /// Stores the region's checkpoint if that is due. If the write is not applied, the next request retries it.
@@ -179,7 +183,7 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
         while (true)
         {
             token.ThrowIfCancellationRequested();
-            Task changed = core.Changes.Of(route.Schema.Id).Next;
+            Task changed = core.Changes.NextOf(route.Schema.Id);
             if (await ReadPositionAsync(route.Schema.Id, request.Region) is not { } stored)
             {
                 return new ShipmentResponse { Unwanted = true };
@@ -224,31 +228,6 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
         {
             // The caller returns an empty shipment.
         }
-    }
-
-    /// <summary>
-    /// Returns the commit time of the oldest change after a checkpoint that the region must receive. If very many other
-    /// changes precede it, returns the commit time of one of those.
-    /// </summary>
-    private long OldestPendingCommitMs(uint table, ShippingPlace place)
-    {
-        long oldest = 0;
-        using IStorageCursor cursor = core.State.OpenCursor(
-            ColumnFamily.Changes,
-            ShippingPositions.LogOf(place).Key(table),
-            new ChangeOffset(long.MaxValue, 0).Key(table),
-            reverse: false);
-        for (int scanned = 0; scanned < Limits.OldestChangeRecordsMax && cursor.MoveNext(); scanned++)
-        {
-            ChangeRecord record = new(cursor.Value);
-            oldest = HybridTime.Milliseconds(record.CommittedAt);
-            if (ChangeRecord.IsForRegions(record.Flags))
-            {
-                break;
-            }
-        }
-
-        return oldest;
     }
 
     private sealed record Route(TableSchema Schema, DestinationSchema Destination, RegionLane Lane);

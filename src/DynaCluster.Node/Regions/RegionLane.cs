@@ -17,6 +17,7 @@ internal sealed class RegionLane(TimeProvider time)
     private long? _storedAt;
     private ulong _mark;
     private long _indexAfterMark;
+    private (ulong Membership, ulong Time) _floor;
 
     /// <summary>The node that holds the shipping lease; 0 if none does.</summary>
     public ulong Shipper
@@ -45,6 +46,24 @@ internal sealed class RegionLane(TimeProvider time)
 
             (_shipper, _leasedSince, _lease) = (shipper, time.GetTimestamp(), wait + Limits.ShipperLease);
             return 0;
+        }
+    }
+
+    public void PostponeStore()
+    {
+        lock (_gate)
+        {
+            _storedAt = time.GetTimestamp();
+        }
+    }
+
+    /// <summary>Returns the highest floor that the lane has had while it was settled, which is not stored.</summary>
+    public ulong RaiseFloor(ulong membership, ulong floor)
+    {
+        lock (_gate)
+        {
+            _floor = (membership, _floor.Membership == membership ? Math.Max(_floor.Time, floor) : floor);
+            return _floor.Time;
         }
     }
 

@@ -2,6 +2,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
+using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
@@ -82,14 +83,18 @@ internal static class ShippingPositions
 
     /// <summary>
     /// Resets a region's checkpoint: the region gets the data that it lacks by copying, and changes from a log entry
-    /// on. Its floor stays, and so retains the tombstones that the copy needs.
+    /// on. Its floor stays, and so retains the tombstones that the copy needs. A settled lane has not stored its floor,
+    /// and gets a recent one.
     /// </summary>
     /// <param name="clock">The group's clock, advanced to at least its node's time.</param>
     /// <inheritdoc cref="Begin(ulong, long, TableTotals)"/>
     public static ShippingRecord GiveUp(ShippingRecord stored, long begun, TableTotals totals, ulong clock) => new()
     {
         Place = Begin(stored.Place.Membership, begun, totals),
-        Floor = stored.Floor,
+        Floor = stored is { Place.Copied: true, Detached: false }
+            && (long)stored.Place.PassedChanges == totals.Count(TableTotals.ChangeLog)
+                ? Math.Max(stored.Floor, clock - HybridTime.Of((long)Limits.ShippingIdlePause.TotalMilliseconds))
+                : stored.Floor,
         Mark = clock,
         Detached = true,
     };

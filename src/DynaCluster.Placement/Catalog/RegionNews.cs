@@ -38,7 +38,7 @@ public static class RegionNews
 
     /// <summary>Whether any table is getting a replica or a new owner, which waits for the regions' exchanges.
     /// </summary>
-    public static bool IsAnyCreating(CatalogSnapshot catalog) => catalog.GlobalTables.Values.Any(static table
+    public static bool IsAnyCreating(IEnumerable<TableEntry> tables) => tables.Any(static table
         => table.Definition.Global.Ownership is { Successor: not 0 }
             || table.Definition.Global.Replicas.Any(static replica => replica.Status == TableReplicaStatus.Creating));
 }

@@ -12,6 +12,7 @@ namespace DynaCluster.Replication.Links;
 /// <param name="definition">The region's catalog definition. It is shared and must not be modified.</param>
 internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionChannel channel)
 {
+    private readonly Lock _gate = new();
     private volatile LinkHealth _health = new(LinkHealth.NotContactedYet, TimeSpan.Zero, 0);
     private volatile ImmutableDictionary<ByteString, GlobalTableNews> _news =
         ImmutableDictionary<ByteString, GlobalTableNews>.Empty;
@@ -39,9 +40,15 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
     /// <summary>The region's latest report on each of its tables, by global table id.</summary>
     public ImmutableDictionary<ByteString, GlobalTableNews> News => _news;
 
-    public void Hear(IEnumerable<GlobalTableNews> tables) => _news = tables
-        .Where(static news => news.Definition?.Global is not null)
-        .ToImmutableDictionary(static news => news.Definition.Global.Id);
+    /// <param name="isPartial">Whether the reports on other tables still hold.</param>
+    public void Hear(IEnumerable<GlobalTableNews> tables, bool isPartial)
+    {
+        lock (_gate)
+        {
+            _news = (isPartial ? _news : []).SetItems(
+                tables.Select(static news => KeyValuePair.Create(news.Definition.Global.Id, news)));
+        }
+    }
 
     /// <param name="witnessed">Null if the responding node has seen nothing, although another one may have.</param>
     public void NoteWitnessed(RegionRuns? witnessed) => Witnessed = witnessed ?? Witnessed ?? new RegionRuns();

@@ -27,10 +27,10 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
     private uint _repaired;
 
     /// <summary>The tables that this node should hand over.</summary>
-    public static uint[] Choose(ReplicatorParts role, CatalogSnapshot catalog)
+    public static uint[] Choose(ReplicatorParts role, CatalogSnapshot catalog, BusyTables busy)
         => catalog.IsRolledBack || !role.IsResponsibleFor(catalog, 0) ? [] :
         [
-            .. catalog.GlobalTables.Values.Where(IsLeaving).Select(static table => table.Schema.Id).Order(),
+            .. busy.Tables.Where(IsLeaving).Select(static table => table.Schema.Id).Order(),
         ];
 
     /// <summary>Runs until it is cancelled.</summary>

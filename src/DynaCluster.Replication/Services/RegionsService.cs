@@ -82,11 +82,17 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         RegionLink link = Find(request.Region.Id, request.Region.ClusterId);
         if (MayExchange(link, request.Runs))
         {
-            parts.Gossip.Hear(link, request.Tables.Concat(request.OwnedTables));
+            GlobalTableNews[] heard =
+                parts.Gossip.Hear(link, request.Tables.Concat(request.OwnedTables), request.IsPartial);
             await parts.Gossip.LearnAsync(link, request.Region, token); // its endpoints may have changed
-            await parts.Gossip.MergeAsync(link.News.Values, token);
+            await parts.Gossip.MergeAsync(heard, token);
+            foreach (GlobalTableNews news in request.IsPartial || !request.AcceptsPartial ? heard : [])
+            {
+                parts.Gossip.Busy.Note(news.Definition.Global.Id, isAsked: true);
+            }
         }
 
+        TableEntry[]? busy = request.IsPartial ? parts.Gossip.Busy.List(withAsked: true) : null;
         SyncResponse response = new()
         {
             Region = OwnRegion.Of(parts.Role.Catalog.Current),
@@ -94,9 +100,11 @@ internal sealed class RegionsService(RegionsServiceParts parts)
             Witnessed = Witness.WitnessedOf(link.Definition),
             ReachesIntact = link.Health.IsReachable,
             Stretch = StrongStatus.OwnHealth(parts.Role, parts.Gossip.Probe),
+            IsPartial = busy is not null,
+            AcceptsPartial = true,
         };
         response.Stretch?.HasQuorum &= link.Witnessed is not null; // until then, the gateway rejects the caller
-        parts.Gossip.ComposeFor(link, response.Tables, response.OwnedTables);
+        parts.Gossip.ComposeFor(link, busy, response.Tables, response.OwnedTables);
         response.ClockMs = parts.Role.Time.GetUtcNow().ToUnixTimeMilliseconds();
         return response;
     }

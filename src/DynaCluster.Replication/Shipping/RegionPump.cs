@@ -20,48 +20,53 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
     /// </summary>
     private readonly Dictionary<LaneKey, long> _takenOver = [];
 
-    /// <summary>Returns the lanes that should run on this node now, each with the link to its destination.</summary>
+    private (object? Tables, uint[] Groups, RegionLink[] Links, LaneKey[] TakenOver) _basis = (null, [], [], []);
+    private IReadOnlyList<(LaneKey Lane, RegionLink Link)> _chosen = [];
+
+    /// <summary>Returns the lanes that should run on this node now, each with the link to its destination. It is the
+    /// same list for as long as nothing changes.</summary>
     public IReadOnlyList<(LaneKey Lane, RegionLink Link)> Choose()
     {
-        foreach (LaneKey lane in _takenOver.Keys
-            .Where(lane => parts.Time.GetElapsedTime(_takenOver[lane]) > Limits.ShipmentRelief).ToArray())
-        {
-            _takenOver.Remove(lane);
-        }
-
         CatalogSnapshot catalog = parts.Catalog.Current;
-        HashSet<uint> ownGroups = [.. catalog.Cluster.Groups.Select(static range => range.Group)
-            .Where(group => parts.IsResponsibleFor(catalog, group))];
-        List<(LaneKey Lane, RegionLink Link)> chosen = [];
-        foreach (TableEntry table in catalog.GlobalTables.Values.OrderBy(static table => table.Schema.Id))
+        uint[] groups = [.. catalog.Cluster.Groups.Select(static range => range.Group)];
+        uint[] own = [.. groups.Where(group => parts.IsResponsibleFor(catalog, group))];
+        TakeOver(own);
+        if (ReferenceEquals(_basis.Tables, catalog.GlobalTables) && _basis.Groups.SequenceEqual(own)
+            && _basis.Links.SequenceEqual(links.All) && _basis.TakenOver.SequenceEqual(_takenOver.Keys))
         {
-            foreach (uint region in table.Schema.Replication?.Destinations.Select(static one => one.Region) ?? [])
-            {
-                if (links.Find(region) is { } link)
-                {
-                    chosen.AddRange(catalog.Cluster.Groups
-                        .Select(range => new LaneKey(table.Schema.Id, range.Group, region))
-                        .Where(lane => ownGroups.Contains(lane.Group) || TakesOver(lane, link))
-                        .Select(lane => (lane, link)));
-                }
-            }
+            return _chosen;
         }
 
-        return chosen;
+        _basis = (catalog.GlobalTables, own, [.. links.All], [.. _takenOver.Keys]);
+        return _chosen =
+        [
+            .. from table in catalog.GlobalTables.Values.OrderBy(static table => table.Schema.Id)
+               from destination in table.Schema.Replication?.Destinations ?? []
+               let link = links.Find(destination.Region)
+               where link is not null
+               from id in groups
+               let lane = new LaneKey(table.Schema.Id, id, link.Id)
+               where own.Contains(id) || _takenOver.ContainsKey(lane)
+               select (lane, link),
+        ];
     }
 
     /// <summary>The changes that other regions have not received, for the groups that this node reports on.</summary>
     public IEnumerable<PendingChanges> Pending()
     {
         CatalogSnapshot catalog = parts.Catalog.Current;
-        return from link in links.All
-               from one in survey.To(link.Id)
-               where IsReporter(catalog, one.Lane.Group)
-               group one.State by (one.Lane.Table, link.Definition.Name) into pending
-               where catalog.Find(pending.Key.Table) is not null
+        HashSet<uint> groups =
+            [.. catalog.Cluster.Groups.Select(static range => range.Group).Where(id => IsReporter(catalog, id))];
+        ILookup<(uint, uint), ShippingState> open = survey.Open.Where(one => groups.Contains(one.Lane.Group))
+            .ToLookup(static one => (one.Lane.Table, one.Lane.Region), static one => one.State);
+        return from table in groups.Count > 0 ? catalog.GlobalTables.Values : []
+               from destination in table.Schema.Replication?.Destinations ?? []
+               let link = links.Find(destination.Region)
+               where link is not null && groups.Any(id => survey.HasReported(id, table.Schema.Id))
+               let pending = open[(table.Schema.Id, link.Id)]
                select new PendingChanges(
-                   catalog.Find(pending.Key.Table)!.Schema.Name, pending.Key.Name, // the filter above found it
-                   pending.Sum(static state => state.PendingRecords), pending.Max(survey.LagOf));
+                   table.Schema.Name, link.Definition.Name, pending.Sum(static state => state.PendingRecords),
+                   pending.Select(survey.LagOf).DefaultIfEmpty().Max());
     }
 
     /// <summary>
@@ -74,23 +79,24 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
                 .Min(static node => node.Id) == parts.Node);
 
     /// <summary>
-    /// Whether this node takes over a lane that no node is shipping. The responsible node may be cut off from the other
+    /// Takes over the lanes that no node is shipping, for a while. The responsible node may be cut off from the other
     /// region while this node can still reach it.
     /// </summary>
-    private bool TakesOver(LaneKey lane, RegionLink link)
+    private void TakeOver(uint[] ownGroups)
     {
-        if (_takenOver.ContainsKey(lane))
+        foreach (LaneKey lane in _takenOver.Keys
+            .Where(lane => parts.Time.GetElapsedTime(_takenOver[lane]) > Limits.ShipmentRelief).ToArray())
         {
-            return true;
+            _takenOver.Remove(lane);
         }
 
-        if (!link.Health.IsReachable || survey.Find(lane) is not { ShippedBy: 0 } state
-            || survey.LagOf(state) < Limits.ShipmentNeglect.TotalMilliseconds)
+        foreach ((LaneKey lane, ShippingState state) in survey.Open)
         {
-            return false;
+            if (state.ShippedBy == 0 && survey.LagOf(state) >= Limits.ShipmentNeglect.TotalMilliseconds
+                && !ownGroups.Contains(lane.Group) && links.Find(lane.Region) is { Health.IsReachable: true })
+            {
+                _takenOver.TryAdd(lane, parts.Time.GetTimestamp());
+            }
         }
-
-        _takenOver.Add(lane, parts.Time.GetTimestamp());
-        return true;
     }
 }

@@ -104,6 +104,11 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             MayCopy = merge.MayCopyTo(lane.Region),
             Near = parts.Role.LeaderOf(lane.Group) == parts.Role.Node,
         };
+        if (wait > TimeSpan.Zero)
+        {
+            request.ParkMs = (uint)(request.Near ? Limits.ShipmentPark : Limits.ShipmentParkRemote).TotalMilliseconds;
+        }
+
         if (_copy?.HighHash is { } high)
         {
             request.CopyHighHash = high;
@@ -127,7 +132,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             return LaneStep.Elsewhere;
         }
 
-        if (parts.Role.Time.GetElapsedTime(_fetchedAt) > Limits.ShipmentAgeMax)
+        if (shipment.Changes.Count > 0 && parts.Role.Time.GetElapsedTime(_fetchedAt) > Limits.ShipmentAgeMax)
         {
             return LaneStep.Failed; // the process stalled, so the shipment is too old to deliver
         }

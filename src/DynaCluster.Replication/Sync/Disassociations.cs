@@ -19,8 +19,7 @@ internal sealed class Disassociations(ReplicatorParts parts, GroupSurvey survey,
 
     public async Task EndAsync(CancellationToken token)
     {
-        TableEntry[] leaving = [.. parts.Catalog.Current.GlobalTables.Values
-            .Where(static one => one.Definition.DisassociatingSinceMs != 0)];
+        TableEntry[] leaving = [.. survey.Busy.Tables.Where(static one => one.Definition.DisassociatingSinceMs != 0)];
         _lostAt = links.All.Where(link => leaving.Length > 0 && !link.Health.IsReachable).ToDictionary(
             static link => link.Id, link => _lostAt.GetValueOrDefault(link.Id, parts.Time.GetTimestamp()));
         foreach (TableEntry table in leaving)

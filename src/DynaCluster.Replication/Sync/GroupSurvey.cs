@@ -15,8 +15,14 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     private readonly LagHistory _lags = new();
 
     /// <summary>By group, then by table.</summary>
-    private volatile ImmutableDictionary<uint, ILookup<uint, ShippingState>> _groups =
-        ImmutableDictionary<uint, ILookup<uint, ShippingState>>.Empty;
+    private volatile ImmutableDictionary<uint, GroupReport> _groups = ImmutableDictionary<uint, GroupReport>.Empty;
+
+    /// <summary>When each lane with a history was last open. Only the polling task uses it.</summary>
+    private readonly Dictionary<LaneKey, long> _laggedAt = [];
+
+    /// <summary>The tables for which all drains are done.</summary>
+    private object? _drained;
+    private long? _passedAt;
 
     /// <summary>By table: the deletes under earlier TTL settings. The dictionary is replaced, never changed.</summary>
     private volatile Dictionary<uint, (TableTtl Ttl, LaneDrain Drain)> _expiries = [];
@@ -24,26 +30,55 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     /// <summary>The writes that precede each disassociation. Only the polling task uses it.</summary>
     private Dictionary<(uint Table, uint Version, long SinceMs), LaneDrain> _leaving = [];
 
+    public BusyTables Busy { get; } = new(parts);
+
+    /// <summary>The lanes that are not settled.</summary>
+    public IEnumerable<(LaneKey Lane, ShippingState State)> Open
+        => from report in _groups.OrderBy(static one => one.Key)
+           from state in report.Value.Open
+           select (new LaneKey(state.Table, report.Key, state.Region), state);
+
     /// <summary>
     /// Polls every group. If a group does not respond, its previous report is kept, which is safe because progress only
     /// increases.
     /// </summary>
-    /// <param name="horizons">The purge horizons of mirrors, which have no lanes that could carry them.</param>
-    public async Task PollAsync(Dictionary<uint, ulong> horizons, CancellationToken token)
+    /// <param name="horizonOf">A table's purge horizon, which a settled lane or a mirror gets in no other way.</param>
+    public async Task PollAsync(Func<TableEntry, ulong> horizonOf, CancellationToken token)
     {
-        ShippingStatusRequest request = new() { PurgeHorizons = { horizons } };
         CatalogSnapshot catalog = parts.Catalog.Current;
+        TableEntry[]? busy = Busy.List(withAsked: true);
+        ShippingStatusRequest request = new();
+        if (Busy.IsPassDue(_passedAt))
+        {
+            (busy, _passedAt) = (null, parts.Time.GetTimestamp());
+            request.PurgeHorizons.Add(
+                catalog.GlobalTables.Values.ToDictionary(static table => table.Schema.Id, horizonOf));
+        }
+
         (uint Group, ulong Epoch)[] groups = [.. catalog.Map?.Owners ?? []];
-        ShippingStatusResponse?[] responses =
-            await Task.WhenAll(groups.Select(one => FetchStatusAsync(one.Group, one.Epoch, request, token)));
-        ImmutableDictionary<uint, ILookup<uint, ShippingState>> before = _groups;
-        _groups = groups.Select(static one => one.Group).Zip(responses)
+        ImmutableDictionary<uint, GroupReport> before = _groups;
+        GroupReport?[] reports = await Task.WhenAll(groups.Select(async one =>
+        {
+            GroupReport known = before.GetValueOrDefault(one.Group) ?? GroupReport.None;
+            ShippingStatusRequest own = known.Narrow(request, busy);
+            return await FetchStatusAsync(one.Group, one.Epoch, own, token) is { } status
+                ? known.With(own, status)
+                : null;
+        }));
+        _groups = groups.Select(static one => one.Group).Zip(reports)
             .Where(one => one.Second is not null || before.ContainsKey(one.First))
-            .ToImmutableDictionary(
-                static one => one.First,
-                one => one.Second?.States.ToLookup(static state => state.Table) ?? before[one.First]);
+            .ToImmutableDictionary(static one => one.First, one => one.Second ?? before[one.First].Outdated());
+        foreach (uint table in before.Values.Concat(_groups.Values)
+            .SelectMany(static report => report.Open).Select(static state => state.Table).Distinct())
+        {
+            if (catalog.Find(table)?.Definition.Global is { } global)
+            {
+                Busy.Note(global.Id);
+            }
+        }
+
         RecordLags();
-        if (responses.All(static response => response is not null))
+        if (reports.All(static report => report is not null) && !ReferenceEquals(_drained, catalog.GlobalTables))
         {
             UpdateDrains(catalog);
         }
@@ -67,14 +102,14 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     /// </summary>
     public IEnumerable<DestinationNews> DestinationsOf(TableEntry table)
     {
-        ImmutableDictionary<uint, ILookup<uint, ShippingState>> groups = _groups;
+        ImmutableDictionary<uint, GroupReport> groups = _groups;
         uint[] all = [.. parts.Catalog.Current.Cluster.Groups.Select(static range => range.Group)];
         if (table.Schema.Replication is not { } schema || !all.All(groups.ContainsKey))
         {
             return [];
         }
 
-        ShippingState[][] states = [.. all.Select(group => groups[group][table.Schema.Id].ToArray())];
+        ShippingState[][] states = [.. all.Select(group => groups[group][table.Schema.Id])];
 
         // A group may have heard of a replica that this node's copy of the catalog does not show yet.
         bool isBehind = states.Any(group => group.Any(state => !schema.Destinations.Any(
@@ -93,19 +128,17 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
                };
     }
 
-    /// <summary>Returns the state of a lane; null if its group has not reported it.</summary>
-    public ShippingState? Find(LaneKey lane)
-        => _groups.GetValueOrDefault(lane.Group)?[lane.Table].FirstOrDefault(state => state.Region == lane.Region);
+    public bool HasReported(uint group, uint table) => _groups.GetValueOrDefault(group)?[table].Length > 0;
 
     /// <summary>Returns all lanes to a region, with their states.</summary>
     public IEnumerable<(LaneKey Lane, ShippingState State)> To(uint region)
         => from report in _groups
-           from state in report.Value.SelectMany(static table => table)
+           from state in report.Value.All
            where state.Region == region
            select (new LaneKey(state.Table, report.Key, region), state);
 
     /// <summary>The recent lag of a lane in milliseconds, with one value per second and the newest last.</summary>
-    public IReadOnlyList<long> LagsOf(LaneKey lane) => _lags.Of(lane);
+    public IReadOnlyList<long> LagsOf(LaneKey lane) => _lags.Of(lane) is { Count: > 0 } lags ? lags : [0];
 
     /// <summary>
     /// The age in milliseconds of the oldest change that the region has not confirmed; 0 if there is none.
@@ -142,20 +175,27 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
         {
             drain.Note(_groups.SelectMany(group => group.Value[table].Select(state => (group.Key, state))));
         }
+
+        bool isDone = _expiries.Values.All(static one => one.Drain.IsDone)
+            && catalog.GlobalTables.Values.All(static table => table.Definition.DisassociatingSinceMs == 0);
+        _drained = isDone ? catalog.GlobalTables : null;
     }
 
     private void RecordLags()
     {
-        Dictionary<LaneKey, long> lags = [];
-        foreach ((uint group, ILookup<uint, ShippingState> tables) in _groups)
+        long second = parts.Time.GetTimestamp() / parts.Time.TimestampFrequency;
+        Dictionary<LaneKey, long> lags = Open.ToDictionary(static one => one.Lane, one => LagOf(one.State));
+        foreach (LaneKey lane in lags.Keys)
         {
-            foreach (ShippingState state in tables.SelectMany(static table => table))
-            {
-                lags[new LaneKey(state.Table, group, state.Region)] = LagOf(state);
-            }
+            _laggedAt[lane] = second;
         }
 
-        _lags.Note(parts.Time.GetTimestamp() / parts.Time.TimestampFrequency, lags);
+        foreach ((LaneKey lane, long last) in _laggedAt.ToArray())
+        {
+            _ = second - last > Limits.LagHistorySeconds ? _laggedAt.Remove(lane) : lags.TryAdd(lane, 0);
+        }
+
+        _lags.Note(second, lags);
     }
 
     private async Task<ShippingStatusResponse?> FetchStatusAsync(

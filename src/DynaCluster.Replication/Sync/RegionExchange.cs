@@ -17,6 +17,10 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
     private readonly Outage _outage = new(parts.Time);
     private readonly Random _random = parts.NewRandom();
 
+    /// <summary>When the last exchange of all tables ended; null if the next one must cover them.</summary>
+    private long? _passedAt;
+    private long _exchangedAt;
+
     public async Task RunAsync(CancellationToken token)
     {
         while (true)
@@ -28,24 +32,33 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
                 Runs = gossip.Witness.Present(),
                 ClockMs = parts.Time.GetUtcNow().ToUnixTimeMilliseconds(),
             };
-            gossip.ComposeFor(link, request.Tables, request.OwnedTables);
-            await ExchangeAsync(request, token);
+            bool isContinuous = parts.Time.GetElapsedTime(_exchangedAt) < BusyTables.Duration / 2;
+            TableEntry[]? busy =
+                isContinuous && !gossip.Busy.IsPassDue(_passedAt) ? gossip.Busy.List(withAsked: false) : null;
+            (request.IsPartial, request.AcceptsPartial) = (busy is not null, true);
+            gossip.ComposeFor(link, busy, request.Tables, request.OwnedTables);
+            bool mayBePartial = await ExchangeAsync(request, token);
+            _exchangedAt = parts.Time.GetTimestamp();
+            _passedAt = !mayBePartial ? null : busy is null ? _exchangedAt : _passedAt;
 
             // Pause briefly, so that changes that occur close together are sent in one exchange.
             await Task.Delay(Limits.RegionSyncPauseMin * Jitter(), parts.Time, token);
 
             // Skip the longer pause while a replica is being created, because its creation waits for these exchanges.
-            if (!RegionNews.IsAnyCreating(parts.Catalog.Current))
+            if (!gossip.Busy.IsAnyCreating)
             {
                 TimeSpan pause = TimeSpan.FromSeconds(
                     (double)request.CalculateSize() / Limits.RegionSyncBytesPerSecond);
-                pause = pause > Limits.RegionSyncPause ? pause : Limits.RegionSyncPause;
+                pause = pause > Limits.RegionSyncPause && (_passedAt is null || busy is not null)
+                    ? pause
+                    : Limits.RegionSyncPause;
                 await Task.WhenAny(replaced, Task.Delay(pause * Jitter(), parts.Time, token).OnContext());
             }
         }
     }
 
-    private async Task ExchangeAsync(SyncRequest request, CancellationToken token)
+    /// <returns>Whether the next exchange may be partial.</returns>
+    private async Task<bool> ExchangeAsync(SyncRequest request, CancellationToken token)
     {
         long startedAt = parts.Time.GetTimestamp();
         SyncResponse response;
@@ -62,29 +75,30 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
                 parts.Log.RegionLost(level, link.Definition.Name, e.Message);
             }
 
-            return;
+            return false;
         }
 
         _outage.End();
         if (!await CompareHistoriesAsync(request.Runs, response, token))
         {
-            return;
+            return false;
         }
 
         TimeSpan roundTrip = parts.Time.GetElapsedTime(startedAt);
         long respondedAt = (parts.Time.GetUtcNow() - (roundTrip / 2)).ToUnixTimeMilliseconds();
-        gossip.Hear(link, response.Tables.Concat(response.OwnedTables));
+        GlobalTableNews[] heard = gossip.Hear(link, response.Tables.Concat(response.OwnedTables), response.IsPartial);
         link.Stretch = response.Stretch;
         if (link.Reach(roundTrip, response.ClockMs - respondedAt))
         {
             parts.Log.RegionReached(link.Definition.Name, roundTrip.TotalMilliseconds);
         }
 
-        await gossip.MergeAsync(link.News.Values, token);
+        await gossip.MergeAsync(heard, token);
 
         // CAs are trusted only in a request, where the sender's certificate has been checked.
         response.Region?.Authorities.Clear();
         await gossip.LearnAsync(link, response.Region, token);
+        return response.AcceptsPartial;
     }
 
     /// <summary>Only a response is evidence, because a clone can call too.</summary>
@@ -126,7 +140,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
 
         if (isAccused || parts.Catalog.Current.IsRolledBack)
         {
-            gossip.Hear(link, response.Tables.Concat(response.OwnedTables)); // a rejoin copies from these
+            gossip.Hear(link, response.Tables.Concat(response.OwnedTables), response.IsPartial); // for a rejoin
             link.Lose(response.ReachesIntact ? LinkHealth.OwnClone : LinkHealth.OwnRollback);
             return false;
         }

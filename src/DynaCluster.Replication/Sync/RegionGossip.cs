@@ -16,6 +16,8 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
 
     public LeaderProbe Probe { get; } = new(parts);
 
+    public BusyTables Busy => survey.Busy;
+
     public RegionWitness Witness { get; } = new(parts);
 
     /// <summary>
@@ -41,19 +43,27 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
     /// Stores a region's reports, except those on local tables that it may not access. A region thus cannot make itself
     /// a replica of such a table; a region that has the table must add it.
     /// </summary>
-    public void Hear(RegionLink link, IEnumerable<GlobalTableNews> tables) => link.Hear(tables.Where(news
-        => news.Definition?.Global is { } global
+    /// <returns>The reports that were stored.</returns>
+    public GlobalTableNews[] Hear(RegionLink link, IEnumerable<GlobalTableNews> tables, bool isPartial)
+    {
+        GlobalTableNews[] heard = [.. tables.Where(news => news.Definition?.Global is { } global
             && (parts.Catalog.Current.GlobalTables.GetValueOrDefault(global.Id) is not { } own
-                || MayTouch(link.Id, own))));
+                || MayTouch(link.Id, own)))];
+        link.Hear(heard, isPartial);
+        return heard;
+    }
 
-    /// <summary>Builds the reports on all tables that the region has, or may believe it has.</summary>
+    /// <summary>Builds the reports on the tables that the region has, or may believe it has.</summary>
+    /// <param name="busy">The tables of a partial report; null for all.</param>
     /// <param name="owned">Receives those with an owner, which an earlier version must not see (hazard G7).</param>
-    public void ComposeFor(RegionLink link, ICollection<GlobalTableNews> tables, ICollection<GlobalTableNews> owned)
+    public void ComposeFor(
+        RegionLink link, TableEntry[]? busy, ICollection<GlobalTableNews> tables, ICollection<GlobalTableNews> owned)
     {
         CatalogSnapshot catalog = parts.Catalog.Current;
-        foreach (GlobalTableNews news in catalog.GlobalTables.Values
+        foreach (GlobalTableNews news in (busy ?? catalog.GlobalTables.Values)
             .Where(table => Trust.Own is null || table.Definition.Global.Find(link.Id) is not null).Select(Compose)
-            .Concat(catalog.AbsentTables.Select(static absent => new GlobalTableNews { Definition = absent })))
+            .Concat((busy is null ? catalog.AbsentTables : [])
+                .Select(static absent => new GlobalTableNews { Definition = absent })))
         {
             // An earlier version would maintain a vector index as a GSI (hazard V5).
             if (!news.Definition.VectorIndexes.Any()
@@ -63,11 +73,6 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
             }
         }
     }
-
-    /// <summary>The purge horizons of this region's mirrors, by table id.</summary>
-    public Dictionary<uint, ulong> HorizonsOfMirrors() => parts.Catalog.Current.GlobalTables.Values
-        .Where(static table => table.Schema.RemoteOwner != 0)
-        .ToDictionary(static table => table.Schema.Id, table => MergeOf(table).PurgeHorizon());
 
     /// <summary>Combines this region's report on a table with the latest reports of the others.</summary>
     public TableMerge MergeOf(TableEntry table)
@@ -115,6 +120,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
 
             if (change.Copied.Count + change.Confirmed.Count > 0 || RegionNews.IsNews(catalog, news.Definition))
             {
+                Busy.Note(news.Definition.Global.Id); // so that a change that fails is repeated soon
                 Outcome<TableDefinition> outcome = await parts.Client.ChangeCatalogAsync(
                     new CatalogRequest { MergeTable = change }, token);
                 if (outcome.Error is { Status: < 500 } error)

@@ -15,6 +15,11 @@ internal sealed class RewindRelease(ReplicatorParts parts, RegionGossip gossip)
         CatalogSnapshot catalog = parts.Catalog.Current;
         foreach (Job job in catalog.Jobs.Where(static job => job is { IsActive: true, Rewind.AwaitsRegions: true }))
         {
+            if (catalog.Find(job.Table.Id)?.Definition.Global is { } global)
+            {
+                gossip.Busy.Note(global.Id);
+            }
+
             if (catalog.Find(job.Table.Id) is not { Definition.Global: not null } table
                 || gossip.MergeOf(table).IncomingFloor() >= HybridTime.Of(job.Id.CreatedAtMs))
             {

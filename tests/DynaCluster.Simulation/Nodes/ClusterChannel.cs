@@ -37,6 +37,9 @@ public sealed class ClusterChannel(SimulatedCluster cluster, TimeProvider time, 
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
         => request is CatalogRequest ? SendOnceAsync(request, token) : SendUntilAnsweredAsync(request, token);
 
+    private static TimeSpan ParkOf(IGroupRequest request)
+        => TimeSpan.FromMilliseconds((request as ReplicationRequest)?.Shipment?.ParkMs ?? 0);
+
     /// <summary>Any node: its answer does not say for certain that nothing was changed.</summary>
     private async ValueTask<IGroupAnswer> SendOnceAsync(IGroupRequest request, CancellationToken token)
     {
@@ -75,7 +78,7 @@ public sealed class ClusterChannel(SimulatedCluster cluster, TimeProvider time, 
                 IGroupAnswer answer = await life.CallAsync(channel
                     => cluster.Forms.Elastic?.Intercept(cluster, life, request) is { } forged
                         ? new ValueTask<IGroupAnswer>(forged)
-                        : channel.SendAsync(request, token)).WaitAsync(Patience, time, token);
+                        : channel.SendAsync(request, token)).WaitAsync(Patience + ParkOf(request), time, token);
                 RequireReach(group, life);
                 if (answer.Error?.Splits is [_, ..] splits)
                 {

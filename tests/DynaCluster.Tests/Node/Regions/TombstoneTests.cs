@@ -144,6 +144,7 @@ public sealed class TombstoneTests
         await bed.DeliverAsync(1, Enumerable.Range(0, 1200).Select(at => RegionsBed.Version($"k{at}", null, 5, 2)));
         await bed[1].PassAsync(s_hold + TimeSpan.FromSeconds(1));
         await bed.ShipAsync(1, 2); // stores the place
+        await bed[1].Regions.KeepAsync(CancellationToken.None); // stores the mark of settled lanes
         int before = bed[1].Log.Entries.Count;
         await PurgeAsync(bed, bed.Time.GetUtcNow());
         Assert.Equal((0, 3), (CountOf(bed, ColumnFamily.LocalIndex), bed[1].Log.Entries.Count - before));

@@ -61,7 +61,7 @@ public sealed class RegionPumpTests : IDisposable
         {
             Status = new ShippingStatusResponse { States = { State(request.Group, shipper) } },
         });
-        await _survey.PollAsync([], Token);
+        await _survey.PollAsync(static _ => 0, Token);
         _bed.Time.Advance(2 * Limits.ShipmentNeglect);
         Assert.Equal(helps, Chosen.Contains(2U));
     }
