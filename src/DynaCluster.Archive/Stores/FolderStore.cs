@@ -1,3 +1,4 @@
+using System.IO.Enumeration;
 using System.Security.Cryptography;
 using DynaCluster.Model.Files;
 using Microsoft.Win32.SafeHandles;
@@ -24,7 +25,10 @@ public sealed class FolderStore(string root) : IObjectStore
         => RunAsync(() => Get(PathOf(key), offset, length), token);
 
     public Task<IReadOnlyList<string>> ListAsync(string directory, CancellationToken token)
-        => RunAsync(() => List(directory.Length == 0 ? root : PathOf(directory)), token);
+        => ListAfterAsync(directory, "", token);
+
+    public Task<IReadOnlyList<string>> ListAfterAsync(string directory, string after, CancellationToken token)
+        => RunAsync(() => List(directory.Length == 0 ? root : PathOf(directory), after), token);
 
     public Task DeleteAsync(string key, CancellationToken token) => RunAsync(() => Delete(key), token);
 
@@ -57,16 +61,19 @@ public sealed class FolderStore(string root) : IObjectStore
         }
     }
 
-    private static IReadOnlyList<string> List(string path)
+    private static IReadOnlyList<string> List(string path, string after)
     {
         try
         {
-            return
-            [
-                .. new DirectoryInfo(path).EnumerateFileSystemInfos()
-                    .Select(static entry => entry is DirectoryInfo ? entry.Name + "/" : entry.Name)
-                    .Order(StringComparer.Ordinal),
-            ];
+            FileSystemEnumerable<string> names = new(
+                path,
+                static (ref entry) => entry.IsDirectory ? $"{entry.FileName}/" : entry.FileName.ToString(),
+                new EnumerationOptions { AttributesToSkip = 0, IgnoreInaccessible = false })
+            {
+                ShouldIncludePredicate = (ref entry)
+                    => entry.IsDirectory || entry.FileName.SequenceCompareTo(after) > 0,
+            };
+            return [.. names.Where(name => string.CompareOrdinal(name, after) > 0).Order(StringComparer.Ordinal)];
         }
         catch (DirectoryNotFoundException)
         {

@@ -61,19 +61,22 @@ public sealed class JobDriver(JobContext context, IReadOnlyList<JobTaskSource> s
             _running.Remove(name);
         }
 
+        // Tasks that wait for a retry do not count, so jobs that keep failing cannot block all others.
+        List<string> heavy = [.. _running.Values.Where(static running => !running.IsPaused)
+            .Select(static running => running.Task.HeavyJob).OfType<string>()];
         foreach (JobTask task in mine)
         {
             if (_running.TryGetValue(task.Name, out Running? running))
             {
                 running.Task = task; // a retry resumes from the latest progress
             }
-            else if (HasRoomFor(task))
+            else if (TryTakeRoom(task, heavy))
             {
                 running = _running[task.Name] = new Running(task);
                 running.Completion = RunAsync(running);
             }
 
-            if (running?.Retry is { } retry && HasRoomFor(task))
+            if (running?.Retry is { } retry && TryTakeRoom(task, heavy))
             {
                 (running.Retry, running.IsPaused) = (null, false);
                 retry.SetResult();
@@ -81,13 +84,21 @@ public sealed class JobDriver(JobContext context, IReadOnlyList<JobTaskSource> s
         }
     }
 
-    /// <summary>Tasks that wait for a retry do not count, so jobs that keep failing cannot block all others.</summary>
-    private bool HasRoomFor(JobTask task)
+    /// <param name="heavy">The job of each heavy task that runs.</param>
+    private static bool TryTakeRoom(JobTask task, List<string> heavy)
     {
-        IEnumerable<string> jobs = _running.Values.Where(static running => !running.IsPaused)
-            .Select(static running => running.Task.HeavyJob).OfType<string>();
-        return task.HeavyJob is null
-            || (jobs.Count() < HeavyTasksMax && jobs.Count(job => job == task.HeavyJob) < HeavyTasksPerJobMax);
+        if (task.HeavyJob is not { } job)
+        {
+            return true;
+        }
+
+        if (heavy.Count >= HeavyTasksMax || heavy.Count(other => other == job) >= HeavyTasksPerJobMax)
+        {
+            return false;
+        }
+
+        heavy.Add(job);
+        return true;
     }
 
     private bool IsMine(JobTask task, CatalogSnapshot catalog)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Jobs.Driving;
@@ -24,6 +25,9 @@ internal sealed class JobRunner(
 
     private const int MessageLengthMax = 1000;
 
+    /// <summary>Snapshots share a job until it changes, and every note of any job makes a snapshot.</summary>
+    private readonly ConditionalWeakTable<Job, JobTask[]> _tasks = [];
+
     private JobId? _lastFailed;
 
     /// <summary>The number of jobs of each kind that this node has failed since it started.</summary>
@@ -46,7 +50,10 @@ internal sealed class JobRunner(
             handler.ReleaseUnused(catalog);
         }
 
-        return catalog.Jobs.Where(job => handlers.ContainsKey(job.Id.Kind)).SelectMany(job => TasksOf(job, catalog));
+        return catalog.Jobs.Where(job => handlers.ContainsKey(job.Id.Kind)).SelectMany(job
+            => job is { IsActive: true, Node: not 0 } && catalog.Nodes[job.Node].State != NodeState.Active
+                ? TasksOf(job, isNodeRemoved: true)
+                : _tasks.GetValue(job, one => [.. TasksOf(one, isNodeRemoved: false)]));
     }
 
     private static string NameOf(Job job) => $"{WordOf(job.Id.Kind)} {job.Id.Name}";
@@ -58,17 +65,18 @@ internal sealed class JobRunner(
             || error.Type is "ThrottlingException" or "ProvisionedThroughputExceededException"
             || error.Code == ErrorCode.BackupsNeedUpgrade));
 
-    private IEnumerable<JobTask> TasksOf(Job job, CatalogSnapshot catalog)
+    private IEnumerable<JobTask> TasksOf(Job job, bool isNodeRemoved)
     {
+        string name = NameOf(job);
         JobTask Task(string step, ulong owner, Func<CancellationToken, Task> run, uint group = 0) => new(
-            $"{NameOf(job)} of table {job.Table.Name} ({job.Phase.ToString().ToLowerInvariant()}{step})", owner, run)
+            $"{name} of table {job.Table.Name} ({job.Phase.ToString().ToLowerInvariant()}{step})", owner, run)
         {
             CanBeTakenOver = job.Node == 0,
             NeedsArchive = true,
             OnFailureAsync = (failure, count, token) => HandleAsync(job, group, failure, count, token),
         };
 
-        if (job is { IsActive: true, Node: not 0 } && catalog.Nodes[job.Node].State != NodeState.Active)
+        if (isNodeRemoved)
         {
             return [Task(", node removed", 0, _ => throw new JobFailedException("", "The job's node was removed."))];
         }
@@ -82,7 +90,7 @@ internal sealed class JobRunner(
         JobTask PartTask(JobPart part)
         {
             JobTask task = Task($", group {part.Group}", part.Node, token => RunAsync(job, part, token), part.Group);
-            return task with { HeavyJob = NameOf(job) };
+            return task with { HeavyJob = name };
         }
     }
 

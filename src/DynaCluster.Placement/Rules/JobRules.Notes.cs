@@ -11,9 +11,11 @@ public sealed partial class JobRules
 
     private JobResponse Note(JobNote note)
     {
-        if (Open.Find(one => one.Id.Equals(note.Id)) is not { } job)
+        // Most notes concern only their job, and the other open ones are many while all tables are backed up.
+        Job? job = _noted = edit.FindJob(note.Id);
+        if (job is null || !_state.OpenJobs.Contains(note.Id))
         {
-            return new JobResponse { Job = edit.FindJob(note.Id) };
+            return new JobResponse { Job = job };
         }
 
         bool isCurrent = note.Phase == job.Phase;
@@ -156,7 +158,7 @@ public sealed partial class JobRules
         job.Export?.Filter = null;
         job.Rewind?.Caller = null;
         job.Table.Tags.Clear(); // they can be large, and a backup's manifest has them
-        Open.Remove(job);
+        _open?.Remove(job);
         _state.OpenJobs.Remove(job.Id);
         if (keeps)
         {

@@ -18,7 +18,11 @@ public sealed partial class JobRules(CatalogEdit edit, DateTimeOffset now, Rando
     private readonly long _nowMs = now.ToUnixTimeMilliseconds();
     private List<Job>? _open;
 
-    private List<Job> Open => _open ??= [.. _state.OpenJobs.Select(edit.FindJob).OfType<Job>()];
+    /// <summary>A job that was read before <see cref="Open"/>, which must then have the same instance.</summary>
+    private Job? _noted;
+
+    private List<Job> Open => _open ??=
+        [.. _state.OpenJobs.Select(id => id.Equals(_noted?.Id) ? _noted : edit.FindJob(id)).OfType<Job>()];
 
     public Outcome<JobResponse> Apply(JobRequest request)
     {
