@@ -34,6 +34,7 @@ usage: ./dev bench NAME [options]
   growth    Throughput and p99 while three nodes with one group become six with seven. Redraws its plot.
   checks    The p99 of puts and gets while a server verifies its checksums.
   catalog   The cost of creating a table with 10 and with 2,500 tables.
+  aging     What deleted items, 2,500 idle tables and an archive of 30 days cost, compared with a new cluster. Needs cc.
   metering  The cost of counting and admitting a GetItem. Needs wrk.
   patterns  The cost of access patterns for a GetItem, and their memory after a million expressions. Needs wrk.
   overload  Five times the load that three nodes can serve, and its effect on a quiet table.

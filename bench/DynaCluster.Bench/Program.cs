@@ -1,5 +1,6 @@
 using System.CommandLine;
 using DynaCluster.Bench;
+using DynaCluster.Bench.Aging;
 using DynaCluster.Bench.Backups;
 using DynaCluster.Bench.Caching;
 using DynaCluster.Bench.Capacity;
@@ -286,7 +287,7 @@ RootCommand root = new("Runs DynaCluster's benchmarks. Each result is compared w
     clientNode, builds, ttlBench, changesBench, backfill, regionsBench, backups, catalog, trigger, checks,
     DiskCommand.Create(pairs, seconds, Exit, GraphFile), production.CreateProduction(seconds), production.CreateScale(),
     production.CreateRegression(seconds), production.CreateInterference(seconds),
-    VectorCommand.Create(pairs, seconds, Exit, GraphFile),
+    VectorCommand.Create(pairs, seconds, Exit, GraphFile), AgingCommand.Create(seconds, Exit),
 };
 return await root.Parse(args).InvokeAsync();
 

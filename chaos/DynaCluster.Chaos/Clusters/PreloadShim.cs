@@ -4,13 +4,13 @@ namespace DynaCluster.Chaos.Clusters;
 
 /// <summary>A library that the nodes are started with (LD_PRELOAD), compiled by each run: it moves their wall
 /// clock, and makes their syncs hang. The product knows nothing of it.</summary>
-internal static class PreloadShim
+public static class PreloadShim
 {
     /// <summary>The file with the nanoseconds by which the wall clock is moved, and whether syncs hang, in 8 bytes
     /// each.</summary>
     public const string ClockVariable = "CHAOS_CLOCK";
 
-    // Monotonic clocks are left alone: how long something took is not what a moved wall clock changes.
+    // Without PASSES_TIME, monotonic clocks are left alone, because a moved wall clock changes no duration.
     private const string Source = """
         #define _GNU_SOURCE
         #include <dlfcn.h>
@@ -38,7 +38,9 @@ internal static class PreloadShim
         {
             if (!real_clock) real_clock = (int (*)(clockid_t, struct timespec *))dlsym(RTLD_NEXT, "clock_gettime");
             int result = real_clock(clock, now);
-            if (result == 0 && moved && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE))
+            int is_monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE || clock == CLOCK_BOOTTIME;
+            if (result == 0 && moved
+                && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE || (PASSES_TIME && is_monotonic)))
             {
                 long nanoseconds = now->tv_nsec + *moved % 1000000000L;
                 now->tv_sec += *moved / 1000000000L + (nanoseconds >= 1000000000L) - (nanoseconds < 0);
@@ -64,6 +66,31 @@ internal static class PreloadShim
             return precise.tv_sec;
         }
 
+        #if PASSES_TIME
+        /* The kernel does not know of the offset, which must be whole seconds, so deadlines are moved back. */
+        static struct timespec unmoved(const struct timespec *deadline)
+        {
+            long seconds = deadline->tv_sec - (moved ? *moved / 1000000000L : 0);
+            return (struct timespec){ seconds > 0 ? seconds : 0, deadline->tv_nsec };
+        }
+
+        int pthread_cond_timedwait(void *condition, void *mutex, const struct timespec *deadline)
+        {
+            static int (*next)(void *, void *, const struct timespec *);
+            struct timespec real = unmoved(deadline);
+            if (!next) next = dlsym(RTLD_NEXT, "pthread_cond_timedwait");
+            return next(condition, mutex, &real);
+        }
+
+        int pthread_cond_clockwait(void *condition, void *mutex, clockid_t clock, const struct timespec *deadline)
+        {
+            static int (*next)(void *, void *, clockid_t, const struct timespec *);
+            struct timespec real = unmoved(deadline);
+            if (!next) next = dlsym(RTLD_NEXT, "pthread_cond_clockwait");
+            return next(condition, mutex, clock, &real);
+        }
+        #endif
+
         static int sync_with(const char *name, int file)
         {
             while (moved && moved[1]) usleep(20000);
@@ -82,8 +109,9 @@ internal static class PreloadShim
         }
         """;
 
+    /// <param name="passesTime">Moves the monotonic clocks too, so that every timer that is due fires once.</param>
     /// <returns>The library's file, or why there is none.</returns>
-    public static async Task<(string? File, string Lack)> TryCompileAsync(RunFolder folder)
+    public static async Task<(string? File, string Lack)> TryCompileAsync(RunFolder folder, bool passesTime = false)
     {
         if (!OperatingSystem.IsLinux() || !Shell.Has("cc"))
         {
@@ -95,7 +123,7 @@ internal static class PreloadShim
         await File.WriteAllTextAsync(source, Source);
         try
         {
-            await Shell.MustAsync($"cc -shared -fPIC -O2 -o {file} {source} -ldl");
+            await Shell.MustAsync($"cc -shared -fPIC -O2 -DPASSES_TIME={(passesTime ? 1 : 0)} -o {file} {source} -ldl");
             return (file, "");
         }
         catch (InvalidOperationException failure)
