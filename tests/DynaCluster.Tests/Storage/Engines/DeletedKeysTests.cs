@@ -165,8 +165,9 @@ public sealed class DeletedKeysTests : IDisposable
                 int high = random.Next(2) == 0 ? Keys : random.Next(low + 1, Keys + 1);
                 int limit = random.Next(1, 9);
                 (bool reverse, int from) = (random.Next(2) == 0, Volatile.Read(ref ended));
-                List<int>? cached = random.Next(3) == 0 ? null : TryCached(low, high, reverse, limit);
-                Interlocked.Add(ref misses, cached is null ? 1 : 0);
+                bool triesCache = random.Next(3) != 0;
+                List<int>? cached = triesCache ? TryCached(low, high, reverse, limit) : null;
+                Interlocked.Add(ref misses, triesCache && cached is null ? 1 : 0);
                 List<int> found = cached ?? Read(low, high, reverse, limit);
                 IEnumerable<int> keys = Enumerable.Range(low, high - low)
                     .Select(key => reverse ? low + high - 1 - key : key);
