@@ -50,6 +50,17 @@ public sealed class RegionsServiceTests : IDisposable
     public async Task The_answer_tells_of_the_tables_that_this_region_shares()
         => Assert.Equal("things", Assert.Single((await SyncAsync(ReplicationBed.Region)).Tables).Definition.Name);
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public async Task Only_a_partial_request_keeps_the_reports_that_it_omits(bool isPartial, int kept)
+    {
+        await SyncAsync(ReplicationBed.Region, Theirs());
+        SyncResponse response = await new RegionsService(_parts).SyncAsync(
+            new SyncRequest { Region = ReplicationBed.Region, IsPartial = isPartial, AcceptsPartial = true }, Token);
+        Assert.Equal((isPartial, kept), (response.IsPartial, _links.Find(ReplicationBed.There)!.News.Count));
+    }
+
     [Fact]
     public async Task What_is_known_already_changes_nothing()
     {
