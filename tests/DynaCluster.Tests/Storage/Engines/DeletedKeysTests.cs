@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using DynaCluster.Model.Encryption;
 using DynaCluster.Storage.Engines;
+using DynaCluster.Storage.Engines.Gaps;
 using DynaCluster.Storage.Folders;
 
 namespace DynaCluster.Tests.Storage.Engines;
@@ -8,11 +9,10 @@ namespace DynaCluster.Tests.Storage.Engines;
 /// <summary>Cursors that seek over deleted keys, in the real engine.</summary>
 public sealed class DeletedKeysTests : IDisposable
 {
-    private const ColumnFamily Family = ColumnFamily.Items;
-
     private readonly TemporaryFolder _folder = new();
     private RocksResources _resources = null!; // set by Open
     private RocksEngine _engine = null!;
+    private ColumnFamily _family = ColumnFamily.Items;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -72,6 +72,23 @@ public sealed class DeletedKeysTests : IDisposable
         Assert.True(cursor.MoveNext());
     }
 
+    [Theory]
+    [InlineData(ColumnFamily.Items)]
+    [InlineData(ColumnFamily.LocalIndex)]
+    public void A_scan_remembers_a_long_gap_and_finds_a_key_that_is_put_into_it(ColumnFamily family)
+    {
+        _family = family;
+        Open(encrypts: true);
+        Write([.. Enumerable.Range(0, 3000).Select(static key => (key, key is 100 or 2900))]);
+        Assert.Equal([100, 2900], Read(0, 3000, reverse: false, isScan: true));
+        Assert.Equal((false, true), (HasGap(0, 100), HasGap(101, 2900)));
+
+        Write([(1500, true)]);
+        long before = _engine.SkippedTombstones;
+        Assert.Equal([100, 1500, 2900], Read(0, 3000, reverse: false, isScan: true));
+        Assert.InRange(_engine.SkippedTombstones - before, 0, 200);
+    }
+
     [Fact]
     public void Tombstones_that_reads_keep_passing_are_compacted()
     {
@@ -105,19 +122,19 @@ public sealed class DeletedKeysTests : IDisposable
     }
 
     [Theory]
-    [InlineData(1, false)]
-    [InlineData(2, true)]
-    public Task Every_read_shows_one_state_between_its_start_and_its_end(int seed, bool encrypts)
-        => RaceAsync(seed, encrypts, batches: 1500);
+    [InlineData(1, false, ColumnFamily.LocalIndex)]
+    [InlineData(2, true, ColumnFamily.Items)]
+    public Task Every_read_shows_one_state_between_its_start_and_its_end(int seed, bool encrypts, ColumnFamily family)
+        => RaceAsync(seed, encrypts, family, batches: 1500);
 
     [Theory(Explicit = true)]
     [Trait("Suite", "properties")]
-    [InlineData(3, false)]
-    [InlineData(4, true)]
-    [InlineData(5, false)]
-    [InlineData(6, true)]
-    public Task Every_read_of_a_long_run_shows_one_state(int seed, bool encrypts)
-        => RaceAsync(seed, encrypts, batches: 10_000);
+    [InlineData(3, false, ColumnFamily.Items)]
+    [InlineData(4, true, ColumnFamily.Items)]
+    [InlineData(5, false, ColumnFamily.LocalIndex)]
+    [InlineData(6, true, ColumnFamily.LocalIndex)]
+    public Task Every_read_of_a_long_run_shows_one_state(int seed, bool encrypts, ColumnFamily family)
+        => RaceAsync(seed, encrypts, family, batches: 10_000);
 
     private static byte[] Encode(int key)
     {
@@ -131,13 +148,14 @@ public sealed class DeletedKeysTests : IDisposable
 
     /// <summary>One writer, three readers, and a thread that flushes and compacts. The seed fixes what each does, and
     /// the machine how they interleave. The cache is too small for the values, so reads on the cache miss.</summary>
-    private async Task RaceAsync(int seed, bool encrypts, int batches)
+    private async Task RaceAsync(int seed, bool encrypts, ColumnFamily family, int batches)
     {
         const int Keys = 600;
+        _family = family;
         Open(encrypts, cacheBytes: 64 * 1024);
         bool[][] states = new bool[batches + 1][];
         states[0] = new bool[Keys];
-        (int begun, int ended, int misses) = (0, 0, 0);
+        (int begun, int ended, int misses, int amongGaps) = (0, 0, 0, 0);
         Task writer = Start(() =>
         {
             Random random = new(seed);
@@ -165,10 +183,11 @@ public sealed class DeletedKeysTests : IDisposable
                 int high = random.Next(2) == 0 ? Keys : random.Next(low + 1, Keys + 1);
                 int limit = random.Next(1, 9);
                 (bool reverse, int from) = (random.Next(2) == 0, Volatile.Read(ref ended));
-                bool triesCache = random.Next(3) != 0;
-                List<int>? cached = triesCache ? TryCached(low, high, reverse, limit) : null;
+                (bool triesCache, bool isScan) = (random.Next(3) != 0, random.Next(4) == 0);
+                Interlocked.Add(ref amongGaps, random.Next(50) == 0 && HasGap(low, high) ? 1 : 0);
+                List<int>? cached = triesCache ? TryCached(low, high, reverse, limit, isScan) : null;
                 Interlocked.Add(ref misses, triesCache && cached is null ? 1 : 0);
-                List<int> found = cached ?? Read(low, high, reverse, limit);
+                List<int> found = cached ?? Read(low, high, reverse, limit, isScan);
                 IEnumerable<int> keys = Enumerable.Range(low, high - low)
                     .Select(key => reverse ? low + high - 1 - key : key);
                 Assert.Contains(
@@ -184,7 +203,7 @@ public sealed class DeletedKeysTests : IDisposable
                 SpinWait.SpinUntil(() => Volatile.Read(ref ended) >= next || writer.IsCompleted);
                 (random.Next(4) switch
                 {
-                    0 => () => _engine.Compact(Family, Token),
+                    0 => () => _engine.Compact(_family, Token),
                     1 => () => _engine.Reclaim(Token),
                     _ => (Action)_engine.Flush,
                 })();
@@ -192,7 +211,19 @@ public sealed class DeletedKeysTests : IDisposable
         });
 
         await Task.WhenAll([writer, maintenance, .. Enumerable.Range(1, 3).Select(Reader)]);
-        Assert.True(misses > 0 && _engine.SkippedTombstones > 0);
+        Assert.True(misses > 0 && amongGaps > 0, $"{misses} misses, {amongGaps} reads among gaps");
+    }
+
+    private bool HasGap(int low, int high)
+    {
+        GapMap gaps = _engine.GapsOf(_family);
+        if (gaps.Open(Encode(low), Encode(high), reverse: false, needsGap: true) is not { } view)
+        {
+            return false;
+        }
+
+        gaps.Close(view);
+        return true;
     }
 
     private void Open(bool encrypts, long cacheBytes = 8 * 1024 * 1024)
@@ -211,32 +242,32 @@ public sealed class DeletedKeysTests : IDisposable
         {
             if (isLive)
             {
-                batch.Put(Family, Encode(key), new byte[valueBytes]);
+                batch.Put(_family, Encode(key), new byte[valueBytes]);
             }
             else
             {
-                batch.Delete(Family, Encode(key));
+                batch.Delete(_family, Encode(key));
             }
         }
 
         _engine.Write(batch);
     }
 
-    private IStorageCursor OpenCursor(int low, int high, bool reverse)
-        => _engine.OpenCursor(Family, Encode(low), Encode(high), reverse, new CursorUse { SkipsGaps = true });
+    private IStorageCursor OpenCursor(int low, int high, bool reverse, bool isScan = false) => _engine.OpenCursor(
+        _family, Encode(low), Encode(high), reverse, new CursorUse { IsScan = isScan, SkipsGaps = true });
 
     /// <returns>Null after a miss.</returns>
-    private List<int>? TryCached(int low, int high, bool reverse, int limit)
+    private List<int>? TryCached(int low, int high, bool reverse, int limit, bool isScan = false)
     {
         using CachedReads cached = CachedReads.Begin();
-        List<int> keys = Read(low, high, reverse, limit);
+        List<int> keys = Read(low, high, reverse, limit, isScan);
         return cached.HasMissed ? null : keys;
     }
 
-    private List<int> Read(int low, int high, bool reverse, int limit = int.MaxValue)
+    private List<int> Read(int low, int high, bool reverse, int limit = int.MaxValue, bool isScan = false)
     {
         List<int> keys = [];
-        using IStorageCursor cursor = OpenCursor(low, high, reverse);
+        using IStorageCursor cursor = OpenCursor(low, high, reverse, isScan);
         while (keys.Count < limit && cursor.MoveNext())
         {
             keys.Add(BinaryPrimitives.ReadInt32BigEndian(cursor.Key[sizeof(int)..]));
