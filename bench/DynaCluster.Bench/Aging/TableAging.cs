@@ -66,15 +66,15 @@ internal static class TableAging
                 .Contains("AVAILABLE", StringComparison.Ordinal));
     }
 
-    /// <returns>The CPU time of all nodes, and how often another node began to lead one of the groups that the
-    /// restarted node did not lead. The cluster may hand any group to the restarted node itself.</returns>
+    /// <returns>The CPU time of all nodes, and how often any node began to lead one of the groups that the restarted
+    /// node did not lead.</returns>
     private static async Task<(TimeSpan Cpu, int Elections)> RestartAsync(AgingCluster cluster)
     {
         NodeSetup place = cluster.Nodes.Places[Restarted];
         ClusterStatusResponse status = await cluster.Admin.StatusAsync(CancellationToken.None);
         ulong id = status.Nodes.Single(node => node.Definition.NodeAddress == place.NodeAddress).Definition.Id;
         HashSet<uint> others = [.. status.Groups.Where(one => one.LeaderNode != id).Select(static one => one.Group)];
-        int Elections() => cluster.Nodes.Places.Where(one => one != place).SelectMany(static one => ReadLog(one.Log))
+        int Elections() => cluster.Nodes.Places.SelectMany(static one => ReadLog(one.Log))
             .Where(static line => line.Contains("\"EpochBegan\"", StringComparison.Ordinal))
             .Count(line => others.Contains(
                 JsonElement.Parse(line).GetProperty("State").GetProperty("Group").GetUInt32()));
