@@ -18,7 +18,17 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
     private const int StatusPollTicks = 10;
 
     private volatile Journals _journals = new(0, 0, []);
-    private OpenJobs? _open;
+    private volatile bool _copiesWait;
+    private volatile bool _backupsWait;
+
+    private OpenJobs Open
+    {
+        get
+        {
+            CatalogSnapshot catalog = context.Catalog.Current;
+            return field = field is { } known && ReferenceEquals(known.Catalog, catalog) ? known : new(catalog);
+        }
+    }
 
     public IEnumerable<JobTask> Tasks(CatalogSnapshot catalog)
     {
@@ -66,41 +76,79 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
                 (examined, roundAt) = (null, context.Time.GetTimestamp());
             }
 
-            foreach (TableEntry table in examined is null ? tables.Protected : tables.ChangesSince(examined).Stored)
-            {
-                if (NextStep(context.Catalog.Current, table.Definition) is not { } request)
-                {
-                    continue;
-                }
-
-                try
-                {
-                    await context.AskCatalogAsync(request, token);
-                }
-                catch (ApiException rejected) when (rejected.Error.Status < 500)
-                {
-                    // The table has changed, or too many jobs are open. The next round decides again.
-                }
-            }
-
+            IEnumerable<TableEntry> some = examined is null ? tables.Protected : tables.ChangesSince(examined).Stored;
+            await ExamineAsync(some.Select(static one => one.Definition), isAll: examined is null, token);
             examined = tables;
             await context.WaitAsync(replaced, context.Settings.Tick, CancellationToken.None).WaitAsync(token);
             await Task.Yield();
         }
     }
 
-    private JobRequest? NextStep(CatalogSnapshot catalog, TableDefinition table)
+    /// <summary>The table that has waited longest gets the next free slot. While any table waits, only a round over all
+    /// tables can know which that is.</summary>
+    private async Task ExamineAsync(IEnumerable<TableDefinition> tables, bool isAll, CancellationToken token)
     {
-        if (table is { RecoveryPeriodDays: 0, BackupSchedule: null } or { Status: TableStatus.Creating })
+        (_copiesWait, _backupsWait) = (_copiesWait && !isAll, _backupsWait && !isAll);
+        List<TableDefinition> copies = [], backups = [];
+        foreach (TableDefinition table in tables.Where(static one
+            => one is not ({ RecoveryPeriodDays: 0, BackupSchedule: null } or { Status: TableStatus.Creating })))
         {
-            return null;
+            if (FindUrgentStep(table) is { } request)
+            {
+                await SendAsync(request, token);
+                continue;
+            }
+
+            copies.AddRange(!_copiesWait && NeedsCopy(table) ? [table] : []);
+            backups.AddRange(!_backupsWait && NeedsBackup(table) ? [table] : []);
         }
 
-        OpenJobs all = _open = ReferenceEquals(_open?.Catalog, catalog) ? _open : new OpenJobs(catalog);
-        IEnumerable<Job> open = all.ByTable[table.Id];
+        _copiesWait |= !await BeginAllAsync(
+            copies.OrderBy(static one => Math.Max(one.RecoveryWindow.CopiedAtMs, one.RecoveryWindow.FailedAtMs))
+                .Select(NewCopy),
+            static open => open.BaseCopies < BaseCopiesMax, token);
+        _backupsWait |= !await BeginAllAsync(
+            backups.OrderBy(static one => one.BackupSchedule.LastAtMs).Select(NewBackup),
+            static open => open.ScheduledBackups < ScheduledBackupsMax, token);
+    }
+
+    /// <returns>False if a job has found no free slot.</returns>
+    private async Task<bool> BeginAllAsync(IEnumerable<Job> jobs, Predicate<OpenJobs> hasSlot, CancellationToken token)
+    {
+        foreach (Job job in jobs)
+        {
+            if (!hasSlot(Open))
+            {
+                return false;
+            }
+
+            await SendAsync(Begin(job), token);
+        }
+
+        return true;
+    }
+
+    private async Task SendAsync(JobRequest request, CancellationToken token)
+    {
+        try
+        {
+            await context.AskCatalogAsync(request, token);
+        }
+        catch (ApiException rejected) when (rejected.Error.Status < 500)
+        {
+            // The table has changed, or too many jobs are open. The next round decides again.
+        }
+    }
+
+    /// <returns>The request for a system backup or for a new window, which need no slot; null if neither is due.
+    /// </returns>
+    private JobRequest? FindUrgentStep(TableDefinition table)
+    {
+        OpenJobs open = Open;
         bool isDeleting = table.Status == TableStatus.Deleting;
         RecoveryWindow? window = table.RecoveryWindow;
-        if (isDeleting && window is not null && !open.Any(static job => job.Backup is { IsSystem: true }))
+        if (isDeleting && window is not null
+            && !open.ByTable[table.Id].Any(static job => job.Backup is { IsSystem: true }))
         {
             Job system = NewJob(JobKind.Backup, table);
             (system.Id.Number, system.Source) = (0, new JobSource());
@@ -108,35 +156,36 @@ internal sealed class RecoveryScheduler(JobContext context, RecoveryPoints point
             return Begin(system);
         }
 
-        if (!all.HasArchive)
-        {
-            return null;
-        }
+        ulong gap = Math.Max(_journals.GapTime, HybridTime.Of(open.Catalog.Recovery.ForkedAtMs));
+        return open.HasArchive
+            && (window is null ? table.RecoveryPeriodDays > 0 && !isDeleting : window.Since != 0 && window.Since < gap)
+            ? new JobRequest { Window = new() { TableName = table.Name, Table = table.Id, GapTime = gap } }
+            : null;
+    }
 
-        ulong gap = Math.Max(_journals.GapTime, HybridTime.Of(catalog.Recovery.ForkedAtMs));
-        if (window is null ? table.RecoveryPeriodDays > 0 && !isDeleting : window.Since != 0 && window.Since < gap)
-        {
-            return new JobRequest { Window = new() { TableName = table.Name, Table = table.Id, GapTime = gap } };
-        }
+    private bool NeedsCopy(TableDefinition table)
+        => table.RecoveryWindow is { } window && IsCopyDue(table, window)
+            && Open is { HasArchive: true } open && !open.ByTable[table.Id].Any(static job => job.BaseCopy is not null);
 
-        if (window is not null && !open.Any(static job => job.BaseCopy is not null) && IsCopyDue(table, window)
-            && all.BaseCopies < BaseCopiesMax)
-        {
-            Job copy = NewJob(JobKind.BaseCopy, table);
-            copy.BaseCopy = new() { Compares = HasPassed(window.VerifiedAtMs, context.Settings.VerifyInterval) };
-            return Begin(copy);
-        }
+    private bool NeedsBackup(TableDefinition table)
+        => table is { BackupSchedule: { } schedule, Status: not TableStatus.Deleting }
+            && context.NowMs >= schedule.FirstAtMs
+            && HasPassed(schedule.LastAtMs, TimeSpan.FromMilliseconds(schedule.IntervalMs))
+            && Open is { HasArchive: true } open && !open.ByTable[table.Id].Any(static job => job.Backup is not null);
 
-        if (table.BackupSchedule is { } schedule && !isDeleting && !open.Any(static job => job.Backup is not null)
-            && all.ScheduledBackups < ScheduledBackupsMax && context.NowMs >= schedule.FirstAtMs
-            && HasPassed(schedule.LastAtMs, TimeSpan.FromMilliseconds(schedule.IntervalMs)))
-        {
-            Job backup = NewJob(JobKind.Backup, table);
-            backup.Backup = new BackupJob { Name = "scheduled", IsScheduled = true };
-            return Begin(backup);
-        }
+    private Job NewCopy(TableDefinition table)
+    {
+        Job copy = NewJob(JobKind.BaseCopy, table);
+        bool compares = HasPassed(table.RecoveryWindow.VerifiedAtMs, context.Settings.VerifyInterval);
+        copy.BaseCopy = new BaseCopyJob { Compares = compares, IsScheduled = true };
+        return copy;
+    }
 
-        return null;
+    private Job NewBackup(TableDefinition table)
+    {
+        Job backup = NewJob(JobKind.Backup, table);
+        backup.Backup = new BackupJob { Name = "scheduled", IsScheduled = true };
+        return backup;
     }
 
     /// <summary>A restore then reads at most about twice the table's size plus one file, and the journal always
