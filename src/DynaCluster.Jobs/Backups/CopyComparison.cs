@@ -13,8 +13,9 @@ namespace DynaCluster.Jobs.Backups;
 /// Verifies point-in-time recovery against the table. A new base copy shows the table as it is, and the previous copy
 /// with the journal since then must give the same items for the same time. This needs no snapshot of the table.
 /// </summary>
+/// <param name="index">Null to read every file that a restore would read.</param>
 internal sealed class CopyComparison(
-    JobContext context, ClusterArchive archive, ArchiveSources sources, JournalIndex index)
+    JobContext context, ClusterArchive archive, ArchiveSources sources, JournalIndex? index)
 {
     /// <summary>The timeline in which a job writes: the first two parts of its directory.</summary>
     public static string TimelineOf(Job job) => string.Join('/', job.Directory.Split('/')[..2]);

@@ -36,7 +36,7 @@ internal sealed class CopyHandler(
         (Job job, JobPart part) = (run.Job, run.Part);
         if (job.Phase == JobPhase.Comparing)
         {
-            CopyComparison comparison = new(context, archive, sources, _index);
+            CopyComparison comparison = new(context, archive, sources, job.BaseCopy.IsScheduled ? _index : null);
             (ErrorCode code, part.Mismatch) = await comparison.FindMismatchAsync(job, part, token);
             part.MismatchCode = (uint)code;
             return;

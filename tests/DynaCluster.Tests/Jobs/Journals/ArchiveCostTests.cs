@@ -74,6 +74,24 @@ public sealed class ArchiveCostTests
     });
 
     [Fact]
+    public void A_requested_verification_reads_the_files_that_another_has_just_read() => Run(1000, async bed =>
+    {
+        async Task<string> VerifyAsync(string table)
+        {
+            await bed.Service.BeginVerifyAsync(new() { LiveTable = table }, null, default);
+            await bed.Client.UntilAsync(static catalog => !catalog.Jobs.Any());
+            return bed.Catalog.Find(table)!.Definition.RecoveryWindow.Mismatch;
+        }
+
+        string file = bed.FilesWith("/journal/1/")[^1];
+        await bed.PassAsync(5);
+        Assert.Empty(await VerifyAsync("idle1"));
+        bed.Archive.Files[file][^1] ^= 1;
+
+        Assert.Contains(file, await VerifyAsync("idle2"));
+    });
+
+    [Fact]
     public void A_backup_across_a_reset_of_the_clock_fails_and_the_next_is_whole() => RecoveryBed.Run(async bed =>
     {
         await bed.RestartAsync(skewSeconds: 86_400);
