@@ -1,5 +1,11 @@
+using DynaCluster.Model.Changes;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Node.Streams;
+using DynaCluster.Storage.Engines;
+using DynaCluster.Storage.Entries;
+using DynaCluster.Storage.Partitions;
+using DynaCluster.Storage.Records;
 
 namespace DynaCluster.Node.Hosting;
 
@@ -26,6 +32,26 @@ internal sealed class DeletionReclaimer : BackgroundTask
             _isDue = true;
             _requested.Pulse();
         };
+        core.State.NoteDeletedEarlier(FindDeleted(core.State));
+    }
+
+    /// <summary>The ranges of dropped tables and of trimmed changes. A stop may have come before their compaction.
+    /// </summary>
+    internal static IEnumerable<DeletedRange> FindDeleted(PartitionState state)
+    {
+        foreach (DeletedRange range in state.Tables.Dropped.SelectMany(EntryWriter.RangesOf))
+        {
+            yield return range;
+        }
+
+        (byte[] low, byte[] high) = MetaKeys.All(RecordKind.TrimMark);
+        using IStorageCursor marks = state.OpenCursor(ColumnFamily.Meta, low, high, reverse: false);
+        while (marks.MoveNext())
+        {
+            uint table = MetaKeys.TableOf(marks.Key);
+            ChangeOffset mark = ChangeRetention.MarkOf(marks.Value.ToArray());
+            yield return new DeletedRange(ColumnFamily.Changes, default(ChangeOffset).Key(table), mark.Key(table));
+        }
     }
 
     protected override async Task ActAsync()

@@ -69,6 +69,12 @@ public interface IStorageEngine : IDisposable
     /// <summary>Called on any thread when <see cref="Reclaim"/> may have work.</summary>
     Action? ReclaimDue { get => null; set => _ = value; }
 
+    /// <summary>Names ranges that were deleted before the store was opened, and may still take space. The next
+    /// <see cref="Reclaim"/> enumerates them.</summary>
+    void NoteDeletedEarlier(IEnumerable<DeletedRange> ranges)
+    {
+    }
+
     /// <summary>Compacts deleted ranges, and tombstones that slow reads down, if that is worthwhile. It blocks, and
     /// calls must not overlap.</summary>
     /// <param name="closing">Cancels this compaction and all later ones.</param>

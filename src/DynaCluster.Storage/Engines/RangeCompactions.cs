@@ -1,7 +1,7 @@
 namespace DynaCluster.Storage.Engines;
 
 /// <summary>A key range [Low, High) of a column family that has deleted keys. Its bounds are plaintext.</summary>
-internal readonly record struct DeletedRange(ColumnFamily Family, byte[] Low, byte[] High);
+public readonly record struct DeletedRange(ColumnFamily Family, byte[] Low, byte[] High);
 
 /// <summary>Measures and compacts ranges of one store. Thread-safe.</summary>
 internal sealed unsafe class RangeCompactions(RocksEngine engine) : IDisposable

@@ -6,9 +6,9 @@ namespace DynaCluster.Storage.Engines;
 /// <summary>
 /// Decides which deleted data of a store is worth a compaction, which rewrites the live data next to it. A deleted
 /// range is compacted once enough data is dead. (Compacting after every change log trim wrote each change twelve
-/// times.) Tombstones are compacted once reads have spent as long on passing them as the compaction takes. After a
-/// crash, both are left to RocksDB. DeleteFilesInRange would be faster, but it treats the range's end as inclusive, and
-/// may delete the file that holds the range tombstone, which would resurrect older values.
+/// times.) Tombstones are compacted once reads have spent as long on passing them as the compaction takes.
+/// DeleteFilesInRange would be faster, but it treats the range's end as inclusive, and may delete the file that holds
+/// the range tombstone, which would resurrect older values.
 /// </summary>
 /// <param name="baseLevelBytes">The maximum amount of other data that a compaction rewrites.</param>
 internal sealed class Reclamation(RocksEngine engine, RangeCompactions compactions, long baseLevelBytes)
@@ -32,6 +32,7 @@ internal sealed class Reclamation(RocksEngine engine, RangeCompactions compactio
     private readonly Dictionary<(ColumnFamily, uint), (DeletedRange Range, long Count)> _skipped = [];
 
     private List<DeletedRange> _waiting = [];
+    private IEnumerable<DeletedRange> _earlier = [];
     private long _skippedTotal;
 
     /// <summary>The number of range deletions that are written but not known to be flushed.</summary>
@@ -41,6 +42,13 @@ internal sealed class Reclamation(RocksEngine engine, RangeCompactions compactio
 
     /// <summary>Called by the writer, after the write that deletes the range.</summary>
     public void NoteWritten(DeletedRange range) => _written.Enqueue(range);
+
+    /// <inheritdoc cref="IStorageEngine.NoteDeletedEarlier"/>
+    public void NoteEarlier(IEnumerable<DeletedRange> ranges)
+    {
+        Volatile.Write(ref _earlier, ranges);
+        engine.ReclaimDue?.Invoke();
+    }
 
     /// <summary>Called after a flush, never concurrently.</summary>
     /// <param name="count">How many of the written range deletions, oldest first, are now flushed.</param>
@@ -136,14 +144,16 @@ internal sealed class Reclamation(RocksEngine engine, RangeCompactions compactio
 
     private void CompactDeletedRanges()
     {
-        if (_flushed.IsEmpty)
-        {
-            return;
-        }
-
+        int known = _waiting.Count;
+        _waiting.AddRange(Interlocked.Exchange(ref _earlier, []));
         while (_flushed.TryDequeue(out DeletedRange range))
         {
             _waiting.Add(range);
+        }
+
+        if (_waiting.Count == known)
+        {
+            return;
         }
 
         List<DeletedRange> waiting = [];

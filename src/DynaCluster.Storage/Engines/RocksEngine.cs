@@ -62,15 +62,7 @@ public sealed unsafe class RocksEngine : IStorageEngine
 
     public Action<StoreException>? Failing { get; set; }
 
-    public Action? ReclaimDue
-    {
-        get;
-        set
-        {
-            field = value;
-            Reclamation.NoteFlushed(0); // a flush may have left work already
-        }
-    }
+    public Action? ReclaimDue { get; set; }
 
     public long UnflushedBytes => Interlocked.Read(ref _unflushedBytes);
 
@@ -189,6 +181,8 @@ public sealed unsafe class RocksEngine : IStorageEngine
         using CancellationTokenRegistration cancellation = closing.Register(EndCompactions);
         _compactions.Compact(family);
     }
+
+    public void NoteDeletedEarlier(IEnumerable<DeletedRange> ranges) => Reclamation.NoteEarlier(ranges);
 
     public void Reclaim(CancellationToken closing)
     {

@@ -57,14 +57,25 @@ public sealed class EntryWriter : IDisposable
     {
         Begin(EntryKind.DropTable);
         _table = new TableVersion(table, 0);
-        Span<byte> low = stackalloc byte[sizeof(uint)];
-        Span<byte> high = stackalloc byte[sizeof(uint)];
+        foreach ((ColumnFamily family, byte[] low, byte[] high) in RangesOf(table))
+        {
+            DeleteRange(family, low, high);
+        }
+    }
+
+    /// <summary>The ranges that dropping a table deletes.</summary>
+    public static DeletedRange[] RangesOf(uint table)
+    {
+        (byte[] low, byte[] high) = (new byte[sizeof(uint)], new byte[sizeof(uint)]);
         BinaryPrimitives.WriteUInt32BigEndian(low, table);
         BinaryPrimitives.WriteUInt32BigEndian(high, table + 1);
-        DeleteRange(ColumnFamily.Items, low, high);
-        DeleteRange(ColumnFamily.LocalIndex, low, high);
         (byte[] lowRecord, byte[] highRecord) = MetaKeys.OfTable(table);
-        DeleteRange(ColumnFamily.Meta, lowRecord, highRecord);
+        return
+        [
+            new(ColumnFamily.Items, low, high),
+            new(ColumnFamily.LocalIndex, low, high),
+            new(ColumnFamily.Meta, lowRecord, highRecord),
+        ];
     }
 
     /// <summary>

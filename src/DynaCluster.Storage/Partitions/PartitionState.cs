@@ -130,6 +130,9 @@ public sealed partial class PartitionState : IDisposable
     /// <inheritdoc cref="IStorageEngine.ReclaimDue"/>
     public Action? ReclaimDue { get => _engine.ReclaimDue; set => _engine.ReclaimDue = value; }
 
+    /// <inheritdoc cref="IStorageEngine.NoteDeletedEarlier"/>
+    public void NoteDeletedEarlier(IEnumerable<DeletedRange> ranges) => _engine.NoteDeletedEarlier(ranges);
+
     /// <inheritdoc cref="IStorageEngine.Reclaim"/>
     public void Reclaim(CancellationToken closing) => _engine.Reclaim(closing);
 

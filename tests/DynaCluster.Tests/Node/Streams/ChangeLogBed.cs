@@ -67,6 +67,12 @@ internal sealed class ChangeLogBed : IDisposable
         Append();
     }
 
+    public void Drop()
+    {
+        _writer.BeginDropTable(Table);
+        Append();
+    }
+
     /// <summary>Writes a shard as an entry does.</summary>
     public void PutShard(long start, long end = 0, DateTimeOffset? ended = null, StreamRetention? retention = null)
     {
