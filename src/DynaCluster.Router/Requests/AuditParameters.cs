@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace DynaCluster.Router.Requests;
 
-/// <summary>Selects what the audit line of an operation shows of its request. That must include neither secrets nor
+/// <summary>Selects the parts of a request that its audit line shows. They must include neither secrets nor
 /// items.</summary>
 public sealed class AuditParameters
 {

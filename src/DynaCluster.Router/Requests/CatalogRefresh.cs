@@ -9,21 +9,21 @@ namespace DynaCluster.Router.Requests;
 /// </summary>
 internal sealed class CatalogRefresh(RouterContext context)
 {
-    /// <summary>Outlasts an election. A request waits for two questions at most.</summary>
+    /// <summary>Longer than an election. A request waits for at most two refreshes.</summary>
     private static readonly TimeSpan s_patience = TimeSpan.FromSeconds(5);
 
     private readonly Lock _gate = new();
     private Task<bool> _running = Task.FromResult(false);
     private Task<bool>? _next;
 
-    /// <summary>Whether an error denies something that another node may have made since this node's copy.</summary>
+    /// <summary>Whether the error may be due to a stale catalog: a missing resource or denied access.</summary>
     public static bool IsDenial([NotNullWhen(true)] ApiError? error)
         => error is { IsOfAbsentIndex: true } || error?.Type is "ResourceNotFoundException" or "TableNotFoundException"
             or "GlobalTableNotFoundException" or "ImportNotFoundException" or "BackupNotFoundException"
             or "ExportNotFoundException" or "PolicyNotFoundException" or ApiErrors.AccessDeniedType
             || error?.Reasons?.Any(static reason => reason.Code == "ResourceNotFound") == true;
 
-    /// <returns>False: it could not be brought up to date in time. Never faults.</returns>
+    /// <returns>False if the catalog could not be refreshed in time. The task never faults.</returns>
     public Task<bool> RefreshAsync()
     {
         lock (_gate)
@@ -33,7 +33,7 @@ internal sealed class CatalogRefresh(RouterContext context)
                 return _running = AskAsync();
             }
 
-            return _next ??= AskAfterAsync(_running); // one that began before this call may have missed a change
+            return _next ??= AskAfterAsync(_running); // a refresh that is already running may miss a change
         }
     }
 
@@ -52,7 +52,7 @@ internal sealed class CatalogRefresh(RouterContext context)
 
     private async Task<bool> AskAsync()
     {
-        await Task.Yield(); // asking is none of the caller's lock
+        await Task.Yield(); // do not run the refresh under the caller's lock
         using CancellationTokenSource late = new(s_patience, context.Time);
         try
         {

@@ -9,8 +9,8 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Router.Requests;
 
-/// <summary>Asks another region for the policy and tags of its replica of a table.</summary>
-/// <returns>Null if it has no replica, or does not respond.</returns>
+/// <summary>Requests the policy and tags of a table's replica from another region.</summary>
+/// <returns>Null if the region has no replica, or does not respond.</returns>
 public delegate Task<AccessRecord?> ReplicaPolicySource(RegionDefinition region, string table, CancellationToken token);
 
 /// <summary>Authorizes what a change of a table does to its indexes, its stream and its replicas in other regions. It
@@ -29,7 +29,7 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
         => _table.Global?.VisibleOthers().Where(static one => one.IsDestination()).Select(static one => one.Region)
             ?? [];
 
-    /// <summary>Also names the caller in the deletion of a replica, whose region decides again on receipt.</summary>
+    /// <summary>Also adds the caller to a replica deletion, which the replica's region authorizes again.</summary>
     public async Task<ApiError?> AuthorizeAsync(CatalogRequest change, CancellationToken token)
     {
         access.Request ??= change.UpdateTable?.Clone(); // for the audit log
@@ -51,8 +51,8 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
             .Select(path => Demand.Indirect("UpdateTable", name + path)).Concat(remote.SelectMany(static one => one)));
     }
 
-    /// <summary>Whether it changes a setting that all replicas share. A new member of UpdateTable counts as one.
-    /// </summary>
+    /// <summary>Whether the change affects a setting that all replicas share. Any member that is later added to
+    /// UpdateTable is treated as shared.</summary>
     private static bool IsShared(CatalogRequest change)
     {
         UpdateTableChange rest = new(change.UpdateTable ?? new()) { Name = "", Stream = null };
@@ -108,7 +108,7 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
             : null;
         string arn = $"arn:aws:dynamodb:{region}:{context.Options.Account}:table/{name}";
 
-        // AWS needs no Allow of a replica's actions for a witness, which stores no items there.
+        // AWS requires no Allow of the replica actions for a witness, which stores no items.
         bool isStrict = context.Options.IsStrict
             && region != change.UpdateTable?.CreateWitness && region != change.UpdateTable?.DeleteWitness;
         IEnumerable<Demand> named = actions.Select(action => new Demand(action, arn)
@@ -118,7 +118,7 @@ internal sealed class ChangeAuthorizer(RouterContext context, RequestAccess acce
             Details = new GivenValues().With(ConditionName.RequestedRegion, region),
         });
 
-        // AWS authorizes shared settings in the request's region only, so only a Deny that is aimed here applies.
+        // AWS authorizes shared settings only in the request's region, so only a Deny aimed at this replica applies.
         IEnumerable<Demand> shared = IndexPathsOf(change).Concat(IsShared(change) ? [""] : [])
             .Select(path => Demand.Indirect("UpdateTable", arn + path, _table.Tags));
         replica ??= AccessRules.RulesOf(_table, null);

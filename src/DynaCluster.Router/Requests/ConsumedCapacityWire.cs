@@ -7,9 +7,9 @@ namespace DynaCluster.Router.Requests;
 /// <summary>Writes the ConsumedCapacity member of responses.</summary>
 internal static class ConsumedCapacityWire
 {
-    /// <summary>Writes the member where the request asked for it.</summary>
-    /// <param name="name">The table's, as the request has it: UTF-8, perhaps an ARN.</param>
-    /// <param name="table">Its schema names the indexes.</param>
+    /// <summary>Writes the member if the request has set ReturnConsumedCapacity.</summary>
+    /// <param name="name">The table's name or ARN as given in the request, in UTF-8.</param>
+    /// <param name="table">The schema, which provides the index names.</param>
     public static void WriteMember(
         ref AnswerJson json, CapacityMode mode, ReadOnlyMemory<byte> name, TableSchema table, in ConsumedUnits units)
     {

@@ -25,8 +25,8 @@ public sealed record Demand(PolicyAction Action, string Resource)
     /// <summary>The request needs no Allow for this, but an explicit Deny rejects it.</summary>
     public bool NeedsNoAllow { get; init; }
 
-    /// <summary>It is a side effect of the request, so NotAction applies only if the request's own action is
-    /// denied there too, and the resource counts as having the tags that it inherits.</summary>
+    /// <summary>The action is a side effect of the request, so NotAction applies only if the request's own action is
+    /// also denied on the resource, and the resource is evaluated with its inherited tags.</summary>
     public bool IsImplied { get; private init; }
 
     public IgnoredStatements Ignored { get; init; }
@@ -43,7 +43,7 @@ public sealed record Demand(PolicyAction Action, string Resource)
         => new(action, resource) { NeedsNoAllow = true, IsImplied = true };
 
     /// <summary>An implied demand on a part of the resource that the request names.</summary>
-    /// <param name="tags">The tags that count for a resource which has none of its own.</param>
+    /// <param name="tags">The tags to use for a resource that has none of its own.</param>
     public static Demand Indirect(string action, string resource, IReadOnlyList<TableTag>? tags = null)
         => Implied(action, resource) with
         {

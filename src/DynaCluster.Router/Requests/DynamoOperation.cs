@@ -10,24 +10,24 @@ public abstract class DynamoOperation(string name)
     /// <summary>DynamoDB's name, e.g. PutItem.</summary>
     public string Name { get; } = name;
 
-    /// <summary>Its target is DynamoDBStreams_20120810, not DynamoDB_20120810.</summary>
+    /// <summary>Whether the X-Amz-Target prefix is DynamoDBStreams_20120810 instead of DynamoDB_20120810.</summary>
     public virtual bool IsOfStreams => false;
 
-    /// <summary>It changes nothing and may answer with much: when there is no memory for that, it is
-    /// refused.</summary>
+    /// <summary>Whether the operation is read-only and may return a large response. Such a request is rejected if there
+    /// is no memory for the response.</summary>
     public virtual bool IsRead => false;
 
-    /// <summary>The message that it returns, by which its gRPC method finds it; null if it has its own codecs.
-    /// </summary>
+    /// <summary>The response message type, which maps a gRPC method to this operation; null if the operation has its
+    /// own codecs.</summary>
     internal virtual Type? ResponseType => null;
 
     /// <summary>
-    /// Reads the whole body, acts, and writes the answer. Returns null when the answer was written, else the error that
-    /// the door writes in its place (what was written before is dropped).
+    /// Reads the whole body, executes the request and writes the response. Returns null on success. Otherwise it
+    /// returns the error, which the endpoint sends after discarding any partial response.
     /// </summary>
-    /// <param name="body">Valid until the returned task ends: what outlives it is copied.</param>
-    /// <param name="response">The answer's JSON; empty means <c>{}</c>.</param>
-    /// <param name="token">Ends at the request's deadline.</param>
+    /// <param name="body">Valid until the returned task completes. Data that is needed later must be copied.</param>
+    /// <param name="response">Receives the response's JSON; empty means <c>{}</c>.</param>
+    /// <param name="token">Cancelled at the request's deadline.</param>
     public abstract ValueTask<ApiError?> ExecuteAsync(
         RequestBody body, ResponseWriter response, RequestAccess access, CancellationToken token);
 

@@ -8,7 +8,7 @@ internal sealed class EventPace(TimeProvider time, TimeSpan pause)
     private bool _any;
     private int _unsaid;
 
-    /// <param name="unsaid">Events since the last one that was let through.</param>
+    /// <param name="unsaid">The number of events suppressed since the last logged one.</param>
     public bool Lets(out int unsaid)
     {
         lock (_gate)

@@ -21,7 +21,7 @@ internal sealed partial class FailureEvents(ILogger log, TimeProvider time)
         }
     }
 
-    /// <param name="origin">Of the page; null: it does not say.</param>
+    /// <param name="origin">The web page's origin; null if it is unknown.</param>
     public void AddPage(string? origin)
     {
         if (_pages.Lets(out int unsaid))

@@ -40,7 +40,7 @@ internal static class ItemActions
         _ => ConditionCheckItem,
     };
 
-    /// <summary>The action of the statement that is executed as an item operation.</summary>
+    /// <summary>The PartiQL action that corresponds to an item operation's action.</summary>
     public static PolicyAction InStatement(PolicyAction action)
         => action == PutItem ? PartiQlInsert
             : action == UpdateItem ? PartiQlUpdate

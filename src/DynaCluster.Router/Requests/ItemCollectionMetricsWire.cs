@@ -11,7 +11,7 @@ internal static class ItemCollectionMetricsWire
 {
     private const long GigabyteBytes = 1L << 30;
 
-    /// <param name="item">Holds the partition key: the item or its key.</param>
+    /// <param name="item">The item or its key; only the partition key is read.</param>
     public static void Write(ref AnswerJson json, TableSchema table, MapView item, long collectionBytes)
     {
         ReadOnlySpan<byte> name = table.PartitionKey.NameUtf8.Span;

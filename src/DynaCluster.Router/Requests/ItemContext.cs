@@ -20,10 +20,10 @@ internal sealed class ItemContext(RouterContext router)
     public ObjectPool<ItemWriter> Scratch { get; } =
         new DefaultObjectPool<ItemWriter>(new ScratchPolicy(), Model.Limits.KeptExchangesMax);
 
-    /// <summary>The only way from an item operation to a table. A table that the caller may not use is missing.
-    /// </summary>
-    /// <param name="name">UTF-8: a name or an ARN. Null: not given, which is for the caller to report.</param>
-    /// <param name="all">Report all faults of the name, not only the first one.</param>
+    /// <summary>Item operations must look up tables only through this method. If the caller may not use the table, the
+    /// denial is returned in place of the missing-table error.</summary>
+    /// <param name="name">A name or an ARN, in UTF-8. Null if absent, which the caller must report.</param>
+    /// <param name="all">Report all of the name's constraint violations, not only the first.</param>
     public TableLookup FindTable(
         RequestAccess access, PolicyAction action, ReadOnlyMemory<byte>? name, string? index = null, bool all = false)
     {

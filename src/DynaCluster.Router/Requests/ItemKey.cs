@@ -21,7 +21,7 @@ internal readonly record struct ItemKey(ulong Hash, byte[] StorageKey)
         return new ItemKey(KeyCodec.Hash(partitionKey), KeyCodec.BaseKey(schema.Id, partitionKey, sortKey));
     }
 
-    /// <summary>A new target; the client of the partition groups sets the group.</summary>
+    /// <summary>Creates a target without a group, which the partition client sets later.</summary>
     public static Target TargetOf(TableSchema schema)
         => new() { Table = schema.Id, SchemaVersion = schema.Version };
 

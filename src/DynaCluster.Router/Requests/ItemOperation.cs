@@ -43,8 +43,8 @@ internal abstract class ItemOperation<TInput, TCall, TDone>(string name, ItemCon
     /// <summary>Whether the request changes an item and returns it, so that its response cannot be dropped.</summary>
     protected virtual bool MustReturnItem(in TCall call) => false;
 
-    /// <summary>Counts the request, and checks the capacity of its tables. A batch or a transaction notes which of its
-    /// parts are throttled.</summary>
+    /// <summary>Counts the request, and checks the capacity of its tables. A batch or a transaction records which of
+    /// its parts are throttled.</summary>
     /// <returns>Null unless the whole request is throttled.</returns>
     protected abstract ApiError? Admit(TCall call, RequestAccess access);
 

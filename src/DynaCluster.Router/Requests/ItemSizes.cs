@@ -17,9 +17,9 @@ internal sealed class ItemSizes
 
     public int Of(uint table) => Volatile.Read(ref _bytes[table % Places]);
 
-    /// <summary>Grows at once, and shrinks step by step: large items among small ones are not forgotten so
-    /// soon.</summary>
-    /// <param name="bytes">Of the items of one read, on average.</param>
+    /// <summary>Updates the estimate. It grows immediately but shrinks gradually, so that occasional large items are
+    /// not forgotten too soon.</summary>
+    /// <param name="bytes">The average item size of one read.</param>
     public void Note(uint table, int bytes)
     {
         int known = Of(table);

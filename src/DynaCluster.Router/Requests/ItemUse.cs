@@ -15,12 +15,12 @@ namespace DynaCluster.Router.Requests;
 /// What a validated request does with the items of one table or index: its action, keys and attributes. It is derived
 /// from the messages that will be sent to the groups, so it cannot differ from what is executed.
 /// </summary>
-/// <param name="collect">Adds the names of the attributes. It runs only if a condition asks for them.</param>
+/// <param name="collect">Adds the attribute names. It runs only if a policy condition needs them.</param>
 internal sealed class ItemUse(PolicyAction action, TableSchema table, Action<List<string>> collect) : ConditionContext
 {
     private List<string>? _attributes;
 
-    /// <summary>The action of the item operation, also if a statement runs it.</summary>
+    /// <summary>The action of the item operation, even if a PartiQL statement runs it.</summary>
     public PolicyAction Action => action;
 
     public TableSchema Table => table;

@@ -25,13 +25,13 @@ public sealed class JournalDemands(RouterContext context, string action)
         return error is not null ? error : ItemKey.Of(table, new MapView(encoded.Written)).StorageKey;
     }
 
-    /// <summary>The service uses the latest catalog, so the table's latest policy and tags must decide.</summary>
+    /// <summary>The service uses the latest catalog, so authorization needs the latest policy and tags.</summary>
     internal async Task<Outcome<Demand[]>> OfAsync(IMessage request, CancellationToken token)
         => !await context.Partitions.ConfirmCatalogAsync(token) ? ApiErrors.CatalogUnconfirmed
         : request is HistoryRequest history ? Of(history)
         : Of((RewindWindow)request);
 
-    /// <summary>The job decides the Denies that depend on items.</summary>
+    /// <summary>Deny statements that depend on items are evaluated later, by the job.</summary>
     private Demand[] Of(RewindWindow window) => action.EndsWith("BeginRewind", StringComparison.Ordinal)
         ? [
             new(action, window.TableName), Demand.Implied("RestoreTableToPointInTime", window.TableName),

@@ -22,7 +22,7 @@ internal static class KmsKeys
         return $"arn:aws:kms:{region}:{account}:key/{id}";
     }
 
-    /// <summary>The ARN for a key id, an alias or an ARN. The alias of the AWS managed key gives that key.</summary>
+    /// <summary>The ARN for a key id, an alias or an ARN. The AWS managed key's alias resolves to that key.</summary>
     public static string ArnOf(string id, string region, string account)
     {
         string prefix = $"arn:aws:kms:{region}:{account}:";
@@ -32,7 +32,7 @@ internal static class KmsKeys
         return arn == prefix + ManagedAlias ? ManagedArn(region, account) : arn;
     }
 
-    /// <summary>Whether --kms-keys has the ARN of a customer managed key.</summary>
+    /// <summary>Whether --kms-keys matches this ARN of a customer managed key.</summary>
     public static bool IsConfigured(string arn, RouterOptions options) => arn.Length <= IdLengthMax
         && arn.Split(':', 6) is ["arn", _, "kms", _, _, _]
         && options.KmsKeys.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, arn, ignoreCase: false));

@@ -51,7 +51,7 @@ public abstract class MessageOperation<TRequest, TAnswer>(string name) : Control
     /// <summary>Finds the errors that are reported in preference to an unsupported member.</summary>
     protected virtual ApiError? CheckMembers(TRequest request) => null;
 
-    /// <summary>Removes what the HTTP API omits from a response and the gRPC API does not.</summary>
+    /// <summary>Removes the members of a response that only the gRPC API returns.</summary>
     protected virtual void PrepareForHttp(TAnswer response)
     {
     }

@@ -23,12 +23,12 @@ public sealed class PageOrigins(IEnumerable<string> named)
 
     public static PageOrigins OfThisMachine { get; } = new([]);
 
-    /// <summary>An origin as browsers write it, without the scheme's own port; null: it is none. Pages that hide theirs
-    /// send "null", which is none.</summary>
+    /// <summary>Returns the origin as browsers write it, without the scheme's default port, or null if the text is not
+    /// an origin. That includes "null", which pages with an opaque origin send.</summary>
     public static string? Normalize(string? text)
         => Files.Equals(text, StringComparison.OrdinalIgnoreCase) ? Files : Parse(text)?.Origin;
 
-    /// <param name="header">The request has one.</param>
+    /// <param name="header">The request's Origin header, which must be present.</param>
     public bool Allow(StringValues header)
         => _named.Contains(Any) || (header.Count == 1 && (Parse(header[0]) is var (origin, host)
             ? IsOwn(host) || _named.Contains(origin)
@@ -41,7 +41,7 @@ public sealed class PageOrigins(IEnumerable<string> named)
     {
         if (!Uri.TryCreate(text, UriKind.Absolute, out Uri? page) || page.Host.Length == 0 || page.UserInfo.Length > 0
             || page.PathAndQuery is not ("" or "/") || page.Fragment.Length > 0
-            // Uri makes this name of "loopback", which a network may give to any machine.
+            // Uri rewrites the host "loopback" to "localhost", but a network may give that name to any machine.
             || (page.Host == "localhost" && !text.Contains("localhost", StringComparison.OrdinalIgnoreCase)))
         {
             return null;

@@ -31,25 +31,25 @@ public sealed record Permit(
     /// <summary>The operation's action, or for transactions and PartiQL the actions of their parts.</summary>
     public required IReadOnlyList<PolicyAction> Actions { get; init; }
 
-    /// <summary>It arrives through the DAX protocol, so a Deny of the dax: actions applies too.</summary>
+    /// <summary>Whether the request arrives over DAX, so that a Deny of the dax: actions applies too.</summary>
     public bool IsOfDax { get; init; }
 
-    /// <summary>It changes nothing.</summary>
+    /// <summary>Whether the operation changes nothing.</summary>
     public bool IsReadOnly { get; init; }
 
-    /// <summary>It runs PartiQL statements, whose parts need the PartiQL actions.</summary>
+    /// <summary>Whether the operation runs PartiQL statements, which need the PartiQL actions.</summary>
     public bool IsOfStatements { get; init; }
 
     public bool IsTransaction { get; init; }
 
-    /// <summary>Other machines need credentials for it even if authentication is off, because a key or policy that a
-    /// stranger stored then would take effect later.</summary>
+    /// <summary>Whether remote callers need credentials even if authentication is off. Otherwise anyone could store a
+    /// key or policy that takes effect once authentication is on.</summary>
     public bool IsAboutSecrets { get; init; }
 
-    /// <summary>It has a token in place of a signature, and checks that itself.</summary>
+    /// <summary>Whether the operation takes a token instead of a signature, and validates it itself.</summary>
     public bool IsUnsigned { get; init; }
 
-    /// <summary>No user calls it: its service checks the certificate of the calling region.</summary>
+    /// <summary>Whether only other regions call the operation. Its service checks their certificates.</summary>
     public bool IsByCertificate { get; init; }
 
     /// <summary>For an operation that has no permit, which no policy can allow.</summary>

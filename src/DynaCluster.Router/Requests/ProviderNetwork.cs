@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace DynaCluster.Router.Requests;
 
-/// <summary>How a node reaches the servers of providers.</summary>
+/// <summary>How a node connects to the servers of identity providers.</summary>
 public sealed record ProviderNetwork(
     Func<string, CancellationToken, Task<IPAddress[]>> ResolveAsync,
     Func<IPAddress[], int, CancellationToken, Task<Stream>> ConnectAsync)

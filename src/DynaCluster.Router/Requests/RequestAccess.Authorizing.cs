@@ -27,7 +27,7 @@ public sealed partial class RequestAccess
     private (ApiError Error, PolicyAction? Action)? _denial;
     private bool _hasAuthorized;
 
-    /// <summary>A decision about a table has been left open until the keys and attributes are known.</summary>
+    /// <summary>Whether authorization for a table is deferred until the keys and attributes are known.</summary>
     internal bool HasItemConditions { get; private set; }
 
     /// <summary>Also true if the denial is only reported.</summary>
@@ -36,7 +36,7 @@ public sealed partial class RequestAccess
     /// <summary>The role whose trust policy has been evaluated, or null.</summary>
     internal AccessRecord? AuthorizedRole => _resources?.Find(static one => one.Role is not null)?.Role;
 
-    /// <summary>Whether the tables of an item operation must be authorized or noted for the audit log.</summary>
+    /// <summary>Whether the tables of an item operation must be authorized or recorded for the audit log.</summary>
     internal bool ExaminesTables => Caller is not null || Audit?.Records(AuditCategory.Data) == true;
 
     /// <summary>Stops at the first demand that is denied.</summary>
@@ -61,7 +61,7 @@ public sealed partial class RequestAccess
     internal ApiError? AuthorizeTable(CatalogSnapshot catalog, TableEntry table, PolicyAction action, string? index)
     {
         _hasAuthorized = true;
-        AccessDirectory directory = State!.DirectoryOf(catalog); // tables are examined only behind a gatekeeper
+        AccessDirectory directory = State!.DirectoryOf(catalog); // ExaminesTables implies that State is set
         if (Audit?.Records(AuditCategory.Data) == true)
         {
             Note(new AccessResource(directory.TableArn(table.Schema.Name, index)));
@@ -70,15 +70,15 @@ public sealed partial class RequestAccess
         return Decide(directory, table.Definition, ActionFor(action), index, null);
     }
 
-    /// <summary>The same for a table or index that may not exist, so that a denial does not reveal whether it does.
-    /// </summary>
+    /// <summary>Like AuthorizeTable, but for a table or index that may not exist, so that a denial does not reveal
+    /// whether it does.</summary>
     internal ApiError? AuthorizeByName(CatalogSnapshot catalog, string resource, PolicyAction action)
     {
         _hasAuthorized = true;
         return Authorize(new Demand(ActionFor(action), resource), catalog, isPreliminary: true);
     }
 
-    /// <summary>Decides the conditions on keys and attributes.</summary>
+    /// <summary>Evaluates the policy conditions on keys and attributes.</summary>
     internal ApiError? Authorize(ItemUse use)
     {
         if (Caller is null)
@@ -86,7 +86,7 @@ public sealed partial class RequestAccess
             return null;
         }
 
-        CatalogSnapshot catalog = State!.Catalog.Current; // a caller comes from a gatekeeper
+        CatalogSnapshot catalog = State!.Catalog.Current; // State is set whenever Caller is
         if (catalog.Tables.Find(use.Table.Id)?.Definition is not { } table)
         {
             return ApiErrors.ResourceMissing();
@@ -126,7 +126,7 @@ public sealed partial class RequestAccess
             return null;
         }
 
-        CatalogSnapshot catalog = State!.Catalog.Current; // a caller comes from a gatekeeper
+        CatalogSnapshot catalog = State!.Catalog.Current; // State is set whenever Caller is
         AccessDirectory directory = State.DirectoryOf(catalog);
         if (AccessResource.Find(resourceName, catalog, directory) is not { } resource)
         {
@@ -142,8 +142,8 @@ public sealed partial class RequestAccess
         return decision.IsAllowed ? null : Caller.Deny(action, resource.Arn, decision);
     }
 
-    /// <summary>Whether a new resource policy would keep the caller from replacing it. If nobody is authenticated, the
-    /// caller counts as the root.</summary>
+    /// <summary>Whether a new resource policy would keep the caller from replacing it. An unauthenticated caller is
+    /// treated as the root user.</summary>
     internal bool IsLockedOutBy(PolicyDocument document, AccessResource resource, AccessDirectory directory)
     {
         Principal principal = Caller?.In(directory) ?? directory.Root;
@@ -163,7 +163,7 @@ public sealed partial class RequestAccess
     internal Requester? DescribeCaller() => Caller is null ? null : ReplicaDeletion.Describe(
         Caller.Principal, FactsOf(Caller.Principal, Caller.Directory, [], null, isPreliminary: false));
 
-    /// <summary>Whether the request was authorized for this very table, or nothing is checked.</summary>
+    /// <summary>Whether the request was authorized for this table id, or authorization is off.</summary>
     internal bool Covers(TableDefinition table)
         => Caller is null || _resources?.Exists(one => one.Table?.Definition.Id == table.Id) == true;
 
@@ -208,7 +208,7 @@ public sealed partial class RequestAccess
     /// </summary>
     private bool MayUse(CatalogSnapshot catalog, TableDefinition table, IReadOnlyList<PolicyAction> actions)
     {
-        AccessDirectory directory = State!.DirectoryOf(catalog); // a caller comes from a gatekeeper
+        AccessDirectory directory = State!.DirectoryOf(catalog); // State is set whenever Caller is
         string?[] indexes = actions.Contains(ItemActions.Query)
             ? [null, .. table.GlobalIndexes.Select(static one => one.Name),
                 .. table.LocalIndexes.Select(static one => one.Name)]
@@ -251,7 +251,7 @@ public sealed partial class RequestAccess
 
     private ApiError? Authorize(Demand demand, CatalogSnapshot catalog, bool isPreliminary)
     {
-        AccessDirectory directory = State!.DirectoryOf(catalog); // the callers have checked it
+        AccessDirectory directory = State!.DirectoryOf(catalog); // the calling methods have checked State
         if (AccessResource.Find(demand.Resource, catalog, directory) is not { } resource
             || (demand.Action.Service == "dynamodb" && resource.Policy?.Layer == PolicyLayer.Trust))
         {
@@ -304,7 +304,7 @@ public sealed partial class RequestAccess
     /// </summary>
     private ApiError? AuthorizeAnywhere(IReadOnlyList<PolicyAction> actions)
         => Caller is null || IdentityMayAllow(Caller.Principal, actions)
-            || State!.Catalog.Current.Access.HasResourcePolicies // one of them may allow it
+            || State!.Catalog.Current.Access.HasResourcePolicies // a resource policy may allow it
             ? null
             : Reject(Caller.Deny(actions[0], "*"), actions[0]);
 
@@ -317,7 +317,7 @@ public sealed partial class RequestAccess
     private ApiError? Deny(PolicyAction action, AccessResource resource, Decision decision)
     {
         Note(resource);
-        return Reject(Caller!.Deny(action, resource.Arn, decision), action); // only a caller is denied
+        return Reject(Caller!.Deny(action, resource.Arn, decision), action); // a denial implies that Caller is set
     }
 
     private void Note(AccessResource resource)

@@ -7,19 +7,19 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Router.Requests;
 
-/// <summary>What a request leaves for the access patterns, and who may see those.</summary>
+/// <summary>Collects a request's data for the access patterns, and authorizes viewing them.</summary>
 public sealed partial class RequestAccess
 {
     private RequestPart? _lastPart;
 
-    /// <summary>Whether the request counts for the access patterns.</summary>
+    /// <summary>Whether the request is recorded in the access patterns.</summary>
     internal bool HasParts { get; set; }
 
-    /// <summary>Whether it goes into the list of recent requests.</summary>
+    /// <summary>Whether the request is added to the list of recent requests.</summary>
     internal bool IsListed { get; set; }
 
-    /// <summary>It calls the DynamoDB API, and does not come from the console, whose reads say nothing about an
-    /// application.</summary>
+    /// <summary>Whether the request calls the DynamoDB API and does not come from the console, whose reads say nothing
+    /// about an application.</summary>
     internal bool IsOfApplication
         => permit.Service == "dynamodb" && http?.Request.Headers.ContainsKey("X-DynaCluster-Console") != true;
 
@@ -28,10 +28,10 @@ public sealed partial class RequestAccess
     /// <summary>The last table or ARN that an item operation has looked up, in UTF-8.</summary>
     internal ReadOnlyMemory<byte> NamedTable { get; set; }
 
-    /// <summary>The first resource of another operation. It is set only if the request is listed.</summary>
+    /// <summary>The first resource of a control operation. It is set only if the request is listed.</summary>
     internal string? NamedResource { get; set; }
 
-    /// <returns>Null if the request does not count for the access patterns.</returns>
+    /// <returns>Null if the request is not recorded in the access patterns.</returns>
     internal RequestPart? AddPart(PatternKind kind, TableSchema table)
     {
         if (!HasParts)
@@ -79,7 +79,7 @@ public sealed partial class RequestAccess
         }
 
         string action = permit.Actions[0].Name;
-        CatalogSnapshot catalog = State!.Catalog.Current; // a caller comes from a gatekeeper
+        CatalogSnapshot catalog = State!.Catalog.Current; // State is set whenever Caller is
         AccessDirectory directory = State.DirectoryOf(catalog);
         IEnumerable<Demand> demands = Demand.ToCopy(action, table).Concat(index.Length == 0
             ? []

@@ -18,7 +18,7 @@ public sealed partial class RequestAccess
     /// <summary>The parameters for the audit log, if the request is not a message.</summary>
     internal JsonObject? FormParameters { get; set; }
 
-    /// <summary>The key id of the temporary credentials that the request was given, for the audit log.</summary>
+    /// <summary>The key id of the temporary credentials that the request has issued, for the audit log.</summary>
     internal string? IssuedKeyId { get; set; }
 
     /// <summary>The holder of the valid token that the request presents, for the audit log.</summary>

@@ -48,7 +48,7 @@ public sealed partial class RequestAccess(Permit permit, HttpContext? http = nul
     /// <summary>The partition keys of a statement that is executed as several queries.</summary>
     internal IReadOnlyList<string>? StatementKeys { get; set; }
 
-    /// <summary>Those of the first table that the request has been admitted to.</summary>
+    /// <summary>The charges of the first table that the request has been admitted to.</summary>
     internal TableCharges? FirstCharges { get; set; }
 
     private string RequestId => (string?)http?.Response.Headers["x-amzn-RequestId"] ?? http?.TraceIdentifier ?? "";

@@ -43,7 +43,7 @@ internal sealed class RequestObserver(RouterContext context)
         return name.Length <= TableNames.LengthMax && TableNames.IsName(name) ? name : "";
     }
 
-    /// <summary>A request that failed before it had a pattern counts for the table that it named last.</summary>
+    /// <summary>A request that failed before it had a pattern is attributed to the last table it named.</summary>
     private RequestPart? RejectedPart(RequestAccess access, in RequestEnd end)
         => end.Error is not null && context.Catalog.Current.Find(NamedTable(access)) is { } table
             ? new RequestPart(PatternKind.Rejected, table.Schema)

@@ -15,10 +15,10 @@ internal interface IOperationCall
     /// <summary>DynamoDB's name of the operation.</summary>
     string Operation { get; }
 
-    /// <summary>Reads the request, acts, and writes the answer: from the beginning each time.</summary>
+    /// <summary>Parses and executes the request, and writes the response. Each call starts from scratch.</summary>
     ValueTask<ApiError?> ExecuteAsync(RequestAccess access, CancellationToken token);
 
-    /// <summary>What the door says of a request that cannot be read; null: something else failed.</summary>
+    /// <summary>The API's error for a request that cannot be parsed; null for any other failure.</summary>
     ApiError? RefusalOf(Exception failure) => (failure as ApiException)?.Error;
 }
 
@@ -36,8 +36,8 @@ internal sealed class RequestPipeline(RouterContext context)
     private readonly SlowRequestLog _slow = new(context.Log, context.Time, context.Options.SlowRequestTime);
     private readonly RequestObserver _observer = new(context);
 
-    /// <param name="token">Ends at the request's deadline.</param>
-    /// <returns>Null: the answer was written.</returns>
+    /// <param name="token">Cancelled at the request's deadline.</param>
+    /// <returns>Null if the response was written.</returns>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<ApiError?> RunAsync<TCall>(TCall call, RequestAccess access, CancellationToken token)
         where TCall : IOperationCall
@@ -83,9 +83,9 @@ internal sealed class RequestPipeline(RouterContext context)
         return error;
     }
 
-    /// <summary>No SDK asks again after a denial, so none is passed on that the newest catalog does not bear out.
-    /// </summary>
-    /// <param name="revision">Of the copy that the request was looked at with.</param>
+    /// <summary>SDKs do not retry not-found and access-denied errors, so such an error is returned only if the latest
+    /// catalog confirms it.</summary>
+    /// <param name="revision">The catalog revision that the request was evaluated against.</param>
     private async ValueTask<ApiError?> ConfirmAsync<TCall>(
         TCall call, RequestAccess access, ApiError? denial, long revision, CancellationToken token)
         where TCall : IOperationCall
@@ -110,7 +110,7 @@ internal sealed class RequestPipeline(RouterContext context)
                     denial = access.Settle(await call.ExecuteAsync(access, token));
                 }
 
-                // The region that has completed a replica reports it as ACTIVE one exchange before this region knows.
+                // The region that completes a replica reports it as ACTIVE one sync before this region learns of it.
                 TimeSpan left = Limits.RegionSyncPause - context.Time.GetElapsedTime(begun);
                 if (denial is not { IsOfNewReplica: true } || left <= TimeSpan.Zero)
                 {
@@ -132,7 +132,7 @@ internal sealed class RequestPipeline(RouterContext context)
     {
         if (failure is OperationCanceledException)
         {
-            return ApiErrors.InternalFailure; // the deadline: what happened is not known
+            return ApiErrors.InternalFailure; // the deadline has passed, so the outcome is unknown
         }
 
         if (call.RefusalOf(failure) is { } refusal)
@@ -140,7 +140,7 @@ internal sealed class RequestPipeline(RouterContext context)
             return refusal;
         }
 
-        // The budget covers the requests' own buffers, but not all that a small heap may hold.
+        // The budget covers only the requests' own buffers, so a small heap can still run out of memory.
         if (failure is OutOfMemoryException && access.Permit.IsReadOnly)
         {
             return ApiErrors.LargeBodies;

@@ -33,19 +33,19 @@ public sealed class RouterContext
 
     public required TimeProvider Time { get; init; }
 
-    /// <summary>Not safe for threads: used while composing only, to seed what is.</summary>
+    /// <summary>Not thread-safe. Used only during startup, to seed thread-safe components.</summary>
     public required Random Random { get; init; }
 
     /// <summary>Id of this node.</summary>
     public ulong Node { get; init; }
 
-    /// <summary>The node that is thought to lead a group; 0: not known.</summary>
+    /// <summary>Returns the presumed leader of a group, or 0 if it is unknown.</summary>
     public Func<uint, ulong> LeaderOf { get; init; } = static _ => 0;
 
-    /// <summary>What the requests of this process may hold.</summary>
+    /// <summary>The memory budget for the requests of this process.</summary>
     public required MemoryBudget Memory { get; init; }
 
-    /// <summary>The node's meters. A router without a node counts by itself.</summary>
+    /// <summary>The node's capacity meters. A router without a node creates its own.</summary>
     public NodeCapacity Capacity { get => field ??= new NodeCapacity(Catalog, Time); init; }
 
     /// <summary>The fair queue in which long pages are encoded.</summary>
@@ -64,17 +64,17 @@ public sealed class RouterContext
     /// <summary>Set before the first request; null if this node cannot call other regions.</summary>
     public ReplicaPolicySource? ReplicaPolicies { get; set; }
 
-    /// <summary>The way to the owners of strongly consistent tables.</summary>
+    /// <summary>Calls the regions that own strongly consistent tables.</summary>
     public GatewayCall Gateways { get; init; } = GatewayCalls.None;
 
-    /// <summary>The way to the items of all tables. It is created while composing, with the first operation.</summary>
+    /// <summary>Provides access to the items of all tables. Created at startup, with the first operation.</summary>
     internal TableOwners Items => field ??= new(Catalog, Partitions, Gateways, Time, new Random(Random.Next()));
 
     /// <summary>Null unless this is an ephemeral server that has been reset.</summary>
     internal ResetMark? LastReset { get; set; }
 
-    /// <summary>The way from a control operation to a table. It finds only what the request was authorized for.
-    /// </summary>
+    /// <summary>Looks up a table for a control operation. Finds only tables that the request was authorized
+    /// for.</summary>
     internal TableEntry? FindTable(RequestAccess access, string name)
         => Catalog.Current.Find(name) is { } table && access.Covers(table.Definition) ? table : null;
 
@@ -147,8 +147,8 @@ public sealed class RouterContext
         return charges;
     }
 
-    /// <summary>Whether a throttled read may run nevertheless, because it would be a hit. An overloaded node throttles
-    /// those too.</summary>
+    /// <summary>Whether a throttled read may run anyway, because it would be a cache hit. An overloaded node throttles
+    /// cache hits too.</summary>
     /// <param name="hash">A hash in the range of the request's group.</param>
     internal bool IsFree(Throttle throttle, ulong hash, IReplicaRead read)
     {
@@ -180,10 +180,10 @@ public sealed class RouterContext
 /// <summary>The wording style of validation errors.</summary>
 public enum ErrorStyle
 {
-    /// <summary>As nearly all regions of the service do today.</summary>
+    /// <summary>The wording that nearly all AWS regions use today.</summary>
     Current,
 
-    /// <summary>As it did before, and as tools that compare texts may expect.</summary>
+    /// <summary>DynamoDB's earlier wording, which tools that compare messages may expect.</summary>
     Earlier,
 }
 
@@ -199,18 +199,18 @@ public sealed record RouterOptions
 
     public ErrorStyle ErrorStyle { get; init; }
 
-    /// <summary>The ARNs of the customer managed keys that stand for the master key, with * and ?.</summary>
+    /// <summary>ARN patterns (with * and ?) of the customer managed keys that map to the master key.</summary>
     public IReadOnlyList<string> KmsKeys { get; init; } = [];
 
-    /// <summary>The server's data ends with its process.</summary>
+    /// <summary>Whether the server's data is discarded when its process exits.</summary>
     public bool IsEphemeral { get; init; }
 
     /// <summary>Rejects the requests that DynamoDB rejects although they have a correct result here.</summary>
     public bool IsStrict { get; init; }
 
-    /// <summary>How long a request may take before its outcome is unknown: longer than a group waits for the place and
-    /// then for the fate of a write (<see cref="Model.Limits.WriteDeadlineMilliseconds"/> each), which knows
-    /// more.</summary>
+    /// <summary>How long a request may take before its outcome is reported as unknown. It exceeds a group's waits for a
+    /// write's log position and then for its outcome (<see cref="Model.Limits.WriteDeadlineMilliseconds"/> each),
+    /// because the group's error is more precise.</summary>
     public TimeSpan RequestDeadline { get; init; } = TimeSpan.FromSeconds(25);
 
     public static TimeSpan SlowRequestTimeDefault { get; } = TimeSpan.FromMilliseconds(500);

@@ -7,7 +7,7 @@ using Google.Protobuf;
 
 namespace DynaCluster.Router.Requests;
 
-/// <summary>Admits and charges one request's use of one table, and words its throttling as DynamoDB does.</summary>
+/// <summary>Admits and charges one request's use of one table, and builds DynamoDB's throttling errors.</summary>
 internal readonly struct TableCharges(RouterContext router, TableMeter meter, MeteredOperation operation)
 {
     public TableMeter Meter => meter;
@@ -15,14 +15,14 @@ internal readonly struct TableCharges(RouterContext router, TableMeter meter, Me
     /// <param name="index">The id of the index that the request reads, or 0.</param>
     public void Count(uint index = 0) => meter.Count(operation, index);
 
-    /// <param name="pendingUnits">What the earlier items of the same batch will cost.</param>
+    /// <param name="pendingUnits">The units that the earlier items of the same batch will consume.</param>
     /// <returns>Null if the read may start.</returns>
     public ApiError? AdmitRead(ulong hash, GetRequest get, double pendingUnits = 0)
         => meter.Admit(0, isWrite: false, pendingUnits) is { } throttle && !router.IsFree(throttle, hash, get)
             ? Throttled(throttle, false, get.Key.Memory)
             : null;
 
-    /// <summary>Also notes in the write which GSIs have no capacity left.</summary>
+    /// <summary>Also records in the write which GSIs have no capacity left.</summary>
     /// <inheritdoc cref="AdmitRead"/>
     public ApiError? AdmitWrite(WriteRequest write, double pendingUnits = 0)
     {
@@ -59,7 +59,7 @@ internal readonly struct TableCharges(RouterContext router, TableMeter meter, Me
     /// <summary>Counts the read units that hits in the cache would have consumed.</summary>
     public void Save(double units, uint index = 0) => meter.Save(operation, index, units);
 
-    /// <summary>Words and counts a group's error if it has throttled the request, and otherwise returns it.</summary>
+    /// <summary>Counts a group's throttling error and gives it DynamoDB's wording. Returns others as is.</summary>
     public ApiError Explain(ApiError error, bool isWrite, ByteString key)
         => error is { Throttle: { } throttle, ThrottlingReason: null }
             ? Throttled(throttle, isWrite, key.Memory)

@@ -15,11 +15,11 @@ namespace DynaCluster.Router.Requests;
 /// </summary>
 internal readonly struct TableLookup
 {
-    /// <summary>Path of the member, as violated constraints show it.</summary>
+    /// <summary>The member's path, as shown in constraint violations.</summary>
     public const string Member = "tableName";
 
-    // What an expression is compiled against when there is no table: its syntax is judged all the same. No attribute
-    // can have such a name.
+    // A placeholder schema, so that an expression's syntax is validated even if the table does not exist. No attribute
+    // can have its key's name.
     private static readonly TableSchema s_none = new()
     {
         Id = 0,
@@ -44,7 +44,7 @@ internal readonly struct TableLookup
     /// <summary>The table, when there is no error.</summary>
     public TableSchema Schema => Entry.Schema;
 
-    /// <summary>The same with its definition.</summary>
+    /// <summary>The table with its definition, when there is no error.</summary>
     public TableEntry Entry => _entry!; // set when there is no error
 
     public ApiError? NameError { get; }
@@ -73,7 +73,7 @@ internal readonly struct TableLookup
             : Of(catalog, null);
     }
 
-    /// <summary>Adds what is wrong with the name that a request gives.</summary>
+    /// <summary>Adds the constraint violations of a request's table name.</summary>
     public static void Constrain(ReadOnlyMemory<byte>? name, bool all, ref Constraints constraints)
     {
         if (name is not { } given)

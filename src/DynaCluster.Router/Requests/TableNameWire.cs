@@ -12,11 +12,11 @@ internal static class TableNameWire
     public static Outcome<string> Read(RequestBody body, RouterOptions options)
         => Of(ReadMember(body, "TableName"u8), options);
 
-    /// <param name="given">Null: absent.</param>
+    /// <param name="given">Null if the member is absent.</param>
     public static Outcome<string> Of(string? given, RouterOptions options)
         => given is null ? ApiErrors.ParameterRequired("TableName") : TableNames.Resolve(given, options);
 
-    /// <summary>The member, null when absent; all others are passed over.</summary>
+    /// <summary>Returns the member's value, or null if it is absent. Skips all other members.</summary>
     public static string? ReadMember(RequestBody body, ReadOnlySpan<byte> member)
     {
         string? value = null;

@@ -30,10 +30,10 @@ public static class TableNames
 
         Constraints constraints = default;
         Check(given, "tableName", ref constraints);
-        return constraints.Error is { } error ? error : given!; // null breaks a constraint
+        return constraints.Error is { } error ? error : given!; // null violates a constraint
     }
 
-    /// <summary>What batches say of a name among those of their tables; null: nothing is wrong with them.</summary>
+    /// <summary>The constraint that a batch's table names violate; null if all are valid.</summary>
     public static string? ConstraintOfKeys(IEnumerable<ReadOnlyMemory<byte>> names)
     {
         foreach (ReadOnlyMemory<byte> name in names)
@@ -50,17 +50,17 @@ public static class TableNames
         return null;
     }
 
-    /// <summary>Adds all that is wrong with the name of a table.</summary>
+    /// <summary>Adds all constraint violations of a table name.</summary>
     public static void Check(string? name, string member, ref Constraints constraints)
-        => Check(name, name?.Length ?? 0, member, ref constraints); // the service counts UTF-16 units here
+        => Check(name, name?.Length ?? 0, member, ref constraints); // DynamoDB counts UTF-16 units here
 
-    /// <summary>The same for the name of an index, and for where ListTables begins: of these it counts
-    /// characters.</summary>
+    /// <summary>Adds all constraint violations of an index name or of ListTables' ExclusiveStartTableName. DynamoDB
+    /// measures these in code points.</summary>
     public static void CheckIndex(string? name, string member, ref Constraints constraints)
         => Check(name, name?.EnumerateRunes().Count() ?? 0, member, ref constraints);
 
-    /// <summary>As reads and writes of items say it: characters count, and the first fault is told.</summary>
-    /// <param name="all">UpdateItem tells all.</param>
+    /// <summary>Validates as item operations do: counts code points, and reports only the first violation.</summary>
+    /// <param name="all">Report all violations, as UpdateItem does.</param>
     public static void CheckOfItems(string name, string member, bool all, ref Constraints constraints)
     {
         if (name.Length == 0)
