@@ -12,7 +12,7 @@ namespace DynaCluster.Router.Parameters;
 /// </summary>
 public struct Constraints
 {
-    /// <summary>The service names no more than this many.</summary>
+    /// <summary>DynamoDB reports at most this many violations.</summary>
     private const int ViolationsMax = 10;
 
     private static readonly SearchValues<char> s_nameCharacters =
@@ -23,7 +23,7 @@ public struct Constraints
     /// <summary>The Streams API never repeats a value in its errors.</summary>
     public bool HidesValues { get; init; }
 
-    /// <summary>Null: no constraint is broken.</summary>
+    /// <summary>Null if no constraint is violated.</summary>
     public readonly ApiError? Error => ErrorIn([]);
 
     /// <param name="order">Members in the order in which an operation lists them; others come first.</param>
@@ -46,16 +46,16 @@ public struct Constraints
             : error;
     }
 
-    /// <summary>Adds one violation; <paramref name="value"/> null shows as null, without quotes.</summary>
-    /// <param name="current">The whole violation as the service's current validation words it; null: in the same
-    /// words.</param>
-    /// <param name="isAlone">That validation tells of nothing else then.</param>
+    /// <summary>Adds a violation. A null <paramref name="value"/> is shown as null, without quotes.</summary>
+    /// <param name="current">The whole violation in DynamoDB's current wording; null if that is the same as the earlier
+    /// wording.</param>
+    /// <param name="isAlone">Whether the current wording reports only this violation.</param>
     public void Violated(string? value, string member, string constraint, string? current = null, bool isAlone = false)
         => Add(new Violation(
             member, Text(value is null ? " null" : HidesValues ? "" : $" '{value}'", member, constraint), current,
             isAlone));
 
-    /// <summary>The same for a member whose value the service leaves out of the text.</summary>
+    /// <summary>Adds a violation for a member whose value DynamoDB omits from the message.</summary>
     public void ViolatedUnshown(string member, string constraint)
         => Add(new Violation(member, Text("", member, constraint), null, false));
 
@@ -67,7 +67,7 @@ public struct Constraints
         }
     }
 
-    /// <summary>Length of a string or count of a list; <paramref name="shown"/> is the value as the error shows
+    /// <summary>Checks the length of a string or list. <paramref name="shown"/> is the value as the error shows
     /// it.</summary>
     public void Length(int length, int min, int max, string shown, string member)
     {
@@ -81,9 +81,9 @@ public struct Constraints
         }
     }
 
-    /// <summary>Bounds of a number; null is absent and passes.</summary>
-    /// <param name="named">How the current validation names the member, whose value it does not show; null: as the
-    /// earlier one.</param>
+    /// <summary>Checks the bounds of a number. Null means absent, and is valid.</summary>
+    /// <param name="named">The member's name in DynamoDB's current wording, which omits the value; null if the wording
+    /// has not changed.</param>
     public void Range(long? value, long min, long max, string member, string? named = null)
     {
         if (value is not { } given || (given >= min && given <= max))
@@ -99,8 +99,8 @@ public struct Constraints
             named is null ? null : Text("", named, constraint));
     }
 
-    /// <summary>One of a set of words; null is absent and passes.</summary>
-    /// <param name="allowed">In the order in which the service shows them.</param>
+    /// <summary>Checks an enum value. Null means absent, and is valid.</summary>
+    /// <param name="allowed">The valid values, in the order in which DynamoDB lists them.</param>
     public void OneOf(string? value, string member, params ReadOnlySpan<string> allowed)
     {
         if (value is not null && !allowed.Contains(value))
@@ -112,7 +112,7 @@ public struct Constraints
     public static bool HasNameCharacters(ReadOnlySpan<char> name)
         => !name.IsEmpty && !name.ContainsAnyExcept(s_nameCharacters);
 
-    /// <summary>Characters of table and index names; null is absent and passes.</summary>
+    /// <summary>Checks the characters of a table or index name. Null means absent, and is valid.</summary>
     public void NamePattern(string? value, string member)
     {
         if (value is not null && !HasNameCharacters(value))

@@ -14,7 +14,7 @@ internal struct EncodedMember
 
     public EncodedSlice Slice { get; private set; }
 
-    /// <summary>The first value that DynamoDB does not take; reported at its place in the order of checks.</summary>
+    /// <summary>The error for the first invalid value. It is reported later, in DynamoDB's order of checks.</summary>
     public ApiError? Error { get; private set; }
 
     public bool Given { get; private set; }
@@ -29,7 +29,7 @@ internal struct EncodedMember
         Slice = new EncodedSlice(start, scratch.Length - start);
     }
 
-    /// <param name="map">Null: not given.</param>
+    /// <param name="map">Null if the member is absent.</param>
     public void Read(AttributeMap? map, ItemWriter scratch)
     {
         if (map is null)

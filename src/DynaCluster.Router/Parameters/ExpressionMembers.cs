@@ -19,7 +19,7 @@ internal enum ExpressionKinds
     KeyCondition = 8,
     Projection = 16,
 
-    /// <summary>It is kept as the filter.</summary>
+    /// <summary>SearchConditionExpression, which is stored as the filter.</summary>
     SearchCondition = 32,
 }
 
@@ -33,7 +33,7 @@ internal struct ExpressionMembers
     private bool _namesGiven;
     private bool _valuesGiven;
 
-    /// <summary>UTF-8; null: not given.</summary>
+    /// <summary>The expression in UTF-8; null if it is absent.</summary>
     public ReadOnlyMemory<byte>? Update { get; set; }
 
     public ReadOnlyMemory<byte>? Condition { get; set; }
@@ -52,7 +52,7 @@ internal struct ExpressionMembers
     private readonly bool UsesValues
         => Update is not null || Condition is not null || Filter is not null || KeyCondition is not null;
 
-    /// <summary>Names of the expressions that are given, parted by ", ".</summary>
+    /// <summary>The names of the request's expressions, separated by ", ".</summary>
     public readonly string Present
     {
         get
@@ -67,7 +67,7 @@ internal struct ExpressionMembers
     }
 
     /// <summary>
-    /// Takes the member that the reader stands on, if it is one of an operation with these expressions.
+    /// Reads the current JSON member if it belongs to an operation with these kinds of expressions.
     /// </summary>
     public bool TryRead(ref RequestJson json, ItemWriter scratch, ExpressionKinds kinds)
     {
@@ -130,7 +130,7 @@ internal struct ExpressionMembers
     public readonly MapView Values(ItemWriter scratch)
         => _values.Exists && _valuesError is null ? new MapView(_values.MemoryIn(scratch).Span) : default;
 
-    /// <summary>Substitutions without an expression that could use them.</summary>
+    /// <summary>Rejects substitutions if the request has no expression that could use them.</summary>
     public readonly ApiError? CheckPresence(ExpressionKinds kinds)
     {
         if (_namesGiven && !Any)
@@ -142,8 +142,8 @@ internal struct ExpressionMembers
     }
 
     /// <summary>
-    /// The substitutions, when they are well formed; null when the request has no expressions. Valid as long as the
-    /// scratch writer is not written to: compile at once.
+    /// Returns the substitutions if they are well formed, or null if the request has no expressions. They are valid
+    /// only until the next write to the scratch writer, so compile immediately.
     /// </summary>
     public readonly Outcome<Substitutions?> Substitutions(ItemWriter scratch)
     {
@@ -163,7 +163,7 @@ internal struct ExpressionMembers
         return substitutions.CheckKeys() is { } wrong ? wrong : substitutions;
     }
 
-    /// <summary>The substitutions of a message; empty ones count as absent.</summary>
+    /// <summary>Reads the substitutions of a gRPC message. Empty maps are treated as absent.</summary>
     public void Read(MapField<string, string> names, MapField<string, AttributeValue>? values, ItemWriter scratch)
     {
         if (names.Count > 0)
@@ -183,12 +183,12 @@ internal struct ExpressionMembers
         }
     }
 
-    /// <summary>Takes substitutions that have been encoded already, and are valid.</summary>
+    /// <summary>Sets substitutions that are already encoded and valid.</summary>
     public void Substitute(EncodedSlice names, EncodedSlice values)
         => (_names, _namesGiven, _values, _valuesGiven) = (names, names.Exists, values, values.Exists);
 
-    /// <summary>Adds what the expressions say to a digest of the request. Names and values are in order, however the
-    /// request wrote them.</summary>
+    /// <summary>Adds the expressions to a digest of the request. Names and values are sorted, so their order in the
+    /// request does not matter.</summary>
     public readonly void AddTo(RequestDigest digest, ItemWriter scratch)
     {
         digest.Add(Update.GetValueOrDefault().Span);

@@ -11,7 +11,7 @@ namespace DynaCluster.Router.Parameters;
 /// <summary>Expected, KeyConditions, QueryFilter or ScanFilter: a map from attribute name to condition.</summary>
 internal sealed class LegacyConditions
 {
-    /// <summary>In the order in which the service shows them.</summary>
+    /// <summary>In the order in which DynamoDB's error message lists them.</summary>
     private static readonly (string Word, AttributeComparison Comparison)[] s_comparisons =
     [
         ("IN", AttributeComparison.In), ("NULL", AttributeComparison.Null), ("BETWEEN", AttributeComparison.Between),
@@ -43,7 +43,7 @@ internal sealed class LegacyConditions
 
     private bool IsExpected => Member == "Expected";
 
-    /// <returns>Null: it holds nothing.</returns>
+    /// <returns>Null if the map is empty.</returns>
     public static LegacyConditions? Read(ref RequestJson json, ItemWriter scratch, string member)
     {
         LegacyConditions conditions = new(member);
@@ -57,7 +57,7 @@ internal sealed class LegacyConditions
                 conditions.ReadMember(ref json, scratch, entry);
             }
 
-            conditions._entries.RemoveAll(other => other.Name.Span.SequenceEqual(entry.Name.Span)); // the last counts
+            conditions._entries.RemoveAll(other => other.Name.Span.SequenceEqual(entry.Name.Span)); // the last one wins
             conditions._entries.Add(entry);
         }
 
@@ -140,7 +140,7 @@ internal sealed class LegacyConditions
             conditions.Add(new AttributeCondition(
                 entry.Name,
                 entry.Comparison is { } word
-                    ? Array.Find(s_comparisons, one => one.Word == word).Comparison // one of them: checked
+                    ? Array.Find(s_comparisons, one => one.Word == word).Comparison // already validated
                     : entry.Exists == false ? AttributeComparison.Null : AttributeComparison.Eq,
                 [.. entry.AllValues.Select(value => value.In(scratch))]));
         }
@@ -164,10 +164,10 @@ internal sealed class LegacyConditions
 
         public IEnumerable<LegacyValue> AllValues => Values ?? (Value is { } one ? [one] : []);
 
-        /// <summary>A value that DynamoDB does not take.</summary>
+        /// <summary>The error for the first invalid value, or null.</summary>
         public ApiError? FindFault() => AllValues.FirstOrDefault(static value => value.Error is not null).Error;
 
-        /// <summary>Members that exclude or need each other.</summary>
+        /// <summary>Checks the members that exclude or require each other.</summary>
         public ApiError? CheckExpected()
         {
             if (Values is not null && Value is not null)

@@ -24,10 +24,10 @@ internal struct LegacyMembers
 
     public readonly bool HasKeyConditions => _keyConditions is not null;
 
-    /// <summary>It says which attributes to answer.</summary>
+    /// <summary>Whether the request lists the attributes to return.</summary>
     public readonly bool Projects => _attributesToGet is not null;
 
-    /// <summary>AttributesToGet is there and empty, which the service refuses.</summary>
+    /// <summary>Whether AttributesToGet is present but empty, which DynamoDB rejects.</summary>
     public bool GetsNothing { get; private set; }
 
     /// <summary>The error of a value that nests far too deep, if there is one.</summary>
@@ -50,7 +50,7 @@ internal struct LegacyMembers
     private readonly bool IsGiven => _expected is not null || _keyConditions is not null || _filter is not null
         || _updates is not null || Projects || _conditionalOperator is not null;
 
-    /// <summary>Takes the member that the reader stands on if it is one of these.</summary>
+    /// <summary>Reads the current JSON member if it is a legacy parameter.</summary>
     public bool TryRead(ref RequestJson json, ItemWriter scratch)
     {
         if (json.Is("Expected"u8))
@@ -94,7 +94,7 @@ internal struct LegacyMembers
         return true;
     }
 
-    /// <summary>Adds an empty list of names.</summary>
+    /// <summary>Adds a violation if AttributesToGet is empty.</summary>
     public readonly void ConstrainNames(ref Constraints constraints)
     {
         const string constraint = "Member must have length greater than or equal to 1";
@@ -106,7 +106,7 @@ internal struct LegacyMembers
         }
     }
 
-    /// <summary>Adds that, and words that the service does not know.</summary>
+    /// <summary>Adds the violations for an empty AttributesToGet and for missing or unknown enum values.</summary>
     public readonly void Constrain(ref Constraints constraints, bool isPut = false)
     {
         ConstrainNames(ref constraints);
@@ -126,7 +126,7 @@ internal struct LegacyMembers
         }
     }
 
-    /// <summary>Both families in one request, or an operator with nothing to join.</summary>
+    /// <summary>Rejects a mix with expressions, and a ConditionalOperator with fewer than two conditions.</summary>
     public readonly ApiError? Check(in ExpressionMembers expressions)
     {
         if (!IsGiven)
@@ -149,34 +149,34 @@ internal struct LegacyMembers
         [
             Projects ? "AttributesToGet" : null, _updates is null ? null : "AttributeUpdates", _expected?.Member,
             _filter?.Member, _conditionalOperator is null ? null : "ConditionalOperator",
-            expressions.KeyCondition is null ? null : _keyConditions?.Member, // beside a filter it may stand
+            expressions.KeyCondition is null ? null : _keyConditions?.Member, // allowed with a FilterExpression
         ];
         string given = string.Join(", ", all.OfType<string>());
         return given.Length == 0 ? null : ApiErrors.MixedParameters(given, present);
     }
 
-    /// <returns>Of Expected; empty: there is none.</returns>
+    /// <returns>The plan for Expected; empty if that is absent.</returns>
     public readonly Outcome<ByteString> Condition(ItemWriter scratch)
         => _expected is null ? ByteString.Empty : PlanOf(_expected.Compile(scratch, IsAny));
 
-    /// <returns>Of AttributeUpdates; empty: there are none.</returns>
+    /// <returns>The plan for AttributeUpdates; empty if that is absent.</returns>
     public readonly Outcome<ByteString> Update(ItemWriter scratch, TableSchema schema)
         => _updates is null ? ByteString.Empty : PlanOf(_updates.Compile(scratch, schema));
 
-    /// <returns>Of AttributesToGet; empty: the whole item.</returns>
+    /// <returns>The plan for AttributesToGet; empty for the whole item.</returns>
     public readonly Outcome<ByteString> Projection()
         => _attributesToGet is null ? ByteString.Empty : PlanOf(LegacyPlans.Projection(_attributesToGet));
 
     /// <param name="keys">Attributes that the filter may not name.</param>
-    /// <param name="names">Takes those that it names.</param>
-    /// <returns>Of QueryFilter or ScanFilter; empty: there is none.</returns>
+    /// <param name="names">Receives the attributes that the filter names.</param>
+    /// <returns>The plan for QueryFilter or ScanFilter; empty if both are absent.</returns>
     public readonly Outcome<ByteString> Filter(
         ItemWriter scratch, IReadOnlyList<KeyAttributeSchema> keys, List<string>? names)
         => _filter is null ? ByteString.Empty : PlanOf(_filter.CompileFilter(scratch, IsAny, keys, names));
 
     public readonly Outcome<KeySelection> KeySelection(
         ItemWriter scratch, IReadOnlyList<KeyAttributeSchema> partitionKey, IReadOnlyList<KeyAttributeSchema> sortKey)
-        => _keyConditions!.CompileKeys(scratch, partitionKey, sortKey); // a Query has these or an expression: checked
+        => _keyConditions!.CompileKeys(scratch, partitionKey, sortKey); // validated: a Query has these or an expression
 
     private static Outcome<ByteString> PlanOf(Outcome<byte[]> plan)
         => plan.Error is { } error ? error : UnsafeByteOperations.UnsafeWrap(plan.Value);

@@ -10,7 +10,7 @@ namespace DynaCluster.Router.Parameters;
 /// <summary>AttributeUpdates: a map from attribute name to action.</summary>
 internal sealed class LegacyUpdates
 {
-    /// <summary>In the order in which the service shows them.</summary>
+    /// <summary>In the order in which DynamoDB's error message lists them.</summary>
     private static readonly string[] s_actions = ["ADD", "DELETE", "PUT"];
 
     private readonly List<(byte[] Name, string? Action, LegacyValue? Value)> _entries = [];
@@ -23,7 +23,7 @@ internal sealed class LegacyUpdates
     /// <inheritdoc cref="LegacyMembers.LongestName"/>
     public int LongestName => _entries.Max(static entry => entry.Name.Length);
 
-    /// <returns>Null: it holds nothing.</returns>
+    /// <returns>Null if the map is empty.</returns>
     public static LegacyUpdates? Read(ref RequestJson json, ItemWriter scratch)
     {
         LegacyUpdates updates = new();
@@ -48,7 +48,7 @@ internal sealed class LegacyUpdates
                 }
             }
 
-            updates._entries.RemoveAll(other => other.Name.AsSpan().SequenceEqual(name)); // the last counts
+            updates._entries.RemoveAll(other => other.Name.AsSpan().SequenceEqual(name)); // the last one wins
             updates._entries.Add((name, action, value));
         }
 

@@ -15,6 +15,6 @@ internal readonly record struct LegacyValue(EncodedSlice Slice, ApiError? Error)
         return new LegacyValue(new EncodedSlice(start, scratch.Length - start), error);
     }
 
-    /// <summary>Valid as long as the scratch writer is not written to: compile at once.</summary>
+    /// <summary>Valid only until the next write to the scratch writer, so compile immediately.</summary>
     public ReadOnlyMemory<byte> In(ItemWriter scratch) => Slice.MemoryIn(scratch);
 }

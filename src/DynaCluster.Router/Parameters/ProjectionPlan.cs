@@ -5,10 +5,10 @@ using Google.Protobuf;
 
 namespace DynaCluster.Router.Parameters;
 
-/// <summary>A compiled ProjectionExpression; empty: the whole item.</summary>
+/// <summary>Compiles a ProjectionExpression. An empty plan selects the whole item.</summary>
 internal static class ProjectionPlan
 {
-    /// <summary>Of a request that has no other expression.</summary>
+    /// <summary>Compiles the projection of a request that has no other expression.</summary>
     public static Outcome<ByteString> Of(
         ExpressionCompiler compiler, in ExpressionMembers expressions, in LegacyMembers legacy, ItemWriter scratch)
     {

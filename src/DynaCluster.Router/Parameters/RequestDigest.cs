@@ -11,7 +11,7 @@ internal sealed class RequestDigest
 {
     private readonly XxHash128 _hash = new();
 
-    /// <summary>Adds a part, with its length: parts do not flow into one another.</summary>
+    /// <summary>Adds a part with a length prefix, so that the boundaries between parts are unambiguous.</summary>
     public void Add(ReadOnlySpan<byte> part)
     {
         Span<byte> length = stackalloc byte[sizeof(int)];

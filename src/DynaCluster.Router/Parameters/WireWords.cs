@@ -30,7 +30,7 @@ internal static class WireWords
         return CapacityMode.Indexes;
     }
 
-    /// <summary>True: SIZE.</summary>
+    /// <summary>Returns true for SIZE.</summary>
     public static bool CollectionMetrics(ReadOnlyMemory<byte>? word, ref Constraints constraints)
     {
         if (word is not { } given || given.Span.SequenceEqual("NONE"u8))
@@ -46,7 +46,7 @@ internal static class WireWords
         return true;
     }
 
-    /// <summary>True: ALL_OLD.</summary>
+    /// <summary>Returns true for ALL_OLD.</summary>
     public static bool OldItemOnFailedCondition(ReadOnlyMemory<byte>? word, ref Constraints constraints)
     {
         if (word is not { } given || given.Span.SequenceEqual("NONE"u8))
@@ -62,7 +62,7 @@ internal static class WireWords
         return true;
     }
 
-    /// <param name="isAlone">Today's validation tells of no other member beside this one.</param>
+    /// <param name="isAlone">Whether DynamoDB's current wording reports only this member's violation.</param>
     public static ReturnedImage ReturnValues(
         ReadOnlyMemory<byte>? word, bool isAlone, ref Constraints constraints)
     {
@@ -99,7 +99,7 @@ internal static class WireWords
         return ReturnedImage.UpdatedNew;
     }
 
-    /// <summary>Unspecified: absent, the default depends on the rest of the request.</summary>
+    /// <summary>Returns Unspecified if the member is absent: the default depends on the rest of the request.</summary>
     public static RangeSelect Select(ReadOnlyMemory<byte>? word, ref Constraints constraints)
     {
         if (word is not { } given)
