@@ -14,14 +14,14 @@ internal sealed class AdminHosts(IPAddress bind, string advertised)
     public const string Rule =
         "The Host header is not allowed. Use an IP address, localhost or this server's own name (--advertise).";
 
-    // What containers call the machine that they run on; Docker's and Podman's desktops lead them to its loopback.
+    // The last two are a container's names for its host. Docker Desktop and Podman Desktop route them to loopback.
     private readonly FrozenSet<string> _names = FrozenSet.Create(
         StringComparer.OrdinalIgnoreCase, "localhost", advertised, "host.docker.internal", "host.containers.internal");
 
     private readonly bool _isOpen = !IPAddress.IsLoopback(bind);
 
-    /// <param name="host">Without port. Empty: a probe of HTTP/1.0; browsers always say one.</param>
+    /// <param name="host">Without the port. Empty for an HTTP/1.0 probe; browsers always send a host.</param>
     public bool Allow(string host)
         => host.Length == 0 || IPAddress.TryParse(host, out _) || _names.Contains(host)
-            || (_isOpen && !host.Contains('.')); // as containers and services are called, and no page of the internet
+            || (_isOpen && !host.Contains('.')); // a container or service name; public sites always have a dot
 }

@@ -19,7 +19,7 @@ namespace DynaCluster.Server.Listeners;
 /// </summary>
 public static class AdminListener
 {
-    /// <param name="whyNotReady">Asked at each /readyz; null when it is ready.</param>
+    /// <param name="whyNotReady">Called for each /readyz request; returns null if the node is ready.</param>
     /// <param name="process">The id in the data directory's <see cref="AdminAddress"/>.</param>
     public static WebApplication Build(
         ServerOptions options, ReservedPort port, string process, ILoggerFactory logging, ServerSecrets secrets,
@@ -65,11 +65,11 @@ public static class AdminListener
         return app;
     }
 
-    /// <param name="whyNot">Null: it is ready.</param>
+    /// <param name="whyNot">Null if the node is ready.</param>
     internal static Task AnswerReadinessAsync(HttpContext context, string? whyNot) => WriteAsync(
         context, whyNot is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, whyNot ?? "ok");
 
-    /// <summary>--health asks at the address that the door listens on.</summary>
+    /// <summary>--health connects to the listener's own address, which may not be loopback.</summary>
     private static bool IsOfThisMachine(ConnectionInfo connection)
         => Loopback.Is(connection.RemoteIpAddress) || Equals(connection.RemoteIpAddress, connection.LocalIpAddress);
 

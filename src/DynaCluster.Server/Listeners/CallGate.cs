@@ -14,8 +14,8 @@ public sealed class CallGate(Gatekeeper gate, bool takesClearText)
     private const string StatusPath = "/dynacluster.v1.Admin/ClusterStatus";
     private const string ConfirmPath = "/dynacluster.v1.Admin/ConfirmNode";
 
-    /// <summary>The node is held or waits for the catalog's quorum, and serves only its status and confirmations.
-    /// </summary>
+    /// <summary>Whether the node is suspected to be a clone or an older copy, or waits for the catalog's quorum. It
+    /// then serves only ClusterStatus and ConfirmNode.</summary>
     public bool IsStarting { get; init; }
 
     public Task ServeAsync(HttpContext context, RequestDelegate next)
@@ -29,7 +29,7 @@ public sealed class CallGate(Gatekeeper gate, bool takesClearText)
         return Task.CompletedTask;
     }
 
-    /// <summary>A proxy's plaintext is not accepted on the HTTP port, because a call's source is its peer.</summary>
+    /// <summary>Rejects even a proxy's plaintext on the HTTP port: a call's source is its peer address.</summary>
     private RpcException? FindRefusal(HttpContext context)
         => context.Features.Get<SharedPort>() is var shared
             && (shared?.RequiresTls ?? !takesClearText) && !TlsListener.IsEncrypted(context)

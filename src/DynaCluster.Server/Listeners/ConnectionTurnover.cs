@@ -31,7 +31,7 @@ internal sealed class ConnectionTurnover(int most)
         }
     }
 
-    /// <returns>The connection that has to go.</returns>
+    /// <returns>The connection to close, or null if the limit is not exceeded.</returns>
     private ConnectionContext? Enter(LinkedListNode<ConnectionContext> own)
     {
         lock (_gate)

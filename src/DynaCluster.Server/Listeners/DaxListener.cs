@@ -57,9 +57,9 @@ public sealed class DaxListener(ServerOptions options, ClusterNode node) : IAsyn
         return $"{(tls is null ? "dax" : "daxs")}://{address}";
     }
 
-    /// <summary>Serves the clients until they have closed their connections, because a JavaScript client's request
-    /// hangs on one that the server has closed (hazard D20). They do that when the node has left the list. The last
-    /// node cannot leave it, so it rejects new connections instead, which makes their next health check fail.</summary>
+    /// <summary>Serves clients until they disconnect, because a JavaScript client's request hangs on a connection that
+    /// the server has closed (hazard D20). They disconnect once the node has left the endpoint list. The last node
+    /// cannot leave it, so it rejects new connections instead, which fails their next health check.</summary>
     public async Task LeaveAsync()
     {
         node.Dax.OwnAddress = "";
@@ -113,7 +113,7 @@ public sealed class DaxListener(ServerOptions options, ClusterNode node) : IAsyn
             one.Node, IPEndPoint.Parse(one.DaxAddress), node.Host.Catalog.Current.Nodes[one.Node].Zone)),
     ];
 
-    /// <summary>Clients take only IP addresses, and some of them only IPv4.</summary>
+    /// <summary>Clients accept only IP addresses, and some of them only IPv4.</summary>
     private async Task<IPAddress> FindAddressAsync()
     {
         if (options.Advertise is null && Loopback.InPlaceOfAny(options.GrpcBind).Equals(options.GrpcBind))

@@ -26,7 +26,7 @@ public static class DynamoListener
         IPEndPoint[] addresses = [new(options.Bind, options.Port), .. LocalImitation.FindIPv6(options, logging)];
         WebApplication app = HttpHost.BuildForRequests(addresses, logging, secrets.ForClients, shared);
 
-        // Before all guards: a probe has no key, and does not come by the proxies.
+        // /readyz precedes all access checks: a probe has no credentials, and does not go through the proxies.
         app.Use((context, next) =>
         {
             if (context.Request is not { Method: "GET" or "HEAD", Path.Value: "/readyz" })
@@ -82,7 +82,7 @@ public static class DynamoListener
         return app;
     }
 
-    /// <summary>A client that is told to reconnect does not send a request just as its connection is closed.</summary>
+    /// <summary>Sends "Connection: close" while stopping, so that no request races with the connection's end.</summary>
     private static Task CloseIfStoppingAsync(HttpContext context, RequestDelegate next, CancellationToken stopping)
     {
         if (stopping.IsCancellationRequested)
@@ -105,8 +105,8 @@ public static class DynamoListener
         await AdminListener.WriteAsync(context, status, text);
     }
 
-    /// <summary>Each proxy appends whom it has heard: what stands before the last stranger is that one's word.
-    /// </summary>
+    /// <summary>Finds the client's address. Each proxy appends its peer to X-Forwarded-For, so the last address that is
+    /// not a trusted proxy is the client, which may have forged the earlier entries.</summary>
     private static IPAddress? SourceOf(HttpContext context, IReadOnlyList<IPNetwork> proxies)
     {
         IPAddress? source = context.Connection.RemoteIpAddress;
@@ -119,7 +119,7 @@ public static class DynamoListener
         return source;
     }
 
-    /// <summary>IPv4 within IPv6 counts as IPv4.</summary>
+    /// <summary>An IPv4-mapped IPv6 address is treated as IPv4.</summary>
     private static bool IsProxy(IReadOnlyList<IPNetwork> proxies, IPAddress? address)
         => address is not null && proxies.Any(network => network.Contains(address));
 }

@@ -33,7 +33,7 @@ public static class GrpcListener
         {
             service.Add(builder.Services);
         }
-        // Made when somebody asks: the files of all services are no small thing.
+        // Created on first use, because the descriptors of all services are expensive to build.
         builder.Services.AddSingleton(
             _ => new ReflectionV1ServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
         builder.Services.AddSingleton(_ => new ReflectionServiceImpl([.. services.SelectMany(s => s.Descriptors())]));
@@ -48,7 +48,7 @@ public static class GrpcListener
             }
 
             routes.MapGrpcService<ReflectionV1ServiceImpl>();
-            routes.MapGrpcService<ReflectionServiceImpl>(); // tools still ask for the version before
+            routes.MapGrpcService<ReflectionServiceImpl>(); // some tools still use v1alpha
         });
         return app;
     }

@@ -14,11 +14,11 @@ namespace DynaCluster.Server.Listeners;
 internal sealed class HalfClosedInput(PipeReader input) : PipeReader
 {
     private ReadOnlySequence<byte> _read;
-    private long _seen; // bytes that the reader has seen and left: it needs more
+    private long _seen; // bytes examined but not consumed: the reader needs more
 
     public static void Attach(ConnectionContext connection)
     {
-        // A client that is gone shows when its answer is sent.
+        // A disconnected client is detected when its response is sent.
         connection.ConnectionClosed = CancellationToken.None;
         connection.Transport = new Pipes(new HalfClosedInput(connection.Transport.Input), connection.Transport.Output);
     }

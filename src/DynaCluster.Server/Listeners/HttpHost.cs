@@ -19,9 +19,9 @@ namespace DynaCluster.Server.Listeners;
 /// </summary>
 public static class HttpHost
 {
-    /// <summary>Kestrel with one version of HTTP on one address, with the bounds of <see cref="Limits"/> and nothing
-    /// else.</summary>
-    /// <param name="tls">Null: clear text only. Else both come in: the door tells those that it does not take.</param>
+    /// <summary>Creates a minimal Kestrel host for one HTTP version on one address, with the bounds of
+    /// <see cref="Limits"/>.</summary>
+    /// <param name="tls">Null for plaintext only. Otherwise accepts both; the listener may reject plaintext.</param>
     /// <param name="extend">Adds to the connection pipeline, after TLS.</param>
     public static WebApplicationBuilder CreateBuilder(
         IPEndPoint address, ILoggerFactory logging, Func<string, SslServerAuthenticationOptions>? tls,
@@ -51,14 +51,14 @@ public static class HttpHost
             }
         });
 
-        // A connection of HTTP/1 has one request at a time: it is handled where it was received, since each change of
-        // threads costs more than most of handling it does. Those of HTTP/2 would hold up one another.
+        // An HTTP/1 connection has one request at a time, which runs on the thread that received it: a thread switch
+        // costs more than most of the handling. HTTP/2 requests would block one another that way.
         if (protocols == HttpProtocols.Http1)
         {
             builder.Services.Configure<SocketTransportOptions>(transport =>
             {
                 transport.UnsafePreferInlineScheduling = true;
-                transport.WaitForDataBeforeAllocatingBuffer = false; // 4 KiB per connection save a system call
+                transport.WaitForDataBeforeAllocatingBuffer = false; // saves a system call for 4 KiB per connection
                 transport.MaxReadBufferSize = Limits.HttpReceiveBytesMax;
             });
         }
@@ -118,8 +118,7 @@ public static class HttpHost
         await listener.StopAsync(drain.Token);
     }
 
-    /// <summary>Makes requests a part of their callers' traces. Adds nothing to the door while tracing is off.
-    /// </summary>
+    /// <summary>Makes requests part of their callers' traces. Adds no middleware if tracing is off.</summary>
     public static void FollowTraces(WebApplication door)
     {
         if (Spans.IsOn)
@@ -134,8 +133,8 @@ public static class HttpHost
         }
     }
 
-    /// <returns>Where it listens, e.g. http://127.0.0.1:8000 (with the port that was picked for 0).</returns>
-    /// <exception cref="StartRefusedException">The address cannot be had.</exception>
+    /// <returns>The listener's URL, e.g. http://127.0.0.1:8000 (with the actual port if 0 was given).</returns>
+    /// <exception cref="StartRefusedException">The address cannot be bound.</exception>
     public static async Task<string> StartAsync(
         WebApplication door, IPEndPoint address, string portOption, string bindOption = "bind")
     {
@@ -158,7 +157,7 @@ public static class HttpHost
         return door.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses.First();
     }
 
-    /// <summary>The server's order decides, so only a client that offers nothing but HTTP/2 gets it.</summary>
+    /// <summary>The server's ALPN order prevails, so HTTP/2 is chosen only if a client offers nothing else.</summary>
     private static Func<string, SslServerAuthenticationOptions> WithHttp2(
         Func<string, SslServerAuthenticationOptions> tls) => name =>
     {
@@ -182,7 +181,7 @@ public static class HttpHost
             kestrel.Limits.MaxRequestHeaderCount = Limits.HttpHeadersMax;
             kestrel.Limits.KeepAliveTimeout = Limits.HttpIdleDuration;
             kestrel.Limits.RequestHeadersTimeout = Limits.HttpHeadersDuration;
-            // The endpoint bounds the body itself, to answer in DynamoDB's words.
+            // The endpoint limits the body size itself, so that it can return DynamoDB's error.
             kestrel.Limits.MaxRequestBodySize = null;
             foreach (IPEndPoint address in addresses)
             {

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace DynaCluster.Server.Listeners;
 
-/// <summary>/metrics of the admin listener. It remembers the last scrape, and lets the process read itself.</summary>
+/// <summary>Serves the admin listener's /metrics, also in-process, and records the time of the last scrape.</summary>
 public sealed class MetricsEndpoint(TimeProvider time)
 {
     private const string Path = "/metrics";

@@ -2,8 +2,7 @@ using System.Runtime.InteropServices;
 
 namespace DynaCluster.Server.Listeners;
 
-/// <summary>How many files and sockets this process may have open; the runtime raises it to what the system
-/// grants.</summary>
+/// <summary>How many files and sockets this process may have open. The runtime raises it to the hard limit.</summary>
 internal static partial class OpenFileLimit
 {
     public static long Read()

@@ -11,7 +11,7 @@ namespace DynaCluster.Server.Listeners;
 /// </summary>
 public static class PortCheck
 {
-    /// <exception cref="StartRefusedException">A port that this server must have cannot be had.</exception>
+    /// <exception cref="StartRefusedException">A required port cannot be bound.</exception>
     public static void Run(ServerOptions options)
     {
         // An omitted port other than the HTTP port falls back to a free one.
@@ -42,7 +42,7 @@ public static class PortCheck
         }
     }
 
-    /// <returns>Why it cannot be had right now; null: it can.</returns>
+    /// <returns>The reason why the port cannot be bound now, or null if it can.</returns>
     private static SocketException? FindFault(IPEndPoint endPoint)
     {
         try

@@ -15,12 +15,12 @@ public sealed class ReservedPort : IDisposable
 
     private ReservedPort(Socket socket) => (_socket, EndPoint) = (socket, (IPEndPoint)socket.LocalEndPoint!); // bound
 
-    /// <summary>With the number that was picked for 0.</summary>
+    /// <summary>The bound address, with the actual port if 0 was given.</summary>
     public IPEndPoint EndPoint { get; }
 
-    /// <param name="wanted">0: any free one. Null: the default one, or any free one when that is taken, since nobody
-    /// typed it.</param>
-    /// <exception cref="StartRefusedException">It cannot be had.</exception>
+    /// <param name="wanted">The configured port, or 0 for any free port. If null, the default port is used, or any free
+    /// port if the default is in use.</param>
+    /// <exception cref="StartRefusedException">The port cannot be bound.</exception>
     public static ReservedPort Take(IPAddress address, int? wanted, int byDefault, string option)
     {
         try

@@ -22,7 +22,7 @@ public sealed class SharedPort(bool requiresTls)
     /// <summary>The start of HTTP/2's connection preface (RFC 9113, 3.4). No HTTP/1.1 request begins with it.</summary>
     private static ReadOnlySpan<byte> Preface => "PRI *"u8;
 
-    /// <summary>Takes the rest of the gRPC listener's connection pipeline, which serves HTTP/2.</summary>
+    /// <summary>Captures the rest of the gRPC listener's connection pipeline, which serves HTTP/2.</summary>
     public void Serve(ListenOptions grpc) => grpc.Use(next =>
     {
         _grpc.TrySetResult(next);

@@ -19,7 +19,7 @@ internal sealed partial class Epoll
     private const int Interrupted = 4;
     private const int EventsMax = 1024;
 
-    /// <summary>An event is 32 flags and a 64-bit id. Only x64 has no padding between them.</summary>
+    /// <summary>An event is 32 bits of flags and a 64-bit id. Only x64 has no padding between them.</summary>
     private static readonly int s_eventBytes = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 12 : 16;
 
     private readonly int _descriptor = Check(Create(CloseOnExec));

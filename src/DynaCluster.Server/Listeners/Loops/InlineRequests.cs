@@ -21,8 +21,8 @@ internal static class InlineRequests
         }
 
         // The client's next request is probably like this one. After a slow one, such as a Query that has skipped many
-        // deleted items, it must not hold the loop. After one that waited for a sequencer or another node, it can share
-        // a log entry or a message with the requests that the thread pool takes up together with it.
+        // deleted items, the next must not block the loop. After one that waited for a sequencer or another node, the
+        // next can share a log entry or a message with other requests that the thread pool runs at the same time.
         long begun = TimeProvider.System.GetTimestamp();
         Task running = next(context);
         stream.RunsInline =

@@ -16,7 +16,7 @@ namespace DynaCluster.Server.Listeners.Loops;
 /// </summary>
 internal sealed class LoopConnection : DefaultConnectionContext
 {
-    /// <summary>A response with up to one buffer is sent with one call, in as few TLS records as possible.</summary>
+    /// <summary>A response that fits in one buffer is sent with one call, in as few TLS records as possible.</summary>
     private static readonly StreamPipeWriterOptions s_output = new(minimumBufferSize: Limits.KeptBufferBytesMax);
 
     private readonly LoopStream _stream;
@@ -28,7 +28,7 @@ internal sealed class LoopConnection : DefaultConnectionContext
     {
         (LocalEndPoint, RemoteEndPoint, socket.NoDelay) = (socket.LocalEndPoint, socket.RemoteEndPoint, true);
         _stream = SocketLoop.Next().Add(socket);
-        ConnectionClosed = CancellationToken.None; // a client that is gone shows in the next read
+        ConnectionClosed = CancellationToken.None; // the next read detects a disconnected client
         Transport = new Pipes(_stream);
         Features.Set(_stream);
     }

@@ -34,7 +34,7 @@ internal sealed class LoopStream(Socket socket, Action disposed) : Stream
         set => throw new NotSupportedException();
     }
 
-    /// <returns>Whether there was input for this thread.</returns>
+    /// <returns>Whether input was handled inline, on this thread.</returns>
     public bool Notify(uint flags, bool mayRunInline)
     {
         if ((flags & Epoll.Ended) != 0)
@@ -59,7 +59,7 @@ internal sealed class LoopStream(Socket socket, Action disposed) : Stream
         }
 
         _ = SocketThreads.Backlog.StartNew(
-            static readable => ((AsyncSignal)readable!).Set(continuesInline: true), _readable); // passed just here
+            static readable => ((AsyncSignal)readable!).Set(continuesInline: true), _readable); // state is _readable
         return false;
     }
 
@@ -72,8 +72,8 @@ internal sealed class LoopStream(Socket socket, Action disposed) : Stream
     public ValueTask<int> PeekAsync(Memory<byte> buffer, CancellationToken token)
         => ReceiveAsync(buffer, SocketFlags.Peek, token);
 
-    /// <summary>If the client is gone, this drops the bytes and closes the stream, which the next read reports. Kestrel
-    /// would log an exception here as its own fault.</summary>
+    /// <summary>If the client has disconnected, this drops the bytes and closes the stream, which the next read
+    /// reports. Kestrel would log an exception from here as a server error.</summary>
     public override async ValueTask WriteAsync(
         ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
     {
@@ -145,7 +145,7 @@ internal sealed class LoopStream(Socket socket, Action disposed) : Stream
     }
 
     private static CancellationTokenRegistration WakeOnCancellation(AsyncSignal signal, CancellationToken token)
-        => token.UnsafeRegister(static signal => ((AsyncSignal)signal!).Set(), signal); // passed just here
+        => token.UnsafeRegister(static signal => ((AsyncSignal)signal!).Set(), signal); // the state is never null
 
     /// <param name="buffer">If it is empty, this only waits until there may be something to read.</param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
@@ -169,12 +169,12 @@ internal sealed class LoopStream(Socket socket, Action disposed) : Stream
             int? count = Receive(buffer.Span, flags);
             if (count == buffer.Length || _hasInputEnded)
             {
-                _readable.Set(); // no event announces what has already arrived
+                _readable.Set(); // epoll does not report data that has already arrived
             }
 
             if (count == buffer.Length && SocketThreads.IsCurrent)
             {
-                await Task.Yield(); // a client that keeps sending must not hold the loop
+                await Task.Yield(); // a client that keeps sending must not block the loop
             }
 
             if (count is { } received)

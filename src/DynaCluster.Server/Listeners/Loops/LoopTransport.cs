@@ -28,7 +28,7 @@ internal sealed class LoopTransport(ILogger log) : IConnectionListenerFactory
     {
         private long _accepted;
 
-        public EndPoint EndPoint { get; } = socket.LocalEndPoint!; // it is bound
+        public EndPoint EndPoint { get; } = socket.LocalEndPoint!; // the socket is bound
 
         /// <returns>Null when the listener has been closed.</returns>
         public async ValueTask<ConnectionContext?> AcceptAsync(CancellationToken cancellationToken = default)
@@ -48,7 +48,7 @@ internal sealed class LoopTransport(ILogger log) : IConnectionListenerFactory
                 }
                 catch (Exception e) when (e is SocketException or IOException)
                 {
-                    log.ClientDropped(source: null, e.Message); // it has left, or the system has no resources for it
+                    log.ClientDropped(source: null, e.Message); // the client left, or system resources ran out
                     client?.Dispose();
                 }
             }
