@@ -19,14 +19,14 @@ public sealed class ClusterPartitions(
     Func<RoutingTable> table, Func<ulong, IPartitionChannel?> link, IPartitionChannel? own)
     : IPartitionChannel
 {
-    /// <summary>Nodes that one attempt asks: the one that is thought to lead, and whom it names.</summary>
+    /// <summary>The nodes that one attempt tries: the presumed leader, then the targets of redirects.</summary>
     private const int HopsMax = 3;
 
     private readonly ConcurrentDictionary<uint, KnownLeader> _leaders = new();
     private readonly ConcurrentDictionary<uint, AnsweredIndex> _answered = new();
 
-    /// <summary>The node that this node's own replica of a group takes for its leader; 0: it has none, or has heard of
-    /// nobody since the last election began.</summary>
+    /// <summary>The leader's node according to this node's replica of a group; 0 if there is no local replica, or it
+    /// has heard from no leader since the last election began.</summary>
     public Func<uint, ulong> Heard { get; init; } = static _ => 0;
 
     /// <summary>Receives the splits that a group names when it rejects an older range epoch (hazard E6).</summary>
@@ -89,7 +89,7 @@ public sealed class ClusterPartitions(
         }
     }
 
-    /// <summary>The replicas one after the other, the nearest first; the last one's answer counts.</summary>
+    /// <summary>Tries the replicas in turn, nearest first. If all fail, returns the last one's response.</summary>
     private async ValueTask<IGroupAnswer> SendToNearestAsync(IReplicaRead request, CancellationToken token)
     {
         RoutingTable now = table();
@@ -115,7 +115,7 @@ public sealed class ClusterPartitions(
         return request.Refused(NotApplied());
     }
 
-    /// <summary>The node that answered for a group last, or was named; 0: none was asked yet.</summary>
+    /// <summary>The node that last responded for a group or was named as its leader; 0 if none was tried yet.</summary>
     public ulong LeaderOf(uint group) => _leaders.GetValueOrDefault(group).Node;
 
     /// <summary>The channel to one node, this one included; null if no such node is known.</summary>
@@ -133,7 +133,7 @@ public sealed class ClusterPartitions(
         return error.Splits.Count > 0;
     }
 
-    /// <summary>What was answered is shown by every later read through this node.</summary>
+    /// <summary>Records a write's applied index, so that every later read through this node reflects it.</summary>
     private void Note(uint group, IGroupAnswer answer)
     {
         long applied = answer switch
@@ -157,7 +157,7 @@ public sealed class ClusterPartitions(
             return known.Node;
         }
 
-        // An election began or ended since: what the own replica hears of it is newer than what is remembered.
+        // An election has begun or ended since the leader was cached, so the local replica's view is newer.
         ulong node = heard != 0 ? heard
             : known.Node != 0 && known.Node != known.Heard ? known.Node
             : After(group, known.Node, now);
@@ -171,7 +171,7 @@ public sealed class ClusterPartitions(
 
     private void Remember(uint group, ulong node) => _leaders[group] = new KnownLeader(node, Heard(group));
 
-    /// <summary>It does not lead and knows nobody who does, or cannot be reached: the next one is asked next.</summary>
+    /// <summary>Selects the next node, because this one is unreachable, or is not the leader and knows none.</summary>
     private void Forget(uint group, ulong node, RoutingTable now)
     {
         if (After(group, node, now) is var next and not 0)
@@ -180,7 +180,7 @@ public sealed class ClusterPartitions(
         }
     }
 
-    /// <summary>The replica's node behind this one, the nearest behind the last; 0: the group has none.</summary>
+    /// <summary>The group's next node after this one, wrapping around to the nearest; 0 if it has none.</summary>
     private static ulong After(uint group, ulong node, RoutingTable now)
     {
         ReadOnlySpan<ulong> nodes = now.NodesOf(group);

@@ -9,7 +9,7 @@ namespace DynaCluster.Routing;
 /// </summary>
 public interface IPartitionChannel
 {
-    /// <returns>The message that answers this kind of request.</returns>
+    /// <returns>A response of the type that belongs to the request.</returns>
     ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token);
 }
 

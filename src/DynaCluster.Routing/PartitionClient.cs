@@ -15,13 +15,13 @@ namespace DynaCluster.Routing;
 /// </summary>
 public sealed class PartitionClient
 {
-    /// <summary>The type of the error of a group that owns another range than the request was made for.</summary>
+    /// <summary>The error type from a group whose range differs from the one that the request was built for.</summary>
     public const string StaleRangeType = "StaleRange";
 
-    /// <summary>A group that has a newer schema of the table than the request refuses with this.</summary>
+    /// <summary>The error type from a group that has a newer schema of the table than the request.</summary>
     public const string StaleSchemaType = "StaleSchema";
 
-    /// <summary>The leader has no room for the request at the moment.</summary>
+    /// <summary>The error type from a leader that currently has no capacity for the request.</summary>
     public const string BusyType = "Busy";
 
     private readonly IPartitionChannel _channel;
@@ -30,8 +30,8 @@ public sealed class PartitionClient
     private readonly Polly.ResiliencePipeline _retries;
     private long _lastRequestId;
 
-    /// <param name="map">The newest map: asked anew for each attempt.</param>
-    /// <param name="random">Used under a lock of its own.</param>
+    /// <param name="map">Returns the newest map; called for each attempt.</param>
+    /// <param name="random">Used under a dedicated lock.</param>
     public PartitionClient(
         IPartitionChannel channel, Func<PartitionMap?> map, TimeProvider time, Random random,
         int retriesMax = Limits.RoutingRetriesMax)
@@ -39,7 +39,7 @@ public sealed class PartitionClient
         _channel = channel;
         _map = map;
         _time = time;
-        _lastRequestId = random.NextInt64(); // no other router counts from there
+        _lastRequestId = random.NextInt64(); // a random start avoids other routers' ids
         _retries = NotAppliedRetry.Create(time, random, () => IsIsolated(), retriesMax);
     }
 
@@ -87,7 +87,7 @@ public sealed class PartitionClient
         return ApiErrors.NotApplied;
     }
 
-    /// <summary>The newest version of a table's schema that this node knows; 0: it does not know the table.</summary>
+    /// <summary>The newest version of a table's schema that this node knows; 0 for an unknown table.</summary>
     public Func<uint, uint> SchemaVersion { get; init; } = static _ => 0;
 
     /// <summary>Whether this node has reached no group's quorum for a while. Requests then fail without retries.
@@ -97,27 +97,27 @@ public sealed class PartitionClient
     /// <summary>A table as this node's copy of the catalog has it, or null.</summary>
     public Func<string, TableDefinition?> FindTable { get; init; } = static _ => null;
 
-    /// <summary>Completes when this node's copy of the catalog is as new as a revision; called for each change, so that
-    /// whoever asks the same node next sees it.</summary>
+    /// <summary>Completes when this node's copy of the catalog has reached a revision. It is called for each change, so
+    /// that the next request to the same node sees the change.</summary>
     public Func<long, CancellationToken, Task> Follow { get; init; } = static (_, _) => Task.CompletedTask;
 
-    /// <summary>Brings this node's copy of the catalog up to everything that was decided before the call.</summary>
-    /// <returns>False: the catalog's leader did not answer.</returns>
+    /// <summary>Updates this node's copy of the catalog with every change committed before the call.</summary>
+    /// <returns>False if the catalog's leader did not respond.</returns>
     public async ValueTask<bool> RefreshCatalogAsync(CancellationToken token)
         => await FollowAsync(await _channel.SendAsync(Refresh(), token), token);
 
-    /// <summary>The same, asked again while the catalog has no leader.</summary>
+    /// <summary>Like RefreshCatalogAsync, but retries while the catalog has no leader.</summary>
     public async ValueTask<bool> ConfirmCatalogAsync(CancellationToken token)
         => await FollowAsync(await SendAgainAsync(new Route(Refresh(), null), token), token);
 
-    /// <summary>Asked again only while nothing was decided: a change of the catalog is not known to be harmless twice.
+    /// <summary>Changes the catalog. Retries only if the change was not applied, because it may not be idempotent.
     /// </summary>
-    /// <returns>The table, if it is one that was changed, as of the change.</returns>
+    /// <returns>The table as of the change, if a table was changed.</returns>
     public ValueTask<Outcome<TableDefinition>> ChangeCatalogAsync(CatalogRequest request, CancellationToken token)
         => ChangeAsync(request, null, token);
 
-    /// <summary>The same for a table that a client named. Where the answer was lost, the catalog says whether the
-    /// change was made.</summary>
+    /// <summary>Like ChangeCatalogAsync, for a table that a client named. If the response is lost, checks the catalog
+    /// to learn whether the change was applied.</summary>
     public ValueTask<Outcome<TableDefinition>> ChangeTableAsync(
         string table, CatalogRequest request, CancellationToken token)
     {
@@ -237,7 +237,7 @@ public sealed class PartitionClient
 
     private async ValueTask<IGroupAnswer> SendAgainAsync(Route route, CancellationToken token)
     {
-        // Attempts keep to the caller's context: without saying so they would go on elsewhere.
+        // Retries stay on the caller's synchronization context. By default, Polly would continue elsewhere.
         Polly.ResilienceContext attempts =
             Polly.ResilienceContextPool.Shared.Get(continueOnCapturedContext: true, token);
         try
@@ -265,8 +265,8 @@ public sealed class PartitionClient
         }
     }
 
-    /// <summary>The map is not that of the range which the group owns, or the schema is not the group's: the catalog's
-    /// copy is brought up to date before the next attempt, which is the one to fail if that cannot be done.</summary>
+    /// <summary>If the request's range or schema is stale, refreshes this node's copy of the catalog before the next
+    /// attempt. If the refresh fails, that attempt reports the error.</summary>
     private async ValueTask RenewAsync(RequestError? error, IGroupRequest request, CancellationToken token)
     {
         if (error?.Type == StaleRangeType && !IsOutdated(request) && !(error.Range?.Epoch < request.RangeEpoch))
@@ -306,7 +306,7 @@ public sealed class PartitionClient
         {
             if (target.RangeEpoch == 0)
             {
-                // Once: what is read was cut by the map of now, and another one may cut otherwise.
+                // Set only once: the read was divided by the current map, and a later map may divide it differently.
                 target.RangeEpoch = map?.EpochOf(target.Group) ?? 0;
             }
 

@@ -20,6 +20,6 @@ public sealed class RoutingTable
 
     public ulong Self { get; }
 
-    /// <summary>Empty: nobody is known to have the group.</summary>
+    /// <summary>Empty if no node is known to host the group.</summary>
     public ReadOnlySpan<ulong> NodesOf(uint group) => _groups.GetValueOrDefault(group);
 }

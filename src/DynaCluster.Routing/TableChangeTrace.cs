@@ -12,11 +12,11 @@ internal sealed class TableChangeTrace
     private readonly string _name;
     private readonly long _requestId;
 
-    /// <summary>The table that is to be deleted: it leaves no trace but that it is gone.</summary>
+    /// <summary>The table to be deleted. Its absence is the only trace that a deletion leaves.</summary>
     private readonly TableDefinition? _deleted;
 
-    /// <summary>Marks the request.</summary>
-    /// <param name="find">A table of the newest catalog that is known here.</param>
+    /// <summary>Tags the request with its id.</summary>
+    /// <param name="find">Finds a table in this node's newest copy of the catalog.</param>
     public TableChangeTrace(
         string table, CatalogRequest request, long requestId, Func<string, TableDefinition?> find)
     {
@@ -26,7 +26,7 @@ internal sealed class TableChangeTrace
         request.RequestId = requestId;
         if (request.CreateTable is { } made)
         {
-            made.Draft.ChangedBy = requestId; // a leader of format 1's first program keeps the draft and knows no ids
+            made.Draft.ChangedBy = requestId; // format 1's first version ignores request ids but stores the draft
         }
         else if (request.DeleteTable is not null)
         {
@@ -34,7 +34,7 @@ internal sealed class TableChangeTrace
         }
     }
 
-    /// <summary>The table as it was changed; null: it was not, or has been changed again since.</summary>
+    /// <summary>The table after the change; null if the change was not applied, or another has followed it.</summary>
     public TableDefinition? Find()
     {
         TableDefinition? now = _find(_name);

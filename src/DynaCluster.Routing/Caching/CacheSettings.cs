@@ -1,7 +1,7 @@
 namespace DynaCluster.Routing.Caching;
 
-/// <summary>What a <see cref="CachingChannel"/> needs.</summary>
-/// <param name="Bytes">For entries and marks together.</param>
+/// <summary>The settings of a <see cref="CachingChannel"/>.</summary>
+/// <param name="Bytes">The memory for entries and marks together.</param>
 /// <param name="Time">Its timestamps must advance while the machine is suspended.</param>
 /// <param name="Failed">Called if a watch ends with an exception.</param>
 public sealed record CacheSettings(long Bytes, TimeProvider Time, Action<Exception> Failed)

@@ -16,9 +16,9 @@ internal sealed class CachedRead(long index, long startedAt)
     public TaskCompletionSource<IGroupAnswer>? Waiters { get; set; }
 }
 
-/// <summary>What a read needs of an entry.</summary>
-/// <param name="Index">The lowest log index that it must show.</param>
-/// <param name="StartedAfter">The oldest timestamp at which it may have been read.</param>
+/// <summary>The freshness that a read requires of a cache entry.</summary>
+/// <param name="Index">The lowest log index that the entry must reflect.</param>
+/// <param name="StartedAfter">The entry's read must have started after this timestamp.</param>
 internal readonly record struct CacheNeed(long Index, long StartedAfter);
 
 /// <summary>
@@ -28,7 +28,7 @@ internal readonly record struct CacheNeed(long Index, long StartedAfter);
 /// </summary>
 internal sealed class CacheShard(long bytesMax)
 {
-    /// <summary>The objects of an entry, with its slots in the table and the queues.</summary>
+    /// <summary>The overhead of an entry: its objects, and its slots in the table and the queues.</summary>
     public const int EntryBytes = 448;
 
     private const int UsesMax = 3;
@@ -39,14 +39,14 @@ internal sealed class CacheShard(long bytesMax)
     private readonly Queue<Entry> _small = new();
     private readonly Queue<Entry> _main = new();
 
-    /// <summary>The hashes that were evicted from the small queue last.</summary>
+    /// <summary>The hashes that were most recently evicted from the small queue.</summary>
     private readonly Queue<ulong> _ghostsByAge = new();
     private readonly HashSet<ulong> _ghosts = [];
     private long _smallBytes;
 
     public long Bytes { get; private set; }
 
-    /// <summary>The sum of all entries that were ever stored.</summary>
+    /// <summary>The total size of all entries that were ever stored.</summary>
     public long StoredBytes { get; private set; }
 
     public long Hits { get; private set; }

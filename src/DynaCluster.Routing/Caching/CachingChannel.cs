@@ -44,7 +44,7 @@ IAsyncDisposable
     /// <summary>The memory of the entries.</summary>
     public long Bytes => _shards.Sum(static shard => shard.Bytes);
 
-    /// <summary>The sum of all entries that were evicted or replaced.</summary>
+    /// <summary>The total size of all entries that were evicted or replaced.</summary>
     public long DiscardedBytes => _shards.Sum(static shard => shard.StoredBytes - shard.Bytes);
 
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token) => request switch
@@ -151,7 +151,7 @@ IAsyncDisposable
     private async ValueTask<IGroupAnswer> JoinAsync(ulong hash, CachedRead read, CancellationToken token)
         => Share(await ShardOf(hash).WaitAsync(read).OnContext().WaitAsync(token), isHit: true);
 
-    /// <summary>It has its own deadline, because other reads may wait for it after its caller has left.</summary>
+    /// <summary>The fill has its own deadline, because other reads may wait for it after its caller cancels.</summary>
     private async ValueTask<IGroupAnswer> FillAsync(IReplicaRead request, ulong hash, CachedRead read)
     {
         IGroupAnswer? response = null;
@@ -176,7 +176,7 @@ IAsyncDisposable
         return Share(response, isHit: false);
     }
 
-    /// <summary>A rejected write counts too, because its caller has seen the item that made its condition fail.
+    /// <summary>A rejected write also invalidates, because its caller has seen the item that failed the condition.
     /// </summary>
     private async ValueTask<IGroupAnswer> WriteAsync(IGroupRequest request, CancellationToken token)
     {
@@ -210,7 +210,7 @@ IAsyncDisposable
                 long marks = settings.Bytes / MarksShare / sizeof(long) / Math.Max(1, settings.CountGroups());
                 watch = new(
                     group, new GroupMarks(1 << Math.Min(24, BitOperations.Log2((ulong)marks))), groups, settings);
-                using (ExecutionContext.SuppressFlow()) // the watch is no part of this request's trace
+                using (ExecutionContext.SuppressFlow()) // the watch is not part of this request's trace
                 {
                     watch.Start();
                 }

@@ -11,10 +11,10 @@ public delegate ValueTask<GatewayResponse> GatewayCall(uint region, GatewayReque
 /// <summary>Converts between the messages of a gateway and the types of its callers.</summary>
 public static class GatewayCalls
 {
-    /// <summary>For a node that has no way to other clusters.</summary>
+    /// <summary>For a node that has no connection to other clusters.</summary>
     public static GatewayCall None { get; } = static (_, _, _) => new(Failure(ApiErrors.OwnerUnreachable));
 
-    /// <summary>How a call names a mirror.</summary>
+    /// <summary>Builds the description that identifies a mirror in a call.</summary>
     public static GatewayTable Describe(TableDefinition mirror) => new()
     {
         GlobalId = mirror.Global.Id,

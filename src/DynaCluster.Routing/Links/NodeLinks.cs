@@ -22,7 +22,7 @@ public sealed class NodeLinks(Guid cluster, ulong own, TimeProvider time, ILogge
     /// <inheritdoc cref="PartitionLink.IsLost"/>
     public IEnumerable<ulong> Lost => _links.Where(static one => one.Value.Link.IsLost).Select(static one => one.Key);
 
-    /// <summary>Null: no such node is known.</summary>
+    /// <summary>Null if no such node is known.</summary>
     public IPartitionChannel? Find(ulong node)
         => _links.TryGetValue(node, out (string Address, PartitionLink Link) known) ? known.Link : null;
 
@@ -32,7 +32,7 @@ public sealed class NodeLinks(Guid cluster, ulong own, TimeProvider time, ILogge
             ? new RelayChannel((request, token) => known.Link.SendAsync(request, node, token))
             : null;
 
-    /// <summary>From now on these are the nodes: new ones are connected to, those that went or moved are given up.
+    /// <summary>Replaces the set of nodes: connects to new ones, and closes the links to removed or moved ones.
     /// </summary>
     /// <param name="addresses">host:port by node id, without this node.</param>
     public async Task SetAsync(IReadOnlyDictionary<ulong, string> addresses)

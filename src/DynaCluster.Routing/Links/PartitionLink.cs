@@ -41,10 +41,10 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
         _log = log;
     }
 
-    /// <summary>The connection has ended or could not be had, and no other stands yet.</summary>
+    /// <summary>Whether the connection has ended or could not be opened, and no new one is established yet.</summary>
     public bool IsLost => _isLost;
 
-    /// <summary>Connects, and connects again until disposal.</summary>
+    /// <summary>Connects, and keeps reconnecting until disposal.</summary>
     public void Start() => _running = RunAsync();
 
     public async ValueTask DisposeAsync()
@@ -78,7 +78,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
                 request.NoteUnanswered(); // also if it is still queued, because the writer may yet send it
             }
 
-            // An empty answer is that of an older program, which does not know the request.
+            // An empty response comes from an older version that does not know the request type.
             return answer?.Answer ?? request.Refused(
                 new RequestError { Fate = mayBeDone ? RequestFate.Unknown : RequestFate.NotApplied });
         }
@@ -91,7 +91,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
         }
     }
 
-    /// <summary>It was asked whether it lives, and has said nothing since. Under the lock.</summary>
+    /// <summary>Whether the node has sent nothing for too long since a ping. Requires the lock.</summary>
     private bool IsSilent => _pingedAt is { } at && _time.GetElapsedTime(at) > Limits.PartitionSilenceMax;
 
     /// <returns>False if there is no connection, or the node is unresponsive or stopping.</returns>
@@ -110,13 +110,13 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
             _pending.Add(call.Correlation, pending);
         }
 
-        // Completed meanwhile: the connection ended, and with it all that waited.
+        // If the queue was completed meanwhile, the connection has ended and all pending calls have been failed.
         queue.Writer.TryWrite(call);
         return true;
     }
 
-    /// <summary>Of the present connection, or the first one; null: it was lost, or could not be had, and no other
-    /// stands yet. Under the lock.</summary>
+    /// <summary>The send queue of the current or first connection; null if the connection was lost or could not be
+    /// opened, and no new one is established yet. Requires the lock.</summary>
     private Channel<PartitionCall>? Queue()
     {
         if (_queue is null && !_isLost && !_stopping.IsCancellationRequested)
@@ -130,7 +130,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     /// <summary>Never faults.</summary>
     private async Task RunAsync()
     {
-        await Task.Yield(); // connecting is none of the first caller's work
+        await Task.Yield(); // do not connect on the caller's thread
         Outage outage = new(_time);
         while (!_stopping.IsCancellationRequested)
         {
@@ -142,7 +142,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
                     outage.End();
                 });
             }
-            catch (Exception e) // whatever it was: the link tries again, and says so once
+            catch (Exception e) // after any failure the link retries, without logging each attempt
             {
                 if (outage.NoteFailure() && !_stopping.IsCancellationRequested)
                 {
@@ -164,7 +164,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
         }
     }
 
-    /// <summary>Ends with the connection, by whichever of its two directions ends first.</summary>
+    /// <summary>Runs one connection until either of its two directions ends.</summary>
     private async Task ExchangeAsync(Action connected)
     {
         await using PartitionConnection connection = await ConnectAsync();
@@ -191,7 +191,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
         await Task.WhenAll(sending, receiving, listening);
     }
 
-    /// <summary>Asks the node whether it lives while requests wait for it.</summary>
+    /// <summary>Pings the node while requests are waiting for it.</summary>
     private async Task ListenAsync(ChannelWriter<PartitionCall> queue, CancellationToken token)
     {
         using PeriodicTimer pulse = new(Limits.PartitionPulse, _time);
@@ -211,7 +211,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
         }
     }
 
-    /// <returns>What need not wait for a silent node.</returns>
+    /// <returns>The repeatable calls, which need not keep waiting, if the node is unresponsive.</returns>
     private PendingAnswer[] Listen(ChannelWriter<PartitionCall> queue)
     {
         lock (_gate)
@@ -280,7 +280,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
         return answer;
     }
 
-    /// <returns>False: nobody waits for it any more, and it need not be sent.</returns>
+    /// <returns>False if the caller no longer waits, so that the call need not be sent.</returns>
     private bool MarkSent(ulong correlation)
     {
         lock (_gate)

@@ -14,13 +14,13 @@ internal sealed class PendingAnswer
     {
     }
 
-    /// <summary>It changes nothing there, or the same when it is done twice.</summary>
+    /// <summary>Whether the request is read-only or idempotent.</summary>
     public required bool IsRepeatable { get; init; }
 
-    /// <summary>From here on the other node may act upon it.</summary>
+    /// <summary>Once this is set, the other node may act on the request.</summary>
     public bool IsSent { get; set; }
 
-    /// <summary>Adds the next part of a large answer. The last part completes the call.</summary>
+    /// <summary>Adds the next part of a large response. The last part completes the call.</summary>
     public void Add(AnswerFragment fragment)
     {
         _fragments ??= new ArrayBufferWriter<byte>();
@@ -31,6 +31,6 @@ internal sealed class PendingAnswer
         }
     }
 
-    /// <summary>No answer will come.</summary>
+    /// <summary>Completes the call without a response.</summary>
     public void Fail() => TrySetResult(null);
 }

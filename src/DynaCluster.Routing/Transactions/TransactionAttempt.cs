@@ -17,25 +17,25 @@ internal sealed class TransactionAttempt(
 {
     public long Since => since;
 
-    /// <summary>The group that decides.</summary>
+    /// <summary>The coordinator group.</summary>
     public uint Deciding => parts[0].Group;
 
-    /// <summary>Log index of the deciding group in its newest answer; 0: there was none.</summary>
+    /// <summary>The log index in the coordinator group's latest response; 0 if there was none.</summary>
     public long HeardOfDeciding { get; private set; }
 
-    /// <summary>The deciding group has given this attempt up, or it came too late.</summary>
+    /// <summary>The coordinator group has aborted this attempt, or the attempt arrived too late.</summary>
     public bool IsVoid { get; private set; }
 
     /// <summary>The coordinator confirmed the commit, but the response with the results was lost.</summary>
     public bool IsCommittedWithoutResults { get; private set; }
 
-    /// <summary>The deciding group was asked to commit.</summary>
+    /// <summary>The commit request was sent to the coordinator group.</summary>
     public bool MayBeDecided { get; private set; }
 
     private IEnumerable<TransactionPart> Others => parts.Skip(1);
 
-    /// <returns>Null: nothing was done, or what was done is found under the token; another attempt may be
-    /// made.</returns>
+    /// <returns>Null if the caller may retry: nothing was applied, or a retry finds the result under the token.
+    /// </returns>
     public async Task<Outcome<TransactResponse>?> RunAsync(CancellationToken token)
     {
         try
@@ -52,7 +52,7 @@ internal sealed class TransactionAttempt(
         }
         catch (OperationCanceledException) when (!MayBeDecided)
         {
-            _ = DropAsync(CancellationToken.None); // the caller has left: others need not wait
+            _ = DropAsync(CancellationToken.None); // the caller cancelled, so release the locks for others
             throw;
         }
     }
@@ -102,7 +102,7 @@ internal sealed class TransactionAttempt(
                 await DropAsync(token);
                 return null;
             case TransactVerdict.Repeated when answer.DecidedTry == id:
-                return await RepeatAsync(answer, token); // this very try, whose first answer was lost on the way
+                return await RepeatAsync(answer, token); // this attempt, whose first response was lost
             case TransactVerdict.Repeated or TransactVerdict.Mismatch:
                 await DropAsync(token);
                 return await RepeatAsync(answer, token);
@@ -114,15 +114,15 @@ internal sealed class TransactionAttempt(
         }
     }
 
-    /// <summary>The decision's answer was lost. Afterwards it has an outcome: the next attempt finds it under the
-    /// token, or is the first one that does anything.</summary>
+    /// <summary>Resolves the outcome after the decision's response was lost. The next attempt then either finds the
+    /// commit under the token, or is the first to have any effect.</summary>
     private async Task<Outcome<TransactResponse>?> FindOutAsync(
         Outcome<TransactResponse> lost, CancellationToken token)
     {
         Outcome<OutcomeResponse> outcome;
         do
         {
-            (uint group, ulong epoch) = partitions.Map!.OwnerOf(parts[0].Hashes[0]); // a map has cut the parts
+            (uint group, ulong epoch) = partitions.Map!.OwnerOf(parts[0].Hashes[0]); // the parts came from a map
             outcome = await partitions.AskAsync(
                 new OutcomeRequest { Group = group, RangeEpoch = epoch, TryId = id, Token = whole.Token }, token);
         }
@@ -130,7 +130,7 @@ internal sealed class TransactionAttempt(
 
         if (outcome.Error is not null)
         {
-            return lost; // the groups find out by themselves
+            return lost; // the groups resolve the outcome themselves
         }
 
         IsCommittedWithoutResults = outcome.Value.Committed;
@@ -140,8 +140,8 @@ internal sealed class TransactionAttempt(
         return null;
     }
 
-    /// <summary>Not all could prepare: says why, when the deciding group does not know the token. Else an earlier
-    /// attempt was done, which these preparations have met.</summary>
+    /// <summary>Reports why not all groups could prepare, if the coordinator group does not know the token. Otherwise
+    /// an earlier attempt has committed, and these prepares conflicted with it.</summary>
     private async Task<Outcome<TransactResponse>?> ExplainAsync(
         Outcome<TransactResponse>[] prepared, CancellationToken token)
     {
@@ -178,7 +178,7 @@ internal sealed class TransactionAttempt(
             : Join(answers, TransactVerdict.Refused);
     }
 
-    /// <summary>The token was used before: what was done then is brought to its end.</summary>
+    /// <summary>Handles a token that was used before, and completes the attempt that committed under it.</summary>
     private async Task<Outcome<TransactResponse>> RepeatAsync(TransactResponse answer, CancellationToken token)
     {
         if (answer.Verdict == TransactVerdict.Repeated && !answer.DecidedTry.IsEmpty)
@@ -196,12 +196,12 @@ internal sealed class TransactionAttempt(
         return answer;
     }
 
-    /// <summary>Until all others have done it: a read behind the answer shows the whole.</summary>
+    /// <summary>Waits until all other groups commit, so that a read after the response sees every write.</summary>
     private Task FinishAsync(ByteString tryId, ulong time, ulong decidedAt, CancellationToken token) => Task.WhenAll(
         Others.Select(part => SettleAsync(
             part, new SettleRequest { TryId = tryId, Committed = true, Time = time, DecidedAt = decidedAt }, token)));
 
-    /// <summary>What this does not reach, the groups find out by themselves.</summary>
+    /// <summary>Aborts the prepared parts. Groups that are not reached resolve the outcome themselves.</summary>
     private Task DropAsync(CancellationToken token)
         => Task.WhenAll(Others.Select(part => SettleAsync(part, new SettleRequest { TryId = id }, token)));
 
@@ -234,7 +234,7 @@ internal sealed class TransactionAttempt(
         Actions = { part.Places.Select(place => whole.Actions[place]) },
     };
 
-    /// <summary>The answers of all parts as one, in the order of the request.</summary>
+    /// <summary>Merges the responses of all parts, in the order of the request.</summary>
     private TransactResponse Join(TransactResponse[] answers, TransactVerdict verdict)
     {
         WriteResponse[] actions = new WriteResponse[whole.Actions.Count];

@@ -19,7 +19,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
 
     private const int TryIdBytes = 16;
 
-    /// <summary>A conflict is told when it was met so often: others are done within moments.</summary>
+    /// <summary>A conflict is reported only after this many occurrences, as transactions finish quickly.</summary>
     private const int ConflictsMax = 4;
 
     /// <summary>If the items of a read changed between these rounds, it asks their groups to delay writes.</summary>
@@ -66,7 +66,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
 
             if (Hear(one))
             {
-                continue; // it came too late, by what was known of the group that decides
+                continue; // the attempt was too late, because it used a stale index of the coordinator group
             }
 
             if (done is null && !mayBeDecided && partitions.Time.GetElapsedTime(began) > Patience)
@@ -90,7 +90,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
         }
     }
 
-    /// <summary>For a write of one item that a transaction held: it is done with it within moments.</summary>
+    /// <summary>Retries a write of an item that a transaction had locked. Such locks are short-lived.</summary>
     public async ValueTask<Outcome<WriteResponse>> WriteAgainAsync(
         Func<ValueTask<Outcome<WriteResponse>>> write, CancellationToken token)
     {
@@ -132,7 +132,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
         return ApiErrors.NotApplied;
     }
 
-    /// <summary>Items as they are at one moment, in order.</summary>
+    /// <summary>Reads a consistent snapshot of the items, and returns them in order.</summary>
     /// <param name="hashes">KeyCodec.Hash of each item's partition key.</param>
     public async ValueTask<Outcome<IReadOnlyList<GetResponse>>> ReadAsync(
         IReadOnlyList<GetRequest> items, IReadOnlyList<ulong> hashes, CancellationToken token)
@@ -167,7 +167,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
                 return error;
             }
 
-            // What did not change between two rounds was there at one moment between them; one group has one moment.
+            // Items that are unchanged between two rounds form a consistent snapshot. One group reads atomically.
             bool isOfOneMoment = parts.Length == 1 || Array.TrueForAll(answers, static one => !one.Value.Changed);
             bool isLocked = Array.Exists(answers, static one => one.Value.Locked.Count > 0);
             if (isOfOneMoment && !isLocked)
@@ -194,7 +194,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
         }
     }
 
-    /// <summary>Sends copies, because a link may still use a request that it has answered with an error.</summary>
+    /// <summary>Sends copies, because a link may still use a request for which it has returned an error.</summary>
     private Task<Outcome<TransactReadResponse>[]> AskAllAsync(
         TransactionPart[] parts, TransactReadRequest[] requests, CancellationToken token) => Task.WhenAll(
             parts.Select(async (part, i) => await part.AskAsync(
@@ -230,7 +230,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
         return all;
     }
 
-    /// <summary>Items of groups where something changed all the time, or that transactions hold.</summary>
+    /// <summary>Reports a conflict for items that are locked, or whose group kept changing.</summary>
     private static CancellationReason[] ReasonsOf(
         TransactionPart[] parts, Outcome<TransactReadResponse>[] answers, int count)
     {
@@ -249,13 +249,13 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
         return reasons;
     }
 
-    /// <summary>Nothing but conflicts speaks against it.</summary>
+    /// <summary>Whether the transaction was rejected only because of conflicts.</summary>
     private static bool IsConflict(Outcome<TransactResponse> outcome)
         => outcome.Error is null && outcome.Value.Verdict == TransactVerdict.Refused
             && outcome.Value.Actions.All(static action => action.Error is null || action.Error.Type == ConflictType);
 
-    /// <summary>After it, what was in the way may be gone; of two who are in each other's way one comes
-    /// first.</summary>
+    /// <summary>Lets a conflicting transaction finish. With the jitter, one of two that block each other goes first.
+    /// </summary>
     private Task PauseAsync(CancellationToken token)
     {
         double share;
@@ -280,7 +280,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
             partitions, request, parts, UnsafeByteOperations.UnsafeWrap(id), _heard.GetValueOrDefault(parts[0].Group));
     }
 
-    /// <returns>True: the try was void because the deciding group's log has gone on.</returns>
+    /// <returns>True if the attempt was void because the coordinator group's log had advanced.</returns>
     private bool Hear(TransactionAttempt one)
     {
         if (one.HeardOfDeciding <= one.Since)

@@ -5,14 +5,14 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Routing.Transactions;
 
 /// <summary>The part of a transaction that belongs to one group.</summary>
-/// <param name="Epoch">Of the group's range in the map that cut the transaction.</param>
+/// <param name="Epoch">The epoch of the group's range in the map that divided the transaction.</param>
 /// <param name="Hashes">The partition key hashes of its actions.</param>
 /// <param name="Places">The indexes of its actions in the whole request, ascending.</param>
 internal sealed record TransactionPart(uint Group, ulong Epoch, ulong[] Hashes, int[] Places)
 {
-    /// <summary>The parts are in ring order, and the first one decides. So of two transactions that want the same
-    /// items, one gets them; and a retry after a split is decided by a group that has inherited its token.</summary>
-    /// <param name="hashes">Of the partition keys of all actions.</param>
+    /// <summary>Divides a transaction into parts in ring order. The first is the coordinator, so of two transactions on
+    /// the same items one gets them, and a retry after a split reaches a group that has inherited its token.</summary>
+    /// <param name="hashes">The partition key hashes of all actions.</param>
     public static TransactionPart[] Cut(PartitionMap map, IReadOnlyList<ulong> hashes)
         => [.. Enumerable.Range(0, hashes.Count).GroupBy(place => map.OwnerOf(hashes[place]))
             .Select(part => new TransactionPart(
@@ -29,7 +29,7 @@ internal sealed record TransactionPart(uint Group, ulong Epoch, ulong[] Hashes, 
         return partitions.AskAsync(request, token);
     }
 
-    /// <summary>DynamoDB bytes of the items, as a repetition is charged.</summary>
+    /// <summary>The items' sizes in DynamoDB bytes, by which a repeated request is charged.</summary>
     public static IEnumerable<uint> BytesOf(IEnumerable<WriteResponse> actions)
         => actions.Select(static action => Math.Max(action.SizeBefore, action.SizeAfter));
 
