@@ -5,8 +5,8 @@ public sealed partial class CatalogResponse : IGroupAnswer
     private const string Unavailable = "ServiceUnavailable";
     private const string Failure = "InternalServerError";
 
-    /// <summary>In the members that stand for it in catalog.proto: older programs know nothing else, and take an empty
-    /// error_type for success and an empty message for none.</summary>
+    /// <summary>Stored in the separate error fields of catalog.proto. Older versions know only those, and treat an
+    /// empty error_type as success and an empty message as absent.</summary>
     RequestError? IGroupAnswer.Error
     {
         get => ErrorType.Length == 0 ? null : new RequestError
@@ -36,7 +36,7 @@ public sealed partial class CatalogResponse : IGroupAnswer
         }
     }
 
-    /// <summary>Nothing was changed, or it is not known.</summary>
+    /// <summary>Creates an error response: either nothing was changed, or the outcome is unknown.</summary>
     public static CatalogResponse Failed(RequestError error)
     {
         CatalogResponse response = new();

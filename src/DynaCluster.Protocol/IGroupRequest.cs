@@ -8,16 +8,16 @@ namespace DynaCluster.Protocol;
 /// </summary>
 public interface IGroupRequest : IMessage
 {
-    /// <summary>Its place in the exchange between nodes; the answer has the same.</summary>
+    /// <summary>The request's case in the envelope between nodes. The response uses the same case.</summary>
     PartitionCall.CallOneofCase Call { get; }
 
-    /// <summary>In metrics.</summary>
+    /// <summary>The request's name in metrics.</summary>
     string Name { get; }
 
-    /// <summary>What it was made for, where it has to do with a range of keys.</summary>
+    /// <summary>The target that the request was built for, if it concerns a key range.</summary>
     Target? Target => null;
 
-    /// <summary>The same of what it has to do with further tables.</summary>
+    /// <summary>The request's further targets, if it concerns several tables.</summary>
     IEnumerable<Target> OtherTargets => [];
 
     uint Group { get; }
@@ -26,10 +26,10 @@ public interface IGroupRequest : IMessage
     /// of one map respond under their epochs, the responses cover the ring.</summary>
     ulong RangeEpoch => Target?.RangeEpoch ?? 0;
 
-    /// <summary>Changes nothing.</summary>
+    /// <summary>Whether the request changes nothing.</summary>
     bool IsRead => false;
 
-    /// <summary>Does nothing more when it is done twice: it may be asked again whatever became of it.</summary>
+    /// <summary>Whether the request is idempotent, so that it can be retried whatever its outcome.</summary>
     bool IsRepeatable => IsRead;
 
     /// <summary>Called when the request was sent and got no response. A repeatable request is then retried as if it
@@ -41,13 +41,13 @@ public interface IGroupRequest : IMessage
     /// <summary>A client's read or write, which an overloaded node may throttle. Nothing else waits for it.</summary>
     bool IsSheddable => false;
 
-    /// <summary>Stores something: refused while a disk of the group is nearly full.</summary>
+    /// <summary>Whether the request adds data, and so is rejected while a disk of the group is nearly full.</summary>
     bool NeedsRoom => false;
 
-    /// <summary>Bytes of values that count in the memory for requests; 0: it is always small.</summary>
+    /// <summary>The value bytes charged to the request memory budget; 0 if the message is always small.</summary>
     int ValueBytes => 0;
 
-    /// <summary>The answer that says why there is none.</summary>
+    /// <summary>Creates a response that carries only the error.</summary>
     IGroupAnswer Refused(RequestError error);
 }
 
@@ -66,14 +66,14 @@ public interface IReplicaRead : IGroupRequest
 
     bool Consistent => false;
 
-    /// <summary>What a replica must have applied to answer.</summary>
+    /// <summary>The log index that a replica must have applied before it responds.</summary>
     long LeastIndex { get; set; }
 }
 
 /// <summary>A response from a partition group.</summary>
 public interface IGroupAnswer : IMessage
 {
-    /// <summary>Null: it was done. Whoever changes the error sets it again.</summary>
+    /// <summary>Null on success. After modifying the error, assign it to this property again.</summary>
     RequestError? Error { get; set; }
 
     /// <inheritdoc cref="IGroupRequest.ValueBytes"/>

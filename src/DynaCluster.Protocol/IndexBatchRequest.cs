@@ -7,7 +7,7 @@ public sealed partial class IndexBatchRequest : IGroupRequest<IndexBatchResponse
 
     string IGroupRequest.Name => "index";
 
-    /// <summary>A batch is taken once, however often it is sent.</summary>
+    /// <summary>A batch is applied once, however often it is sent.</summary>
     bool IGroupRequest.IsRepeatable => true;
 
     int IGroupRequest.ValueBytes => CalculateSize();

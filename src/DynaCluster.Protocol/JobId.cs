@@ -11,7 +11,7 @@ public sealed partial class JobId
     /// <summary>The last part of the job's ARN, which also names its directory.</summary>
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{CreatedAtMs:D14}-{Number:x8}");
 
-    /// <summary>Creates an id whose number is not 0, which system backups have.</summary>
+    /// <summary>Creates an id with a nonzero number. System backups have the number 0.</summary>
     public static JobId Create(JobKind kind, DateTimeOffset now, Random random) => new()
     {
         Kind = kind,

@@ -3,13 +3,13 @@ namespace DynaCluster.Protocol;
 /// <summary>A node's description of itself, including the feature level that it supports.</summary>
 public sealed partial class NodeDefinition
 {
-    /// <summary>Level of programs that can take part in transactions of several groups.</summary>
+    /// <summary>The level of versions that can take part in transactions across groups.</summary>
     public const uint TransactionsLevel = 2;
 
-    /// <summary>Level of programs that check credentials when the catalog asks for it.</summary>
+    /// <summary>The level of versions that check credentials when the catalog requires it.</summary>
     public const uint CredentialsLevel = 3;
 
-    /// <summary>Level of programs that know tables which are being loaded.</summary>
+    /// <summary>The level of versions that support bulk imports into tables.</summary>
     public const uint LoadsLevel = 4;
 
     /// <summary>The level of versions that record changes for backups and point-in-time recovery.</summary>
@@ -43,7 +43,7 @@ public sealed partial class NodeDefinition
     /// <summary>The level of versions that place five replicas, and check a node's change of its zone.</summary>
     public const uint ReplicasLevel = 14;
 
-    /// <summary>The level of versions that keep and compare the histories of data directories.</summary>
+    /// <summary>The level of versions that keep and compare the run records of data directories.</summary>
     public const uint HistoryLevel = 15;
 
     /// <summary>The level of versions that run bulk puts, filter exports and disassociate replicas.</summary>
@@ -82,6 +82,6 @@ public sealed partial class NodeDefinition
     public bool DeclinesLeadership(DateTimeOffset now)
         => Evacuation != Evacuation.None || Standing?.LeadsFromMs > now.ToUnixTimeMilliseconds();
 
-    /// <summary>Whether the cluster can do something because of this node: also one that is away comes back.</summary>
+    /// <summary>Whether this node lets the cluster use a level. An unreachable node counts, as it may return.</summary>
     public bool Reaches(uint level) => State == NodeState.Removed || Level >= level;
 }

@@ -6,10 +6,10 @@ namespace DynaCluster.Protocol;
 /// </summary>
 public sealed partial class PartitionAnswer
 {
-    /// <summary>Null: of a ping, or to something that the other node does not know.</summary>
+    /// <summary>Null in response to a ping, or to a request type that the other node does not know.</summary>
     public IGroupAnswer? Answer => answer_ as IGroupAnswer;
 
-    /// <summary>Takes the place that the request has in its message.</summary>
+    /// <summary>Stores the response under the same oneof case as its request.</summary>
     public void Set(IGroupRequest request, IGroupAnswer answer)
         => (answer_, answerCase_) = (answer, (AnswerOneofCase)request.Call);
 }

@@ -5,7 +5,7 @@ namespace DynaCluster.Protocol;
 /// </summary>
 public sealed partial class PartitionCall
 {
-    /// <summary>Null: a ping, or something of a newer program.</summary>
+    /// <summary>Null for a ping, or for a request type from a newer version.</summary>
     public IGroupRequest? Request => call_ as IGroupRequest;
 
     public static PartitionCall Of(IGroupRequest request) => new() { call_ = request, callCase_ = request.Call };

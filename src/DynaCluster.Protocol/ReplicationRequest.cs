@@ -9,7 +9,7 @@ public sealed partial class ReplicationRequest : IGroupRequest<ReplicationRespon
 
     ulong IGroupRequest.RangeEpoch => Batch?.Target?.RangeEpoch ?? RangeEpoch;
 
-    /// <summary>Of two versions of an item the later one wins, however often they come.</summary>
+    /// <summary>Last-writer-wins gives the same result however often a version is delivered.</summary>
     bool IGroupRequest.IsRepeatable => true;
 
     bool IGroupRequest.NeedsRoom => Batch?.Changes.Any(static change => !change.Item.IsEmpty) == true;

@@ -1,13 +1,13 @@
 namespace DynaCluster.Protocol;
 
-/// <summary>The shards of a stream in one group.</summary>
+/// <summary>Lists the shards of a stream in one group.</summary>
 public sealed partial class ShardsRequest : IGroupRequest<ShardsResponse>
 {
     PartitionCall.CallOneofCase IGroupRequest.Call => PartitionCall.CallOneofCase.Shards;
 
     string IGroupRequest.Name => "shards";
 
-    /// <summary>By the leader: who asks next for a shard that was told finds it.</summary>
+    /// <summary>The leader serves this read, so that a later request finds every shard that was listed.</summary>
     bool IGroupRequest.IsRead => true;
 }
 

@@ -1,6 +1,6 @@
 namespace DynaCluster.Protocol;
 
-/// <summary>Splits a group. A repetition meets the next range epoch, and so has no effect.</summary>
+/// <summary>Splits a group. A repeated request finds a newer range epoch, and so has no effect.</summary>
 public sealed partial class SplitRequest : IGroupRequest<SplitResponse>
 {
     PartitionCall.CallOneofCase IGroupRequest.Call => PartitionCall.CallOneofCase.Split;

@@ -15,7 +15,7 @@ public sealed partial class TransactReadRequest : IGroupRequest<TransactReadResp
 
     bool IGroupRequest.IsRead => true;
 
-    /// <summary>Only the first round: later ones may hold items.</summary>
+    /// <summary>Only the first round can be shed, because later rounds may delay writes to the items.</summary>
     bool IGroupRequest.IsSheddable => Seen == 0 && Hold == 0;
 }
 

@@ -15,7 +15,7 @@ public sealed partial class TransactRequest : IGroupRequest<TransactResponse>
 
     uint IGroupRequest.Group => Target.Group;
 
-    /// <summary>A preparation that comes twice would meet its own locks.</summary>
+    /// <summary>A repeated prepare would conflict with its own locks.</summary>
     bool IGroupRequest.IsRepeatable => Step != TransactStep.Prepare;
 
     /// <summary>An attempt to send this request may have been applied without a response. Not serialized.</summary>
@@ -23,7 +23,7 @@ public sealed partial class TransactRequest : IGroupRequest<TransactResponse>
 
     void IGroupRequest.NoteUnanswered() => WasUnanswered = true;
 
-    /// <summary>Other groups hold locks for the decision of a two-phase commit.</summary>
+    /// <summary>The decision of a two-phase commit is never shed, because other groups hold locks for it.</summary>
     bool IGroupRequest.IsSheddable => Step == TransactStep.Prepare || TryId.IsEmpty;
 
     bool IGroupRequest.NeedsRoom

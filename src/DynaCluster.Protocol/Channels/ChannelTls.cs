@@ -11,20 +11,20 @@ namespace DynaCluster.Protocol.Channels;
 /// </summary>
 public sealed record ChannelTls
 {
-    /// <summary>Who issues the certificates of the nodes there; null: the system's authorities, and the host's name
-    /// counts.</summary>
+    /// <summary>The CAs that issue the remote nodes' certificates. If null, the system's CAs are trusted and the host
+    /// name is verified.</summary>
     public Func<Authorities>? Trusted { get; init; }
 
-    /// <summary>Whose node the other end must be; null: any region's.</summary>
+    /// <summary>The region whose node the peer must be; null for any region.</summary>
     public string? Region { get; init; }
 
-    /// <summary>What this end shows; null: it is a client.</summary>
+    /// <summary>The certificates that this end presents; null for a client.</summary>
     public NodeCertificates? Own { get; init; }
 
-    /// <summary>Where the handshake fails, clear text is spoken.</summary>
+    /// <summary>Whether the channel falls back to plaintext if the handshake fails.</summary>
     public bool FallsBack { get; init; }
 
-    /// <summary>To another node of the same region; null without certificates.</summary>
+    /// <summary>The settings for a channel to another node of the same region; null without certificates.</summary>
     public static ChannelTls? BetweenNodes(NodeCertificates? own) => own is null ? null : new()
     {
         Trusted = () => own.Current.Authorities,
@@ -33,8 +33,8 @@ public sealed record ChannelTls
         FallsBack = own.AllowsClearText,
     };
 
-    /// <param name="connection">Is closed when it fails.</param>
-    /// <exception cref="AuthenticationException">No TLS was agreed on; the message says why.</exception>
+    /// <param name="connection">Closed if the handshake fails.</param>
+    /// <exception cref="AuthenticationException">The handshake failed; the message says why.</exception>
     internal async Task<Stream> ShakeHandsAsync(Stream connection, string host, CancellationToken token)
     {
         WithdrawableStream stream = new(connection, Own?.Withdrawn ?? CancellationToken.None);
@@ -44,7 +44,7 @@ public sealed record ChannelTls
             TargetHost = Trusted is null ? host : NodeUri.ServerName,
             ApplicationProtocols = [SslApplicationProtocol.Http2],
             EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-            AllowTlsResume = false, // all nodes have one name, and connections are long
+            AllowTlsResume = false, // all nodes share one server name, and connections are long-lived
             ClientCertificateContext = Own?.Current.Context,
             RemoteCertificateValidationCallback = (_, shown, _, errors)
                 => (fault = FindFault(shown as X509Certificate2, errors, host)) is null,

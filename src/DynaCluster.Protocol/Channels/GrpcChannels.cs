@@ -13,8 +13,8 @@ namespace DynaCluster.Protocol.Channels;
 /// </summary>
 public static class GrpcChannels
 {
-    /// <summary>Connects with the first call, not before.</summary>
-    /// <param name="address">host:port, an IPv6 address in brackets.</param>
+    /// <summary>Opens a channel that connects on its first call.</summary>
+    /// <param name="address">host:port, with an IPv6 address in brackets.</param>
     public static GrpcChannel Open(string address, ChannelSettings settings) => GrpcChannel.ForAddress(
         UriOf(address, settings.Tls),
         new GrpcChannelOptions
@@ -41,11 +41,11 @@ public static class GrpcChannels
     public static Uri UriOf(string address, ChannelTls? tls)
         => new((IsEncrypted(tls) ? "https://" : "http://") + address);
 
-    /// <summary>Whether secrets may travel by such a channel.</summary>
+    /// <summary>Whether secrets may be sent over a channel with this address and these settings.</summary>
     public static bool IsConfidential(string address, ChannelSettings settings)
         => IsEncrypted(settings.Tls) || Loopback.Is(address);
 
-    /// <summary>Why a call had no connection, if that was because of TLS.</summary>
+    /// <summary>The reason why a call could not connect, if TLS was the cause; otherwise null.</summary>
     public static string? FindTlsFault(Exception? cause)
         => (cause?.GetBaseException() as AuthenticationException)?.Message;
 
@@ -108,8 +108,8 @@ public static class GrpcChannels
         }
     }
 
-    /// <summary>What the transport does by itself, too; but where it is told how to connect, gRPC leaves that to it.
-    /// </summary>
+    /// <summary>Connects as the transport does by default. With a connect callback set, gRPC leaves connecting to the
+    /// transport.</summary>
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken token)
     {
         Socket socket = new(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };

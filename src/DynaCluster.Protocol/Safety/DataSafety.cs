@@ -25,7 +25,7 @@ public sealed record DataSafety(
     public bool ToleratesNodeFailure => FailedLink is null && IsWritable && Groups.All(static group
         => group.StandsLoss && (group.IsComplete || (group.Wanted == ZoneRule.Five && group.There >= ZoneRule.Three)));
 
-    /// <summary>Every group takes writes.</summary>
+    /// <summary>Every group accepts writes.</summary>
     public bool IsWritable => Groups.Count > 0 && Groups.All(static group => group.IsWritable);
 
     public static DataSafety Of(ClusterStatusResponse status)
@@ -46,16 +46,16 @@ public sealed record DataSafety(
         };
     }
 
-    /// <summary>One sentence, which fits a line of a terminal.</summary>
-    /// <param name="time">Says how late it is here.</param>
-    /// <param name="offset">Of the reader's clock from UTC; null: as here.</param>
+    /// <summary>Describes the state in one sentence that fits on a terminal line.</summary>
+    /// <param name="time">Supplies the current time and the local time zone.</param>
+    /// <param name="offset">The reader's offset from UTC; null for the local time zone.</param>
     public string Tell(TimeProvider time, TimeSpan? offset = null)
         => HasDoubts ? "A clone or a rollback was detected, and may need an operator."
             : Groups.Count == 0
             ? "The responding node has no information about its cluster yet."
             : string.Create(CultureInfo.InvariantCulture, $"{WhoAnswers(time, offset)}: {WhatStands()}.");
 
-    /// <summary>11:40, or with the day if that is not today.</summary>
+    /// <summary>Formats a time as 11:40, with the date if it is not today.</summary>
     public static string Clock(DateTimeOffset at, TimeProvider time, TimeSpan? offset = null)
     {
         DateTimeOffset Local(DateTimeOffset one) => one.ToOffset(offset ?? time.LocalTimeZone.GetUtcOffset(one));

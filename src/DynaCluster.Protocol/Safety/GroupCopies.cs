@@ -61,7 +61,7 @@ public sealed record GroupCopies(
         };
     }
 
-    /// <summary>Copies that every group is to have.</summary>
+    /// <summary>The target number of replicas for every group.</summary>
     public static int WantedIn(ClusterStatusResponse status) => status.Replicas == ZoneRule.Five ? ZoneRule.Five
         : IsStretch(status) ? ZoneRule.Three
         : status.Nodes.Where(static node => node.Definition is { State: NodeState.Active, Storage: true })

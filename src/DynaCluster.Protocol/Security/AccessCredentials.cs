@@ -24,18 +24,18 @@ public sealed record AccessCredentials(string KeyId, string Secret)
     public AccessCredentials WithSession(string? token)
         => KeyId.StartsWith(TemporaryPrefix, StringComparison.Ordinal) ? this with { SessionToken = token } : this;
 
-    /// <summary>A new one, with a secret of 240 bits.</summary>
+    /// <summary>Creates an access key with a 240-bit secret.</summary>
     public static AccessCredentials Create() => new(
         IdOf("DYNA", SystemRandom(IdCharacters)), Convert.ToBase64String(SystemRandom(SecretBytes)));
 
-    /// <summary>An id in the form of IAM's: a character for each byte.</summary>
+    /// <summary>Builds an id in IAM's format, with one character for each random byte.</summary>
     public static string IdOf(string prefix, byte[] chance)
         => prefix + string.Concat(chance.Select(static one => Base32[one % Base32.Length]));
 
-    /// <summary>Without the secret, so that no log gets it.</summary>
+    /// <summary>Omits the secret, so that it cannot be logged.</summary>
     public override string ToString() => KeyId;
 
-    /// <summary>On Linux .NET's generator loads OpenSSL, which a server that asks for nothing does not need.</summary>
+    /// <summary>On Linux, .NET's generator loads OpenSSL, which a server without authentication never needs.</summary>
     private static byte[] SystemRandom(int count)
     {
         if (!OperatingSystem.IsLinux())

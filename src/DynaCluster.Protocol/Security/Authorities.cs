@@ -11,8 +11,8 @@ public sealed class Authorities(IEnumerable<X509Certificate2> certificates)
 {
     public IReadOnlyList<X509Certificate2> Certificates { get; } = [.. certificates];
 
-    /// <param name="source">Its name in messages.</param>
-    /// <exception cref="CryptographicException">There is no certificate in it.</exception>
+    /// <param name="source">The name of the PEM text in error messages.</param>
+    /// <exception cref="CryptographicException">The text contains no certificate.</exception>
     public static Authorities FromPem(string pem, string source)
     {
         X509Certificate2Collection all = [];
@@ -40,7 +40,7 @@ public sealed class Authorities(IEnumerable<X509Certificate2> certificates)
         return policy;
     }
 
-    /// <summary>Whether one of them has issued it, and all of its chain is valid at the time.</summary>
+    /// <summary>Whether one of these CAs issued the certificate, and its whole chain is valid at that time.</summary>
     public bool Issued(X509Certificate2 certificate, DateTimeOffset now, params X509Certificate2[] intermediates)
     {
         using X509Chain chain = new() { ChainPolicy = CreatePolicy() };
@@ -49,7 +49,7 @@ public sealed class Authorities(IEnumerable<X509Certificate2> certificates)
         return chain.Build(certificate);
     }
 
-    /// <summary>Whether the chain reaches one of them, but no self-signed root.</summary>
+    /// <summary>Whether the chain reaches one of these CAs, but no self-signed root.</summary>
     public bool LacksRootOf(X509Certificate2 certificate, X509Certificate2[] intermediates)
     {
         using X509Chain chain = new() { ChainPolicy = CreatePolicy() };

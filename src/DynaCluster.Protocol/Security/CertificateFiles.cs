@@ -16,7 +16,7 @@ public sealed record CertificateFiles(string CertificatePem, string KeyPem, stri
     public const string AuthorityName = "ca.crt";
     public const string AuthorityKeyName = "ca.key";
 
-    /// <summary>Extended key usages (RFC 5280, 4.2.1.12): a node is both.</summary>
+    /// <summary>Extended key usages (RFC 5280, 4.2.1.12). A node certificate needs both.</summary>
     public const string ServerUsage = "1.3.6.1.5.5.7.3.1", ClientUsage = "1.3.6.1.5.5.7.3.2";
 
     private const string RsaKey = "1.2.840.113549.1.1.1", EllipticCurveKey = "1.2.840.10045.2.1";
@@ -27,8 +27,8 @@ public sealed record CertificateFiles(string CertificatePem, string KeyPem, stri
         File.ReadAllText(Path.Combine(folder, KeyName)),
         hasAuthority ? File.ReadAllText(Path.Combine(folder, AuthorityName)) : null);
 
-    /// <summary>The pair, if key, dates, chain and region fit.</summary>
-    /// <exception cref="CryptographicException">They do not; the message says what.</exception>
+    /// <summary>Validates the key, validity period, chain and region, and returns the pair.</summary>
+    /// <exception cref="CryptographicException">Validation failed; the message says why.</exception>
     public CertificatePair Check(string region, DateTimeOffset now)
     {
         IReadOnlyList<X509Certificate2> chain = Authorities.FromPem(CertificatePem, CertificateName).Certificates;
@@ -55,7 +55,7 @@ public sealed record CertificateFiles(string CertificatePem, string KeyPem, stri
             : throw new CryptographicException($"{CertificateName} {fault}");
     }
 
-    /// <summary>Without the key, so that no log gets it.</summary>
+    /// <summary>Omits the private key, so that it cannot be logged.</summary>
     public override string ToString() => CertificatePem;
 
     private static string ExplainChain(X509Certificate2 own, X509Certificate2[] intermediates, Authorities authorities)
@@ -72,7 +72,7 @@ public sealed record CertificateFiles(string CertificatePem, string KeyPem, stri
         try
         {
             X509Certificate2 own = X509Certificate2.CreateFromPem(CertificatePem, KeyPem);
-            return OperatingSystem.IsWindows() // its TLS takes no key that is in memory only
+            return OperatingSystem.IsWindows() // TLS on Windows does not accept an in-memory key
                 ? X509CertificateLoader.LoadPkcs12(own.Export(X509ContentType.Pkcs12), password: null)
                 : own;
         }

@@ -17,19 +17,19 @@ public sealed class CredentialsFile
 
     private CredentialsFile(Dictionary<string, string> values, string source) => (_values, _source) = (values, source);
 
-    /// <summary>Null: the profile has no such value.</summary>
+    /// <summary>Null if the profile has no such value.</summary>
     public string? this[string name] => Verbatim(name)?.Trim('"', '\'') is { Length: > 0 } value ? value : null;
 
     /// <summary>The file has no such profile, or the profile has no settings.</summary>
     public bool IsEmpty => _values.Count == 0;
 
-    /// <summary>Null: the profile has none.</summary>
+    /// <summary>Null if the profile has no access key.</summary>
     public AccessCredentials? Credentials
         => this[KeyIdName] is { } id && this[SecretName] is { } secret
             ? new AccessCredentials(id, secret).WithSession(this["aws_session_token"])
             : null;
 
-    /// <param name="profile">Null: the only one, else "default".</param>
+    /// <param name="profile">If null, the file's only profile, or else "default".</param>
     /// <exception cref="IOException">The file cannot be read.</exception>
     public static CredentialsFile Read(string path, string? profile = null)
     {
@@ -37,7 +37,7 @@ public sealed class CredentialsFile
         return Read(text, path, profile);
     }
 
-    /// <param name="source">Its name in messages.</param>
+    /// <param name="source">The file's name in error messages.</param>
     /// <param name="needsPrefix">Ignore [NAME] and accept only [profile NAME], as in the AWS CLI's config file.</param>
     public static CredentialsFile Read(TextReader text, string source, string? profile, bool needsPrefix = false)
     {
@@ -78,7 +78,7 @@ public sealed class CredentialsFile
             bare?.FindUniqueSettings() ?? prefixed?.FindUniqueSettings() ?? [], $"The profile [{profile}] of {source}");
     }
 
-    /// <summary>A file that AWS SDKs read.</summary>
+    /// <summary>Formats a credentials file that AWS SDKs can read.</summary>
     public static string Format(AccessCredentials credentials, string region)
         => $"[{DefaultProfile}]\n{KeyIdName} = {credentials.KeyId}\n{SecretName} = {credentials.Secret}\n"
             + $"region = {region}\n";
@@ -86,7 +86,7 @@ public sealed class CredentialsFile
     /// <summary>A value with its quotes, which a command line needs. Null if the profile has no such value.</summary>
     public string? Verbatim(string name) => _values.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
 
-    /// <exception cref="InvalidDataException">The profile has none.</exception>
+    /// <exception cref="InvalidDataException">The profile has no access key.</exception>
     public AccessCredentials RequireCredentials() => Credentials ?? throw new InvalidDataException(
         $"{_source} has no access key: it needs the lines {KeyIdName} = ID and {SecretName} = SECRET.");
 

@@ -13,11 +13,11 @@ public sealed class NodeCertificates(string region, CertificatePair first) : IDi
 
     public CertificatePair Current => _current;
 
-    /// <summary>The cluster is going over to TLS: other nodes may still speak clear text.</summary>
+    /// <summary>Whether the cluster is migrating to TLS, so that other nodes may still use plaintext.</summary>
     public bool AllowsClearText { get; init; }
 
-    /// <summary>Ends when an authority is believed no longer, and with it the connections that it may have let in.
-    /// To be taken before <see cref="Current"/>.</summary>
+    /// <summary>Cancelled when a CA is no longer trusted, which closes the connections that it may have authenticated.
+    /// Read this before <see cref="Current"/>.</summary>
     public CancellationToken Withdrawn => _withdrawn.Token;
 
     public void Replace(CertificatePair next)

@@ -9,7 +9,7 @@ namespace DynaCluster.Protocol.Security;
 /// </summary>
 public static class NodeUri
 {
-    /// <summary>Who names this server in a handshake is shown the node's certificate, never a public one.</summary>
+    /// <summary>A client that sends this name in its handshake gets the node certificate, never a public one.</summary>
     public const string ServerName = "node.dynacluster.invalid";
 
     private const string AlternativeNames = "2.5.29.17";
@@ -18,7 +18,7 @@ public static class NodeUri
 
     public static string Of(string region) => $"dynacluster://{region}/node";
 
-    /// <summary>What the certificate claims, whoever has issued it; null: it is no node's.</summary>
+    /// <summary>The region that the certificate claims, whatever its issuer; null if it is not a node's.</summary>
     public static string? RegionOf(X509Certificate2 certificate)
     {
         if (certificate.Extensions[AlternativeNames] is not { } extension)
@@ -44,7 +44,7 @@ public static class NodeUri
         }
         catch (AsnContentException)
         {
-            // Strangers show what they like.
+            // An untrusted peer can present a malformed certificate.
         }
 
         return null;

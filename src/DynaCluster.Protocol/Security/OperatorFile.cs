@@ -11,7 +11,7 @@ public sealed record OperatorFile(AccessCredentials Credentials, string Region, 
     public const string FileName = "operator";
 
     /// <exception cref="IOException">The file cannot be read.</exception>
-    /// <exception cref="InvalidDataException">It is something else.</exception>
+    /// <exception cref="InvalidDataException">The file is not a valid operator file.</exception>
     public static OperatorFile Read(string folder)
     {
         string path = Path.Combine(folder, FileName);

@@ -4,8 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace DynaCluster.Protocol.Security;
 
 /// <summary>The intermediate certificates that a TLS client sent with its own. Only the handshake sees them, but a
-/// region's authorities are known only when its request is read. They are not trusted; they only complete a chain.
-/// </summary>
+/// region's CAs are known only when its request is read. They are not trusted; they only complete a chain.</summary>
 public static class PresentedChains
 {
     private const int IntermediatesMax = 8;

@@ -28,8 +28,8 @@ public static class SigV4
 
     /// <summary>The Authorization header of a POST without a query.</summary>
     /// <param name="scope">region/service.</param>
-    /// <param name="path">Needs no escapes.</param>
-    /// <param name="headers">In lower case and ascending, x-amz-date among them.</param>
+    /// <param name="path">A path that needs no escaping.</param>
+    /// <param name="headers">Lowercase names in ascending order, including x-amz-date.</param>
     /// <param name="payload">SHA-256 of the body in hex, or <see cref="UnsignedPayload"/>.</param>
     public static string Authorize(
         AccessCredentials credentials, string scope, string path, (string Name, string Value)[] headers, string payload)
