@@ -3,7 +3,7 @@ namespace DynaCluster.Model;
 /// <summary>The bounds of throttling, auto scaling and usage records.</summary>
 public static partial class Limits
 {
-    /// <summary>A bucket holds at most so many seconds of its rate, and owes at most as many.</summary>
+    /// <summary>A token bucket's credit and debt are each limited to this many seconds of its rate.</summary>
     public const int BurstSeconds = 300;
 
     /// <summary>In strict mode, the read or write units per second of one table or GSI.</summary>
@@ -18,7 +18,7 @@ public static partial class Limits
     /// <summary>DynamoDB splits a partition of this size.</summary>
     public const long RangeBytesMax = 10L * 1024 * 1024 * 1024;
 
-    /// <summary>A Query or Scan continues on other threads after it has evaluated so many bytes.</summary>
+    /// <summary>A Query or Scan continues on other threads after it has evaluated this many bytes.</summary>
     public const int FirstPieceBytes = 64 * 1024;
 
     public const int ScalingPoliciesMax = 50;
@@ -33,6 +33,6 @@ public static partial class Limits
     /// <summary>Above this total size, the oldest usage records are deleted.</summary>
     public const long UsageBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>Nodes book their usage at the end of each window. Burst capacity covers as long a time.</summary>
+    /// <summary>Nodes record their usage at the end of each window. Burst capacity covers the same time.</summary>
     public const long UsageWindowMs = BurstSeconds * 1000;
 }

@@ -6,7 +6,7 @@ public static partial class Limits
     /// <summary>The memory for attribute lists on one node.</summary>
     public const int DaxListBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>How long a connection's signature counts. Clients renew it after at most 225 s.</summary>
+    /// <summary>How long a connection's signature is valid. Clients renew it after at most 225 s.</summary>
     public static readonly TimeSpan DaxSignatureDuration = TimeSpan.FromMinutes(5);
 
     /// <summary>How long a node reuses its list of DAX nodes.</summary>

@@ -3,8 +3,7 @@ namespace DynaCluster.Model;
 /// <summary>Bounds of access patterns and recent requests.</summary>
 public static partial class Limits
 {
-    /// <summary>The patterns that a node keeps. When it has so many, it forgets the quarter with the fewest requests.
-    /// </summary>
+    /// <summary>The patterns that a node keeps. At this limit, it drops the quarter with the fewest requests.</summary>
     public const int PatternsMax = 4096;
 
     /// <summary>The UTF-8 bytes of each expression of a pattern. Expressions that differ only after them count as one.

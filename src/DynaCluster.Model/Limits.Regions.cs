@@ -3,19 +3,19 @@ namespace DynaCluster.Model;
 /// <summary>Limits for multi-region deployments.</summary>
 public static partial class Limits
 {
-    /// <summary>Regions that one is introduced to.</summary>
+    /// <summary>The other regions that one region can be connected to.</summary>
     public const int RegionsMax = 16;
 
     public const int RegionNameLengthMax = 64;
     public const int RegionEndpointsMax = 32;
     public const int GlobalTableIdBytes = 16;
 
-    /// <summary>Messages between regions that are compressed have at least so many bytes.</summary>
+    /// <summary>Messages between regions are compressed from this size on.</summary>
     public const int RegionCompressedBytesMin = 16 * 1024;
 
-    /// <summary>How long a replica that others were copied from may not be deleted.</summary>
+    /// <summary>How long a replica is protected from deletion after it has seeded another region.</summary>
     public static readonly TimeSpan SeedHold = TimeSpan.FromHours(24);
 
-    /// <summary>Global tables without a replica here that are remembered; the oldest are forgotten first.</summary>
+    /// <summary>The remembered global tables that have no local replica. The oldest are dropped first.</summary>
     public const int AbsentTablesMax = 256;
 }

@@ -2,27 +2,27 @@ namespace DynaCluster.Model;
 
 public static partial class Limits
 {
-    /// <summary>Entries that a leader sends in one request, and requests of one voter that are on the way.</summary>
+    /// <summary>The entry bytes in one request of a leader, and the requests in flight to one voter.</summary>
     public const int EntriesRequestBytesMax = 256 * 1024;
     public const int EntriesRequestsInFlightMax = 4;
 
-    /// <summary>How long a leader leaves a voter alone that did not answer or could not take entries.</summary>
+    /// <summary>How long a leader waits to retry a voter that did not respond or could not accept entries.</summary>
     public const int EntriesRetryMilliseconds = 50;
 
-    /// <summary>A commit that no further entry tells the voters of is told by itself after this time.</summary>
+    /// <summary>If no further entry carries a commit to the voters, it is sent separately after this time.</summary>
     public const int CommitNoticeMilliseconds = 10;
 
-    /// <summary>Questions of read barriers that one voter owes one group an answer to.</summary>
+    /// <summary>A group's read barrier requests that may be outstanding at one voter.</summary>
     public const int ConfirmationsUnansweredMax = 64;
 
-    /// <summary>For so long after it confirmed a leader a voter votes for nobody. No longer than a leader rests between
-    /// two signs of life, so that elections do not come to wait for it.</summary>
+    /// <summary>After confirming a leader, a voter grants no votes for this long. It is no longer than the heartbeat
+    /// interval, so it does not delay elections.</summary>
     public static readonly TimeSpan VotePromiseDuration = TimeSpan.FromMilliseconds(150);
 
-    /// <summary>For so long after it asked, a leader reads without asking again: shorter by a tenth, because the clocks
-    /// of two nodes may differ in their rate.</summary>
+    /// <summary>A leader serves reads without a new confirmation for this long after it requested one. It is 10%
+    /// shorter than the vote promise, because the clock rates of two nodes may differ.</summary>
     public static readonly TimeSpan ReadLeaseDuration = 0.9 * VotePromiseDuration;
 
-    /// <summary>Readers that one round confirms and that go on one after the other.</summary>
+    /// <summary>Readers that one round confirms are resumed sequentially in batches of this size.</summary>
     public const int ConfirmationsToldTogether = 8;
 }

@@ -6,51 +6,51 @@ public static partial class Limits
     /// <summary>Bytes of a file that are sent and checked together.</summary>
     public const int SnapshotChunkBytes = 256 * 1024;
 
-    /// <summary>Snapshots that a node gives out at once.</summary>
+    /// <summary>Snapshots that a node serves concurrently.</summary>
     public const int SnapshotsMax = 4;
 
-    /// <summary>What a node sends of all snapshots together, unless it is told otherwise.</summary>
+    /// <summary>The default limit of the total rate at which a node sends snapshots.</summary>
     public const long SnapshotBytesPerSecond = 100L * 1024 * 1024;
 
-    /// <summary>Attempts in a row that bring not one byte.</summary>
+    /// <summary>Consecutive attempts that transfer no data.</summary>
     public const int SnapshotRetriesMax = 20;
 
-    /// <summary>Payloads of committed entries in one answer to a learner; one larger entry goes alone.</summary>
+    /// <summary>The committed entries' payload in one response to a learner. A larger entry is sent alone.</summary>
     public const int FetchLogBytesMax = 4 * 1024 * 1024;
 
-    /// <summary>Entries that a learner may miss when it becomes a voter.</summary>
+    /// <summary>The entries by which a learner may lag when it becomes a voter.</summary>
     public const int CatchUpLagMax = 1024;
 
-    /// <summary>Below so much of a wait, a throttled sender does not wait.</summary>
+    /// <summary>A throttled sender skips waits that are shorter than this.</summary>
     public static readonly TimeSpan SnapshotBurstDuration = TimeSpan.FromMilliseconds(5);
 
     public static readonly TimeSpan SnapshotRetryDelay = TimeSpan.FromMilliseconds(250);
 
-    /// <summary>A snapshot, or a hold on the log, that nobody has used for so long is given up.</summary>
+    /// <summary>A snapshot, or a pin on the log, that has been unused for this long is released.</summary>
     public static readonly TimeSpan SnapshotIdleDuration = TimeSpan.FromMinutes(2);
 
     public static readonly TimeSpan FetchLogDuration = TimeSpan.FromSeconds(5);
 
-    /// <summary>A learner that has not fetched for so long is not known to be caught up any more.</summary>
+    /// <summary>A learner that has not fetched for this long is no longer considered caught up.</summary>
     public static readonly TimeSpan LearnerSilenceMax = TimeSpan.FromSeconds(5);
 
-    /// <summary>Between two fetches of a learner that misses nothing.</summary>
+    /// <summary>The pause between fetches of a learner that has caught up.</summary>
     public static readonly TimeSpan LearnerPause = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Between two looks at whether a voter needs a snapshot.</summary>
+    /// <summary>The interval between checks of whether a voter needs a snapshot.</summary>
     public static readonly TimeSpan MaintenancePause = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Between two attempts to fetch from another node; doubled with each that fails, with jitter.</summary>
+    /// <summary>The delay between attempts to fetch from another node. It doubles on failure, with jitter.</summary>
     public static readonly TimeSpan FetchDelayFirst = TimeSpan.FromMilliseconds(100);
     public static readonly TimeSpan FetchDelayMax = TimeSpan.FromSeconds(10);
 
-    /// <summary>Between two looks at whether other replicas should vote.</summary>
+    /// <summary>The interval between checks of whether the set of voters should change.</summary>
     public static readonly TimeSpan VoterPause = TimeSpan.FromMilliseconds(200);
 
     /// <summary>An unwanted voter that has not applied the last change of voters for this long is removed before
     /// others are added. A voter that hears no leader for this long checks whether it was removed.</summary>
     public static readonly TimeSpan VoterSilenceMax = TimeSpan.FromSeconds(3);
 
-    /// <summary>A change of the voters that takes longer is looked at again.</summary>
+    /// <summary>A change of voters that takes longer times out and is evaluated again.</summary>
     public static readonly TimeSpan VoterChangeDuration = TimeSpan.FromSeconds(5);
 }

@@ -7,22 +7,22 @@ public static partial class Limits
     /// table has a longer retention.</summary>
     public static readonly TimeSpan StreamRetention = TimeSpan.FromHours(24);
 
-    /// <summary>An open shard is closed after so long, and its child begins.</summary>
+    /// <summary>After this time, an open shard is closed and its child shard begins.</summary>
     public static readonly TimeSpan ShardDuration = TimeSpan.FromHours(4);
 
     public static readonly TimeSpan ShardIteratorDuration = TimeSpan.FromMinutes(15);
 
-    /// <summary>A table that has logged this much in a group is trimmed without waiting for its hourly turn.</summary>
+    /// <summary>A table that has logged this much in a group is trimmed ahead of its hourly trim.</summary>
     public const long ChangeTrimBytes = 1024 * 1024;
 
-    /// <summary>Between two looks at which shards and records have passed.</summary>
+    /// <summary>The interval between checks for expired shards and records.</summary>
     public static readonly TimeSpan ChangeKeepingPause = TimeSpan.FromSeconds(15);
 
-    /// <summary>Of one GetRecords.</summary>
+    /// <summary>The limits of one GetRecords response.</summary>
     public const int StreamRecordsMax = 1000;
     public const int StreamBytesMax = 1024 * 1024;
 
-    /// <summary>Changes that one read of a stream passes over because they are not the stream's.</summary>
+    /// <summary>Changes that one read of a stream may skip because they do not belong to the stream.</summary>
     public const int StreamSkippedMax = 10_000;
 
     /// <summary>The largest Limit of DescribeStream, and DynamoDB's default.</summary>

@@ -8,13 +8,13 @@ public static partial class Limits
     /// <summary>Entries, and requests to one voter, that a leader has in flight between regions.</summary>
     public const int StretchedInFlightMax = 64;
 
-    /// <summary>The retries after which a gateway leaves a request to another one. They take about a second.</summary>
+    /// <summary>The retries, about a second in total, after which a gateway leaves a request to another.</summary>
     public const int GatewayRetriesMax = 8;
 
-    /// <summary>How long writes gather for an entry while the previous one travels between regions.</summary>
+    /// <summary>How long writes accumulate for an entry while the previous one travels between regions.</summary>
     public static readonly TimeSpan StretchedGatherDuration = TimeSpan.FromMilliseconds(5);
 
-    /// <summary>How long changes gather for a shipment to a mirror.</summary>
+    /// <summary>How long changes accumulate for a shipment to a mirror.</summary>
     public static readonly TimeSpan MirrorShipmentGather = TimeSpan.FromMilliseconds(10);
 
     /// <summary>How long a gateway works on a call, and how long its caller waits.</summary>
@@ -27,7 +27,7 @@ public static partial class Limits
     /// <summary>A handover begins only if every remaining member lags less.</summary>
     public static readonly TimeSpan HandoverLagMax = TimeSpan.FromSeconds(1);
 
-    /// <summary>An owner that has been sealed for this long opens again.</summary>
+    /// <summary>An owner that has been sealed for this long is unsealed.</summary>
     public static readonly TimeSpan SealDurationMax = TimeSpan.FromSeconds(10);
 
     /// <summary>How long a request waits for a handover to end.</summary>

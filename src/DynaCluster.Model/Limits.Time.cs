@@ -2,11 +2,11 @@ namespace DynaCluster.Model;
 
 public static partial class Limits
 {
-    /// <summary>Unless the operator says otherwise: a node whose clock is further off from the others' leads nothing,
-    /// and a stamp that lies further ahead of a node's clock does not move the clock of its group.</summary>
+    /// <summary>The default clock offset limit. A node whose clock differs more from the others' declines leadership,
+    /// and a timestamp that is further ahead of a node's clock does not advance its group's clock.</summary>
     public static readonly TimeSpan ClockOffsetMax = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>What the server's option takes.</summary>
+    /// <summary>The range that the server's option accepts.</summary>
     public static readonly TimeSpan ClockOffsetLeast = TimeSpan.FromMilliseconds(1);
     public static readonly TimeSpan ClockOffsetMost = TimeSpan.FromDays(1);
 
@@ -26,12 +26,12 @@ public static partial class Limits
     /// <summary>An earlier time comes from a clock that was never set, so no group's clock is set back to it.</summary>
     public static readonly DateTimeOffset ClockTimeMin = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    /// <summary>Between two looks at the clocks and disks of the other nodes.</summary>
+    /// <summary>The interval between checks of the other nodes' clocks and disks.</summary>
     public static readonly TimeSpan FitnessLookPause = TimeSpan.FromSeconds(1);
 
-    /// <summary>A node whose disk was nearly full leads again when it has had room for so long.</summary>
+    /// <summary>A node whose disk was nearly full may lead again once it has had free space for this long.</summary>
     public static readonly TimeSpan DiskRest = TimeSpan.FromSeconds(15);
 
-    /// <summary>A node that had room and is silent for longer counts as one that has none.</summary>
+    /// <summary>A node that had free disk space is considered full once it is unreachable for longer.</summary>
     public static readonly TimeSpan DiskSilenceMax = TimeSpan.FromMinutes(1);
 }

@@ -6,16 +6,16 @@ public static partial class Limits
     public const int ItemBytesMax = 400 * 1024;
     public const int NestingDepthMax = 32;
 
-    /// <summary>The same for a value of an expression: it may be compared only, and is checked again where it is
-    /// stored.</summary>
+    /// <summary>The nesting limit of an expression value, which may be used only in a comparison. It is checked again
+    /// if it is stored.</summary>
     public const int ExpressionDepthMax = 62;
 
-    /// <summary>Encoded bytes that an evaluation may write before it is known that they are no item: an encoding is far
-    /// less than so many times as long as DynamoDB's size.</summary>
+    /// <summary>The encoded bytes that an evaluation may write before the result is known to be too large for an item.
+    /// An encoding is always far shorter than this multiple of its DynamoDB size.</summary>
     public const int EvaluatedBytesMax = 16 * ItemBytesMax;
 
-    /// <summary>Bytes of a bound expression, its values in it as often as they are used; all values of a request are
-    /// 2 MB at most.</summary>
+    /// <summary>The size of a bound expression, which contains each value as often as it is used. All values of a
+    /// request total at most 2 MB.</summary>
     public const int PlanBytesMax = 8 * 1024 * 1024;
     public const int PartitionKeyBytesMax = 2048;
     public const int SortKeyBytesMax = 1024;
@@ -41,15 +41,15 @@ public static partial class Limits
     public const int BatchGetKeysMax = 100;
     public const int BatchGetBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>BatchGetItem's answer as it is sent: items of many tiny values are 14 times as long in JSON. What does
-    /// not fit goes back as unprocessed.</summary>
+    /// <summary>The size of a BatchGetItem response as sent: items with many tiny values are 14 times as long in JSON.
+    /// Keys whose items do not fit are returned as unprocessed.</summary>
     public const int BatchGetAnswerBytesMax = 24 * 1024 * 1024;
     public const int BatchWriteRequestsMax = 25;
     public const int RequestBodyBytesMax = 16 * 1024 * 1024;
     public const int LocalIndexesMax = 5;
     public const int GlobalIndexesMax = 20;
 
-    /// <summary>HASH attributes, and RANGE attributes, in the key of a global index.</summary>
+    /// <summary>HASH attributes, and RANGE attributes, in the key of a GSI.</summary>
     public const int IndexKeyAttributesMax = 4;
 
     /// <summary>Names in NonKeyAttributes over all indexes of a table.</summary>
@@ -59,16 +59,16 @@ public static partial class Limits
     public const int TableTagsMax = 50;
     public const long ItemCollectionBytesMax = 10L * 1024 * 1024 * 1024;
 
-    /// <summary>Open connections of one door, if the process may open so many times as many files. For each one more
-    /// the one that stands for longest is closed behind its request.</summary>
+    /// <summary>The open connections of one listener, at most the process's file limit divided by the factor below. For
+    /// each further connection, the oldest one is closed after its current request.</summary>
     public const int HttpConnectionsMax = 10_000;
     public const int FilesPerHttpConnection = 4;
 
-    /// <summary>Connections beyond that bound that have not closed yet; more are refused.</summary>
+    /// <summary>Connections beyond that limit that have not closed yet. Further connections are rejected.</summary>
     public const int HttpConnectionsClosingMax = 1_000;
     public const int HttpHeadersMax = 100;
 
-    /// <summary>What one connection may have sent before it was looked at.</summary>
+    /// <summary>The unprocessed bytes that are buffered for one connection.</summary>
     public const int HttpReceiveBytesMax = 128 * 1024;
     public const int HttpHeadersBytesMax = 32 * 1024;
     public static readonly TimeSpan HttpHeadersDuration = TimeSpan.FromSeconds(30);
@@ -95,43 +95,43 @@ public static partial class Limits
     public const int EntryOperationsMax = 512;
     public const int EntryBytesMax = 1024 * 1024;
 
-    /// <summary>So much is worth an entry of its own while another one is on its way; less waits for that. Measured
-    /// with 64 clients: 64 leaves processors idle, 12 makes more entries than it gains.</summary>
+    /// <summary>This much justifies a new entry while another is in flight; less waits for that entry. Measured with 64
+    /// clients: 64 leaves processors idle, and at 12 the extra entries cost more than they gain.</summary>
     public const int EntryGatheredOperations = 20;
     public const int EntryGatheredBytes = 128 * 1024;
 
-    /// <summary>So long writes are evaluated for one entry, and one more: conditions may cost much, and other tables
-    /// wait.</summary>
+    /// <summary>How long writes are evaluated for one entry, not counting the last write. Conditions can be expensive,
+    /// and other tables are waiting.</summary>
     public static readonly TimeSpan EntryEvaluationDuration = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Bytes of a condition times bytes of the item that a sequencer decides itself: half a millisecond or so.
-    /// What may take longer is decided beside it.</summary>
+    /// <summary>The largest product of condition bytes and item bytes that the sequencer evaluates itself: about half a
+    /// millisecond. More expensive conditions are evaluated outside the sequencer.</summary>
     public const long SequencedConditionWorkMax = 4 * 1024 * 1024;
 
     /// <summary>Operations of one table that wait for a group's sequencer; above it a write is throttled.</summary>
     public const int SequencerQueueOperationsMax = 4096;
     public const int SequencerQueueBytesMax = 16 * 1024 * 1024;
 
-    /// <summary>The same over all tables of one group.</summary>
+    /// <summary>The same limit for all tables of one group together.</summary>
     public const int SequencerQueuesBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>What a table's queue may take in one turn before the next table's.</summary>
+    /// <summary>The bytes that are taken from one table's queue before the next table's turn.</summary>
     public const int SequencerQuantumBytes = 64 * 1024;
 
-    /// <summary>Keys whose last change one sequencer remembers, to spare reading them again.</summary>
+    /// <summary>Keys whose last change one sequencer remembers, to avoid reading them again.</summary>
     public const int RecentChangesMax = 64 * 1024;
     public const long RecentChangesBytesMax = 8L * 1024 * 1024;
 
-    /// <summary>How long a write waits for its place in the log, and after that for its fate.</summary>
+    /// <summary>How long a write waits to be appended to the log, and then for its outcome.</summary>
     public const int WriteDeadlineMilliseconds = 10_000;
 
-    /// <summary>How long CreateTable and DeleteTable wait until every group has applied them: they are answered within
-    /// <see cref="StopDrainDuration"/> by a node that stops.</summary>
+    /// <summary>How long CreateTable and DeleteTable wait for every group to apply them. It is short enough for a
+    /// stopping node to respond within <see cref="StopDrainDuration"/>.</summary>
     public const int TableChangeWaitMilliseconds = 3_000;
 
     public const int DataGroupsMax = 128;
 
-    /// <summary>Actions of one transaction, and reads.</summary>
+    /// <summary>The actions of one write or read transaction.</summary>
     public const int TransactionActionsMax = 100;
 
     /// <summary>DynamoDB bytes of all items that a transaction writes, or reads.</summary>
@@ -141,30 +141,29 @@ public static partial class Limits
     /// frame between nodes.</summary>
     public const int TransactionEffectBytesMax = 8 * 1024 * 1024;
 
-    /// <summary>Parts of transactions of several groups that one group holds at a time, and their bytes.</summary>
+    /// <summary>The prepared parts of multi-group transactions in one group at a time, and their bytes.</summary>
     public const int PreparedTransactionsMax = 4096;
     public const long PreparedTransactionsBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>How long items are held for a transaction before its outcome is asked for.</summary>
+    /// <summary>How long items stay locked for a transaction before its outcome is requested.</summary>
     public static readonly TimeSpan TransactionPatience = TimeSpan.FromSeconds(2);
 
-    /// <summary>For how long a write that was turned away goes before transactions that only look at its
-    /// item.</summary>
+    /// <summary>How long a rejected write has priority over transactions that only check its item.</summary>
     public static readonly TimeSpan WantedItemWait = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Between two attempts at a transaction.</summary>
+    /// <summary>The pause between attempts at a transaction.</summary>
     public static readonly TimeSpan TransactionPause = TimeSpan.FromMilliseconds(15);
 
-    /// <summary>How often items are read until nothing has changed between two times.</summary>
+    /// <summary>The rounds in which a read transaction tries to get two consecutive unchanged reads.</summary>
     public const int TransactionReadRoundsMax = 8;
 
     /// <summary>The longest time that a write waits for a transaction that reads its item.</summary>
     public static readonly TimeSpan ReadHoldDuration = TimeSpan.FromMilliseconds(200);
 
-    /// <summary>Transactions that a leader remembers to have given up.</summary>
+    /// <summary>Aborted transaction attempts that a leader remembers.</summary>
     public const int VoidTriesMax = 4096;
 
-    /// <summary>How long a token keeps a transaction from being done again.</summary>
+    /// <summary>How long a token prevents a transaction from being applied again.</summary>
     public static readonly TimeSpan TransactionTokenLife = TimeSpan.FromMinutes(10);
 
     /// <summary>The tokens in one message of a table's handover. Each takes at most about 500 bytes.</summary>
