@@ -59,6 +59,14 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has found a clone or a rollback. Run dyna status there.'
           runbook: docs/runbooks/held-node.md
+      - alert: DynaClusterInvariantViolated
+        expr: 'dynacluster_invariant_violations_total > 0'
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: '{{ $labels.instance }} has stopped an unsafe step. Search its log for InvariantViolated.'
+          runbook: docs/runbooks/invariant-violated.md
       - alert: DynaClusterLinkFailed
         expr: 'dynacluster_links_failed > 0'
         for: 2m

@@ -649,3 +649,22 @@ tests:
             exp_annotations:
               summary: Table journal has no recovery point of the last 1h 0m 0s.
               runbook: docs/runbooks/archive.md
+
+  - name: a violated invariant fires the alert until the node restarts, also if it preceded the first scrape
+    interval: 1m
+    input_series:
+      - series: dynacluster_invariant_violations_total{job="dynacluster", instance="a"}
+        values: 1x20 0x10
+      - series: dynacluster_invariant_violations_total{job="dynacluster", instance="b"}
+        values: 0x30
+    alert_rule_test:
+      - alertname: DynaClusterInvariantViolated
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: { job: dynacluster, severity: critical, instance: a }
+            exp_annotations:
+              summary: a has stopped an unsafe step. Search its log for InvariantViolated.
+              runbook: docs/runbooks/invariant-violated.md
+      - alertname: DynaClusterInvariantViolated
+        eval_time: 25m
+        exp_alerts: []

@@ -31,6 +31,7 @@ using DynaCluster.Server.Listeners;
 using DynaCluster.Server.Logging;
 using DynaCluster.Server.Options;
 using DynaCluster.Server.Security;
+using DynaCluster.Telemetry;
 using DynaCluster.Telemetry.Audit;
 using DynaCluster.Telemetry.Metrics;
 
@@ -331,6 +332,7 @@ public sealed class ServerHost(ServerOptions options, ProcessLog processLog) : I
     {
         _meter.Observe(MetricList.Ready, () => WhyNotReady() is null ? 1 : 0);
         _meter.Observe(OperationMetricList.BuildInfo, static () => [Instruments.Of(1, ServerVersion.Text)]);
+        _meter.Observe(OperationMetricList.InvariantViolations, static () => StepInvariants.Violations);
         _meter.Observe(MetricList.HeapLimit, static () => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes);
         ReservedPort port = _components.AddDisposable(ReservedPort.Take(
             options.AdminBind, options.AdminPort, ServerOptions.AdminPortDefault, OptionTable.AdminPort.Name));

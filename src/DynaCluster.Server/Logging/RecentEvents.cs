@@ -24,9 +24,9 @@ public sealed partial class RecentEvents(TimeProvider time) : ILoggerProvider
     private static readonly FrozenSet<string> s_safeFields =
     [
         "Account", "Action", "Address", "Admin", "Cluster", "Data", "Directory", "Endpoint", "File", "Folder", "Free",
-        "Grpc", "Job", "Kind", "Location", "Mode", "Nodes", "Obstacle", "Operation", "Outcome", "Part", "Region",
-        "Reserve", "Setting", "Signal", "Status", "Successor", "Table", "Task", "Timeline", "Url", "Version", "Wanted",
-        "Witness",
+        "Grpc", "Invariant", "Job", "Kind", "Location", "Mode", "Nodes", "Obstacle", "Operation", "Outcome", "Part",
+        "Region", "Reserve", "Setting", "Signal", "Status", "Step", "Successor", "Table", "Task", "Timeline", "Url",
+        "Version", "Wanted", "Witness",
     ];
 
     /// <summary>The events whose reason is about connections, certificates or membership.</summary>

@@ -66,6 +66,14 @@ public static class AlertList
             Summary = "{{ $labels.instance }} has found a clone or a rollback. Run dyna status there.",
             IsCritical = true,
         },
+        new("InvariantViolated", "Since it started, a node has stopped a step that would have violated an invariant.",
+            "runbooks/invariant-violated.md")
+        {
+            Condition = $"{InvariantViolations} > 0",
+            Minutes = 1,
+            Summary = "{{ $labels.instance }} has stopped an unsafe step. Search its log for InvariantViolated.",
+            IsCritical = true,
+        },
         new("LinkFailed", "Two storage nodes cannot reach each other, but others reach both.",
             "runbooks/node-not-ready.md")
         {

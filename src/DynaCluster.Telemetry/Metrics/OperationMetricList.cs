@@ -2,15 +2,15 @@ using static DynaCluster.Telemetry.Metrics.MetricKind;
 
 namespace DynaCluster.Telemetry.Metrics;
 
-/// <summary>The part of <see cref="MetricList"/> that describes versions, recovery points, rewinds and web identities.
-/// </summary>
+/// <summary>The part of <see cref="MetricList"/> that describes versions, invariants, recovery points, rewinds and web
+/// identities.</summary>
 public static class OperationMetricList
 {
     public static IReadOnlyList<MetricDefinition> All
         =>
         [
             BuildInfo, RecoveryPointAge, RecoveryPointLimit, RewoundItems, TokenExchanges, KeyFetches, Patterns,
-            EvictedPatterns,
+            EvictedPatterns, InvariantViolations,
         ];
 
     public static MetricDefinition BuildInfo { get; } = new(
@@ -46,4 +46,11 @@ public static class OperationMetricList
     public static MetricDefinition EvictedPatterns { get; } = new(
         Counter, "dynacluster.patterns.evicted", "{pattern}",
         "Rare access patterns that this node has forgotten, because it had too many.");
+
+    public static MetricDefinition InvariantViolations { get; } = new(
+        Counter, "dynacluster.invariant.violations", "{attempt}",
+        "Attempts to destroy or hand over data that were stopped, because they would have violated an invariant.")
+    {
+        IsObserved = true,
+    };
 }

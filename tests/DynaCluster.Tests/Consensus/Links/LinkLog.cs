@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using DynaCluster.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Tests.Consensus.Links;
@@ -8,6 +9,8 @@ public sealed class LinkLog(ulong node) : ILogger, ILoggerFactory
 {
     /// <summary>The events, and whether each came with an exception.</summary>
     public ConcurrentQueue<(string? Event, bool HasFault)> Events { get; } = new();
+
+    public int Violations => Events.Count(static one => one.Event == StepInvariants.EventName);
 
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull
