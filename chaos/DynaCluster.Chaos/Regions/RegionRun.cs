@@ -60,7 +60,12 @@ internal sealed class RegionRun(ChaosOptions options)
             await Task.WhenAll(
                 options.HasPitr ? regions.Select(r => RestoreWorkload.EnableAsync(r.Clients, token)) : []);
             Console.WriteLine($"the table is ready in {options.Regions} regions after {_clock.Now:0.0} s");
-            return await RunAsync(regions, nemeses, schedule, token) with { Skipped = skipped };
+            Findings findings = await RunAsync(regions, nemeses, schedule, token);
+            return findings with
+            {
+                Skipped = skipped,
+                Violations = [.. findings.Violations, .. LogCheck.FindViolations(folder)],
+            };
         }
         finally
         {

@@ -100,6 +100,7 @@ internal sealed class StrongRun(ChaosOptions options)
             violations.AddRange((await workload.FinishAsync(token)).Select(wrong => $"{workload.Name}: {wrong}"));
         }
 
+        violations.AddRange(LogCheck.FindViolations(stretch.Site.Folder));
         CheckReport check = LinearizabilityChecker.Check(_recorder.Operations);
         violations.AddRange(check.Findings.Select(static finding => finding.ToString()));
         return new Findings(options, check, violations, tally.Samples, loop.Spans, gaps)

@@ -60,7 +60,7 @@ internal sealed class ChaosRun(ChaosOptions options)
 
         (IReadOnlyList<string> digests, IReadOnlyList<string> differing) =
             await DigestCheck.RunAsync(watch, cluster.Count, token);
-        violations.AddRange(differing);
+        violations.AddRange([.. differing, .. LogCheck.FindViolations(folder)]);
         IReadOnlyList<Operation> history = field.Recorder.Operations;
         CheckReport check = LinearizabilityChecker.Check(history);
         violations.AddRange(check.Findings.Select(static finding => finding.ToString()));

@@ -1,17 +1,21 @@
 using DynaCluster.Simulation.Checkers;
+using DynaCluster.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Simulation.Nodes;
 
 /// <summary>Adds a node's log events to the trace. Jobs, the controller and the router log an exception only if it is
-/// a bug.</summary>
+/// a bug. A violated invariant fails the run too.</summary>
 internal sealed class NodeEvents(SimulatedCluster cluster, int node) : ILogger, ILoggerFactory
 {
+    /// <summary>Ignores every event except a violated invariant.</summary>
+    public bool IsQuiet { get; init; }
+
     public IDisposable? BeginScope<TState>(TState state)
         where TState : notnull
         => null;
 
-    public bool IsEnabled(LogLevel logLevel) => true;
+    public bool IsEnabled(LogLevel logLevel) => !IsQuiet || logLevel == LogLevel.Error;
 
     public void Log<TState>(
         LogLevel logLevel,
@@ -20,6 +24,15 @@ internal sealed class NodeEvents(SimulatedCluster cluster, int node) : ILogger, 
         Exception? exception,
         Func<TState, Exception?, string> formatter)
     {
+        if (eventId.Name == StepInvariants.EventName)
+        {
+            cluster.Found(Checker.None, $"node {node} logged {eventId.Name}: {formatter(state, exception)}");
+        }
+        else if (IsQuiet)
+        {
+            return;
+        }
+
         cluster.World.Trace.Add($"node {node}: {formatter(state, exception)}");
         if (eventId.Name == "NodeDoubted")
         {

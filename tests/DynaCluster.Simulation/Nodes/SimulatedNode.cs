@@ -15,7 +15,6 @@ using DynaCluster.Simulation.Networks;
 using DynaCluster.Simulation.Workloads;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Simulation.Nodes;
 
@@ -246,7 +245,7 @@ public sealed partial class SimulatedNode
                     ? control.Clock
                     : new(process.Time, Limits.ClockOffsetMax, deletionDelayMax: TimeSpan.Zero),
                 Random = new Random(_world.Random.Next()),
-                Logging = control is null ? NullLoggerFactory.Instance : new NodeEvents(_cluster, Number),
+                Logging = new NodeEvents(_cluster, Number) { IsQuiet = control is null },
                 Failed = fault => Stop(life, "a part of the node failed", fault),
                 FlushScheduler = process.Scheduler,
                 Flushing = forms.Flushing,

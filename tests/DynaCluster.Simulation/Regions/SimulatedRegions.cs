@@ -7,7 +7,6 @@ using DynaCluster.Routing;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Simulation.Regions;
 
@@ -117,7 +116,7 @@ public sealed class SimulatedRegions
             Connect = Connect,
             Time = life.Process.Time,
             Random = new Random(World.Random.Next()),
-            Log = NullLogger.Instance,
+            Log = new NodeEvents(cluster, life.Node) { IsQuiet = true },
         });
     }
 }
