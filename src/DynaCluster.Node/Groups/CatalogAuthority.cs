@@ -166,7 +166,7 @@ internal sealed class CatalogAuthority(
         long begun = time.GetTimestamp();
         while (true)
         {
-            CatalogAnswer answer = await SubmitAsync(new CatalogWrite(rule, bytes), token);
+            CatalogAnswer answer = await SubmitAsync(new CatalogWrite(rule, bytes, Events), token);
             bool mayServe = replicas.Find(Group) is { } replica && (replica.IsAlone || replica.IsServing);
             if (answer.Error is not { Fate: RequestFate.NotApplied } || !mayServe
                 || time.GetElapsedTime(begun) >= s_waitMax)

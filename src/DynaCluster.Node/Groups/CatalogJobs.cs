@@ -34,7 +34,7 @@ internal static class CatalogJobs
                 response = outcome.Error is null ? outcome.Value : response;
                 return outcome.Error is { } error ? error : new CatalogResponse();
             },
-            request.CalculateSize());
+            request.CalculateSize(), replica.Core.Events);
         if ((await replica.Sequencer.SubmitAsync(write).WaitAsync(token)).Error is { } failure)
         {
             return new JobResponse { Error = failure };

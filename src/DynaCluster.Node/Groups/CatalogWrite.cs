@@ -4,13 +4,14 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Records;
+using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Groups;
 
 /// <summary>Changes the catalog by running one catalog rule; group 0 only.</summary>
 /// <param name="rule">A pure function of the catalog, the time and a random source.</param>
 /// <param name="bytes">The size counted against the queue's limit.</param>
-internal sealed class CatalogWrite(CatalogRule rule, int bytes) : GroupWrite<CatalogAnswer>
+internal sealed class CatalogWrite(CatalogRule rule, int bytes, ILogger events) : GroupWrite<CatalogAnswer>
 {
     public override TableVersion Table => default;
 
@@ -18,11 +19,12 @@ internal sealed class CatalogWrite(CatalogRule rule, int bytes) : GroupWrite<Cat
 
     public override void Evaluate(Evaluation evaluation)
     {
-        var edit = new CatalogEdit(key => evaluation.Read(RecordKind.Catalog, key));
+        CatalogLookup lookup = key => evaluation.Read(RecordKind.Catalog, key);
+        var edit = new CatalogEdit(lookup);
         Outcome<CatalogResponse> outcome = rule(edit, evaluation.Now, evaluation.Random);
-        if (outcome.Error is { } error)
+        if (outcome.Error is not null || !new CatalogInvariants(new CatalogEdit(lookup), events).Allows(edit))
         {
-            Refuse(error);
+            Refuse(outcome.Error ?? ApiErrors.InternalFailure);
             return;
         }
 
