@@ -23,8 +23,10 @@ internal sealed class ReplicaReconciler(Guid cluster, ulong node, NodeHost host,
         foreach (ReplicaStatus status in host.Replicas)
         {
             ReplicaIdentity own = status.Identity;
+
+            // A copy that still lists the predecessor of a renewed replica is outdated.
             bool isWanted = wanted.TryGetValue(own.Group, out ReplicaPlacement? placement)
-                && placement.Identity == own;
+                && placement.Identity.Replica <= own.Replica;
 
             // An outdated copy of the catalog lacks newer replicas, so it decides only for the ids that it has issued.
             // The ids of a split are issued before the catalog lists the new group (hazard E7).

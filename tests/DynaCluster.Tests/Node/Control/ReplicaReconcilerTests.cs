@@ -60,6 +60,16 @@ public sealed class ReplicaReconcilerTests
     });
 
     [Fact]
+    public void A_copy_from_before_the_end_of_a_renewal_keeps_the_new_replica() => Run(static async (host, follow) =>
+    {
+        await follow(Catalogs.Of(3, s_nodes, Catalogs.Placement(5, (4, 1))));
+        GroupPlacement replaced = Catalogs.Placement(5, (3, 1), (4, 1));
+        replaced.Replicas[0].Leaving = true;
+        await follow(Catalogs.Of(2, s_nodes, replaced));
+        Assert.Equal([4UL], Held(host));
+    });
+
+    [Fact]
     public void A_copy_that_is_older_than_a_replica_does_not_take_it_away() => Run(static async (host, follow) =>
     {
         await follow(Catalogs.Of(2, s_nodes, Catalogs.Placement(5, (8, 1))));
