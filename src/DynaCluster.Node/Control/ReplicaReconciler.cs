@@ -3,6 +3,7 @@ using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Control;
@@ -30,7 +31,8 @@ internal sealed class ReplicaReconciler(Guid cluster, ulong node, NodeHost host,
 
             // An outdated copy of the catalog lacks newer replicas, so it decides only for the ids that it has issued.
             // The ids of a split are issued before the catalog lists the new group (hazard E7).
-            if (!isWanted && own.Replica <= catalog.LastReplicaId && catalog.Placements.ContainsKey(own.Group))
+            if (!isWanted && own.Replica <= catalog.LastReplicaId && catalog.Placements.ContainsKey(own.Group)
+                && MayRetire(own, status.Voters))
             {
                 events.ReplicaRetired(own.Group, own.Replica);
                 await host.CloseReplicaAsync(own.Group, retires: true);
@@ -45,6 +47,12 @@ internal sealed class ReplicaReconciler(Guid cluster, ulong node, NodeHost host,
             await host.OpenReplicaAsync(placement, token);
         }
     }
+
+    /// <summary>A removed replica may never learn of its removal, so its log can still list it among others.</summary>
+    private bool MayRetire(ReplicaIdentity own, IReadOnlyList<ulong> voters) => events.Allows(
+        host.Catalog.Current.NodesByReplica.GetValueOrDefault(own.Replica) != node
+            && !voters.SequenceEqual([own.Replica]),
+        $"delete replica {own.Replica} of group {own.Group}", "a placed replica or an only voter is never retired");
 
     /// <summary>Whether the parent's replica here may yet create the group, which a snapshot must then not do as well
     /// (hazard E13).</summary>

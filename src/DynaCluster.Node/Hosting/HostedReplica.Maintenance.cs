@@ -4,6 +4,7 @@ using DynaCluster.Model;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Hosting;
@@ -212,7 +213,9 @@ internal sealed partial class HostedReplica
             // its log continues, because an idle group never has a newer one (hazard X9).
             if (Condition.IsDamaged
                 ? !await supply.ContinuesFromAsync(Identity.Group, fetched.Start.Position)
-                : fetched.Start.Position.Index <= old?.Log.CommitIndex)
+                : fetched.Start.Position.Index <= old?.Log.CommitIndex || !composer.Events.Allows(
+                    old is null || old.State.AppliedIndex < fetched.Start.Position.Index,
+                    $"replace the state of group {Identity.Group}", "an intact state never goes back"))
             {
                 supply.Discard(fetched);
                 SelectNextSource();

@@ -6,6 +6,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Hosting;
@@ -131,7 +132,7 @@ internal sealed class TableLifecycle(
 
     private async Task<bool> DropAsync(TableDefinition table)
     {
-        if (!await SendSchemaAsync(table, dropped: true))
+        if (!MayDrop(table, table.Id) || !await SendSchemaAsync(table, dropped: true))
         {
             return false;
         }
@@ -192,10 +193,17 @@ internal sealed class TableLifecycle(
         => VectorIndexRules.IsHeld(index, phaseEnd, parts.Time.GetUtcNow());
 
     /// <summary>An index is dropped like a table, under its own id.</summary>
-    private Task<bool> DropEntriesAsync(TableDefinition table, GlobalIndexDefinition index)
-        => SendSchemaAsync(
+    private async Task<bool> DropEntriesAsync(TableDefinition table, GlobalIndexDefinition index)
+        => MayDrop(table, index.Id) && await SendSchemaAsync(
             new TableDefinition { Id = index.Id, Version = 1, Name = $"{table.Name}/index/{index.Name}" },
             dropped: true);
+
+    /// <param name="id">That of the table, or of one of its GSIs.</param>
+    private bool MayDrop(TableDefinition table, uint id) => events.Allows(
+        view.Current.Find(table.Id)?.Definition is not { } now
+            || now is { Status: TableStatus.Deleting, RecoveryWindow: null }
+            || (id != now.Id && !now.GlobalIndexes.Any(one => one.Id == id && one.Status != IndexStatus.Deleting)),
+        $"drop the keys with id {id} of table {table.Name}", "only a deleted and released table or index is dropped");
 
     private async Task<bool> SendSchemaAsync(TableDefinition table, bool dropped)
     {

@@ -4,6 +4,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
+using DynaCluster.Telemetry;
 using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Hosting;
@@ -32,7 +33,7 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
             && await NextStepAsync(replica, wanted) is var step
             && step.Action is not (MembershipAction.None or MembershipAction.Wait))
         {
-            MembershipRefusal? refusal = await ExecuteStepAsync(replica, step);
+            MembershipRefusal? refusal = await ExecuteStepAsync(replica, step, wanted);
             if (refusal == MembershipRefusal.NotAppliedByAll
                 && (step.Action == MembershipAction.AddVoter || replica.Log.Members.Voters.Except(wanted).Count() > 1))
             {
@@ -71,7 +72,7 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
             // Only the removal of the unreachable voter succeeds. Any other is rejected, because that voter would
             // remain.
             MembershipRefusal? refusal = await ExecuteStepAsync(
-                replica, new MembershipStep(MembershipAction.RemoveVoter, extra));
+                replica, new MembershipStep(MembershipAction.RemoveVoter, extra), wanted);
             if (refusal == MembershipRefusal.None)
             {
                 _blockedSince.TryRemove(replica.Group, out _);
@@ -114,8 +115,16 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
 
     /// <returns><see cref="MembershipRefusal.None"/> if the step is done and the next may follow, otherwise the reason
     /// for its rejection. Null after a leadership transfer, or if the step failed without being rejected.</returns>
-    private async Task<MembershipRefusal?> ExecuteStepAsync(GroupReplica replica, MembershipStep step)
+    private async Task<MembershipRefusal?> ExecuteStepAsync(
+        GroupReplica replica, MembershipStep step, IReadOnlySet<ulong> wanted)
     {
+        if (!events.Allows(
+            step.Action != MembershipAction.RemoveVoter || !wanted.Contains(step.Replica),
+            $"remove voter {step.Replica} of group {replica.Group}", "a wanted voter is never removed"))
+        {
+            return null;
+        }
+
         using var timeout = new CancellationTokenSource(
             parts.Groups.Timing.Scale(Limits.VoterChangeDuration), parts.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, Stopping);

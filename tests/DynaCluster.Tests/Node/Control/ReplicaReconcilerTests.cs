@@ -4,6 +4,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Storage.Engines;
+using DynaCluster.Tests.Consensus.Links;
 using DynaCluster.Tests.Node.Cluster;
 using DynaCluster.Tests.Node.Sequencing;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -100,10 +101,33 @@ public sealed class ReplicaReconcilerTests
         Assert.Equal([3UL, 4UL], Held(host));
     });
 
+    [Fact]
+    public void A_replica_that_the_newest_catalog_places_here_is_never_retired() => Run(
+        static async (host, follow) =>
+        {
+            CatalogSnapshot newest = Catalogs.Of(2, s_nodes, Catalogs.Placement(5, (3, 1)));
+            host.Catalog.Advance(newest);
+            await follow(newest);
+            await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(5, (4, 2))));
+            Assert.Equal([3UL], Held(host));
+        },
+        violations: 1);
+
+    [Fact]
+    public void The_only_voter_of_a_group_is_never_retired() => Run(
+        static async (host, follow) =>
+        {
+            await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(5, (1, 1)))); // the only voter of a ManualLog
+            await follow(Catalogs.Of(2, s_nodes, Catalogs.Placement(5, (4, 2))));
+            Assert.Equal([1UL], Held(host));
+        },
+        violations: 1);
+
     private static ulong[] Held(NodeHost host) => [.. host.Replicas.Select(status => status.Identity.Replica)];
 
-    private static void Run(Func<NodeHost, Func<CatalogSnapshot, Task>, Task> scenario)
+    private static void Run(Func<NodeHost, Func<CatalogSnapshot, Task>, Task> scenario, int violations = 0)
     {
+        using LinkLog log = new(1);
         SimulatedWorld world = new(1);
         world.Run(async () =>
         {
@@ -126,9 +150,10 @@ public sealed class ReplicaReconcilerTests
                     Failed = static fault => Assert.Fail(fault.ToString()),
                 });
             await host.StartAsync(CancellationToken.None);
-            ReplicaReconciler reconciler = new(ServedMember.Cluster, 1, host, NullLogger.Instance);
+            ReplicaReconciler reconciler = new(ServedMember.Cluster, 1, host, log);
             await scenario(host, catalog => reconciler.FollowAsync(catalog, CancellationToken.None));
             await host.DisposeAsync();
         });
+        Assert.Equal(violations, log.Violations);
     }
 }
