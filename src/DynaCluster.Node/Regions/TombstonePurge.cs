@@ -1,17 +1,21 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Items;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
+using DynaCluster.Telemetry;
+using Microsoft.Extensions.Logging;
 
 namespace DynaCluster.Node.Regions;
 
 /// <summary>Deletes the next tombstones that are due, up to as many as fit in one log entry.</summary>
 /// <param name="from">The key in the purge schedule at which to start.</param>
 /// <param name="horizon">A hybrid timestamp; tombstones recorded after it are kept.</param>
-internal sealed class TombstonePurge(TableVersion table, byte[] from, ulong horizon) : GroupWrite<PurgeAnswer>
+internal sealed class TombstonePurge(TableVersion table, byte[] from, ulong horizon, ILogger events)
+    : GroupWrite<PurgeAnswer>
 {
     private readonly List<(byte[] ScheduleKey, byte[] Mark, byte[] Key, Prefetched Tombstone)> _found = [];
     private int _bytes;
@@ -40,10 +44,12 @@ internal sealed class TombstonePurge(TableVersion table, byte[] from, ulong hori
 
     public override void Evaluate(Evaluation evaluation)
     {
+        string step = $"purge a tombstone of the table with id {table.Table}";
         foreach ((byte[] scheduleKey, byte[] mark, byte[] key, Prefetched tombstone) in _found)
         {
             ReadOnlyMemory<byte> now = evaluation.Read(RecordKind.Tombstone, key, tombstone).GetValueOrDefault();
-            if (now.Span.SequenceEqual(mark))
+            if (now.Span.SequenceEqual(mark) && events.Allows(
+                ItemHeader.Read(mark).Stamp.Time <= horizon, step, "a delete after the horizon keeps its tombstone"))
             {
                 evaluation.Delete(RecordKind.Tombstone, key);
             }

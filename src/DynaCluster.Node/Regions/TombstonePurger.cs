@@ -45,9 +45,8 @@ internal sealed class TombstonePurger(GroupCore core, RegionBounds bounds)
         byte[] from = TombstoneKeys.TurnEdge(schema.Id, _purged.GetValueOrDefault(schema.Id));
         while (true)
         {
-            PurgeAnswer answer = await core.Sequencer
-                .SubmitAsync(new TombstonePurge(new TableVersion(schema.Id, schema.Version), from, horizon))
-                .WaitAsync(token);
+            TombstonePurge purge = new(new TableVersion(schema.Id, schema.Version), from, horizon, core.Events);
+            PurgeAnswer answer = await core.Sequencer.SubmitAsync(purge).WaitAsync(token);
             if (answer.Error is not null)
             {
                 return; // the next call retries

@@ -4,6 +4,7 @@ using DynaCluster.Model.Log;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry;
 
 namespace DynaCluster.Node.Runs;
 
@@ -180,6 +181,14 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
 
     private bool TryRebuild(Meeting[] others, bool deletes)
     {
+        bool hasSource = others.Any(other => other.Peer.Incarnation != parts.Self.Incarnation
+            && other.Peer.Coverage?.FreshVoters.Any(static voter => voter.Group == 0) == true);
+        if (!parts.Events.Allows(hasSource, "rebuild this node", "another node has a current voter of the catalog")
+            || !parts.Events.Allows(!deletes || !Exchange.IsAdmitted, "wipe this node", "a serving node is not wiped"))
+        {
+            return false;
+        }
+
         RebuildPlan plan = new()
         {
             Incarnation = parts.Self.Incarnation,
@@ -227,7 +236,7 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         _ => "",
     };
 
-    /// <returns>What happens now; null if the disk prevents it.</returns>
+    /// <returns>What happens now; null if the disk or an invariant prevents it.</returns>
     private string? Accept(DoubtKind kind)
     {
         const string Warning = "Transactions may be incomplete, and global secondary indexes must be recreated.";
@@ -240,6 +249,9 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
                 Ledger.Change(all => all.Site = parts.Site.Length > 0 ? parts.Site : all.Site);
                 _isMoveConfirmed = true;
                 return $"It runs at {parts.Self.NodeAddress}. Never start the original again.";
+            case DoubtKind.RolledBack when !parts.Events.Allows(
+                Ledger.Current.Accusation?.Era >= (Ledger.Current.Own?.Era ?? 0), "accept the loss", "eras only rise"):
+                return null;
             case DoubtKind.RolledBack:
                 Ledger.Change(BeginEra);
                 _isMoveConfirmed = true;

@@ -5,6 +5,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
 using DynaCluster.Storage.Records;
+using DynaCluster.Telemetry;
 
 namespace DynaCluster.Node.Splitting;
 
@@ -52,6 +53,13 @@ internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func
         if (meta.RangeEpoch != planned.RangeEpoch)
         {
             return "the group has already split";
+        }
+
+        if (!core.Events.Allows(
+            !meta.HasSplit || meta.Hashes == (planned.LowHash, planned.HighHash),
+            $"split group {planned.Parent}", "the halves of a split add up to the group's range"))
+        {
+            return "the planned range is not the group's";
         }
 
         if (planned.Hash <= planned.LowHash || planned.Hash > planned.HighHash)
