@@ -108,22 +108,23 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
     /// deleted here only if it is marked as deleted.</summary>
     private async Task SweepLeftoversAsync(CatalogSnapshot catalog, long oldMs, CancellationToken token)
     {
-        HashSet<string> known =
-        [
-            .. catalog.Jobs.Concat(await context.Summaries.ListAsync(JobKind.Backup, token))
-                .Where(static job => job.Phase != JobPhase.Failed).Select(static job => job.Directory),
-        ];
-        foreach (string parent in (string[])["backups", "jobs"])
+        // The catalog is read after the listings, because a slow clock can make a job that begins meanwhile look old.
+        List<string> directories = [];
+        foreach (string kind in (string[])["backups", "jobs"])
         {
-            foreach (string name in await archive.ListDirectoriesAsync($"{catalog.Recovery.Timeline}/{parent}", token))
+            string parent = $"{catalog.Recovery.Timeline}/{kind}";
+            directories.AddRange((await archive.ListDirectoriesAsync(parent, token)).Select(one => $"{parent}/{one}"));
+        }
+
+        IEnumerable<string> known = catalog.Jobs.Concat(await context.Summaries.ListAsync(JobKind.Backup, token))
+            .Where(static job => job.Phase != JobPhase.Failed).Select(static job => job.Directory);
+        foreach (string directory in directories.Except(known))
+        {
+            if (JobId.Parse(default, directory.Split('/')[^1])?.CreatedAtMs < oldMs
+                && (await archive.GetAsync($"{directory}/{Manifests.Backup}", 0, 1, token) is null
+                    || await archive.GetAsync($"{directory}/{Manifests.Deleted}", token) is not null))
             {
-                string directory = $"{catalog.Recovery.Timeline}/{parent}/{name}";
-                if (!known.Contains(directory) && JobId.Parse(default, name)?.CreatedAtMs < oldMs
-                    && (await archive.GetAsync($"{directory}/{Manifests.Backup}", 0, 1, token) is null
-                        || await archive.GetAsync($"{directory}/{Manifests.Deleted}", token) is not null))
-                {
-                    await archive.DiscardAsync(directory, token);
-                }
+                await archive.DiscardAsync(directory, token);
             }
         }
     }
