@@ -11,6 +11,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry;
 using Google.Protobuf;
 
 namespace DynaCluster.Jobs.Backups;
@@ -97,7 +98,13 @@ internal sealed class CopyHandler(
         IEnumerable<string> unused = (await archive.ListAsync(job.Directory, token)).Except(
             manifest.Ranges.SelectMany(static range => range.Files.Concat(range.Corrections))
                 .Select(static file => file.Name).Append(name));
-        await archive.TryDeleteAsync(job.Directory, unused, token);
+        if (context.Log.Allows(
+            job.Parts.All(part => manifest.Ranges.Any(range => range.Group == part.Group)),
+            $"delete the unlisted files in {job.Directory}", "a manifest lists every part of its job"))
+        {
+            await archive.TryDeleteAsync(job.Directory, unused, token);
+        }
+
         return job.BaseCopy is { Compares: true } ? JobPhase.Comparing : JobPhase.Completed;
     }
 

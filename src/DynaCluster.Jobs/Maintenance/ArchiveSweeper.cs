@@ -6,6 +6,7 @@ using DynaCluster.Jobs.Timelines;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry;
 
 namespace DynaCluster.Jobs.Maintenance;
 
@@ -60,7 +61,8 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
         {
             long first = needed.Where(one => one.Group == group).Select(static one => one.Index)
                 .Append(long.MaxValue).Min();
-            await SweepJournalAsync(JournalName.DirectoryOf(timeline, group), first, HybridTime.Of(oldMs), token);
+            IEnumerable<ArchiveRange> kept = copies.SelectMany(copy => copy.Ranges).Where(one => one.Group == group);
+            await SweepJournalAsync(JournalName.DirectoryOf(timeline, group), first, HybridTime.Of(oldMs), kept, token);
         }
 
         await SweepLeftoversAsync(catalog, oldMs, token);
@@ -80,7 +82,9 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
         }
     }
 
-    private async Task SweepJournalAsync(string directory, long firstIndex, ulong oldTime, CancellationToken token)
+    /// <param name="kept">The group's ranges in the base copies that stay.</param>
+    private async Task SweepJournalAsync(
+        string directory, long firstIndex, ulong oldTime, IEnumerable<ArchiveRange> kept, CancellationToken token)
     {
         if (_swept.GetValueOrDefault(directory, -1) == firstIndex)
         {
@@ -95,10 +99,13 @@ internal sealed class ArchiveSweeper(JobContext context, ClusterArchive archive,
                where file is not null
                select (name, file.To),
         ];
-        await archive.TryDeleteAsync(
-            directory,
-            from file in files where file.End.Index <= firstIndex && file.End.Time < oldTime select file.Name,
-            token);
+        (string Name, JournalMarker End)[] old =
+            [.. files.Where(file => file.End.Index <= firstIndex && file.End.Time < oldTime)];
+        if (old.Max(static file => (long?)file.End.Index) is { } last && context.Log.Allows(
+            kept.All(range => last <= range.StartIndex), $"sweep {directory}", "a base copy keeps its journal"))
+        {
+            await archive.TryDeleteAsync(directory, old.Select(static file => file.Name), token);
+        }
 
         // If every file is needed, so are all later ones.
         _swept[directory] = files.Length > 0 && files.All(file => file.End.Index > firstIndex) ? firstIndex : -1;

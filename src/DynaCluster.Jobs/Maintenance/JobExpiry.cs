@@ -3,6 +3,7 @@ using DynaCluster.Jobs.Driving;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Telemetry;
 
 namespace DynaCluster.Jobs.Maintenance;
 
@@ -75,6 +76,13 @@ internal sealed class JobExpiry(JobContext context, RecoveryPoints points)
 
     private async Task DeleteAsync(Job job, CancellationToken token)
     {
+        if (!context.Log.Allows(
+            job is not { Phase: JobPhase.Completed, Backup: { IsScheduled: false, IsSystem: false } },
+            $"delete backup {job.Id.Name} of table {job.Table.Name}", "a user's backup never expires"))
+        {
+            return;
+        }
+
         try
         {
             await context.AskCatalogAsync(new JobRequest { Delete = job.Id }, token);

@@ -2,6 +2,7 @@ using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Telemetry;
 
 namespace DynaCluster.Jobs.Timelines;
 
@@ -72,6 +73,13 @@ internal sealed class ClusterArchive(JobContext context) : IObjectStore
     /// <returns>False if the bucket rejected a delete; that file and the later ones are then left.</returns>
     public async Task<bool> TryDeleteAsync(string directory, IEnumerable<string> names, CancellationToken token)
     {
+        if (!context.Log.Allows(
+            directory.Split('/') is [var cluster, _, _, ..] && cluster == context.Catalog.Current.Cluster.ClusterId,
+            $"delete files in {directory}", "a cluster deletes files only in its own timelines"))
+        {
+            return true; // or the caller would mark them as deleted
+        }
+
         try
         {
             foreach (string name in names)
@@ -96,6 +104,14 @@ internal sealed class ClusterArchive(JobContext context) : IObjectStore
     /// cannot be deleted, it is marked as deleted, and later sweeps try again.</summary>
     public async Task DiscardAsync(string directory, CancellationToken token)
     {
+        bool isUsed = context.Catalog.Current.Jobs.Any(job => job.IsActive
+            && ((job.Directory == directory && (job.Backup is not null || job.BaseCopy is not null))
+                || (job.Source is { IsLost: false } source && source.Directory == directory)));
+        if (!context.Log.Allows(!isUsed, $"delete {directory}", "a backup or copy stays while a job uses it"))
+        {
+            return;
+        }
+
         static bool IsManifest(string name) => name is Manifests.Backup or Manifests.Copy;
         string[] names = [.. (await ListAsync(directory, token)).Where(static name => !name.EndsWith('/'))];
         if (!await TryDeleteAsync(directory, names.OrderByDescending(IsManifest), token) && names.Any(IsManifest)

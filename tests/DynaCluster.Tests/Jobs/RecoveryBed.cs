@@ -5,12 +5,14 @@ using DynaCluster.Model.Items;
 using DynaCluster.Model.Keys;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Mutants;
 using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Runs;
 using DynaCluster.Simulation.Workloads;
 using DynaCluster.Simulation.Worlds;
+using DynaCluster.Telemetry;
 using DynaCluster.Tests.Node.Items;
 using Google.Protobuf;
 
@@ -32,7 +34,7 @@ internal sealed class RecoveryBed
         {
             Through = jobs => new ForgedMessages(jobs.Channel, Intercept, static _ => { }),
         };
-        Cluster = new SimulatedCluster(world, forms with { Backups = backups, ComparesStates = false }, _report.Find);
+        Cluster = new SimulatedCluster(world, forms with { Backups = backups, ComparesStates = false }, Find);
         _connection = new Connection(world, Cluster, site: 0);
         Client = new BackupClient(Cluster, _connection);
     }
@@ -57,6 +59,9 @@ internal sealed class RecoveryBed
 
     /// <summary>Selects the requests of the jobs that are lost.</summary>
     public Func<IGroupRequest, bool> Rejects { get; set; } = static _ => false;
+
+    /// <summary>Collects the violated invariants. If it is null, they fail the test.</summary>
+    public List<string>? Violations { get; set; }
 
     /// <param name="files">What the archive contains before the node starts.</param>
     public static void Run(
@@ -204,6 +209,18 @@ internal sealed class RecoveryBed
     {
         new MapView(item).TryGet("pk"u8, out AttributeView key);
         return KeyCodec.Hash(key);
+    }
+
+    private void Find(Checker checker, string text)
+    {
+        if (Violations is not null && text.Contains(StepInvariants.EventName, StringComparison.Ordinal))
+        {
+            Violations.Add(text);
+        }
+        else
+        {
+            _report.Find(checker, text);
+        }
     }
 
     private IGroupAnswer? Intercept(IGroupRequest request)

@@ -17,4 +17,22 @@ public sealed class JobExpiryTests
 
         Assert.Equal(backup, Assert.Single(await bed.ListAsync(JobKind.Backup)));
     });
+
+    [Fact]
+    public void The_backup_of_a_user_stays_even_if_it_has_an_expiry_time() => RecoveryBed.Run(async bed =>
+    {
+        List<string> violations = bed.Violations = [];
+        Job job = new()
+        {
+            Id = JobId.Create(JobKind.Backup, bed.Cluster.World.Time.GetUtcNow(), new Random(1)),
+            Table = new TableDefinition { Name = RecoveryBed.Name },
+            Backup = new BackupJob { Name = "b", ExpiresAtMs = 1 },
+        };
+        await bed.Client.WaitAsync(await bed.Client.AskAsync(new JobRequest { Begin = new BeginJob { Job = job } }));
+
+        await bed.Client.UntilAsync(_ => violations.Count > 0);
+
+        Assert.Contains("never expires", Assert.Single(violations));
+        Assert.Equal(JobPhase.Completed, Assert.Single(await bed.ListAsync(JobKind.Backup)).Phase);
+    });
 }
