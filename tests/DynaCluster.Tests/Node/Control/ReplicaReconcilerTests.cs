@@ -105,10 +105,10 @@ public sealed class ReplicaReconcilerTests
     public void A_replica_that_the_newest_catalog_places_here_is_never_retired() => Run(
         static async (host, follow) =>
         {
-            CatalogSnapshot newest = Catalogs.Of(2, s_nodes, Catalogs.Placement(5, (3, 1)));
+            CatalogSnapshot newest = Catalogs.Of(2, s_nodes, Catalogs.Placement(1, (3, 1)));
             host.Catalog.Advance(newest);
             await follow(newest);
-            await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(5, (4, 2))));
+            await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(1, (4, 2))));
             Assert.Equal([3UL], Held(host));
         },
         violations: 1);
