@@ -6,7 +6,7 @@ public sealed partial class AccessRecord
     /// <summary>Precedes the name of a provider in the URL of its issuer.</summary>
     public const string IssuerScheme = "https://";
 
-    /// <summary>Whether versions below <see cref="NodeDefinition.IamLevel"/> would misread or reject the record.
+    /// <summary>Whether versions below <see cref="FeatureLevels.Iam"/> would misread or reject the record.
     /// </summary>
     public bool NeedsIamLevel() => Kind == AccessKind.Provider || CreatedAtMs != 0
         || Path.Length + Description.Length + Versions.Count > 0 || (Kind == AccessKind.Policy && Tags.Count > 0);

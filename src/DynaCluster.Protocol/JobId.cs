@@ -38,7 +38,7 @@ public sealed partial class Job
     /// <summary>The job has neither ended, nor failed, nor been deleted.</summary>
     public bool IsActive => Phase < JobPhase.Cleaning;
 
-    /// <summary>A version below <see cref="NodeDefinition.BulkPutLevel"/> would run the job wrongly.</summary>
+    /// <summary>A version below <see cref="FeatureLevels.BulkPut"/> would run the job wrongly.</summary>
     public bool NeedsBulkPutLevel => BulkPut is not null || Export?.Filter is not null;
 
     /// <summary>The Unix time from which the job reads changes; 0 if it reads a table as of one time.</summary>

@@ -23,8 +23,7 @@ public sealed partial class CapacityService
             return status;
         }
 
-        status.OlderNodes.Add(catalog.Nodes.Values.Where(static node => !node.Reaches(NodeDefinition.CapacityLevel))
-            .Select(static node => node.Id).Order());
+        status.OlderNodes.Add(catalog.Nodes.Values.IdsBelow(FeatureLevels.Capacity));
         TableDefinition? only = catalog.Find(request.Table)?.Definition;
         Dictionary<(uint, bool), BucketHistory> histories =
             catalog.SupportsCapacity ? await CollectAsync(status, catalog, only, token) : [];

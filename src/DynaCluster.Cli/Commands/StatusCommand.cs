@@ -140,8 +140,8 @@ internal sealed class StatusCommand(CliContext context, ClusterConnector connect
         AdminClient client, ClusterStatusResponse status, bool isWanted, CancellationToken token)
     {
         using AdminClient owned = client;
-        bool mayBePaused = isWanted && status.Nodes.Any(static node
-            => node.Definition is { State: not NodeState.Removed, Level: < NodeDefinition.CapacityLevel });
+        bool mayBePaused = isWanted
+            && status.Nodes.Any(static node => node.Definition?.Reaches(FeatureLevels.Capacity) == false);
         Task<CapacityStatusResponse?> capacity =
             TryAsync(mayBePaused, ending => owned.CapacityStatusAsync(null, ending), token);
         return new Details(

@@ -177,9 +177,9 @@ public sealed record JobContext
     /// <summary>Sends a request to the catalog, and waits until this node's copy shows the result.</summary>
     /// <inheritdoc cref="AskAsync" path="/exception"/>
     public Task<JobResponse> AskCatalogAsync(JobRequest request, CancellationToken token)
-        => RecoveryFacts.AreJobsSupported(Catalog.Current.Nodes.Values)
-            ? WithDeadlineAsync(deadline => Partitions.AskJobsAsync(request, deadline), token)
-            : throw new ApiException(ApiErrors.NodesKnowNoBackups);
+        => Catalog.Current.Nodes.Values.Require(FeatureLevels.Recovery) is { } unsupported
+            ? throw new ApiException(unsupported)
+            : WithDeadlineAsync(deadline => Partitions.AskJobsAsync(request, deadline), token);
 
     /// <summary>Lists all jobs of a kind, oldest first.</summary>
     public async Task<List<Job>> ListJobsAsync(JobKind kind, CancellationToken token)

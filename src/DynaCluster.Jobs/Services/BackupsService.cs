@@ -8,7 +8,6 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Routing;
@@ -108,7 +107,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
 
             // An older leader of the catalog would create the table without its policy.
             return begin.ResourcePolicy is not null
-                && AccessRules.CheckLevel(context.Catalog.Current.Nodes.Values) is { } old
+                && context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Policies) is { } old
                 ? throw new ApiException(old)
                 : new JobRequest { Begin = begin };
         },

@@ -30,14 +30,14 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
 
                 // An older leader of the catalog would take the job for a backup.
                 CatalogSnapshot catalog = context.Catalog.Current;
-                ThrowIfAny(catalog.Reaches(NodeDefinition.RewindLevel) ? null : ApiErrors.NodesKnowNoRewinds);
+                ThrowIfAny(catalog.Reaches(FeatureLevels.Rewind) ? null : ApiErrors.NodesKnowNoRewinds);
                 if (await FindSameAsync(job, token) is { } same)
                 {
                     return new JobRequest { Begin = new BeginJob { Job = same } };
                 }
 
                 await CheckWindowAsync(table, job.Rewind, token);
-                if (!catalog.Reaches(NodeDefinition.ClaimsLevel))
+                if (!catalog.Reaches(FeatureLevels.Claims))
                 {
                     // An older node would run the job without its caller.
                     ThrowIfAny(new RewindDenies(context, job).MayApply ? ApiErrors.NodesApplyNoRewindDenies : null);
@@ -136,7 +136,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
     /// items that were deleted again while that one ran (hazard X11). The exception is a job that was denied
     /// items, if the caller or the policies differ now.</summary>
     private async Task<Job?> FindSameAsync(Job job, CancellationToken token)
-        => !context.Catalog.Current.Reaches(NodeDefinition.RewindLevel) ? null
+        => !context.Catalog.Current.Reaches(FeatureLevels.Rewind) ? null
         : (await context.ListJobsAsync(JobKind.Rewind, token)).FindLast(other
             => (other.IsActive || other.Phase == JobPhase.Completed) && other.Table.Id == job.Table.Id
                 && (other.Rewind.FromMs, other.Rewind.ToMs) == (job.Rewind.FromMs, job.Rewind.ToMs)

@@ -25,7 +25,7 @@ internal sealed partial class ArchiveMonitor(JobContext context, ClusterArchive 
 
     public IEnumerable<JobTask> Tasks(CatalogSnapshot catalog)
         => catalog.Nodes.GetValueOrDefault(context.Node) is { Storage: true }
-            && RecoveryFacts.AreJobsSupported(catalog.Nodes.Values)
+            && catalog.Nodes.Values.Reach(FeatureLevels.Recovery)
                 ? [new JobTask("archive check", context.Node, RunAsync)]
                 : [];
 

@@ -21,7 +21,7 @@ internal sealed class ComparisonTask(
         foreach (ReplicaStatus replica in host.Replicas.Where(IsDue))
         {
             NodeQueries nodes = queries();
-            if (nodes.Catalog.Reaches(NodeDefinition.RepairLevel)
+            if (nodes.Catalog.Reaches(FeatureLevels.Repair)
                 && nodes.Catalog.Placements.GetValueOrDefault(replica.Identity.Group) is { Replicas.Count: > 1 } group)
             {
                 await new GroupComparison(nodes, group, time) { IsPaced = true }.CompareAsync(Stopping);

@@ -27,7 +27,7 @@ internal sealed class GroupComparison(NodeQueries questions, GroupPlacement plac
             verdicts = verdicts.Intersect(Judge(second)).ToDictionary();
         }
 
-        if (questions.Catalog.Reaches(NodeDefinition.RepairLevel))
+        if (questions.Catalog.Reaches(FeatureLevels.Repair))
         {
             foreach (ReplicaDigest replica in response.Replicas.Where(one => verdicts.ContainsKey(one.Replica)))
             {

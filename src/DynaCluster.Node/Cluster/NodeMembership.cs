@@ -118,7 +118,7 @@ internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Defi
     /// <exception cref="FolderRefusedException">A zone would have too many replicas of a group.</exception>
     public void CheckZone(CatalogSnapshot saved)
     {
-        if (!saved.Reaches(NodeDefinition.ReplicasLevel) && saved.Nodes.GetValueOrDefault(Identity.Node) is { } known
+        if (!saved.Reaches(FeatureLevels.Replicas) && saved.Nodes.GetValueOrDefault(Identity.Node) is { } known
             && NodeRules.CheckZone(known, Definition.Zone, saved.Placements.Values, [.. saved.Nodes.Values])
                 is { } error)
         {

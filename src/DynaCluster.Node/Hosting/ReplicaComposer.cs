@@ -148,7 +148,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Timing = parts.Groups.Timing,
             Time = clock,
             Clock = clock,
-            AllowsClockReset = () => catalog.Current.Reaches(NodeDefinition.RepairLevel),
+            AllowsClockReset = () => catalog.Current.Reaches(FeatureLevels.Repair),
             Random = NextRandom(),
             Metrics = Metrics,
             Events = events,

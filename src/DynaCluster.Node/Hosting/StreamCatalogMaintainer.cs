@@ -23,7 +23,7 @@ internal sealed class StreamCatalogMaintainer(ReplicaTable replicas, CatalogAuth
             return;
         }
 
-        bool hasLevel = Current.Reaches(NodeDefinition.StreamsLevel);
+        bool hasLevel = Current.Reaches(FeatureLevels.Streams);
         foreach (IGrouping<uint, StreamDefinition> streams in Current.Streams.GroupBy(static stream => stream.Table))
         {
             if (hasLevel && Current.Find(streams.Key)?.Definition is { } table

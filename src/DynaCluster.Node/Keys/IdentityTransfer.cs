@@ -76,7 +76,7 @@ internal sealed class IdentityTransfer(KeyEditor editor)
                 Keys = { record.Kind == AccessKind.User ? sealedKeys[record.Name] : [] },
             })];
         ApiError? error = DryRun(changes) ?? (export.Records.Any(static record => record.NeedsIamLevel())
-            ? AccessRules.CheckIamLevel(editor.State.Catalog.Current.Nodes.Values)
+            ? editor.State.Catalog.Current.Nodes.Values.Require(FeatureLevels.Iam)
             : null);
         AccessChanges[] deleted = export.DeletedKeys.Count == 0 ? [] : [new() { DeletedKeys = { export.DeletedKeys } }];
         foreach (AccessChanges batch in Batches(changes).Concat(deleted))

@@ -2,6 +2,7 @@ using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Node.Cluster;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
@@ -62,7 +63,9 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
         AccessCredentials key, AddKeyChange change, RequestOrigin? origin, CancellationToken token,
         bool needsUser = false)
     {
-        Outcome<ulong> sealing = (CheckKey(key) ?? CheckLevel()) is { } error ? error : await SealingKeyAsync(token);
+        Outcome<ulong> sealing = (CheckKey(key) ?? Require(FeatureLevels.Credentials)) is { } error
+            ? error
+            : await SealingKeyAsync(token);
         if (sealing.Error is not null)
         {
             return sealing.Error;
@@ -90,7 +93,7 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
     /// <summary>Encrypts all secrets with a new sealing key, which also ends all sessions.</summary>
     internal async Task<ApiError?> RotateAsync(RequestOrigin? origin, CancellationToken token)
     {
-        Outcome<ulong> sealing = AccessRules.CheckLevel(state.Catalog.Current.Nodes.Values) is { } error
+        Outcome<ulong> sealing = Require(FeatureLevels.Policies) is { } error
             ? error
             : await ShareAsync(state.Keyring.AddNew(), token);
         if (sealing.Error is not null || !await catalog.ConfirmCatalogAsync(token))
@@ -112,10 +115,8 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
 
     /// <returns>Null on success; this node's copy of the catalog then shows the change.</returns>
     internal async Task<ApiError?> ChangeAsync(IdentityChange change, RequestOrigin? origin, CancellationToken token)
-        => CheckLevel() ?? (change.Access is null ? null : AccessRules.CheckLevel(state.Catalog.Current.Nodes.Values))
-            ?? (AccessRules.NeedsIamLevel(change)
-                ? AccessRules.CheckIamLevel(state.Catalog.Current.Nodes.Values)
-                : null)
+        => Require(FeatureLevels.Credentials) ?? (change.Access is null ? null : Require(FeatureLevels.Policies))
+            ?? (AccessRules.NeedsIamLevel(change) ? Require(FeatureLevels.Iam) : null)
             ?? await PrepareSessionsAsync(change.Access, token)
             ?? (await catalog.ChangeCatalogAsync(new CatalogRequest { Identity = change, Origin = origin }, token))
                 .Error;
@@ -156,7 +157,7 @@ public sealed class KeyEditor(NodeIdentity identity, AccessState state, Partitio
     /// The catalog checks the feature level too, but a leader that runs an older version would not understand the
     /// request.
     /// </summary>
-    private ApiError? CheckLevel() => AccessRules.CheckCredentialsLevel(state.Catalog.Current.Nodes.Values);
+    private ApiError? Require(uint level) => state.Catalog.Current.Nodes.Values.Require(level);
 
     /// <summary>The sessions of a provider need a sealing key, which otherwise comes with the first access key.
     /// </summary>

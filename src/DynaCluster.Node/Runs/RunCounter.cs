@@ -15,7 +15,7 @@ internal sealed class RunCounter(RunParts parts) : BackgroundTask(parts.Failed)
     /// older copy of it lacks nothing that matters.</summary>
     private bool KeepsHistory => parts.Ledger.Current.Own is not null
         || ((parts.Self.Storage || parts.Self.Replicator) && HasWitnesses
-            && parts.Catalog.Current.Reaches(NodeDefinition.HistoryLevel));
+            && parts.Catalog.Current.Reaches(FeatureLevels.History));
 
     public Task CountAsync()
     {

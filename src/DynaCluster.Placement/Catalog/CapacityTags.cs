@@ -15,10 +15,6 @@ public static class CapacityTags
 
     public static bool Includes(string key) => key is Throughput or RefuseEvery;
 
-    /// <summary>Whether every node can enforce limits and answer reports.</summary>
-    public static bool AreSupported(IEnumerable<NodeDefinition> nodes)
-        => nodes.All(static node => node.Reaches(NodeDefinition.CapacityLevel));
-
     public static ThroughputMode? ParseMode(string? text) => text switch
     {
         "off" => ThroughputMode.Off,

@@ -67,9 +67,6 @@ public sealed class CatalogEdit(CatalogLookup lookup)
     /// <summary>All nodes that there ever were, ascending by id.</summary>
     public List<NodeDefinition> ReadNodes() => [.. Find(CatalogKeys.Nodes, NodeDefinitions.Parser)?.Nodes ?? []];
 
-    /// <summary>Whether every node has announced a feature level.</summary>
-    public bool Reaches(uint level) => ReadNodes().TrueForAll(node => node.Reaches(level));
-
     public GroupPlacement? FindPlacement(uint group) => Find(CatalogKeys.Placement(group), GroupPlacement.Parser);
 
     /// <summary>The regions that this one was introduced to, ascending by name.</summary>
@@ -94,7 +91,7 @@ public sealed class CatalogEdit(CatalogLookup lookup)
     /// <summary>The throughput mode that is in effect for a table.</summary>
     public ThroughputMode ModeOf(TableDefinition table)
         => CapacityTags.ModeOf(table, Cluster) is var mode and not ThroughputMode.Off
-            && CapacityTags.AreSupported(ReadNodes())
+            && ReadNodes().Reach(FeatureLevels.Capacity)
             ? mode
             : ThroughputMode.Off;
 

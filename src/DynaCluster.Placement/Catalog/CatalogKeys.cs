@@ -52,7 +52,7 @@ public enum CatalogRecord : byte
     /// <summary>Followed by the UTC day and the table's id, both u32 big-endian.</summary>
     Usage = 16,
 
-    /// <summary>Alone, it marks that the identities need <see cref="NodeDefinition.IamLevel"/>. Followed by the kind u8
+    /// <summary>Alone, it marks that the identities need <see cref="FeatureLevels.Iam"/>. Followed by the kind u8
     /// and a name in upper case, it reserves all spellings of a name that the IAM API has created.</summary>
     Iam = 17, // equals RecordKinds.IamRecordMark
 }

@@ -156,8 +156,8 @@ public sealed record CatalogSnapshot
     /// <summary>Another region has seen a later state of this one, so global tables are stopped.</summary>
     public bool IsRolledBack => Cluster.RegionStanding is { Witness.Length: > 0 };
 
-    /// <summary>Whether every node has reached a feature level.</summary>
-    public bool Reaches(uint level) => Nodes.Count > 0 && Nodes.Values.All(node => node.Reaches(level));
+    /// <summary>Whether this copy knows the nodes, and they reach a feature level.</summary>
+    public bool Reaches(uint level) => Nodes.Count > 0 && Nodes.Values.Reach(level);
 
     /// <summary>The throughput mode that is in effect for a table.</summary>
     public ThroughputMode ModeOf(TableDefinition table)

@@ -7,9 +7,6 @@ namespace DynaCluster.Placement.Catalog;
 /// <summary>What follows from the catalog about the archive and a table's point-in-time recovery.</summary>
 public static class RecoveryFacts
 {
-    public static bool AreJobsSupported(IEnumerable<NodeDefinition> nodes)
-        => nodes.All(static node => node.Reaches(NodeDefinition.RecoveryLevel));
-
     public static IEnumerable<NodeDefinition> StorageNodes(IEnumerable<NodeDefinition> nodes)
         => nodes.Where(static node => node is { Storage: true, State: NodeState.Active })
             .OrderBy(static node => node.Id);
@@ -35,9 +32,8 @@ public static class RecoveryFacts
     public static ApiError? CheckArchive(RecoveryState state, IReadOnlyCollection<NodeDefinition> nodes)
     {
         ulong id = ArchiveIdOf(state, nodes);
-        return !AreJobsSupported(nodes)
-            ? ApiErrors.NodesKnowNoBackups
-            : StorageNodes(nodes).Where(static node => node.Evacuation != Evacuation.Away).Select(node
+        return nodes.Require(FeatureLevels.Recovery)
+            ?? StorageNodes(nodes).Where(static node => node.Evacuation != Evacuation.Away).Select(node
                 => ProblemOf(state, id, node.Id) is { } problem
                 ? ApiErrors.BackupsUnavailable(
                     $"node {node.Id} cannot use the cluster's archive ({problem.TrimEnd('.')}). All storage nodes "

@@ -15,12 +15,9 @@ public static class SettingTags
             : CapacityTags.Check(key, value);
 
     /// <summary>Rejects a tag that would have no effect.</summary>
-    /// <param name="reaches">Whether every node has a feature level.</param>
-    public static ApiError? CheckSupport(IEnumerable<TableTag> tags, Func<uint, bool> reaches) => tags
-        .Select(tag => CapacityTags.Includes(tag.Key) && !reaches(NodeDefinition.CapacityLevel)
-            ? ApiErrors.NodesKnowNoCapacity
-            : tag.Key == StreamRetention.Tag && !reaches(NodeDefinition.StreamsLevel)
-            ? ApiErrors.NodesKeepStreamsForADay
+    public static ApiError? CheckSupport(IEnumerable<TableTag> tags, IEnumerable<NodeDefinition> nodes) => tags
+        .Select(tag => CapacityTags.Includes(tag.Key) ? nodes.Require(FeatureLevels.Capacity)
+            : tag.Key == StreamRetention.Tag ? nodes.Require(FeatureLevels.Streams)
             : null)
         .OfType<ApiError>().FirstOrDefault();
 }

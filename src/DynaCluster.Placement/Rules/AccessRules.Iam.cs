@@ -6,7 +6,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Rules;
 
-/// <summary>The rules that need <see cref="NodeDefinition.IamLevel"/>: IAM's preconditions, policy versions and claims.
+/// <summary>The rules that need <see cref="FeatureLevels.Iam"/>: IAM's preconditions, policy versions and claims.
 /// </summary>
 public sealed partial class AccessRules
 {
@@ -18,13 +18,6 @@ public sealed partial class AccessRules
         || change.Access?.Changes.Any(static one
             => one.Strict || one.Action >= AccessAction.AddVersion || one.Record?.NeedsIamLevel() == true) == true;
 
-    /// <returns>Null if every node has that level.</returns>
-    public static ApiError? CheckIamLevel(IEnumerable<NodeDefinition> nodes)
-        => nodes.Where(static node => !node.Reaches(NodeDefinition.IamLevel))
-            .Select(static node => node.Id).Order().ToArray() is { Length: > 0 } behind
-            ? ApiErrors.NodesLackIam(behind)
-            : null;
-
     /// <summary>The mark keeps older versions from joining the cluster, and from applying this change.</summary>
     private ApiError? MarkIamLevel()
     {
@@ -34,7 +27,7 @@ public sealed partial class AccessRules
         }
 
         edit.Store(CatalogKeys.IamMark.ToArray(), new IdentityName { Kind = AccessKind.Provider });
-        return CheckIamLevel(edit.ReadNodes());
+        return edit.ReadNodes().Require(FeatureLevels.Iam);
     }
 
     /// <summary>Stores the owner's record, so that deleting its last key does not delete it (hazard I13).</summary>

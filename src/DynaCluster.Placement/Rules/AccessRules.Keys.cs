@@ -9,13 +9,6 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>The rules for access keys, the sealing key and invitations.</summary>
 public sealed partial class AccessRules
 {
-    /// <returns>Why identities cannot be changed yet; null: they can.</returns>
-    public static ApiError? CheckCredentialsLevel(IEnumerable<NodeDefinition> nodes)
-        => nodes.Where(static node => !node.Reaches(NodeDefinition.CredentialsLevel))
-            .Select(static node => node.Id).Order().ToArray() is { Length: > 0 } behind
-            ? ApiErrors.NodesCheckNoCredentials(behind)
-            : null;
-
     /// <summary>Null: there is no such key.</summary>
     public static (UserDefinition User, AccessKeyDefinition Key)? FindKey(Identities all, string id)
     {

@@ -53,7 +53,7 @@ public sealed partial class AccessRules
     public static void RetainRules(CatalogEdit edit, TableDefinition table)
     {
         AccessRecord rules = RulesOf(table, edit.FindAccess(AccessKind.TablePolicy, AccessRecords.NameOf(table.Id)));
-        if (rules is not { Document: "", Tags.Count: 0 } && CheckLevel(edit.ReadNodes()) is null
+        if (rules is not { Document: "", Tags.Count: 0 } && edit.ReadNodes().Reach(FeatureLevels.Policies)
             && (edit.ReadRecovery().ArchiveId != 0
                 || (table.LastStreamLabel.Length > 0 && edit.ReadIdentities().HasPolicies)))
         {

@@ -20,19 +20,9 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
     private readonly Identities _all = edit.ReadIdentities();
     private readonly Dictionary<(AccessKind Kind, string Name), AccessRecord?> _changed = [];
 
-    /// <returns>Why policies cannot be stored yet; null if they can.</returns>
-    public static ApiError? CheckLevel(IEnumerable<NodeDefinition> nodes)
-        => nodes.Where(static node => !node.Reaches(NodeDefinition.PoliciesLevel))
-            .Select(static node => node.Id).Order().ToArray() is { Length: > 0 } behind
-            ? ApiErrors.NodesEnforceNoPolicies(behind)
-            : null;
-
     /// <returns>An error if some node could not compile the policy.</returns>
     public static ApiError? CheckLevel(IEnumerable<NodeDefinition> nodes, PolicyDocument document)
-        => nodes.Where(node => !node.Reaches(document.Level)).Select(static node => node.Id).Order().ToArray()
-            is { Length: > 0 } behind
-            ? ApiErrors.NodesLackActions(behind)
-            : null;
+        => nodes.Reach(document.Level) ? null : ApiErrors.NodesLackActions(nodes.IdsBelow(document.Level));
 
     /// <summary>The record of a user that has only been given keys, and has no stored record.</summary>
     public static AccessRecord RecordOf(UserDefinition user)
@@ -43,7 +33,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
     {
         _all.CredentialsRequired |= change.RequireCredentials;
         _needsIamLevel = NeedsIamLevel(change);
-        return CheckCredentialsLevel(edit.ReadNodes()) ?? CheckOwner(change) ?? change.ChangeCase switch
+        return edit.ReadNodes().Require(FeatureLevels.Credentials) ?? CheckOwner(change) ?? change.ChangeCase switch
         {
             IdentityChange.ChangeOneofCase.AddKey => AddKey(change.AddKey),
             IdentityChange.ChangeOneofCase.DisableKey => DisableKey(change.DisableKey, true),
@@ -51,7 +41,8 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             IdentityChange.ChangeOneofCase.DeleteKey => DeleteKey(change.DeleteKey),
             IdentityChange.ChangeOneofCase.Invite => Invite(change.Invite),
             IdentityChange.ChangeOneofCase.RequireCredentials => null,
-            IdentityChange.ChangeOneofCase.Reseal => CheckLevel(edit.ReadNodes()) ?? Reseal(change.Reseal),
+            IdentityChange.ChangeOneofCase.Reseal
+                => edit.ReadNodes().Require(FeatureLevels.Policies) ?? Reseal(change.Reseal),
             IdentityChange.ChangeOneofCase.Access => Apply(change.Access),
             _ => ApiErrors.OperationNotSupported("This change to users or access keys"),
         } ?? Save();
@@ -191,7 +182,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
 
     private ApiError? CheckActions(PolicyDocument document)
     {
-        _needsIamLevel |= document.Level >= NodeDefinition.IamLevel;
+        _needsIamLevel |= document.Level >= FeatureLevels.Iam;
         return CheckLevel(edit.ReadNodes(), document);
     }
 
@@ -283,7 +274,7 @@ public sealed partial class AccessRules(CatalogEdit edit, DateTimeOffset now, Ra
             }
         }
 
-        ApiError? error = hasStored && !_all.HasPolicies ? CheckLevel(edit.ReadNodes()) : null;
+        ApiError? error = hasStored && !_all.HasPolicies ? edit.ReadNodes().Require(FeatureLevels.Policies) : null;
         _all.HasPolicies |= hasStored;
         bool haveUsersChanged = !_all.Equals(edit.ReadIdentities());
         counters.IdentityRevision += haveUsersChanged ? 0u : 1u; // storing them raises it otherwise

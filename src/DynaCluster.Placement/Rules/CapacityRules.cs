@@ -11,9 +11,9 @@ public static class CapacityRules
     public static Outcome<CatalogResponse> Apply(
         CatalogEdit edit, CapacityChange change, DateTimeOffset now, Random random)
     {
-        if (!CapacityTags.AreSupported(edit.ReadNodes()))
+        if (edit.ReadNodes().Require(FeatureLevels.Capacity) is { } unsupported)
         {
-            return ApiErrors.NodesKnowNoCapacity;
+            return unsupported;
         }
 
         switch (change.ChangeCase)

@@ -11,9 +11,9 @@ public sealed partial class JobRules
 {
     private Outcome<JobResponse> Begin(Job job, BeginJob request)
     {
-        if (job.NeedsBulkPutLevel && !edit.ReadNodes().TrueForAll(one => one.Reaches(NodeDefinition.BulkPutLevel)))
+        if (job.NeedsBulkPutLevel && edit.ReadNodes().Require(FeatureLevels.BulkPut) is { } unsupported)
         {
-            return ApiErrors.NodesKnowNoBulkPuts;
+            return unsupported;
         }
 
         if (job.BulkPut is not null)

@@ -40,7 +40,7 @@ public sealed partial class JobRules
         ClusterDefinition cluster = new(edit.FindCluster()) { DefaultProtection = null };
         if (wanted is not { RecoveryPeriodDays: 0, Schedule: null })
         {
-            ApiError? error = !SupportsRewinds ? ApiErrors.NodesKnowNoRewinds
+            ApiError? error = edit.ReadNodes().Require(FeatureLevels.Rewind) is { } unsupported ? unsupported
                 : cluster.IsStretch() ? ApiErrors.DefaultProtectionOfStretch
                 : wanted.RecoveryPeriodDays is < 1 or > Limits.RecoveryPeriodDaysMax ? ApiErrors.RecoveryPeriodInvalid
                 : wanted.Schedule?.IntervalMs > Limits.BackupIntervalMax.TotalMilliseconds ? ApiErrors.ScheduleInvalid

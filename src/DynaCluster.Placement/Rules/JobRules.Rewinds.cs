@@ -7,8 +7,6 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>The rules of rewinds. While one is active, its table's schema makes the groups keep tombstones.</summary>
 public sealed partial class JobRules
 {
-    private bool SupportsRewinds => edit.Reaches(NodeDefinition.RewindLevel);
-
     private static void SetRewind(TableDefinition table, bool isRunning)
     {
         table.Version++;
@@ -22,9 +20,8 @@ public sealed partial class JobRules
             return ApiErrors.BackupTableNotFound(job.Table.Name);
         }
 
-        ApiError? error = !SupportsRewinds ? ApiErrors.NodesKnowNoRewinds
-            : job.Rewind.Caller is not null && !edit.Reaches(NodeDefinition.ClaimsLevel)
-                ? ApiErrors.NodesApplyNoRewindDenies
+        ApiError? error = edit.ReadNodes().Require(FeatureLevels.Rewind) is { } unsupported ? unsupported
+            : job.Rewind.Caller is not null && edit.ReadNodes().Require(FeatureLevels.Claims) is { } old ? old
             : RecoveryFacts.CheckRewind(table, job.Rewind, now) is { } invalid ? invalid
             : table.IsGlobal() && !job.Rewind.AllowsGlobal ? ApiErrors.RewindOfGlobalTable
             : FindRewind(table) is { } other ? ApiErrors.RewindInUse(table.Name, other.Id.Name)

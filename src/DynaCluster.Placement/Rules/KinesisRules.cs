@@ -67,8 +67,7 @@ public static class KinesisRules
     }
 
     private static string? ObstacleOf(List<NodeDefinition> nodes)
-        => !nodes.TrueForAll(static node => node.Reaches(NodeDefinition.KinesisLevel))
-            ? ApiErrors.NodesLackKinesis.Message
+        => nodes.Require(FeatureLevels.Kinesis) is { } unsupported ? unsupported.Message
         : nodes.Find(static node => node is { State: not NodeState.Removed, Storage: true, Kinesis: false }) is { } bare
             ? $"Node {bare.Id} has no Kinesis endpoint. Start every storage node with --kinesis-endpoint, then enable "
                 + "the destination again."

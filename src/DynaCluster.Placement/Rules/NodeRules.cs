@@ -2,7 +2,6 @@ using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
-using DynaCluster.Protocol.Safety;
 
 namespace DynaCluster.Placement.Rules;
 
@@ -34,7 +33,7 @@ public static partial class NodeRules
             return;
         }
 
-        if (requiresCredentials && first.Reaches(NodeDefinition.CredentialsLevel))
+        if (requiresCredentials && first.Reaches(FeatureLevels.Credentials))
         {
             edit.Store(new Identities { CredentialsRequired = true });
         }
@@ -55,17 +54,13 @@ public static partial class NodeRules
     public static Outcome<NodeDefinition> RegisterNode(CatalogEdit edit, RegisterNodeChange change, DateTimeOffset now)
     {
         NodeDefinition node = change.Node.Clone();
-        if ((Check(node) ?? CheckStretch(edit, node) ?? EncryptionRules.CheckNode(edit, node)) is { } error)
+        if ((Check(node) ?? CheckStretch(edit, node) ?? EncryptionRules.CheckNode(edit, node)
+            ?? FeatureGates.CheckNode(edit, node.Level)) is { } error)
         {
             return error;
         }
 
         List<NodeDefinition> nodes = edit.ReadNodes();
-        if (CheckLevel(edit, node.Level, nodes) is { } unsupported)
-        {
-            return unsupported;
-        }
-
         if (nodes.Find(known => known.Incarnation.Equals(node.Incarnation)) is { } same)
         {
             return same.State == NodeState.Removed && CountReplicas(edit, same.Id) == 0 ? ApiErrors.NodeRemoved(same.Id)
@@ -188,38 +183,6 @@ public static partial class NodeRules
 
     internal static int CountReplicas(CatalogEdit edit, ulong node)
         => ReadPlacements(edit).Count(placement => placement.Replicas.Any(replica => replica.Node == node));
-
-    /// <returns>The error for the first feature in use that a node of this level would break.</returns>
-    private static ApiError? CheckLevel(CatalogEdit edit, uint level, List<NodeDefinition> nodes) => level switch
-    {
-        < NodeDefinition.CredentialsLevel when edit.ReadIdentities().CredentialsRequired
-            => ApiErrors.NodeChecksNoCredentials,
-        < NodeDefinition.PoliciesLevel when edit.ReadIdentities().HasPolicies => ApiErrors.NodeEnforcesNoPolicies,
-        < NodeDefinition.RecoveryLevel when edit.ReadRecovery().ArchiveId != 0 => ApiErrors.NodeRecordsNothing,
-        < NodeDefinition.KinesisLevel when edit.ReadCounters().HasUsedKinesis => ApiErrors.NodeLacksKinesis,
-        < NodeDefinition.ElasticityLevel when edit.FindCluster()?.LastGroupId > 0
-            || nodes.Exists(static one => one is { State: NodeState.Active, Evacuation: not Evacuation.None })
-            => ApiErrors.NodeLacksElasticity,
-        < NodeDefinition.ReplicasLevel when edit.FindCluster() is { } cluster && (cluster.Replicas == ZoneRule.Five
-            || cluster.Tasks.Any(static one => one
-                is { Kind: ClusterTaskKind.Replicas, State: ClusterTaskState.Running }))
-            => ApiErrors.NodeLacksFiveReplicas,
-        < NodeDefinition.HistoryLevel when nodes.TrueForAll(static one => one.Reaches(NodeDefinition.HistoryLevel))
-            && (nodes.Count(static one => one.State == NodeState.Active) > 1 || edit.ReadRegions().Count > 0)
-            => ApiErrors.NodeKeepsNoHistory,
-        < NodeDefinition.BulkPutLevel when edit.ReadRecovery().OpenJobs.Any(
-            id => edit.FindJob(id) is { NeedsBulkPutLevel: true }) => ApiErrors.NodeLacksBulkPuts,
-        < NodeDefinition.StrongLevel when edit.ReadCounters().HasUsedStrongTables => ApiErrors.NodeLacksStrongTables,
-        < NodeDefinition.VectorLevel when edit.ReadCounters().HasUsedVectorIndexes => ApiErrors.NodeLacksVectorIndexes,
-        < NodeDefinition.RewindLevel when edit.ReadCounters().HasUsedRewinds
-            || edit.FindCluster()?.DefaultProtection is not null => ApiErrors.NodeLacksRewinds,
-        < NodeDefinition.IamLevel when edit.Find(CatalogKeys.IamMark, IdentityName.Parser) is not null
-            => ApiErrors.NodeLacksIam,
-        < NodeDefinition.ClaimsLevel when edit.ReadRecovery().OpenJobs.Any(
-            id => edit.FindJob(id) is { Rewind.Caller: not null }) => ApiErrors.NodeAppliesNoRewindDenies,
-        < NodeDefinition.StreamsLevel when edit.ReadCounters().HasUsedStreamsLevel => ApiErrors.NodeLacksStreamsLevel,
-        _ => null,
-    };
 
     private static NodeDefinition Renew(
         CatalogEdit edit, List<NodeDefinition> nodes, NodeDefinition said, DateTimeOffset now)

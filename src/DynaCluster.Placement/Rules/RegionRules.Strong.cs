@@ -51,9 +51,8 @@ public static partial class RegionRules
 
     /// <summary>An older node would ignore the owner, and accept writes itself (hazard G7).</summary>
     private static ApiError? CheckLevels(CatalogEdit edit, string[] members)
-        => !edit.ReadNodes().TrueForAll(static node => node.Reaches(NodeDefinition.StrongLevel))
-            ? ApiErrors.NodesKnowNoStrongTables
-            : edit.ReadRegions().Find(one => members.Contains(one.Name) && one.Level < NodeDefinition.StrongLevel)
+        => edit.ReadNodes().Require(FeatureLevels.Strong) is { } unsupported ? unsupported
+            : edit.ReadRegions().Find(one => members.Contains(one.Name) && one.Level < FeatureLevels.Strong)
                 is { } old
             ? ApiErrors.RegionKnowsNoStrongTables(old.Name)
             : null;

@@ -12,9 +12,6 @@ namespace DynaCluster.Placement.Rules;
 /// </summary>
 public static partial class TableRules
 {
-    public static bool KnowLoads(IEnumerable<NodeDefinition> nodes)
-        => nodes.All(static node => node.Reaches(NodeDefinition.LoadsLevel));
-
     /// <summary>The same job again changes nothing while its table is CREATING.</summary>
     public static Outcome<TableDefinition> BeginImport(
         CatalogEdit edit, BeginImportChange change, DateTimeOffset now, Random random)
@@ -31,9 +28,10 @@ public static partial class TableRules
         CatalogCounters counters = edit.ReadCounters();
         job.Id = ++counters.LastImportJob;
         ImportJob? oldest = job.Id > Limits.ImportJobsMax ? edit.FindImport(job.Id - Limits.ImportJobsMax) : null;
-        if (!KnowLoads(edit.ReadNodes()) || oldest is { EndedAtMs: 0 })
+        if ((oldest is { EndedAtMs: 0 } ? ApiErrors.TooManyImports(oldest.TableName)
+            : edit.ReadNodes().Require(FeatureLevels.Loads)) is { } rejection)
         {
-            return oldest is { EndedAtMs: 0 } ? ApiErrors.TooManyImports(oldest.TableName) : ApiErrors.NodesKnowNoLoads;
+            return rejection;
         }
 
         edit.Store(counters);

@@ -41,7 +41,7 @@ public static partial class TableRules
     /// <returns>Whether the table has changed.</returns>
     private static bool UpdateStreamSettings(CatalogEdit edit, TableDefinition table, DateTimeOffset now)
     {
-        if (!HasOutdatedStreamSettings(table) || !edit.Reaches(NodeDefinition.StreamsLevel))
+        if (!HasOutdatedStreamSettings(table) || !edit.ReadNodes().Reach(FeatureLevels.Streams))
         {
             return false;
         }
@@ -117,7 +117,7 @@ public static partial class TableRules
         }
 
         table.Stream = new TableStream { Id = counters.LastStreamId, Label = LabelOf(time), View = view };
-        table.Stream.HasTimedShards = edit.Reaches(NodeDefinition.StreamsLevel);
+        table.Stream.HasTimedShards = edit.ReadNodes().Reach(FeatureLevels.Streams);
         counters.HasUsedStreamsLevel |= table.Stream.HasTimedShards;
         table.LastStreamLabel = table.Stream.Label;
         var stream = new StreamDefinition

@@ -16,7 +16,7 @@ public static partial class TableRules
             return ApiErrors.TableNotFound(change.Table);
         }
 
-        if ((SettingTags.CheckSupport(change.Tags, edit.Reaches) ?? ChangeTags(table.Tags, change)) is { } error)
+        if ((SettingTags.CheckSupport(change.Tags, edit.ReadNodes()) ?? ChangeTags(table.Tags, change)) is { } error)
         {
             return error;
         }

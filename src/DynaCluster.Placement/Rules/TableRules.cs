@@ -24,8 +24,8 @@ public static partial class TableRules
                 : ApiErrors.TableAlreadyExists(existing.Name);
         }
 
-        if ((SettingTags.CheckSupport(change.Draft.Tags, edit.Reaches)
-            ?? (change.Draft.VectorIndexes.Any() ? VectorIndexRules.CheckSupport(edit.ReadNodes()) : null)
+        if ((SettingTags.CheckSupport(change.Draft.Tags, edit.ReadNodes())
+            ?? (change.Draft.VectorIndexes.Any() ? edit.ReadNodes().Require(FeatureLevels.Vector) : null)
             ?? (change.Draft.Encryption is null ? null : EncryptionRules.Require(edit))) is { } unsupported)
         {
             return unsupported;

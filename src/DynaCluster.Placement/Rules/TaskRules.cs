@@ -33,7 +33,7 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
     };
 
     private static uint LevelOf(ClusterTaskKind kind)
-        => kind == ClusterTaskKind.Replicas ? NodeDefinition.ReplicasLevel : NodeDefinition.ElasticityLevel;
+        => kind == ClusterTaskKind.Replicas ? FeatureLevels.Replicas : FeatureLevels.Elasticity;
 
     private Outcome<CatalogResponse> Begin(ClusterTask task)
     {

@@ -25,15 +25,10 @@ public static class VectorIndexRules
             : table?.Global?.Others().Where(GlobalTables.IsDestination).Select(static one => one.Region) ?? [];
         bool IsMember(RegionDefinition region) => members.Contains(region.Name)
             || (change.Consistency == StrongTables.Strong && region.IsStretch());
-        return CheckSupport(nodes)
-            ?? regions.Where(region => IsMember(region) && region.Level < NodeDefinition.VectorLevel)
+        return nodes.Require(FeatureLevels.Vector)
+            ?? regions.Where(region => IsMember(region) && region.Level < FeatureLevels.Vector)
                 .Select(static region => ApiErrors.RegionKnowsNoVectorIndexes(region.Name)).FirstOrDefault();
     }
-
-    public static ApiError? CheckSupport(IEnumerable<NodeDefinition> nodes)
-        => nodes.All(static node => node.Reaches(NodeDefinition.VectorLevel))
-            ? null
-            : ApiErrors.NodesKnowNoVectorIndexes;
 
     /// <summary>Whether an added index must stay in the phase that ends so long after UpdateTable. A jump of the clock
     /// in either direction ends the phase.</summary>

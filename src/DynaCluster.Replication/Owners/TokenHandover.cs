@@ -17,7 +17,7 @@ internal sealed class TokenHandover(ReplicatorParts parts, TableDefinition table
     /// <summary>False if the successor must look tokens up here, because a node on either side has an earlier version,
     /// or had one when it stored a token.</summary>
     public bool IsPossible { get; private set; } =
-        parts.Catalog.Current.Reaches(NodeDefinition.ClaimsLevel) && successor.Level >= NodeDefinition.ClaimsLevel;
+        parts.Catalog.Current.Reaches(FeatureLevels.Claims) && successor.Level >= FeatureLevels.Claims;
 
     /// <summary>Stores tokens in the groups that would decide their retries.</summary>
     /// <param name="id">The table's id in this cluster.</param>
@@ -29,7 +29,7 @@ internal sealed class TokenHandover(ReplicatorParts parts, TableDefinition table
             return ApiErrors.GatewayCallMalformed("its tokens");
         }
 
-        if (parts.GatewayClient.Map is not { } map || !parts.Catalog.Current.Reaches(NodeDefinition.ClaimsLevel))
+        if (parts.GatewayClient.Map is not { } map || !parts.Catalog.Current.Reaches(FeatureLevels.Claims))
         {
             return ApiErrors.NotApplied;
         }

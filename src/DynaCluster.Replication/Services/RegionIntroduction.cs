@@ -115,7 +115,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
 
     private string? WhyNoInvitations() => trust.Own is null
         ? NeedsCertificates
-        : AccessRules.CheckCredentialsLevel(parts.Catalog.Current.Nodes.Values)?.Message;
+        : parts.Catalog.Current.Nodes.Values.Require(FeatureLevels.Credentials)?.Message;
 
     /// <returns>A note for the operator about each pair of regions that could not be connected.</returns>
     private async Task<List<string>> IntroduceOthersAsync(

@@ -25,7 +25,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
     {
         // A catalog leader that runs an older version would ignore the invitation.
         if (!hello.Invitation.IsEmpty
-            && AccessRules.CheckCredentialsLevel(parts.Role.Catalog.Current.Nodes.Values) is { } unsupported)
+            && parts.Role.Catalog.Current.Nodes.Values.Require(FeatureLevels.Credentials) is { } unsupported)
         {
             return new RegionHelloResponse { Refusal = unsupported.Message };
         }

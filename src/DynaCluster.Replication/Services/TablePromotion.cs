@@ -19,7 +19,7 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
     private uint Own => RegionId.Of(Catalog.Cluster.Region);
 
     /// <summary>An older leader of the catalog would take every step for a whole promotion.</summary>
-    private bool StoresClaims => Catalog.Reaches(NodeDefinition.ClaimsLevel);
+    private bool StoresClaims => Catalog.Reaches(FeatureLevels.Claims);
 
     public async Task<PromoteTableResponse> PromoteAsync(string name, CancellationToken token)
     {
@@ -111,7 +111,7 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
 
     private async Task<Outcome<Promotion>> DraftAsync(string name, CancellationToken token)
         => !await parts.Client.RefreshCatalogAsync(token) ? ApiErrors.CatalogUnconfirmed
-        : !Catalog.Reaches(NodeDefinition.StrongLevel) ? ApiErrors.NoMirror(name) // an older leader lacks the change
+        : !Catalog.Reaches(FeatureLevels.Strong) ? ApiErrors.NoMirror(name) // an older leader lacks the change
         : Catalog.Find(name)?.Definition is { } table ? ClaimOf(table)
         : ApiErrors.TableNotFound(name);
 
@@ -172,7 +172,7 @@ internal sealed class TablePromotion(ReplicatorParts parts, RegionLinks links)
         }
         catch (RegionUnreachableException e)
         {
-            bool isOld = link.Health.IsReachable && link.Definition.Level < NodeDefinition.ClaimsLevel;
+            bool isOld = link.Health.IsReachable && link.Definition.Level < FeatureLevels.Claims;
             return new() { Refusal = isOld ? TooOld : $"is unreachable ({e.Message.TrimEnd('.')})" };
         }
     }

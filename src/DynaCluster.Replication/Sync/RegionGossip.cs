@@ -67,7 +67,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
         {
             // An earlier version would maintain a vector index as a GSI (hazard V5).
             if (!news.Definition.VectorIndexes.Any()
-                || catalog.Regions.Any(region => region.Id == link.Id && region.Level >= NodeDefinition.VectorLevel))
+                || catalog.Regions.Any(region => region.Id == link.Id && region.Level >= FeatureLevels.Vector))
             {
                 (news.Definition.Global.Ownership is null ? tables : owned).Add(news);
             }
@@ -99,12 +99,12 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
         foreach (GlobalTableNews news in tables)
         {
             CatalogSnapshot catalog = parts.Catalog.Current;
-            if (news.Definition.Global.Ownership is not null && !catalog.Reaches(NodeDefinition.StrongLevel))
+            if (news.Definition.Global.Ownership is not null && !catalog.Reaches(FeatureLevels.Strong))
             {
                 continue; // an older leader of the catalog would create a replica that accepts writes
             }
 
-            if (news.Definition.VectorIndexes.Any() && !catalog.Reaches(NodeDefinition.VectorLevel))
+            if (news.Definition.VectorIndexes.Any() && !catalog.Reaches(FeatureLevels.Vector))
             {
                 continue; // an older leader of the catalog would create a GSI
             }

@@ -180,7 +180,7 @@ internal sealed class TokenService(RouterOptions options, ProviderDirectory prov
         if (owner is not null && access.State is { } state)
         {
             CatalogSnapshot catalog = state.Catalog.Current;
-            if ((AccessRules.CheckLevel(catalog.Nodes.Values)
+            if ((catalog.Nodes.Values.Require(FeatureLevels.Policies)
                 ?? (session.Policy.Length == 0 ? null : AccessRules.CheckLevel(
                     catalog.Nodes.Values, PolicyDocument.Parse(session.Policy, PolicyKind.Identity)))
                 ?? (state.Keyring.Has(catalog.Identities.SealingKey) ? null : ApiErrors.KeysChangedMeanwhile))

@@ -1,6 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
-using DynaCluster.Placement.Rules;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Shapes;
 using DynaCluster.Router.Requests;
@@ -111,7 +111,7 @@ internal sealed class ImportJobs(RouterContext context)
     {
         // The catalog looks at the level, too; but an older program that leads it would not understand the question.
         Outcome<TableDefinition> table = change.CalculateSize() > Limits.ImportJobBytesMax ? ApiErrors.LoadMalformed
-            : !TableRules.KnowLoads(context.Catalog.Current.Nodes.Values) ? ApiErrors.NodesKnowNoLoads
+            : context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Loads) is { } unsupported ? unsupported
             : await context.Partitions.ChangeCatalogAsync(change, token);
         if (table.Error is { } error)
         {

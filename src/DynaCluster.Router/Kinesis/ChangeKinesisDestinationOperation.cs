@@ -67,7 +67,6 @@ internal sealed class ChangeKinesisDestinationOperation(RouterContext context, s
             KinesisFacts.Microseconds);
         return constraints.Error
             ?? (IsUpdate && precision is null ? ApiErrors.KinesisPrecisionMissing
-            : context.Catalog.Current.Nodes.Values.All(static node => node.Reaches(NodeDefinition.KinesisLevel)) ? null
-            : ApiErrors.NodesLackKinesis);
+            : context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Kinesis));
     }
 }

@@ -20,7 +20,7 @@ internal sealed class JobCatalog(RouterContext context)
 
     public RouterContext Context => context;
 
-    public bool IsSupported => RecoveryFacts.AreJobsSupported(context.Catalog.Current.Nodes.Values);
+    public bool IsSupported => context.Catalog.Current.Nodes.Values.Reach(FeatureLevels.Recovery);
 
     /// <summary>Names a job's source by its id too, so that the job cannot begin for a later table of that name.
     /// </summary>
@@ -83,7 +83,7 @@ internal sealed class JobCatalog(RouterContext context)
     public async Task<Outcome<JobResponse>> BeginAsync(
         JobKind kind, Job job, TableDefinition? target, RequestAccess access, CancellationToken token)
     {
-        if (job.NeedsBulkPutLevel && !await ReachesAsync(NodeDefinition.BulkPutLevel, token))
+        if (job.NeedsBulkPutLevel && !await ReachesAsync(FeatureLevels.BulkPut, token))
         {
             return ApiErrors.NodesKnowNoBulkPuts;
         }

@@ -24,7 +24,7 @@ internal sealed class ListExportsOperation(RouterContext context, JobCatalog job
         rules.Range(request.HasMaxResults ? request.MaxResults : null, 1, PageMax, "maxResults");
 
         // An older leader of the catalog lists jobs only in ascending order.
-        bool isDescending = context.Catalog.Current.Reaches(NodeDefinition.BulkPutLevel);
+        bool isDescending = context.Catalog.Current.Reaches(FeatureLevels.BulkPut);
         JobId? after = request.HasNextToken
             ? JobId.Parse(JobKind.Export, request.NextToken)
             : new JobId { Kind = JobKind.Export, CreatedAtMs = isDescending ? long.MaxValue : 0 };

@@ -6,7 +6,6 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Tables;
 using DynaCluster.Placement.Catalog;
-using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Owners;
 using DynaCluster.Routing;
@@ -109,16 +108,14 @@ public sealed class RouterContext
     internal ApiError? CheckSupport(CatalogRequest change)
     {
         TableDefinition? draft = change.CreateTable?.Draft ?? change.BeginImport?.Draft;
-        return SettingTags.CheckSupport(
-                draft?.Tags ?? change.TagTable?.Tags ?? [],
-                level => Catalog.Current.Nodes.Values.All(node => node.Reaches(level)))
+        return SettingTags.CheckSupport(draft?.Tags ?? change.TagTable?.Tags ?? [], Catalog.Current.Nodes.Values)
             ?? CheckVectorIndexes(draft)
             ?? CheckEncryption(draft?.Encryption is not null || change.UpdateTable is { Encrypted: true });
     }
 
     /// <inheritdoc cref="CheckSupport"/>
     internal ApiError? CheckVectorIndexes(TableDefinition? draft)
-        => draft?.VectorIndexes.Any() == true ? VectorIndexRules.CheckSupport(Catalog.Current.Nodes.Values) : null;
+        => draft?.VectorIndexes.Any() == true ? Catalog.Current.Nodes.Values.Require(FeatureLevels.Vector) : null;
 
     /// <inheritdoc cref="CheckSupport"/>
     internal ApiError? CheckEncryption(bool isAsked)

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
-using DynaCluster.Placement.Rules;
+using DynaCluster.Placement.Catalog;
+using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
 using DynaCluster.Router.Requests;
 
@@ -18,8 +19,8 @@ internal sealed class DeleteResourcePolicyOperation(RouterContext context)
         string? expected = request.HasExpectedRevisionId ? request.ExpectedRevisionId : null;
         Outcome<PolicyTarget> target =
             PolicyTarget.Find(request.HasResourceArn ? request.ResourceArn : null, expected, context, access);
-        Outcome<string> revision = (target.Error ?? AccessRules.CheckLevel(context.Catalog.Current.Nodes.Values))
-            is { } invalid
+        Outcome<string> revision =
+            (target.Error ?? context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Policies)) is { } invalid
             ? invalid
             : await target.Value.ChangeAsync("", expected, context, access, token);
         return revision.Error is { } error ? error : new DeleteResourcePolicyResponse { RevisionId = revision.Value };

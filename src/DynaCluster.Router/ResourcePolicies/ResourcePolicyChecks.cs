@@ -3,6 +3,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Policies.Documents;
+using DynaCluster.Protocol;
 using DynaCluster.Router.Requests;
 
 namespace DynaCluster.Router.ResourcePolicies;
@@ -18,7 +19,7 @@ internal static class ResourcePolicyChecks
         CatalogSnapshot catalog = context.Catalog.Current;
 
         // An older leader of the catalog would create a table without its policy.
-        Outcome<PolicyDocument> document = AccessRules.CheckLevel(catalog.Nodes.Values) is { } unsupported
+        Outcome<PolicyDocument> document = catalog.Nodes.Values.Require(FeatureLevels.Policies) is { } unsupported
             ? unsupported
             : AccessRules.ParseResourcePolicy(text, arn);
         if (document.Error is null && context.Options.IsStrict && document.Value.UnknownActions

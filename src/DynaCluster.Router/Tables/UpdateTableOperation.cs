@@ -124,7 +124,7 @@ internal sealed class UpdateTableOperation(RouterContext context, TableStatistic
     private ApiError? CheckDisassociation(UpdateTableChange change)
         => (change is { HasDisassociationProtection: true, DisassociationProtection: false }
                 || change.Replicas.Any(static one => one.Action == ReplicaAction.Disassociate))
-            && !context.Catalog.Current.Reaches(NodeDefinition.BulkPutLevel)
+            && !context.Catalog.Current.Reaches(FeatureLevels.BulkPut)
             ? ApiErrors.NodesKnowNoDisassociation
             : null;
 

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Text;
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Batches;
 using DynaCluster.Router.Parameters;
@@ -78,9 +79,8 @@ internal sealed class TransactionSlots(RouterContext context)
 
         return context.Partitions.Map is { } map
             && keys.Exists(key => map.GroupOf(key.Hash) != map.GroupOf(keys[0].Hash))
-            && !context.Catalog.Current.Nodes.Values.All(static node => node.Reaches(NodeDefinition.TransactionsLevel))
-                ? ApiErrors.TransactionOfSeveralGroups
-                : null;
+            ? context.Catalog.Current.Nodes.Values.Require(FeatureLevels.Transactions)
+            : null;
     }
 
     /// <summary>For a request without one: so it may be sent twice on its way to its group.</summary>

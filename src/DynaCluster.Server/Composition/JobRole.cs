@@ -118,7 +118,7 @@ internal sealed class JobRole : IAsyncDisposable
             Task replaced = _context.Catalog.Replaced;
             CatalogSnapshot catalog = _context.Catalog.Current;
             if (catalog.Nodes.GetValueOrDefault(_context.Node) is not { Storage: true }
-                || !RecoveryFacts.AreJobsSupported(catalog.Nodes.Values)
+                || !catalog.Nodes.Values.Reach(FeatureLevels.Recovery)
                 || RecoveryFacts.ReportOf(catalog.Recovery, _context.Node) is not null)
             {
                 return;

@@ -187,7 +187,7 @@ public sealed class FolderTests
             await contents.CheckAsync(streams, Token);
             await contents.WriteOnAsync();
             Assert.Equal(
-                !holdsLevel || formerLevel >= Protocol.NodeDefinition.TransactionsLevel,
+                !holdsLevel || formerLevel >= Protocol.FeatureLevels.Transactions,
                 await JointWrites.TryAsync(client));
             server.Kill();
             await server.WaitForExitAsync(TimeSpan.FromSeconds(30));

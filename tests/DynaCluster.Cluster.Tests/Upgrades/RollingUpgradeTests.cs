@@ -69,7 +69,7 @@ public sealed class RollingUpgradeTests
     public async Task An_older_program_stops_in_front_of_a_transaction_over_several_groups()
     {
         Assert.SkipWhen(
-            await FormerBuild.FindLevelAsync() >= NodeDefinition.TransactionsLevel,
+            await FormerBuild.FindLevelAsync() >= FeatureLevels.Transactions,
             "the former version supports such transactions");
         string former = FormerBuild.Server;
         await using ServerTrio trio = await ServerTrio.StartAsync(Token);
@@ -104,7 +104,7 @@ public sealed class RollingUpgradeTests
     {
         await Eventually.IsSoAsync($"the cluster has level {level}", async () => await ReadLevelAsync(trio) == level);
         using AmazonDynamoDBClient first = trio.CreateClient(preferred: 0);
-        Assert.Equal(level >= NodeDefinition.TransactionsLevel, await JointWrites.TryAsync(first));
+        Assert.Equal(level >= FeatureLevels.Transactions, await JointWrites.TryAsync(first));
     }
 
     private static async Task UpgradeAsync(ServerTrio trio, uint formerLevel, params string[] options)

@@ -22,7 +22,7 @@ internal sealed class AccessBed
     {
         _random = new Random(seed);
         NodeDefinition first = CatalogBed.Node(1, "a") with { Id = 1, State = NodeState.Active };
-        first.Level = NodeDefinition.PoliciesLevel;
+        first.Level = FeatureLevels.Policies;
         Guid id = new([.. Enumerable.Repeat(seed, 16)]);
         Run(edit =>
         {

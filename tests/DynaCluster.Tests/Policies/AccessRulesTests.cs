@@ -11,7 +11,7 @@ namespace DynaCluster.Tests.Policies;
 
 public sealed class AccessRulesTests
 {
-    private const uint OldLevel = NodeDefinition.PoliciesLevel - 1;
+    private static readonly uint s_oldLevel = FeatureLevels.Policies - 1;
 
     private static readonly Dictionary<string, AccessRecord> s_invalid = new()
     {
@@ -309,13 +309,13 @@ public sealed class AccessRulesTests
     [Fact]
     public void HazardS02_No_record_is_stored_until_every_node_enforces_policies()
     {
-        Assert.Null(_bed.Register(2, OldLevel));
+        Assert.Null(_bed.Register(2, s_oldLevel));
         AccessRecord[] records = [User("ann"), Group("staff"), Role("app"), Policy("p"), Network("n", "10.0.0.0/8")];
         Assert.All(records, record => AssertFails("start node 2", _bed.Apply(AccessAction.Create, record)));
         AssertFails("start node 2", _bed.Apply(AccessAction.Import, Policy("p")));
         AssertFails("start node 2", _bed.AddKey("ann", "KEY", "AWSLambdaDynamoDBExecutionRole"));
         AssertFails("start node 2", _bed.Reseal(2));
-        Assert.Null(_bed.Register(2, NodeDefinition.PoliciesLevel));
+        Assert.Null(_bed.Register(2, FeatureLevels.Policies));
         Assert.Null(_bed.Apply(AccessAction.Create, records));
     }
 
@@ -332,7 +332,7 @@ public sealed class AccessRulesTests
         {
             AssertFails("start node 1", _bed.Apply(AccessAction.Create, policy));
             AssertFails("start node 1", _bed.Apply(AccessAction.Import, policy));
-            Assert.Null(_bed.Register(1, NodeDefinition.CapacityLevel));
+            Assert.Null(_bed.Register(1, FeatureLevels.Capacity));
         }
 
         Assert.Null(_bed.Apply(AccessAction.Create, policy));
@@ -343,8 +343,8 @@ public sealed class AccessRulesTests
     {
         _bed.Create(Policy("p"));
         Assert.Null(_bed.Apply(AccessAction.Delete, Policy("p")));
-        Assert.Same(ApiErrors.NodeEnforcesNoPolicies, _bed.Register(2, OldLevel));
-        Assert.Same(ApiErrors.NodeEnforcesNoPolicies, _bed.Register(1, OldLevel));
+        Assert.Same(ApiErrors.NodeEnforcesNoPolicies, _bed.Register(2, s_oldLevel));
+        Assert.Same(ApiErrors.NodeEnforcesNoPolicies, _bed.Register(1, s_oldLevel));
     }
 
     [Theory]
@@ -353,7 +353,7 @@ public sealed class AccessRulesTests
     [InlineData(ManagedPolicies.Administrator)]
     public void A_user_that_has_only_keys_is_stored_in_the_form_that_older_nodes_read(string policy)
     {
-        Assert.Null(_bed.Register(2, OldLevel));
+        Assert.Null(_bed.Register(2, s_oldLevel));
         Assert.Null(_bed.AddKey("ann", "KEY", policy));
         Assert.Equal([policy], Assert.Single(_bed.Identities.Users).Policies);
         Assert.Empty(_bed.Records);

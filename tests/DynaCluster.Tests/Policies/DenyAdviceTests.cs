@@ -85,9 +85,9 @@ public sealed class DenyAdviceTests
     {
         AccessBed bed = new();
         AccessRecord policy = AccessBed.Policy("p", Allow(action, "*", condition.Replace('\'', '"')));
-        Assert.Null(bed.Register(1, NodeDefinition.TolerantPoliciesLevel - 1));
+        Assert.Null(bed.Register(1, FeatureLevels.TolerantPolicies - 1));
         AccessBed.AssertFails("not every node supports", bed.Apply(AccessAction.Create, policy));
-        Assert.Null(bed.Register(1, NodeDefinition.TolerantPoliciesLevel));
+        Assert.Null(bed.Register(1, FeatureLevels.TolerantPolicies));
         bed.Create(policy, AccessBed.User("ann", "p"));
         CheckAccessResponse check = bed.Check("ann", "application-autoscaling:PutScalingPolicy");
         Assert.Equal(condition.Length > 0 ? (true, 0) : (false, 1), (check.Allowed, check.Warnings.Count));

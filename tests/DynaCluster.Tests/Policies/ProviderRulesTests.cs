@@ -29,11 +29,11 @@ public sealed class ProviderRulesTests
     [InlineData("service")]
     public void HazardI16_A_change_needs_the_level_on_every_node_and_then_keeps_older_ones_out(string name)
     {
-        const uint before = NodeDefinition.IamLevel - 1;
+        uint before = FeatureLevels.Iam - 1;
         _bed.Create(AccessBed.Policy("p"));
         Assert.Null(_bed.Register(1, before));
         AccessBed.AssertFails("--hold-level", _bed.Apply(s_changes[name]));
-        Assert.Null(_bed.Register(1, NodeDefinition.IamLevel));
+        Assert.Null(_bed.Register(1, FeatureLevels.Iam));
         Assert.Null(_bed.Apply(s_changes[name]));
         AccessBed.AssertFails("providers or the IAM API", _bed.Register(1, before));
     }
@@ -41,9 +41,9 @@ public sealed class ProviderRulesTests
     [Fact]
     public void Other_identities_leave_a_rollback_possible()
     {
-        Assert.Null(_bed.Register(1, NodeDefinition.IamLevel));
+        Assert.Null(_bed.Register(1, FeatureLevels.Iam));
         _bed.Create(AccessBed.Policy("p"), AccessBed.Group("g", "p"), AccessBed.User("u"), AccessBed.Role("r"));
-        Assert.Null(_bed.Register(1, NodeDefinition.IamLevel - 1));
+        Assert.Null(_bed.Register(1, FeatureLevels.Iam - 1));
     }
 
     [Fact]
@@ -58,7 +58,7 @@ public sealed class ProviderRulesTests
     [InlineData("", "no PEM", "contains no certificate")]
     public void A_bad_file_is_rejected(string keys, string authority, string reason)
     {
-        Assert.Null(_bed.Register(1, NodeDefinition.IamLevel));
+        Assert.Null(_bed.Register(1, FeatureLevels.Iam));
         AccessBed.AssertFails(
             reason, _bed.Apply(Creation(new(Provider()) { SigningKeys = keys, Authority = authority })));
     }
@@ -73,7 +73,7 @@ public sealed class ProviderRulesTests
         using TestIssuer issuer = new("a.example", "ES256");
         AccessRecord provider = new(Provider()) { ConsoleClient = client, SigningKeys = hasKeys ? issuer.KeySet : "" };
         provider.ConsoleRoles.Add(role.Length > 0 ? [role] : []);
-        Assert.Null(_bed.Register(1, NodeDefinition.IamLevel));
+        Assert.Null(_bed.Register(1, FeatureLevels.Iam));
         AccessBed.AssertFails(reason, _bed.Apply(Creation(provider)));
     }
 

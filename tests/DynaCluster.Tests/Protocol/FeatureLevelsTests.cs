@@ -1,4 +1,5 @@
 using DynaCluster.Protocol;
+using DynaCluster.Tests.Architecture;
 
 namespace DynaCluster.Tests.Protocol;
 
@@ -20,4 +21,19 @@ public sealed class FeatureLevelsTests
     [Fact]
     public void A_node_never_holds_a_level_that_it_does_not_support()
         => Assert.Equal(FeatureLevels.Supported, FeatureLevels.Held([new NodeDefinition { Level = 99 }]));
+
+    [Fact]
+    public void The_levels_ascend_without_a_gap()
+        => Assert.Equal(
+            Enumerable.Range((int)FeatureLevels.Lowest + 1, FeatureLevels.All.Count),
+            FeatureLevels.All.Select(static row => (int)row.Level));
+
+    [Fact]
+    public void The_upgrade_guide_lists_the_same_levels()
+        => Assert.Equal(
+            FeatureLevels.All.Select(static row => $"{row.Level}"),
+            File.ReadLines(Path.Combine(Repository.Instance.Root, "docs/how-to/upgrade.md"))
+                .SkipWhile(static line => !line.StartsWith("| Level | Feature |", StringComparison.Ordinal)).Skip(2)
+                .TakeWhile(static line => line.StartsWith('|'))
+                .Select(static line => line.Split('|')[1].Trim()));
 }

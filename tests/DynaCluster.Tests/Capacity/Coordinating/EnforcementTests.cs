@@ -161,7 +161,7 @@ public sealed class EnforcementTests
     public void An_older_node_makes_enforcement_pause() => Run(3, async cluster =>
     {
         cluster.Catalog.Apply(static edit => edit.Store(
-            edit.ReadNodes().Append(new() { Id = 9, State = NodeState.Active, Level = NodeDefinition.PoliciesLevel })));
+            edit.ReadNodes().Append(new() { Id = 9, State = NodeState.Active, Level = FeatureLevels.Policies })));
         cluster.Forge = static _ => Assert.Fail("An older leader would not answer.");
         AssertNear(1000, await cluster.LoadAsync(2, 500, 1), 0.02);
     });

@@ -43,9 +43,9 @@ public sealed class AutoScalerTests
     {
         void SetLevel(uint level) => cluster.Catalog.Apply(edit => edit.Store(edit.ReadNodes()
             .Where(static node => node.Id != 9).Append(new() { Id = 9, State = NodeState.Active, Level = level })));
-        SetLevel(NodeDefinition.PoliciesLevel);
+        SetLevel(FeatureLevels.Policies);
         await cluster.PassAsync(20 * 60);
-        SetLevel(NodeDefinition.CapacityLevel);
+        SetLevel(FeatureLevels.Capacity);
         await cluster.PassAsync(10 * 60);
         Assert.Equal(100, cluster.Catalog.Table.WriteCapacityUnits);
         await cluster.PassAsync(8 * 60);

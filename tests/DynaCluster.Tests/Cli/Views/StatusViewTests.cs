@@ -64,7 +64,7 @@ public sealed class StatusViewTests
     public void It_says_that_an_older_node_holds_back_capacity(bool? isPaused, string text)
     {
         ClusterStatusResponse status = StatusBed.Cluster();
-        status.Nodes[1].Definition.Level = NodeDefinition.CapacityLevel - 1;
+        status.Nodes[1].Definition.Level = FeatureLevels.Capacity - 1;
         Assert.Contains(text, Render(status, width: 200, isPaused: isPaused), StringComparison.Ordinal);
     }
 

@@ -10,8 +10,8 @@ internal static class RewindBed
     extension(RecoveryBed bed)
     {
         public Task ReachRewindLevelAsync() => bed.Client.ChangeAsync(
-            BackupClient.Registration(0, NodeDefinition.RewindLevel),
-            static catalog => catalog.Reaches(NodeDefinition.RewindLevel));
+            BackupClient.Registration(0, FeatureLevels.Rewind),
+            static catalog => catalog.Reaches(FeatureLevels.Rewind));
 
         /// <summary>Gives the table a journal, and the items key-0 to key-19 the value 1.</summary>
         public async Task PrepareRewindAsync()

@@ -38,7 +38,7 @@ public sealed class ExportJobTests
             async bed =>
             {
                 await new Connection(bed.Cluster.World, bed.Cluster, 0)
-                    .ChangeCatalogAsync(BackupClient.Registration(0, NodeDefinition.BulkPutLevel));
+                    .ChangeCatalogAsync(BackupClient.Registration(0, FeatureLevels.BulkPut));
                 await bed.ProtectAsync();
                 await bed.FillAsync(1, count: 3);
                 long from = await NowAsync(bed);

@@ -158,7 +158,7 @@ public sealed class JournalHazardTests
     {
         await bed.BackUpAsync();
         CatalogResponse response = await new Connection(bed.Cluster.World, bed.Cluster, 0)
-            .ChangeCatalogAsync(BackupClient.Registration(1, NodeDefinition.LoadsLevel)) ?? new();
+            .ChangeCatalogAsync(BackupClient.Registration(1, FeatureLevels.Loads)) ?? new();
         Assert.Equal(ApiErrors.NodeRecordsNothing.Message, response.ErrorMessage);
     });
 

@@ -128,11 +128,11 @@ public sealed class FiveReplicaTests
     [Fact]
     public void An_older_node_and_five_replicas_exclude_each_other()
     {
-        Assert.Null(_bed.Register(5, NodeDefinition.RepairLevel));
+        Assert.Null(_bed.Register(5, FeatureLevels.Repair));
         Assert.Contains("Node 5 does not support", Begin(5).Error?.Message, StringComparison.Ordinal);
         _bed.Grow(5);
         Resize(5);
-        Assert.Equal(ApiErrors.NodeLacksFiveReplicas, _bed.Register(5, NodeDefinition.RepairLevel));
+        Assert.Equal(ApiErrors.NodeLacksFiveReplicas, _bed.Register(5, FeatureLevels.Repair));
     }
 
     [Fact]

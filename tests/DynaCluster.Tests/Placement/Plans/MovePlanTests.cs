@@ -177,7 +177,7 @@ public sealed class MovePlanTests(ITestOutputHelper output)
         bed.Grow(4);
 
         Assert.True(bed.Catalog.Snapshot.Nodes[4] is { State: NodeState.Active, Evacuation: Evacuation.Draining });
-        Assert.Equal(ApiErrors.NodeLacksElasticity, bed.Register(5, NodeDefinition.KinesisLevel));
+        Assert.Equal(ApiErrors.NodeLacksElasticity, bed.Register(5, FeatureLevels.Kinesis));
     }
 
     [Fact]

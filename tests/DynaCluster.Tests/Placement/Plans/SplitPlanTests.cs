@@ -68,20 +68,20 @@ public sealed class SplitPlanTests
     public void HazardE47_An_older_node_is_rejected_once_a_split_was_issued()
     {
         _bed.Issue(1);
-        Assert.Equal(ApiErrors.NodeLacksElasticity, _bed.Register(4, NodeDefinition.KinesisLevel));
+        Assert.Equal(ApiErrors.NodeLacksElasticity, _bed.Register(4, FeatureLevels.Kinesis));
     }
 
     [Fact]
     public void An_older_node_is_rejected_once_every_node_keeps_a_history()
     {
-        Assert.All<byte>([1, 2, 3], node => Assert.Null(_bed.Register(node, NodeDefinition.HistoryLevel)));
-        Assert.Contains("detects clones", _bed.Register(4, NodeDefinition.ReplicasLevel)?.Message);
+        Assert.All<byte>([1, 2, 3], node => Assert.Null(_bed.Register(node, FeatureLevels.History)));
+        Assert.Contains("detects clones", _bed.Register(4, FeatureLevels.Replicas)?.Message);
     }
 
     [Fact]
     public void An_older_node_prevents_splits()
     {
-        Assert.Null(_bed.Register(4, NodeDefinition.KinesisLevel));
+        Assert.Null(_bed.Register(4, FeatureLevels.Kinesis));
         Assert.NotNull(_bed.Change(new() { IssueSplit = new() { Parent = 1 } }).Error);
     }
 

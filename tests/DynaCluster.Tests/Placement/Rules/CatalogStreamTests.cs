@@ -91,16 +91,16 @@ public sealed class CatalogStreamTests
     [Fact]
     public void The_retention_tag_and_timed_ids_wait_for_every_node_and_then_keep_older_nodes_out()
     {
-        Assert.Null(Register(NodeDefinition.StreamsLevel - 1));
+        Assert.Null(Register(FeatureLevels.Streams - 1));
         Assert.False(Create(StreamView.NewImage).Stream.HasTimedShards);
         Activate();
         Assert.Equal(ApiErrors.NodesKeepStreamsForADay, SetRetention("48").Error);
         Assert.False(UpdateSettings().Stream.HasTimedShards);
 
-        Assert.Null(Register(NodeDefinition.StreamsLevel));
+        Assert.Null(Register(FeatureLevels.Streams));
 
         Assert.True(UpdateSettings().Stream.HasTimedShards);
-        Assert.Equal(ApiErrors.NodeLacksStreamsLevel, Register(NodeDefinition.StreamsLevel - 1));
+        Assert.Equal(ApiErrors.NodeLacksStreamsLevel, Register(FeatureLevels.Streams - 1));
     }
 
     [Fact]

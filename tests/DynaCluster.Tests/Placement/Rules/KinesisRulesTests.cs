@@ -16,7 +16,7 @@ public sealed class KinesisRulesTests
 
     public KinesisRulesTests()
     {
-        Register(1, NodeDefinition.KinesisLevel, hasEndpoint: true);
+        Register(1, FeatureLevels.Kinesis, hasEndpoint: true);
         _catalog.Apply(static edit
             => TableRules.CreateTable(edit, RowTable.Create("rows").CreateTable, default, new Random(1)));
         Step(TableRules.Activate);
@@ -35,7 +35,7 @@ public sealed class KinesisRulesTests
     [Fact]
     public void Enabling_fails_while_a_storage_node_has_no_endpoint()
     {
-        Register(2, NodeDefinition.KinesisLevel, hasEndpoint: false);
+        Register(2, FeatureLevels.Kinesis, hasEndpoint: false);
         Change(KinesisStatus.Enabling, "a");
         Assert.StartsWith("Node 2 has no Kinesis endpoint", Check(null).Kinesis[0].Problem);
     }
@@ -45,7 +45,7 @@ public sealed class KinesisRulesTests
     {
         Change(KinesisStatus.Enabling, "a");
         Check(null);
-        Assert.Same(ApiErrors.NodeLacksKinesis, Register(2, NodeDefinition.DaxLevel, hasEndpoint: false));
+        Assert.Same(ApiErrors.NodeLacksKinesis, Register(2, FeatureLevels.Dax, hasEndpoint: false));
     }
 
     [Fact]

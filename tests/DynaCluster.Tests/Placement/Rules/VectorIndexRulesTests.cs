@@ -19,7 +19,7 @@ public sealed class VectorIndexRulesTests
     public void HazardV05_An_older_node_prevents_a_vector_index_and_cannot_join_after_one()
     {
         NodeDefinition old = CatalogBed.Node(2, "a");
-        old.Level = NodeDefinition.VectorLevel - 1;
+        old.Level = FeatureLevels.Vector - 1;
         RegionCatalog mixed = RegionCatalog.Make("us")[0]; // a global table's stream would keep the node out
         Assert.Null(mixed.Register(old).Error);
         Assert.Equal(ApiErrors.NodesKnowNoVectorIndexes, Add(mixed, 3));
@@ -32,7 +32,7 @@ public sealed class VectorIndexRulesTests
     public void HazardV05_An_older_region_gets_no_vector_index()
     {
         static RegionDefinition Old(string name)
-            => new(RegionCatalog.Definition(name)) { Level = NodeDefinition.VectorLevel - 1 };
+            => new(RegionCatalog.Definition(name)) { Level = FeatureLevels.Vector - 1 };
         Assert.Null(Us.Add(Old("eu")).Error);
         Assert.Equal(ApiErrors.RegionKnowsNoVectorIndexes("eu"), Add(Us, 3));
 

@@ -173,9 +173,9 @@ public sealed class DaxEndpointTests
         using GateBed gate = new(AuthMode.Off);
         await CreateTableAsync(gate.Router);
         DaxBed bed = new(gate.Router, gate.Gate);
-        Assert.Null(gate.Register(1, NodeDefinition.DaxLevel - 1));
+        Assert.Null(gate.Register(1, FeatureLevels.Dax - 1));
         Assert.Contains("newer version on every node", ErrorOf(await bed.SendAsync(s_get)));
-        Assert.Null(gate.Register(1, NodeDefinition.DaxLevel));
+        Assert.Null(gate.Register(1, FeatureLevels.Dax));
         Assert.Equal("", ErrorOf(await bed.SendAsync(s_get)));
     }
 

@@ -178,10 +178,11 @@ public sealed class WebIdentityTests : IDisposable
     }
 
     [Theory]
-    [InlineData("repo:acme\\u0040101/*", NodeDefinition.IamLevel)]
-    [InlineData("repo:acme\\u0040*", NodeDefinition.ClaimsLevel)] // an @, which Trust would replace
-    public void A_pattern_that_earlier_versions_cannot_compile_needs_their_upgrade(string pattern, uint level)
+    [InlineData("repo:acme\\u0040101/*", false)]
+    [InlineData("repo:acme\\u0040*", true)] // an @, which Trust would replace
+    public void A_pattern_that_earlier_versions_cannot_compile_needs_their_upgrade(string pattern, bool isNewer)
     {
+        uint level = isNewer ? FeatureLevels.Claims : FeatureLevels.Iam;
         using TestIssuer github = new(WebClaims.GitHub);
         string trust = github.Trust($"`StringLike`:{{`@sub`:`{pattern}`}}");
         Assert.Equal(level, PolicyDocument.Parse(trust, PolicyKind.Trust).Level);

@@ -52,9 +52,9 @@ public sealed class BackupOperationTests
     public async Task A_request_waits_for_a_node_that_has_not_found_its_archive_yet()
     {
         RecoveryBed bed = await RecoveryBed.CreateAsync();
-        bed.SetNode(NodeDefinition.RecoveryLevel, archiveId: 0);
+        bed.SetNode(FeatureLevels.Recovery, archiveId: 0);
         Task<DoorAnswer> call = bed.Host.CallAsync("CreateBackup", RecoveryBed.Backup);
-        bed.SetNode(NodeDefinition.RecoveryLevel, archiveId: 7);
+        bed.SetNode(FeatureLevels.Recovery, archiveId: 7);
         Assert.Equal(200, (await bed.OutwaitAsync(call)).Status);
     }
 
@@ -64,7 +64,7 @@ public sealed class BackupOperationTests
     public async Task Without_an_archive_the_error_names_the_option(string operation, string json)
     {
         RecoveryBed bed = await RecoveryBed.CreateAsync();
-        bed.SetNode(NodeDefinition.RecoveryLevel, archiveId: 0);
+        bed.SetNode(FeatureLevels.Recovery, archiveId: 0);
         DoorAnswer answer = await WaitAsync(bed, operation, json);
         Assert.Equal(Unavailable, answer.Error);
         Assert.Contains("--archive", answer.Message);
@@ -74,7 +74,7 @@ public sealed class BackupOperationTests
     public async Task HazardR14_An_older_node_gets_neither_a_job_request_nor_a_new_setting()
     {
         RecoveryBed bed = await RecoveryBed.CreateAsync();
-        bed.SetNode(NodeDefinition.RecoveryLevel - 1, archiveId: 7);
+        bed.SetNode(FeatureLevels.Recovery - 1, archiveId: 7);
         long revision = bed.Partitions.View.Current.Revision;
         bed.Partitions.OnJob = static (_, _) => throw new InvalidOperationException("a job request was sent");
         Assert.Equal("""{"BackupSummaries":[]}""", (await bed.Host.CallAsync("ListBackups", "{}")).Text);
@@ -85,12 +85,12 @@ public sealed class BackupOperationTests
     }
 
     [Theory]
-    [InlineData(NodeDefinition.RecoveryLevel)]
-    [InlineData(NodeDefinition.RecoveryLevel - 1)]
-    public async Task A_setting_without_an_archive_may_be_repeated_and_is_reported_as_disabled(uint level)
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_setting_without_an_archive_may_be_repeated_and_is_reported_as_disabled(bool hasLevel)
     {
         RecoveryBed bed = await RecoveryBed.CreateAsync();
-        bed.SetNode(level, archiveId: 0);
+        bed.SetNode(hasLevel ? FeatureLevels.Recovery : FeatureLevels.Recovery - 1, archiveId: 0);
         bed.Partitions.Edit(
             static edit => edit.Store(new TableDefinition(edit.FindTable("tab")) { RecoveryPeriodDays = 35 }));
         Assert.Contains(

@@ -25,7 +25,7 @@ internal sealed class RecoveryBed
     public static async Task<RecoveryBed> CreateAsync(RouterHost? host = null)
     {
         RecoveryBed bed = new(host ?? new RouterHost());
-        bed.SetNode(NodeDefinition.RecoveryLevel, archiveId: 7);
+        bed.SetNode(FeatureLevels.Recovery, archiveId: 7);
         await bed.CallAsync("CreateTable", $$"""
             {"TableName":"tab","BillingMode":"PAY_PER_REQUEST","KeySchema":[{"AttributeName":"k","KeyType":"HASH"}],
              "AttributeDefinitions":[

@@ -1,0 +1,67 @@
+using DynaCluster.Model.Errors;
+using DynaCluster.Protocol;
+using DynaCluster.Protocol.Safety;
+
+namespace DynaCluster.Placement.Catalog;
+
+/// <summary>Rejects a feature while a node is below its level, and such a node once the feature is in use.</summary>
+public static class FeatureGates
+{
+    /// <summary>Ascending. Encryption has its own rules, and a policy document states the level that it needs.
+    /// </summary>
+    private static readonly Gate[] s_gates =
+    [
+        new(FeatureLevels.Transactions, _ => ApiErrors.TransactionOfSeveralGroups),
+        new(FeatureLevels.Credentials, ApiErrors.NodesCheckNoCredentials, ApiErrors.NodeChecksNoCredentials,
+            edit => edit.ReadIdentities().CredentialsRequired),
+        new(FeatureLevels.Loads, _ => ApiErrors.NodesKnowNoLoads),
+        new(FeatureLevels.Recovery, _ => ApiErrors.NodesKnowNoBackups, ApiErrors.NodeRecordsNothing,
+            edit => edit.ReadRecovery().ArchiveId != 0),
+        new(FeatureLevels.Policies, ApiErrors.NodesEnforceNoPolicies, ApiErrors.NodeEnforcesNoPolicies,
+            edit => edit.ReadIdentities().HasPolicies),
+        new(FeatureLevels.Capacity, _ => ApiErrors.NodesKnowNoCapacity),
+        new(FeatureLevels.Dax, _ => ApiErrors.NodesKnowNoDax),
+        new(FeatureLevels.Kinesis, _ => ApiErrors.NodesLackKinesis, ApiErrors.NodeLacksKinesis,
+            edit => edit.ReadCounters().HasUsedKinesis),
+        new(FeatureLevels.Elasticity, null, ApiErrors.NodeLacksElasticity,
+            edit => edit.FindCluster()?.LastGroupId > 0
+                || edit.ReadNodes().Exists(one => one is { State: NodeState.Active, Evacuation: not Evacuation.None })),
+        new(FeatureLevels.Replicas, null, ApiErrors.NodeLacksFiveReplicas,
+            edit => edit.FindCluster() is { } cluster && (cluster.Replicas == ZoneRule.Five || cluster.Tasks.Any(
+                one => one is { Kind: ClusterTaskKind.Replicas, State: ClusterTaskState.Running }))),
+        new(FeatureLevels.History, null, ApiErrors.NodeKeepsNoHistory,
+            edit => edit.ReadNodes() is var nodes && nodes.Reach(FeatureLevels.History)
+                && (nodes.Count(one => one.State == NodeState.Active) > 1 || edit.ReadRegions().Count > 0)),
+        new(FeatureLevels.BulkPut, _ => ApiErrors.NodesKnowNoBulkPuts, ApiErrors.NodeLacksBulkPuts,
+            edit => edit.ReadRecovery().OpenJobs.Any(id => edit.FindJob(id) is { NeedsBulkPutLevel: true })),
+        new(FeatureLevels.Strong, _ => ApiErrors.NodesKnowNoStrongTables, ApiErrors.NodeLacksStrongTables,
+            edit => edit.ReadCounters().HasUsedStrongTables),
+        new(FeatureLevels.Vector, _ => ApiErrors.NodesKnowNoVectorIndexes, ApiErrors.NodeLacksVectorIndexes,
+            edit => edit.ReadCounters().HasUsedVectorIndexes),
+        new(FeatureLevels.Rewind, _ => ApiErrors.NodesKnowNoRewinds, ApiErrors.NodeLacksRewinds,
+            edit => edit.ReadCounters().HasUsedRewinds || edit.FindCluster()?.DefaultProtection is not null),
+        new(FeatureLevels.Iam, ApiErrors.NodesLackIam, ApiErrors.NodeLacksIam,
+            edit => edit.Find(CatalogKeys.IamMark, IdentityName.Parser) is not null),
+        new(FeatureLevels.Claims, _ => ApiErrors.NodesApplyNoRewindDenies, ApiErrors.NodeAppliesNoRewindDenies,
+            edit => edit.ReadRecovery().OpenJobs.Any(id => edit.FindJob(id) is { Rewind.Caller: not null })),
+        new(FeatureLevels.Streams, _ => ApiErrors.NodesKeepStreamsForADay, ApiErrors.NodeLacksStreamsLevel,
+            edit => edit.ReadCounters().HasUsedStreamsLevel),
+    ];
+
+    /// <param name="level">Its row must have an error for requests.</param>
+    /// <returns>That error; null if the nodes reach the level.</returns>
+    public static ApiError? Require(this IEnumerable<NodeDefinition> nodes, uint level)
+        => nodes.Reach(level) ? null : GateOf(level).ForRequest!(nodes.IdsBelow(level));
+
+    /// <returns>The error for the first feature in use that a node of this level would break.</returns>
+    internal static ApiError? CheckNode(CatalogEdit edit, uint level)
+        => Array.Find(s_gates, gate => level < gate.Level && gate.IsUsed?.Invoke(edit) == true)?.ForNode;
+
+    private static Gate GateOf(uint level) => s_gates.First(gate => gate.Level == level);
+
+    /// <param name="ForRequest">The error for a request that needs the level, given the nodes below it.</param>
+    /// <param name="ForNode">The error for a node below the level, if the feature is in use.</param>
+    private sealed record Gate(
+        uint Level, Func<IEnumerable<ulong>, ApiError>? ForRequest, ApiError? ForNode = null,
+        Func<CatalogEdit, bool>? IsUsed = null);
+}
