@@ -15,14 +15,29 @@ public sealed class ClusterTiming
     public static ClusterTiming Local { get; } = new(1, TimeSpan.Zero);
 
     /// <summary>For a stretch cluster, whose zones are regions.</summary>
-    public static ClusterTiming Stretch { get; } = new(5, TimeSpan.FromMilliseconds(300));
+    public static ClusterTiming Stretch { get; } = new(5, TimeSpan.FromMilliseconds(300))
+    {
+        EntriesInFlightMax = 64,
+        EntriesRequestsInFlightMax = 64,
+        GatherDurationMax = TimeSpan.FromMilliseconds(5),
+        RenewsIdleLease = true,
+        AwaitsShippingPosition = false,
+    };
 
-    public bool IsStretched => _factor > 1;
+    /// <summary>Log entries appended by one sequencer that are not applied yet.</summary>
+    public int EntriesInFlightMax { get; private init; } = 8;
 
-    public int EntriesInFlightMax => IsStretched ? Limits.StretchedInFlightMax : Limits.EntriesInFlightMax;
+    /// <summary>A leader's requests in flight to one voter.</summary>
+    public int EntriesRequestsInFlightMax { get; private init; } = 4;
 
-    public int EntriesRequestsInFlightMax
-        => IsStretched ? Limits.StretchedInFlightMax : Limits.EntriesRequestsInFlightMax;
+    /// <summary>How long writes accumulate while the previous entry is in flight; null: until it settles.</summary>
+    public TimeSpan? GatherDurationMax { get; private init; }
+
+    /// <summary>Whether a leader renews its lease without reads, so that the next read waits for no round.</summary>
+    public bool RenewsIdleLease { get; private init; }
+
+    /// <summary>Whether a lane waits until its position is stored, which takes a round trip every second.</summary>
+    public bool AwaitsShippingPosition { get; private init; } = true;
 
     /// <param name="stretchZones">Empty for the cluster of a region.</param>
     public static ClusterTiming Of(IReadOnlyCollection<string> stretchZones)

@@ -2,9 +2,8 @@ namespace DynaCluster.Model;
 
 public static partial class Limits
 {
-    /// <summary>The entry bytes in one request of a leader, and the requests in flight to one voter.</summary>
+    /// <summary>The entry bytes in one request of a leader.</summary>
     public const int EntriesRequestBytesMax = 256 * 1024;
-    public const int EntriesRequestsInFlightMax = 4;
 
     /// <summary>How long a leader waits to retry a voter that did not respond or could not accept entries.</summary>
     public const int EntriesRetryMilliseconds = 50;

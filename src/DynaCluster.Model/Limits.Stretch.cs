@@ -5,14 +5,8 @@ public static partial class Limits
 {
     public const int StretchZones = 3;
 
-    /// <summary>Entries, and requests to one voter, that a leader has in flight between regions.</summary>
-    public const int StretchedInFlightMax = 64;
-
     /// <summary>The retries, about a second in total, after which a gateway leaves a request to another.</summary>
     public const int GatewayRetriesMax = 8;
-
-    /// <summary>How long writes accumulate for an entry while the previous one travels between regions.</summary>
-    public static readonly TimeSpan StretchedGatherDuration = TimeSpan.FromMilliseconds(5);
 
     /// <summary>How long changes accumulate for a shipment to a mirror.</summary>
     public static readonly TimeSpan MirrorShipmentGather = TimeSpan.FromMilliseconds(10);

@@ -89,9 +89,9 @@ public static partial class Limits
     /// <summary>Part of <see cref="StopDuration"/> in which requests that have begun may end.</summary>
     public static readonly TimeSpan StopDrainDuration = TimeSpan.FromSeconds(4);
 
-    /// <summary>Log entries appended by one sequencer that are not applied yet.</summary>
-    public const int EntriesInFlightMax = 8;
+    /// <summary>The bytes that one sequencer has appended and that are not applied yet.</summary>
     public const int BytesInFlightMax = 8 * 1024 * 1024;
+
     public const int EntryOperationsMax = 512;
     public const int EntryBytesMax = 1024 * 1024;
 

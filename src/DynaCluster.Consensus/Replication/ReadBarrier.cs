@@ -41,8 +41,7 @@ public sealed class ReadBarrier : IAsyncDisposable
 
     public void Start()
     {
-        // Between regions, a reader must not wait for a round after an idle time.
-        _renewal = _log.Timing.IsStretched
+        _renewal = _log.Timing.RenewsIdleLease
             ? _log.Time.CreateTimer(_ => RenewIfLeading(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan)
             : null;
         _running = RunAsync();

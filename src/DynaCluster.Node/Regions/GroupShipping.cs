@@ -167,9 +167,8 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
             var version = new TableVersion(table, route.Schema.Version);
             Task storing = core.Sequencer.SubmitAsync(new ShippingWrite(version, region, place, reached));
 
-            // In a stretch cluster, waiting would stop the lane for a round trip every second. The end of a copy is
-            // due until it is stored, so it is always awaited.
-            if (!core.Timing.IsStretched || place.Copied != stored.Place.Copied)
+            // The end of a copy is due until it is stored, so it is always awaited.
+            if (core.Timing.AwaitsShippingPosition || place.Copied != stored.Place.Copied)
             {
                 await storing.WaitAsync(token);
             }

@@ -65,7 +65,7 @@ internal sealed partial class GroupSequencer
     /// </summary>
     private bool WaitsForMoreWrites(LeaderEpoch epoch)
     {
-        if (epoch.InFlight == 0 || !Open().IsEmpty || (Timing.IsStretched && !IsGathering()))
+        if (epoch.InFlight == 0 || !Open().IsEmpty || (Timing.GatherDurationMax is { } max && !IsGathering(max)))
         {
             return false;
         }
@@ -77,9 +77,9 @@ internal sealed partial class GroupSequencer
     }
 
     /// <summary>Between regions, waiting for the previous entry would add up to a round trip (hazard G5).</summary>
-    private bool IsGathering()
+    private bool IsGathering(TimeSpan duration)
     {
-        TimeSpan left = Limits.StretchedGatherDuration - _parts.Time.GetElapsedTime(_appendedAt);
+        TimeSpan left = duration - _parts.Time.GetElapsedTime(_appendedAt);
         if (left < TimeSpan.FromMilliseconds(1)) // a timer cannot wait for less
         {
             return false;
@@ -351,7 +351,7 @@ internal sealed partial class GroupSequencer
         }
 
         epoch.Appended(open.Batch);
-        _appendedAt = Timing.IsStretched ? _parts.Time.GetTimestamp() : 0;
+        _appendedAt = Timing.GatherDurationMax is null ? 0 : _parts.Time.GetTimestamp();
         AddToIndexBacklog(open.Batch);
         Interlocked.Add(ref _recordedBytes, open.Batch.RecordedBytes);
         _parts.Metrics.EntryAppended(_parts.Log.Group, open.Batch.Writes.Count, entry.Length);

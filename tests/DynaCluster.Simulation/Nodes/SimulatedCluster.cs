@@ -36,7 +36,7 @@ public sealed class SimulatedCluster
         Watch = new LogWatch(text => found(Checker.RaftLog, text))
         {
             Said = world.Trace.Add,
-            ChecksLeases = forms.Timing.IsStretched, // its elections are too rare for the clients to notice much
+            ChecksLeases = forms.StretchZones.Count > 0, // its elections are too rare for the clients to notice much
             KeepsTwoVoters = forms.HasController,
             EntryBytesMax = forms.HasLargeTransactions ? LargeTransactions.FrameBytes : Limits.LogEntryBytesMax,
         };

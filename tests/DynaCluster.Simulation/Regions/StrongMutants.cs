@@ -41,7 +41,7 @@ public static class StrongMutants
             {
                 Checker = Checker.Regions,
                 Handovers = static (groups, cluster)
-                    => cluster.Forms.Timing.IsStretched ? groups : new Edited(groups, HideLagOfRegions),
+                    => cluster.Forms.StretchZones.Count > 0 ? groups : new Edited(groups, HideLagOfRegions),
             },
             ["g18-forgets-tokens"] =
                 new() { Checker = Checker.Transfers, Road = static (road, _) => new ForgettingTokens(road) },

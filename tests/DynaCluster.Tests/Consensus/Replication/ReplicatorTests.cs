@@ -108,7 +108,7 @@ public sealed class ReplicatorTests
         await using ReplicatorBed bed = await ReplicatorBed.LeadAsync(8, 9);
         (await bed.SentToAsync(8)).Take();
         long after = 0;
-        for (int i = 0; i < Limits.EntriesRequestsInFlightMax; i++)
+        for (int i = 0; i < ClusterTiming.Local.EntriesRequestsInFlightMax; i++)
         {
             after = await bed.AppendAsync(1, 10, after);
             Assert.Equal(after, (await bed.SentToAsync(8)).End);

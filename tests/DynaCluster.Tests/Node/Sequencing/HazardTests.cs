@@ -248,7 +248,7 @@ public sealed class HazardTests
     public void Hazard15_A_value_read_before_is_used_only_if_its_key_did_not_change_since() => SequencerBed.RunLeading(
         async bed =>
         {
-            for (int i = 0; i < Limits.EntriesInFlightMax; i++)
+            for (int i = 0; i < ClusterTiming.Local.EntriesInFlightMax; i++)
             {
                 _ = bed.PutAsync(NodeItems.Item("a", i));
                 await bed.IdleAsync();
@@ -260,7 +260,8 @@ public sealed class HazardTests
             bed.Log.Commit();
             await bed.IdleAsync();
             bed.Log.Commit();
-            Assert.Equal(Limits.EntriesInFlightMax, SequencerBed.NumberOf((await update).Attributes, "v"));
+            Assert.Equal(
+                ClusterTiming.Local.EntriesInFlightMax, SequencerBed.NumberOf((await update).Attributes, "v"));
         });
 
     private static int Barriers(SequencerBed bed) => bed.CountOf(EntryKind.Barrier);

@@ -167,7 +167,7 @@ public sealed class SequencerTests
     [Fact]
     public void No_more_entries_than_the_bound_are_in_flight() => SequencerBed.RunLeading(async bed =>
     {
-        for (int i = 0; i < Limits.EntriesInFlightMax + 3; i++)
+        for (int i = 0; i < ClusterTiming.Local.EntriesInFlightMax + 3; i++)
         {
             _ = bed.PutAsync(NodeItems.Item($"k{i}", i));
             await bed.IdleAsync();
@@ -178,7 +178,8 @@ public sealed class SequencerTests
         bed.Log.Commit();
         await bed.IdleAsync();
         Assert.Equal(
-            (Limits.EntriesInFlightMax, Limits.EntriesInFlightMax + 3L), (inFlight, bed.TotalOf(0)));
+            (ClusterTiming.Local.EntriesInFlightMax, ClusterTiming.Local.EntriesInFlightMax + 3L),
+            (inFlight, bed.TotalOf(0)));
     });
 
     [Fact]
