@@ -65,9 +65,6 @@ public static partial class Limits
     /// <summary>The minimum time between two leadership transfers of a group.</summary>
     public static readonly TimeSpan LeaderRest = TimeSpan.FromSeconds(10);
 
-    /// <summary>How long a stopping node tries to transfer its leaderships.</summary>
-    public static readonly TimeSpan HandOverDuration = TimeSpan.FromSeconds(2);
-
     /// <summary>The pause between a stopping node's attempts to transfer them.</summary>
     public static readonly TimeSpan HandOverPause = TimeSpan.FromMilliseconds(200);
 

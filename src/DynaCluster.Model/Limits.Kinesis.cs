@@ -20,9 +20,9 @@ public static partial class Limits
     public const int KinesisBatchBytes = 1024 * 1024;
 
     /// <summary>The time limit of one request to the endpoint.</summary>
-    public static TimeSpan KinesisCallDuration { get; } = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan KinesisCallDuration = TimeSpan.FromSeconds(10);
 
     /// <summary>After a destination is disabled, its backlog is discarded if no delivery succeeds for this long.
     /// </summary>
-    public static TimeSpan KinesisDrainDuration { get; } = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan KinesisDrainDuration = TimeSpan.FromMinutes(10);
 }

@@ -7,16 +7,10 @@ public static partial class Limits
     /// table has a longer retention.</summary>
     public static readonly TimeSpan StreamRetention = TimeSpan.FromHours(24);
 
-    /// <summary>After this time, an open shard is closed and its child shard begins.</summary>
-    public static readonly TimeSpan ShardDuration = TimeSpan.FromHours(4);
-
     public static readonly TimeSpan ShardIteratorDuration = TimeSpan.FromMinutes(15);
 
     /// <summary>A table that has logged this much in a group is trimmed ahead of its hourly trim.</summary>
     public const long ChangeTrimBytes = 1024 * 1024;
-
-    /// <summary>The interval between checks for expired shards and records.</summary>
-    public static readonly TimeSpan ChangeKeepingPause = TimeSpan.FromSeconds(15);
 
     /// <summary>The limits of one GetRecords response.</summary>
     public const int StreamRecordsMax = 1000;

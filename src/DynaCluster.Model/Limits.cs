@@ -26,7 +26,6 @@ public static partial class Limits
     public const int AttributeNameBytesMax = 65_535;
     public const int ExpressionBytesMax = 4096;
     public const int ExpressionOperatorsMax = 300;
-    public const int InOperandsMax = 100;
     public const int PlaceholderBytesMax = 255;
 
     /// <summary>

@@ -1,7 +1,6 @@
 using System.Text;
 using DynaCluster.Expressions.Plans;
 using DynaCluster.Expressions.Syntax;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 
@@ -15,7 +14,7 @@ internal sealed class ConditionBinder(Substitutions substitutions, PlanWriter pl
     /// <summary>Called with every path that the condition names, resolved.</summary>
     public Action<PathStep[]>? PathSeen { get; init; }
 
-    public int InOperandsMax { get; init; } = Limits.InOperandsMax;
+    public int InOperandsMax { get; init; } = 100;
 
     /// <summary>Leaves by <see cref="ExpressionException"/>.</summary>
     public void Bind(SyntaxNode node)

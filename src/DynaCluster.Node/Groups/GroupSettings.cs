@@ -14,8 +14,8 @@ public sealed record GroupSettings
 {
     public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
 
-    /// <inheritdoc cref="Limits.HandOverDuration"/>
-    public TimeSpan HandOverDuration => Timing.Extend(Limits.HandOverDuration, roundTrips: 5);
+    /// <summary>How long a stopping node tries to transfer its leaderships.</summary>
+    public TimeSpan HandOverDuration => Timing.Extend(TimeSpan.FromSeconds(2), roundTrips: 5);
 
     public TtlTiming Ttl { get; init; } = new();
 

@@ -7,12 +7,13 @@ public sealed record StreamTimes
 {
     public TimeSpan Retention { get; init; } = Limits.StreamRetention;
 
-    public TimeSpan ShardDuration { get; init; } = Limits.ShardDuration;
+    /// <summary>After this time, an open shard is closed and its child shard begins.</summary>
+    public TimeSpan ShardDuration { get; init; } = TimeSpan.FromHours(4);
 
     /// <summary>
     /// The pause between two checks for changes and shards that have outlived their retention or duration.
     /// </summary>
-    public TimeSpan KeepingPause { get; init; } = Limits.ChangeKeepingPause;
+    public TimeSpan KeepingPause { get; init; } = TimeSpan.FromSeconds(15);
 
     /// <summary>How long a table with few changes waits for its next trim.</summary>
     public TimeSpan TrimPause => Retention / 24;
