@@ -3,36 +3,11 @@ namespace DynaCluster.Model;
 /// <summary>Limits for copying a replica from a snapshot.</summary>
 public static partial class Limits
 {
-    /// <summary>Bytes of a file that are sent and checked together.</summary>
-    public const int SnapshotChunkBytes = 256 * 1024;
-
-    /// <summary>Snapshots that a node serves concurrently.</summary>
-    public const int SnapshotsMax = 4;
-
     /// <summary>The default limit of the total rate at which a node sends snapshots.</summary>
     public const long SnapshotBytesPerSecond = 100L * 1024 * 1024;
 
-    /// <summary>Consecutive attempts that transfer no data.</summary>
-    public const int SnapshotRetriesMax = 20;
-
-    /// <summary>The committed entries' payload in one response to a learner. A larger entry is sent alone.</summary>
-    public const int FetchLogBytesMax = 4 * 1024 * 1024;
-
     /// <summary>The entries by which a learner may lag when it becomes a voter.</summary>
     public const int CatchUpLagMax = 1024;
-
-    /// <summary>A throttled sender skips waits that are shorter than this.</summary>
-    public static readonly TimeSpan SnapshotBurstDuration = TimeSpan.FromMilliseconds(5);
-
-    public static readonly TimeSpan SnapshotRetryDelay = TimeSpan.FromMilliseconds(250);
-
-    /// <summary>A snapshot, or a pin on the log, that has been unused for this long is released.</summary>
-    public static readonly TimeSpan SnapshotIdleDuration = TimeSpan.FromMinutes(2);
-
-    public static readonly TimeSpan FetchLogDuration = TimeSpan.FromSeconds(5);
-
-    /// <summary>A learner that has not fetched for this long is no longer considered caught up.</summary>
-    public static readonly TimeSpan LearnerSilenceMax = TimeSpan.FromSeconds(5);
 
     /// <summary>The pause between fetches of a learner that has caught up.</summary>
     public static readonly TimeSpan LearnerPause = TimeSpan.FromMilliseconds(50);

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using Microsoft.Extensions.Logging;
 
@@ -10,6 +9,10 @@ namespace DynaCluster.Consensus.Links;
 /// </summary>
 internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiver, ILogger log) : IAsyncDisposable
 {
+    /// <summary>The frames of one group that are queued or in progress. Further frames are rejected.</summary>
+    internal const int GroupInboxFramesMax = 1_024;
+    internal const int GroupInboxBytesMax = 32 * 1024 * 1024;
+
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly AsyncSignal _signal = new();
@@ -34,8 +37,8 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
                 return RefusalReason.UnknownGroup;
             }
 
-            if (_heldFrames == Limits.GroupInboxFramesMax
-                || (_heldFrames > 0 && _bytes + frame.Body.Length > Limits.GroupInboxBytesMax))
+            if (_heldFrames == GroupInboxFramesMax
+                || (_heldFrames > 0 && _bytes + frame.Body.Length > GroupInboxBytesMax))
             {
                 return RefusalReason.Busy;
             }

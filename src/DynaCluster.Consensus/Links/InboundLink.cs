@@ -1,5 +1,4 @@
 using System.Buffers;
-using DynaCluster.Model;
 
 namespace DynaCluster.Consensus.Links;
 
@@ -8,6 +7,10 @@ namespace DynaCluster.Consensus.Links;
 /// </summary>
 internal sealed class InboundLink
 {
+    /// <summary>The bytes of received messages that frames in progress may retain. Beyond this, frames are copied, so
+    /// that each retains only its own bytes.</summary>
+    private const int LinkHeldBytesMax = 32 * 1024 * 1024;
+
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly GroupInboxes _groups;
     private readonly OutgoingFrames _replies;
@@ -105,7 +108,7 @@ internal sealed class InboundLink
 
     private RefusalReason Post(in FrameHeader header, FrameBatch batch, ReadOnlyMemory<byte> body)
     {
-        if (_scope.Held.Count <= Limits.LinkHeldBytesMax)
+        if (_scope.Held.Count <= LinkHeldBytesMax)
         {
             batch.Retain();
             return PostOwned(new InboundFrame(this, header, batch, body));

@@ -10,6 +10,29 @@ namespace DynaCluster.Consensus.Links;
 /// </summary>
 internal sealed class OutgoingFrames(LinkScope scope)
 {
+    /// <summary>Queued frames are batched up to this many bytes. Larger messages fall out of the CPU cache as they pass
+    /// through HTTP/2, and cost more per frame.</summary>
+    internal const int LinkBatchBytesMax = 128 * 1024;
+
+    /// <summary>A frame of at least this size is sent alone, so that no others wait while it is copied.</summary>
+    private const int LinkFrameAloneBytes = 64 * 1024;
+
+    /// <summary>The size of one link's send queue. If it is full, a call fails immediately.</summary>
+    internal const int LinkQueueBytesMax = 16 * 1024 * 1024;
+
+    /// <summary>The part of the queue that long frames may fill. The rest is left for votes and heartbeats.</summary>
+    internal const int LinkQueueLongBytesMax = 12 * 1024 * 1024;
+
+    /// <summary>A frame above this size is a long frame.</summary>
+    private const int LinkFrameLongBytes = 4 * 1024;
+
+    /// <summary>Read barriers in one frame.</summary>
+    private const int LinkConfirmsMax = 4_096;
+
+    /// <summary>How long new read barriers wait for the response to the previous ones, so that one frame at a time
+    /// carries them all. After this time, the response is considered lost.</summary>
+    internal static readonly TimeSpan LinkConfirmPatience = TimeSpan.FromMilliseconds(10);
+
     private readonly TaskCompletionSource _closing = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _gate = new();
     private readonly AsyncSignal _signal = new();
@@ -30,7 +53,7 @@ internal sealed class OutgoingFrames(LinkScope scope)
     {
         int bytes = FrameHeader.EncodedBytes + body.Bytes;
         Invariant.That(bytes <= Limits.FrameBytesMax);
-        bool added = bytes >= Limits.LinkFrameAloneBytes
+        bool added = bytes >= LinkFrameAloneBytes
             ? TryAddAsOwnBatch(header, body, bytes)
             : TryAddToOpenBatch(header, body, bytes);
         if (added)
@@ -52,7 +75,7 @@ internal sealed class OutgoingFrames(LinkScope scope)
         bool wakesSender;
         lock (_gate)
         {
-            if (_closed || _confirms?.Length >= Limits.LinkConfirmsMax * ConfirmRequest.EncodedBytes)
+            if (_closed || _confirms?.Length >= LinkConfirmsMax * ConfirmRequest.EncodedBytes)
             {
                 return false;
             }
@@ -145,7 +168,7 @@ internal sealed class OutgoingFrames(LinkScope scope)
                 return false;
             }
 
-            if (_openBatch is null || _openBatch.Length + bytes > Limits.LinkBatchBytesMax)
+            if (_openBatch is null || _openBatch.Length + bytes > LinkBatchBytesMax)
             {
                 _openBatch = new FrameBatch(bytes);
                 _waiting.Enqueue(_openBatch);
@@ -179,12 +202,12 @@ internal sealed class OutgoingFrames(LinkScope scope)
 
     private bool HasCapacity(int bytes)
     {
-        int limit = bytes > Limits.LinkFrameLongBytes ? Limits.LinkQueueLongBytesMax : Limits.LinkQueueBytesMax;
+        int limit = bytes > LinkFrameLongBytes ? LinkQueueLongBytesMax : LinkQueueBytesMax;
         return !_closed && (_bytes + bytes <= limit || _bytes == 0);
     }
 
     private bool MaySendConfirms()
-        => !_hasConfirmsInFlight || scope.Time.GetElapsedTime(_confirmsSentAt) >= Limits.LinkConfirmPatience;
+        => !_hasConfirmsInFlight || scope.Time.GetElapsedTime(_confirmsSentAt) >= LinkConfirmPatience;
 
     private FrameBatch? Take()
     {
@@ -194,7 +217,7 @@ internal sealed class OutgoingFrames(LinkScope scope)
             _hasConfirmsInFlight = true;
             _confirmsSentAt = scope.Time.GetTimestamp();
             new FrameHeader(scope.Cluster, default, FrameKind.Confirm, 0).Seal(confirms.Written);
-            if (!_waiting.TryPeek(out FrameBatch? next) || next.Length + confirms.Length > Limits.LinkBatchBytesMax)
+            if (!_waiting.TryPeek(out FrameBatch? next) || next.Length + confirms.Length > LinkBatchBytesMax)
             {
                 return confirms;
             }

@@ -7,6 +7,9 @@ namespace DynaCluster.Consensus.Links;
 /// </summary>
 internal sealed class PendingCalls(TimeProvider time) : IDisposable
 {
+    /// <summary>The pending calls of one link. Further calls fail immediately.</summary>
+    internal const int LinkCallsMax = 16_384;
+
     private static readonly TimeSpan s_timerStepMin = TimeSpan.FromMilliseconds(1);
 
     private readonly List<PendingCall> _all = [];
@@ -23,7 +26,7 @@ internal sealed class PendingCalls(TimeProvider time) : IDisposable
         {
             if (!_free.TryPop(out PendingCall? call))
             {
-                if (_all.Count == Limits.LinkCallsMax)
+                if (_all.Count == LinkCallsMax)
                 {
                     return null;
                 }

@@ -5,6 +5,9 @@ namespace DynaCluster.Consensus.Logs;
 
 public sealed partial class GroupLog
 {
+    /// <summary>A group's entries that are appended but not yet applied. Further appends are rejected.</summary>
+    internal const int GroupLogUnappliedBytesMax = 32 * 1024 * 1024;
+
     private readonly List<LogPosition> _terms = [];
     private long _lastApplication;
     private long _leadingTerm;
@@ -55,7 +58,7 @@ public sealed partial class GroupLog
         LogPosition? position = null;
         lock (_gate)
         {
-            bool full = _unappliedBytes > 0 && _unappliedBytes + payload.Length > Limits.GroupLogUnappliedBytesMax;
+            bool full = _unappliedBytes > 0 && _unappliedBytes + payload.Length > GroupLogUnappliedBytesMax;
             if (!_disposed && !full && term == _leadingTerm && term == _ballot.Term && after == _lastApplication)
             {
                 position = Append(term, LogEntryKind.Application, buffer, payload.Length);

@@ -8,10 +8,18 @@ namespace DynaCluster.Consensus.Logs;
 
 public sealed partial class GroupLog
 {
+    /// <summary>Applied entries that a group keeps in memory; older ones are read from the store.</summary>
+    internal const int GroupLogRecentBytesMax = 1024 * 1024;
+    private const int GroupLogRecentEntriesMax = 1024;
+
+    /// <summary>Entries that are applied to a group's state in one call.</summary>
+    internal const int ApplyEntriesMax = 256;
+    private const int ApplyBytesMax = 4 * 1024 * 1024;
+
     private static readonly TimeSpan s_stallPause = TimeSpan.FromMilliseconds(500);
     private readonly AsyncSignal _applySignal = new();
     private readonly List<LogEntry> _stored = [];
-    private readonly LogEntry[] _applyBatch = new LogEntry[Limits.ApplyEntriesMax];
+    private readonly LogEntry[] _applyBatch = new LogEntry[ApplyEntriesMax];
     private readonly PriorityQueue<TaskCompletionSource, long> _waiters = new();
     private Task _applying = Task.CompletedTask;
 
@@ -112,7 +120,7 @@ public sealed partial class GroupLog
 
         to = Math.Min(to, from + _applyBatch.Length - 1);
         _stored.Clear();
-        _node.Store.Read(Identity.Group, from, to, Limits.ApplyBytesMax, _stored);
+        _node.Store.Read(Identity.Group, from, to, ApplyBytesMax, _stored);
         _stored.CopyTo(_applyBatch);
         return _stored.Count;
     }
@@ -125,7 +133,7 @@ public sealed partial class GroupLog
         {
             LogEntry entry = _recent.Get(from + count);
             bytes += entry.Payload.Length;
-            if (count > 0 && bytes > Limits.ApplyBytesMax)
+            if (count > 0 && bytes > ApplyBytesMax)
             {
                 break;
             }
@@ -151,7 +159,7 @@ public sealed partial class GroupLog
 
             Volatile.Write(ref _applied, applied);
             while (_recent.Count > 0 && _recent.First <= applied
-                && (_recent.Bytes > Limits.GroupLogRecentBytesMax || _recent.Count > Limits.GroupLogRecentEntriesMax))
+                && (_recent.Bytes > GroupLogRecentBytesMax || _recent.Count > GroupLogRecentEntriesMax))
             {
                 _recent.Evict();
             }

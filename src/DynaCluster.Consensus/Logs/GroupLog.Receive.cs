@@ -173,7 +173,7 @@ public sealed partial class GroupLog
             bytes += records[i].Length;
         }
 
-        bool full = _unappliedBytes > 0 && _unappliedBytes + bytes > Limits.GroupLogUnappliedBytesMax;
+        bool full = _unappliedBytes > 0 && _unappliedBytes + bytes > GroupLogUnappliedBytesMax;
         var tail = new LogTail
         {
             First = first,

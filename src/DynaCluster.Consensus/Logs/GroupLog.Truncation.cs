@@ -4,8 +4,21 @@ namespace DynaCluster.Consensus.Logs;
 
 public sealed partial class GroupLog
 {
+    /// <summary>The log that one group may retain before a state flush is requested.</summary>
+    internal const long GroupLogPinnedBytesMax = 32L * 1024 * 1024;
+
+    /// <summary>The log that a group keeps for replicas that fetch it, or an eighth of its state if that is more. A
+    /// replica that falls further behind must start over.</summary>
+    internal const long GroupLogHeldBytesMax = 1024L * 1024 * 1024;
+
+    /// <summary>The log tail that a group keeps for lagging voters. A voter that lags more needs a snapshot.</summary>
+    internal const long GroupLogTailBytesMax = 64L * 1024 * 1024;
+
+    /// <summary>The distance between the points at which the log's prefix can be truncated.</summary>
+    internal const long LogCutBytes = 256 * 1024;
+
     /// <summary>
-    /// The indexes at which the log's prefix may be truncated, one for every <see cref="Limits.LogCutBytes"/>, each
+    /// The indexes at which the log's prefix may be truncated, one for every <see cref="LogCutBytes"/>, each
     /// with the total bytes appended up to it.
     /// </summary>
     private readonly Queue<(long Index, long Bytes)> _truncationPoints = new();
@@ -14,7 +27,7 @@ public sealed partial class GroupLog
     private readonly SortedDictionary<long, int> _holdCounts = [];
 
     private long _appendedBytes;
-    private long _heldBytesMax = Limits.GroupLogHeldBytesMax;
+    private long _heldBytesMax = GroupLogHeldBytesMax;
     private long _flushRequestedIndex; // the applied index at the last flush request
     private long _reportedCommonIndex; // the last common index that a leader reported: all voters have the log up to it
     private long _pinned;
@@ -78,7 +91,7 @@ public sealed partial class GroupLog
             if (_holdCounts.Count == 0 && !_disposed)
             {
                 // A larger state takes longer to copy (hazard E32).
-                _heldBytesMax = Math.Max(Limits.GroupLogHeldBytesMax, _state.MeasureBytes() / 8);
+                _heldBytesMax = Math.Max(GroupLogHeldBytesMax, _state.MeasureBytes() / 8);
             }
 
             _holdCounts[first] = _holdCounts.GetValueOrDefault(first) + 1;
@@ -144,9 +157,9 @@ public sealed partial class GroupLog
 
     private void TrackSize(long index, int bytes)
     {
-        long before = _appendedBytes / Limits.LogCutBytes;
+        long before = _appendedBytes / LogCutBytes;
         _appendedBytes += bytes;
-        if (_appendedBytes / Limits.LogCutBytes > before)
+        if (_appendedBytes / LogCutBytes > before)
         {
             _truncationPoints.Enqueue((index, _appendedBytes));
         }
@@ -180,7 +193,7 @@ public sealed partial class GroupLog
             }
 
             while (_truncationPoints.TryPeek(out (long Index, long Bytes) next) && next.Index <= unneeded
-                && (next.Index <= common || _appendedBytes - next.Bytes >= Limits.GroupLogTailBytesMax))
+                && (next.Index <= common || _appendedBytes - next.Bytes >= GroupLogTailBytesMax))
             {
                 _truncationPoints.Dequeue();
                 (cut, _truncatedBytes) = (next.Index, next.Bytes);
@@ -196,7 +209,7 @@ public sealed partial class GroupLog
             pinned = PinnedBytes;
         }
 
-        if (pinned > Limits.GroupLogPinnedBytesMax)
+        if (pinned > GroupLogPinnedBytesMax)
         {
             RequestFlush();
         }

@@ -15,6 +15,20 @@ namespace DynaCluster.Consensus.Logs;
 /// </summary>
 public sealed class NodeLog
 {
+    /// <summary>Records of all groups that wait for the node log's next sync. Further appends are rejected.</summary>
+    internal const int NodeLogQueueRecordsMax = 16_384;
+    internal const int NodeLogQueueBytesMax = 64 * 1024 * 1024;
+
+    /// <summary>The log that a whole node may retain before a state flush is requested.</summary>
+    internal const long NodeLogPinnedBytesMax = 40L * 1024 * 1024;
+
+    /// <summary>A node may retain this much log per group if the total exceeds the node's limit above. Smaller flushes
+    /// cost the disk more than they free.</summary>
+    private const long NodeLogPinnedBytesPerGroup = 1024 * 1024;
+
+    /// <summary>The node checks its groups' log retention each time this much has been written.</summary>
+    internal const long NodeLogWeighBytes = 1024 * 1024;
+
     private readonly FatalStop _fatal;
     private readonly Lock _gate = new();
     private readonly List<GroupLog> _groups = [];
@@ -154,8 +168,8 @@ public sealed class NodeLog
         lock (_gate)
         {
             LogBatch batch = _filling.Batch;
-            bool full = batch.Count > 0 && (batch.Count + tail.Records.Length > Limits.NodeLogQueueRecordsMax
-                || batch.Bytes + tail.Bytes > Limits.NodeLogQueueBytesMax);
+            bool full = batch.Count > 0 && (batch.Count + tail.Records.Length > NodeLogQueueRecordsMax
+                || batch.Bytes + tail.Bytes > NodeLogQueueBytesMax);
             if (_stopped || (bounded && full))
             {
                 return false;
@@ -388,7 +402,7 @@ public sealed class NodeLog
     private void CheckRetention(long written)
     {
         _bytesSinceRetentionCheck += written;
-        if (_bytesSinceRetentionCheck < Limits.NodeLogWeighBytes)
+        if (_bytesSinceRetentionCheck < NodeLogWeighBytes)
         {
             return;
         }
@@ -400,7 +414,7 @@ public sealed class NodeLog
             groups = [.. _groups];
         }
 
-        long max = Math.Max(Limits.NodeLogPinnedBytesMax, groups.Length * Limits.NodeLogPinnedBytesPerGroup);
+        long max = Math.Max(NodeLogPinnedBytesMax, groups.Length * NodeLogPinnedBytesPerGroup);
         if (groups.Sum(static group => group.PinnedBytes) > max)
         {
             FlushLargestGroups(groups, max);

@@ -14,6 +14,12 @@ namespace DynaCluster.Consensus.Logs;
 /// </summary>
 public sealed partial class SegmentLogStore : ILogStore
 {
+    /// <summary>Segments without live entries that are kept for reuse.</summary>
+    internal const int LogSegmentsSpare = 3;
+
+    /// <summary>This many segments may contain live entries, however few, without being compacted.</summary>
+    internal const int LogSegmentsMin = 4;
+
     private const string SegmentSuffix = ".log";
     private const string LockName = "lock";
 
@@ -88,7 +94,7 @@ public sealed partial class SegmentLogStore : ILogStore
     public void Tidy()
     {
         LogSegment[] full = _segments.Where(s => s != _newest && s.LiveBytes > 0).ToArray();
-        if (full.Length > Limits.LogSegmentsMin + (2 * full.Sum(static s => s.LiveBytes) / _segmentBytes))
+        if (full.Length > LogSegmentsMin + (2 * full.Sum(static s => s.LiveBytes) / _segmentBytes))
         {
             Move(full.MinBy(static s => s.LiveBytes)!); // the array is not empty
         }
@@ -304,7 +310,7 @@ public sealed partial class SegmentLogStore : ILogStore
         // previous segment's number to detect that.
         // A segment with an older key is never reused, because its old entries would stay in it.
         LogSegment[] free = [.. FreeSegments().Where(s => s != before)];
-        foreach (LogSegment? spare in free.Except(free.Where(s => s.Key == key).Take(Limits.LogSegmentsSpare)))
+        foreach (LogSegment? spare in free.Except(free.Where(s => s.Key == key).Take(LogSegmentsSpare)))
         {
             _segments.Remove(spare);
             spare.Dispose();

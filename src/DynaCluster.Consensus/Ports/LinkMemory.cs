@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Collections.Concurrent;
-using DynaCluster.Model;
 using Microsoft.AspNetCore.Connections;
 
 namespace DynaCluster.Consensus.Ports;
@@ -11,9 +10,15 @@ namespace DynaCluster.Consensus.Ports;
 /// </summary>
 internal sealed class LinkMemory : MemoryPool<byte>
 {
+    /// <summary>The most bytes in one read from another node.</summary>
+    private const int LinkBlockBytes = 64 * 1024;
+
+    /// <summary>Blocks of that size that are kept for the next reads.</summary>
+    private const int LinkBlocksKept = 64;
+
     private readonly ConcurrentQueue<Block> _free = new();
 
-    public override int MaxBufferSize => Limits.LinkBlockBytes;
+    public override int MaxBufferSize => LinkBlockBytes;
 
     public override IMemoryOwner<byte> Rent(int minBufferSize = -1)
     {
@@ -25,7 +30,7 @@ internal sealed class LinkMemory : MemoryPool<byte>
 
     private void Return(Block block)
     {
-        if (_free.Count < Limits.LinkBlocksKept)
+        if (_free.Count < LinkBlocksKept)
         {
             _free.Enqueue(block);
         }
@@ -38,7 +43,7 @@ internal sealed class LinkMemory : MemoryPool<byte>
 
     private sealed class Block(LinkMemory pool) : IMemoryOwner<byte>
     {
-        public Memory<byte> Memory { get; } = GC.AllocateUninitializedArray<byte>(Limits.LinkBlockBytes, pinned: true);
+        public Memory<byte> Memory { get; } = GC.AllocateUninitializedArray<byte>(LinkBlockBytes, pinned: true);
 
         public void Dispose() => pool.Return(this);
     }

@@ -25,6 +25,16 @@ namespace DynaCluster.Consensus.Ports;
 /// </summary>
 public sealed class NodePort : IAsyncDisposable
 {
+    /// <summary>The largest message of any service on the node port: a full batch followed by the largest request.
+    /// </summary>
+    internal const int NodePortMessageBytesMax = 2 * Limits.FrameBytesMax;
+
+    /// <summary>Connections from other nodes. Further connections are closed immediately.</summary>
+    private const int NodePortConnectionsMax = 1_024;
+
+    /// <summary>How long the node port's connections have to end once the port is being closed.</summary>
+    private static readonly TimeSpan s_nodePortStopDuration = TimeSpan.FromSeconds(1);
+
     private readonly WebApplication _application;
 
     private NodePort(WebApplication application, IPEndPoint endPoint)
@@ -73,11 +83,11 @@ public sealed class NodePort : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logging).AddLogging();
         builder.Services.AddSingleton<IHostLifetime, NodePortLifetime>();
-        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = Limits.NodePortStopDuration);
+        builder.Services.Configure<HostOptions>(host => host.ShutdownTimeout = s_nodePortStopDuration);
         builder.Services.AddRoutingCore();
         builder.Services.AddGrpc(grpc =>
         {
-            grpc.MaxReceiveMessageSize = Limits.NodePortMessageBytesMax;
+            grpc.MaxReceiveMessageSize = NodePortMessageBytesMax;
             grpc.MaxSendMessageSize = null; // a copy of the catalog has no limit; the links bound their own messages
         });
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Configure(kestrel, address, certificates));
@@ -116,7 +126,7 @@ public sealed class NodePort : IAsyncDisposable
     private static void Configure(KestrelServerOptions kestrel, IPEndPoint address, NodeCertificates? certificates)
     {
         kestrel.AddServerHeader = false;
-        kestrel.Limits.MaxConcurrentConnections = Limits.NodePortConnectionsMax;
+        kestrel.Limits.MaxConcurrentConnections = NodePortConnectionsMax;
         kestrel.Limits.MinRequestBodyDataRate = null; // a stream may be idle indefinitely
         kestrel.Limits.MinResponseDataRate = null;
         kestrel.Limits.MaxRequestBodySize = null;

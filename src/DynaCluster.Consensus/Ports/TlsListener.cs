@@ -2,7 +2,6 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Authentication;
-using DynaCluster.Model;
 using DynaCluster.Protocol.Security;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
@@ -16,6 +15,9 @@ namespace DynaCluster.Consensus.Ports;
 /// <summary>Enables TLS on a listener, using the certificates that are current when each connection arrives.</summary>
 public static class TlsListener
 {
+    /// <summary>The timeout for a connection's first byte, and separately for its handshake.</summary>
+    internal static readonly TimeSpan HandshakeDuration = TimeSpan.FromSeconds(10);
+
     /// <summary>The first byte of a TLS handshake (RFC 8446, 5.1). No HTTP request starts with it.</summary>
     public const byte HandshakeRecord = 22;
 
@@ -42,7 +44,7 @@ public static class TlsListener
 
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
-            HandshakeTimeout = Limits.HandshakeDuration,
+            HandshakeTimeout = HandshakeDuration,
             OnConnection = async hello =>
             {
                 await Task.Yield(); // on a receive thread, one handshake would delay many reads
@@ -72,7 +74,7 @@ public static class TlsListener
     {
         CancellationTokenSource timeout = CancellationTokenSource.CreateLinkedTokenSource(
             connection.Features.Get<IConnectionLifetimeNotificationFeature>()?.ConnectionClosedRequested ?? default);
-        timeout.CancelAfter(Limits.HandshakeDuration);
+        timeout.CancelAfter(HandshakeDuration);
         return timeout;
     }
 

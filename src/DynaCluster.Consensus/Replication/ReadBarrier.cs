@@ -11,6 +11,16 @@ namespace DynaCluster.Consensus.Replication;
 /// </summary>
 public sealed class ReadBarrier : IAsyncDisposable
 {
+    /// <summary>A group's read barrier requests that may be outstanding at one voter.</summary>
+    internal const int ConfirmationsUnansweredMax = 64;
+
+    /// <summary>Readers that one round confirms are resumed sequentially in batches of this size.</summary>
+    private const int ConfirmationsToldTogether = 8;
+
+    /// <summary>A leader serves reads without a new confirmation for this long after it requested one. It is 10%
+    /// shorter than the vote promise, because the clock rates of two nodes may differ.</summary>
+    public static readonly TimeSpan ReadLeaseDuration = 0.9 * Limits.VotePromiseDuration;
+
     private readonly AskConfirmation _requestConfirmation;
     private readonly List<Task> _requests = [];
     private readonly Lock _gate = new();
@@ -34,7 +44,7 @@ public sealed class ReadBarrier : IAsyncDisposable
 
     /// <summary>How long a round's confirmation is valid, measured from the start of the round, before
     /// <see cref="ClusterTiming.Scale"/>.</summary>
-    public TimeSpan LeaseDuration { get; init; } = Limits.ReadLeaseDuration;
+    public TimeSpan LeaseDuration { get; init; } = ReadLeaseDuration;
 
     /// <summary>The number of rounds started.</summary>
     public long RoundCount { get; private set; }
@@ -92,7 +102,7 @@ public sealed class ReadBarrier : IAsyncDisposable
         lock (_gate)
         {
             isFirst = _nextRoundReaders == 0;
-            if (_nextRoundReaders++ % Limits.ConfirmationsToldTogether == 0)
+            if (_nextRoundReaders++ % ConfirmationsToldTogether == 0)
             {
                 _readerBatch = ResumeBatchAsync(_nextRound.Task);
             }
@@ -231,8 +241,8 @@ public sealed class ReadBarrier : IAsyncDisposable
         lock (_gate)
         {
             int outstanding = _outstanding.GetValueOrDefault(voter);
-            _outstanding[voter] = outstanding < Limits.ConfirmationsUnansweredMax ? outstanding + 1 : outstanding;
-            return outstanding < Limits.ConfirmationsUnansweredMax;
+            _outstanding[voter] = outstanding < ConfirmationsUnansweredMax ? outstanding + 1 : outstanding;
+            return outstanding < ConfirmationsUnansweredMax;
         }
     }
 

@@ -14,8 +14,14 @@ namespace DynaCluster.Consensus.Replication;
 /// </summary>
 public sealed class Replicator : IAsyncDisposable
 {
-    private static readonly TimeSpan s_noticeDelay = TimeSpan.FromMilliseconds(Limits.CommitNoticeMilliseconds);
-    private static readonly TimeSpan s_retryDelay = TimeSpan.FromMilliseconds(Limits.EntriesRetryMilliseconds);
+    /// <summary>How long a leader waits to retry a voter that did not respond or could not accept entries.</summary>
+    internal const int EntriesRetryMilliseconds = 50;
+
+    /// <summary>If no further entry carries a commit to the voters, it is sent separately after this time.</summary>
+    private const int CommitNoticeMilliseconds = 10;
+
+    private static readonly TimeSpan s_noticeDelay = TimeSpan.FromMilliseconds(CommitNoticeMilliseconds);
+    private static readonly TimeSpan s_retryDelay = TimeSpan.FromMilliseconds(EntriesRetryMilliseconds);
 
     private readonly GroupLog _log;
     private readonly AsyncSignal _notice = new();

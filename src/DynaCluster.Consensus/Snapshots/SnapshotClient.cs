@@ -14,6 +14,11 @@ namespace DynaCluster.Consensus.Snapshots;
 /// <summary>Copies a group from one other node.</summary>
 public sealed class SnapshotClient : ILogSource, IDisposable
 {
+    /// <summary>Consecutive attempts that transfer no data.</summary>
+    internal const int SnapshotRetriesMax = 20;
+
+    private static readonly TimeSpan s_snapshotRetryDelay = TimeSpan.FromMilliseconds(250);
+    public static readonly TimeSpan FetchLogDuration = TimeSpan.FromSeconds(5);
     private readonly GrpcChannel _channel;
     private readonly ByteString _cluster;
     private readonly Protocol.Snapshots.SnapshotsClient _node;
@@ -182,13 +187,13 @@ public sealed class SnapshotClient : ILogSource, IDisposable
                         $"The source no longer has snapshot {id}, so the transfer must restart", e);
                 }
 
-                if (attempt >= Limits.SnapshotRetriesMax)
+                if (attempt >= SnapshotRetriesMax)
                 {
                     throw new SnapshotException($"The transfer of snapshot {id} is making no progress: {e.Message}", e);
                 }
 
                 offset = RandomAccess.GetLength(handle);
-                await Task.Delay(Limits.SnapshotRetryDelay, _time, token);
+                await Task.Delay(s_snapshotRetryDelay, _time, token);
             }
 
             attempt = offset > before ? 0 : attempt;
@@ -232,7 +237,7 @@ public sealed class SnapshotClient : ILogSource, IDisposable
     }
 
     private CallOptions OptionsWith(CancellationToken token)
-        => new(deadline: (_time.GetUtcNow() + Limits.FetchLogDuration).UtcDateTime, cancellationToken: token);
+        => new(deadline: (_time.GetUtcNow() + FetchLogDuration).UtcDateTime, cancellationToken: token);
 
     private static string TargetOf(string folder, string path)
     {

@@ -1,6 +1,5 @@
 using DynaCluster.Consensus.Frames;
 using DynaCluster.Consensus.Logs;
-using DynaCluster.Model;
 using DynaCluster.Model.Log;
 using DynaCluster.Protocol;
 using Google.Protobuf;
@@ -10,12 +9,15 @@ namespace DynaCluster.Consensus.Snapshots;
 /// <summary>Encodes and decodes the committed entries in messages to learners.</summary>
 internal static class SnapshotEntries
 {
+    /// <summary>The committed entries' payload in one response to a learner. A larger entry is sent alone.</summary>
+    private const int FetchLogBytesMax = 4 * 1024 * 1024;
+
     /// <summary>Adds the committed entries from <paramref name="first"/> on, up to a byte limit.</summary>
     public static void Read(GroupLog log, long first, LogResponse response)
     {
         List<LogEntry> entries = [];
         if (first > response.CommitIndex
-            || !log.TryRead(first, response.CommitIndex, Limits.FetchLogBytesMax, entries))
+            || !log.TryRead(first, response.CommitIndex, FetchLogBytesMax, entries))
         {
             return;
         }

@@ -1,5 +1,4 @@
 using System.Buffers;
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 using Google.Protobuf;
 using Grpc.Core;
@@ -10,6 +9,9 @@ namespace DynaCluster.Consensus.Snapshots;
 /// <summary>Serves checkpoints and committed entries to other nodes on the node port.</summary>
 internal sealed class SnapshotService(SnapshotStore store) : Protocol.Snapshots.SnapshotsBase
 {
+    /// <summary>Bytes of a file that are sent and checked together.</summary>
+    internal const int SnapshotChunkBytes = 256 * 1024;
+
     public override async Task<SnapshotManifest> Prepare(SnapshotRequest request, ServerCallContext call)
     {
         // Flushing the state blocks, so it must not run on a thread that serves streams.
@@ -26,13 +28,13 @@ internal sealed class SnapshotService(SnapshotStore store) : Protocol.Snapshots.
     {
         using SafeFileHandle file = Open(request);
         long length = RandomAccess.GetLength(file);
-        byte[] buffer = ArrayPool<byte>.Shared.Rent(Limits.SnapshotChunkBytes);
+        byte[] buffer = ArrayPool<byte>.Shared.Rent(SnapshotChunkBytes);
         try
         {
             for (long offset = (long)request.Offset; offset < length;)
             {
                 int bytes = await store.DiskReads.RunAsync(
-                    0, () => RandomAccess.Read(file, buffer.AsSpan(0, Limits.SnapshotChunkBytes), offset));
+                    0, () => RandomAccess.Read(file, buffer.AsSpan(0, SnapshotChunkBytes), offset));
                 if (bytes == 0)
                 {
                     // A retry cannot help. NotFound makes the client start again with a new snapshot.

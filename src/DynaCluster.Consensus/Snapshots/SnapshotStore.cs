@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Protocol;
 
@@ -11,6 +10,15 @@ namespace DynaCluster.Consensus.Snapshots;
 /// </summary>
 public sealed class SnapshotStore : IDisposable
 {
+    /// <summary>Snapshots that a node serves concurrently.</summary>
+    internal const int SnapshotsMax = 4;
+
+    /// <summary>A snapshot, or a pin on the log, that has been unused for this long is released.</summary>
+    internal static readonly TimeSpan SnapshotIdleDuration = TimeSpan.FromMinutes(2);
+
+    /// <summary>A learner that has not fetched for this long is no longer considered caught up.</summary>
+    private static readonly TimeSpan s_learnerSilenceMax = TimeSpan.FromSeconds(5);
+
     private readonly Guid _cluster;
     private readonly Dictionary<string, Checkpoint> _checkpoints = [];
     private readonly ITimer _expiry;
@@ -36,7 +44,7 @@ public sealed class SnapshotStore : IDisposable
             Directory.Delete(folder, recursive: true); // left by an earlier process, and no longer fetchable
         }
 
-        _expiry = time.CreateTimer(_ => Expire(), null, Limits.SnapshotIdleDuration, Limits.SnapshotIdleDuration / 4);
+        _expiry = time.CreateTimer(_ => Expire(), null, SnapshotIdleDuration, SnapshotIdleDuration / 4);
     }
 
     /// <summary>Runs the reads of the files and entries that are served.</summary>
@@ -81,7 +89,7 @@ public sealed class SnapshotStore : IDisposable
         {
             return _servedGroups.TryGetValue(group, out ServedGroup? served)
                 && _holds.TryGetValue((group, learner), out HeldLog held)
-                && held.HasLog && _time.GetElapsedTime(held.UsedAt) <= Limits.LearnerSilenceMax
+                && held.HasLog && _time.GetElapsedTime(held.UsedAt) <= s_learnerSilenceMax
                 ? Math.Max(0, served.Origin.Log.CommitIndex + 1 - held.First)
                 : null;
         }
@@ -120,7 +128,7 @@ public sealed class SnapshotStore : IDisposable
         {
             served = Find(request.Cluster.Span, request.Group);
             Drop(old => old.Group == request.Group && old.Asker == request.Replica);
-            if (served is null || served.Origin.IsDamaged() || _checkpoints.Count >= Limits.SnapshotsMax)
+            if (served is null || served.Origin.IsDamaged() || _checkpoints.Count >= SnapshotsMax)
             {
                 return null;
             }
@@ -280,7 +288,7 @@ public sealed class SnapshotStore : IDisposable
         }
     }
 
-    private bool IsIdle(long usedAt) => _time.GetElapsedTime(usedAt) > Limits.SnapshotIdleDuration;
+    private bool IsIdle(long usedAt) => _time.GetElapsedTime(usedAt) > SnapshotIdleDuration;
 
     /// <param name="First">The first entry that the requester is missing.</param>
     /// <param name="HasLog">Whether the requester has durably stored everything before that entry.</param>

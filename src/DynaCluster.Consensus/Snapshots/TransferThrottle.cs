@@ -1,5 +1,3 @@
-using DynaCluster.Model;
-
 namespace DynaCluster.Consensus.Snapshots;
 
 /// <summary>
@@ -7,6 +5,9 @@ namespace DynaCluster.Consensus.Snapshots;
 /// </summary>
 public sealed class TransferThrottle(long bytesPerSecond, TimeProvider time)
 {
+    /// <summary>A throttled sender skips waits that are shorter than this.</summary>
+    private static readonly TimeSpan s_snapshotBurstDuration = TimeSpan.FromMilliseconds(5);
+
     private readonly Lock _gate = new();
     private long _freeAt = time.GetTimestamp();
 
@@ -22,7 +23,7 @@ public sealed class TransferThrottle(long bytesPerSecond, TimeProvider time)
             _freeAt = begin + (long)((double)bytes / bytesPerSecond * time.TimestampFrequency);
         }
 
-        if (wait > Limits.SnapshotBurstDuration)
+        if (wait > s_snapshotBurstDuration)
         {
             await Task.Delay(wait, time, token);
         }

@@ -50,7 +50,7 @@ public sealed partial class SimulatedLog : IReplicatedLog
     public TimeSpan QuorumPatience { get; init; } = 2 * new RaftTiming(ClusterTiming.Local).Election;
 
     /// <summary>For how long a leader reads after a majority confirmed it.</summary>
-    public TimeSpan LeaseDuration { get; init; } = Limits.ReadLeaseDuration;
+    public TimeSpan LeaseDuration { get; init; } = ReadBarrier.ReadLeaseDuration;
 
     /// <summary>The voters of a log that does not exist yet; null: this replica alone.</summary>
     public Membership? Founding { get; init; }

@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
+using DynaCluster.Consensus.Replication;
 using DynaCluster.Model;
 using DynaCluster.Node.Regions;
 using DynaCluster.Node.Streams;
@@ -158,7 +159,7 @@ public sealed record NodeForms
     public bool ReadsApart { get; init; }
 
     /// <summary>For how long leaders read after a majority confirmed them.</summary>
-    public TimeSpan LeaseDuration { get; init; } = Limits.ReadLeaseDuration;
+    public TimeSpan LeaseDuration { get; init; } = ReadBarrier.ReadLeaseDuration;
 
     /// <summary>Small, so that lives begin from flushed states of all ages.</summary>
     public FlushLimits Flushing { get; init; } = new()

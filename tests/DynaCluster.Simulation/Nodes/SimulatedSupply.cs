@@ -1,7 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
-using DynaCluster.Model;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Logs;
@@ -121,6 +120,6 @@ internal sealed class SimulatedSupply(SimulatedNode node, NodeControl control, N
                 control.FindHostOf(from),
                 source => new ValueTask<LogResponse>(source.Control!.Snapshots.FetchLog(
                     RequestOf(new ReplicaIdentity(control.ClusterId, group, asker), place, isMembersOnly))),
-                Limits.FetchLogDuration, token);
+                SnapshotClient.FetchLogDuration, token);
     }
 }

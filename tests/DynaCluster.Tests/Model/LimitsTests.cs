@@ -1,3 +1,7 @@
+using DynaCluster.Consensus.Links;
+using DynaCluster.Consensus.Logs;
+using DynaCluster.Consensus.Ports;
+using DynaCluster.Consensus.Replication;
 using DynaCluster.Model;
 
 namespace DynaCluster.Tests.Model;
@@ -15,9 +19,9 @@ public sealed class LimitsTests
         { "an entry may be in flight", LargestEntry, Limits.BytesInFlightMax },
         {
             "what is in flight, and one entry more, waits to be applied", Limits.BytesInFlightMax + LargestEntry,
-            Limits.GroupLogUnappliedBytesMax
+            GroupLog.GroupLogUnappliedBytesMax
         },
-        { "a group's entries wait for a sync", Limits.GroupLogUnappliedBytesMax, Limits.NodeLogQueueBytesMax },
+        { "a group's entries wait for a sync", GroupLog.GroupLogUnappliedBytesMax, NodeLog.NodeLogQueueBytesMax },
         { "a frame takes entries and one more", Limits.EntriesRequestBytesMax + LargestEntry, Limits.FrameBytesMax },
         {
             "a settlement stages a transaction and one item more",
@@ -27,24 +31,27 @@ public sealed class LimitsTests
             "a frame takes entries with their headers and the largest one",
             (3 * Limits.EntriesRequestBytesMax) + Limits.LogEntryBytesMax, Limits.FrameBytesMax
         },
-        { "a group takes a frame", Limits.FrameBytesMax, Limits.GroupInboxBytesMax },
+        { "a group takes a frame", Limits.FrameBytesMax, GroupInbox.GroupInboxBytesMax },
         {
-            "a message takes frames and one more", Limits.LinkBatchBytesMax + Limits.FrameBytesMax,
-            Limits.NodePortMessageBytesMax
+            "a message takes frames and one more", OutgoingFrames.LinkBatchBytesMax + Limits.FrameBytesMax,
+            NodePort.NodePortMessageBytesMax
         },
         {
             "a message takes requests and one more", Limits.PartitionBatchBytes + Limits.RequestBodyBytesMax,
             Limits.PartitionMessageBytesMax
         },
-        { "the node port takes it", Limits.PartitionMessageBytesMax, Limits.NodePortMessageBytesMax },
-        { "long frames leave room for votes", Limits.LinkQueueLongBytesMax + 1, Limits.LinkQueueBytesMax },
+        { "the node port takes it", Limits.PartitionMessageBytesMax, NodePort.NodePortMessageBytesMax },
+        {
+            "long frames leave room for votes",
+            OutgoingFrames.LinkQueueLongBytesMax + 1, OutgoingFrames.LinkQueueBytesMax
+        },
         {
             "the largest request gets its memory", Limits.RequestBodyBytesMax * (long)Limits.RequestMemoryFactor,
             Limits.RequestMemoryBytesMin
         },
         { "the gRPC door takes what HTTP does", Limits.RequestBodyBytesMax, Limits.GrpcMessageBytesMax },
-        { "one group may keep what a node may", Limits.GroupLogPinnedBytesMax, Limits.NodeLogPinnedBytesMax },
-        { "who fetches the log finds what voters find", Limits.GroupLogTailBytesMax, Limits.GroupLogHeldBytesMax },
+        { "one group may keep what a node may", GroupLog.GroupLogPinnedBytesMax, NodeLog.NodeLogPinnedBytesMax },
+        { "who fetches the log finds what voters find", GroupLog.GroupLogTailBytesMax, GroupLog.GroupLogHeldBytesMax },
     };
 
     public static TheoryData<string, TimeSpan, TimeSpan> Times => new()
@@ -54,7 +61,7 @@ public sealed class LimitsTests
             Limits.StopDrainDuration
         },
         { "draining is a part of a stop", Limits.StopDrainDuration, Limits.StopDuration },
-        { "a lease ends before its promise", Limits.ReadLeaseDuration, Limits.VotePromiseDuration },
+        { "a lease ends before its promise", ReadBarrier.ReadLeaseDuration, Limits.VotePromiseDuration },
         { "a node is asked before it counts as silent", Limits.PartitionPulse, Limits.PartitionSilenceMax },
         { "a sender hears what became of a delivery", Limits.DeliveryDuration, Limits.DeliveryAnswerDuration },
         { "a group waits as long as it is asked to", Limits.ShipmentWait, Limits.ShipmentWaitMax },

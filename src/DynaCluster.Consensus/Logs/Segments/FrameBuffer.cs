@@ -7,6 +7,9 @@ namespace DynaCluster.Consensus.Logs.Segments;
 /// <summary>The buffer in which a frame or segment header is assembled for a single write.</summary>
 internal sealed class FrameBuffer
 {
+    /// <summary>The largest buffer for assembling a commit that is kept for the next commit.</summary>
+    private const int LogFrameKeptBytesMax = 2 * 1024 * 1024;
+
     private byte[] _bytes = new byte[Limits.LogPageBytes];
     private int _head;
 
@@ -20,7 +23,7 @@ internal sealed class FrameBuffer
     /// <param name="head">The number of bytes to reserve for the header.</param>
     public void Begin(int head)
     {
-        if (_bytes.Length > Limits.LogFrameKeptBytesMax)
+        if (_bytes.Length > LogFrameKeptBytesMax)
         {
             _bytes = new byte[Limits.LogPageBytes]; // do not keep the memory of one large commit forever
         }

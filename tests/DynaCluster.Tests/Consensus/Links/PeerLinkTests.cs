@@ -1,5 +1,4 @@
 using DynaCluster.Consensus.Links;
-using DynaCluster.Model;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Consensus.Links;
@@ -105,7 +104,7 @@ public sealed class PeerLinkTests : IAsyncDisposable
     public async Task Too_many_calls_fail_at_once()
     {
         _time.IsStopped = true;
-        Task<CallOutcome>[] waiting = [.. Enumerable.Range(0, Limits.LinkCallsMax).Select(_ => CallAsync())];
+        Task<CallOutcome>[] waiting = [.. Enumerable.Range(0, PendingCalls.LinkCallsMax).Select(_ => CallAsync())];
         Task<CallOutcome> call = CallAsync();
         bool atOnce = call.IsCompleted;
         await _links.DisposeAsync();
@@ -134,7 +133,7 @@ public sealed class PeerLinkTests : IAsyncDisposable
         _peer.Sending.SetResult();
         Task first = ConfirmAsync();
         await _peer.AskedAsync();
-        _time.Advance(Limits.LinkConfirmPatience);
+        _time.Advance(OutgoingFrames.LinkConfirmPatience);
         Task second = ConfirmAsync();
         FrameHeader asked = await _peer.AskedAsync();
         await _links.DisposeAsync();

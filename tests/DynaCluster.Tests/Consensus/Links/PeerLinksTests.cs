@@ -1,5 +1,4 @@
 using DynaCluster.Consensus.Links;
-using DynaCluster.Model;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Consensus.Links;
@@ -204,7 +203,7 @@ public sealed class PeerLinksTests
             await ScriptedReceiver.Echo(frame);
         }));
         Task held = Task.WhenAll(
-            Enumerable.Range(1, Limits.GroupInboxFramesMax).Select(number => pair.CallAsync(number)));
+            Enumerable.Range(1, GroupInbox.GroupInboxFramesMax).Select(number => pair.CallAsync(number)));
         (CallOutcome Outcome, RefusalReason Refusal, int Number) refused = await pair.CallAsync(0);
         open.SetResult();
         await held;

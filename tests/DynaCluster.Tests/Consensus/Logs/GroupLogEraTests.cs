@@ -1,6 +1,5 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
-using DynaCluster.Model;
 using DynaCluster.Model.Log;
 
 namespace DynaCluster.Tests.Consensus.Logs;
@@ -44,7 +43,7 @@ public sealed class GroupLogEraTests
     {
         await using GroupLogBed bed = await GroupLogBed.OpenAsync();
         long old = await bed.LeadAsync();
-        await bed.AppliedAsync(await bed.AppendAsync(old, 8, (int)Limits.LogCutBytes));
+        await bed.AppliedAsync(await bed.AppendAsync(old, 8, (int)GroupLog.LogCutBytes));
         bed.State.Flush();
         await bed.AppliedAsync(await bed.AppendAsync(old, 1, 10, after: 8));
         await bed.Node.CommitOnceAsync();

@@ -1,5 +1,5 @@
 using DynaCluster.Consensus;
-using DynaCluster.Model;
+using DynaCluster.Consensus.Logs;
 using DynaCluster.Model.Log;
 
 namespace DynaCluster.Tests.Consensus.Logs;
@@ -7,7 +7,7 @@ namespace DynaCluster.Tests.Consensus.Logs;
 /// <summary>What is kept of a log, though it is flushed, for voters that do not have it yet.</summary>
 public sealed class GroupLogTailTests
 {
-    private const int BigBytes = (int)Limits.LogCutBytes;
+    private const int BigBytes = (int)GroupLog.LogCutBytes;
     private const ulong Present = 1;
     private const ulong Away = 2;
 
@@ -34,7 +34,7 @@ public sealed class GroupLogTailTests
     [Fact]
     public async Task Beyond_a_bound_of_bytes_a_leader_keeps_the_newest_only()
     {
-        const int Kept = (int)(Limits.GroupLogTailBytesMax / BigBytes);
+        const int Kept = (int)(GroupLog.GroupLogTailBytesMax / BigBytes);
         await using GroupLogBed bed = await OpenAsync();
         long last = await AppendAsync(bed, await bed.LeadAsync(), Kept + 10);
         await FlushAndTruncateAsync(bed, last);

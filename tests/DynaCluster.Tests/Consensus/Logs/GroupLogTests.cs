@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Consensus.Logs;
 using DynaCluster.Model;
 using DynaCluster.Model.Log;
 
@@ -109,7 +110,7 @@ public sealed class GroupLogTests
     public async Task Entries_reach_the_state_once_each_and_in_order()
     {
         await using GroupLogBed bed = await GroupLogBed.OpenAsync();
-        long last = await bed.AppendAsync(await bed.LeadAsync(), Limits.ApplyEntriesMax * 3, 10);
+        long last = await bed.AppendAsync(await bed.LeadAsync(), GroupLog.ApplyEntriesMax * 3, 10);
         await bed.AppliedAsync(last);
         Assert.Equal(Enumerable.Range(1, (int)last), bed.State.Entries.Select(e => (int)e.Index));
     }
@@ -136,7 +137,7 @@ public sealed class GroupLogTests
         await using GroupLogBed bed = await GroupLogBed.OpenAsync();
         long last = await bed.AppendAsync(await bed.LeadAsync(), 40, 64 * 1024);
         await bed.AppliedAsync(last);
-        Assert.True(bed.Log.RecentBytes <= Limits.GroupLogRecentBytesMax, $"{bed.Log.RecentBytes} bytes");
+        Assert.True(bed.Log.RecentBytes <= GroupLog.GroupLogRecentBytesMax, $"{bed.Log.RecentBytes} bytes");
     }
 
     [Fact]
@@ -152,7 +153,7 @@ public sealed class GroupLogTests
             taken++;
         }
 
-        Assert.Equal(Limits.GroupLogUnappliedBytesMax / Limits.EntryBytesMax, taken + 1); // the headers count too
+        Assert.Equal(GroupLog.GroupLogUnappliedBytesMax / Limits.EntryBytesMax, taken + 1); // the headers count too
     }
 
     [Fact]

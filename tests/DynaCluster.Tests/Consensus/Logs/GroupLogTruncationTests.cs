@@ -1,13 +1,12 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
-using DynaCluster.Model;
 using DynaCluster.Model.Log;
 
 namespace DynaCluster.Tests.Consensus.Logs;
 
 public sealed class GroupLogTruncationTests
 {
-    private const int BigBytes = (int)Limits.LogCutBytes;
+    private const int BigBytes = (int)GroupLog.LogCutBytes;
 
     [Fact]
     public async Task Applied_but_not_flushed_entries_stay()
@@ -70,7 +69,7 @@ public sealed class GroupLogTruncationTests
         await using GroupLogBed bed = await GroupLogBed.OpenAsync();
         long term = await bed.LeadAsync();
         long last = 0;
-        for (long pinned = 0; pinned <= Limits.GroupLogPinnedBytesMax; pinned += 8 * BigBytes)
+        for (long pinned = 0; pinned <= GroupLog.GroupLogPinnedBytesMax; pinned += 8 * BigBytes)
         {
             last = await bed.AppendAsync(term, 8, BigBytes, last);
             await bed.AppliedAsync(last);
@@ -87,7 +86,7 @@ public sealed class GroupLogTruncationTests
         long term = await bed.LeadAsync();
         using IDisposable? hold = bed.Log.TryHold(1);
         long last = 0;
-        for (long held = 0; held <= 2 * Limits.NodeLogPinnedBytesMax; held += 8 * BigBytes)
+        for (long held = 0; held <= 2 * NodeLog.NodeLogPinnedBytesMax; held += 8 * BigBytes)
         {
             bed.State.Flush();
             last = await bed.AppendAsync(term, 8, BigBytes, last);
@@ -107,7 +106,7 @@ public sealed class GroupLogTruncationTests
         await using GroupLogBed bed = await GroupLogBed.OpenAsync(state: new() { Bytes = gibibytes << 30 });
         long term = await bed.LeadAsync();
         using IDisposable? hold = bed.Log.TryHold(1);
-        for (long held = 0, last = 0; held <= 1.05 * Limits.GroupLogHeldBytesMax; held += 8 * BigBytes)
+        for (long held = 0, last = 0; held <= 1.05 * GroupLog.GroupLogHeldBytesMax; held += 8 * BigBytes)
         {
             bed.State.Flush();
             last = await bed.AppendAsync(term, 8, BigBytes, last);
@@ -132,7 +131,7 @@ public sealed class GroupLogTruncationTests
     public async Task When_the_node_keeps_too_much_a_flushed_group_that_rests_gives_up_its_part()
     {
         await using GroupLogBed bed = await GroupLogBed.OpenAsync();
-        const int Count = (int)(Limits.NodeLogPinnedBytesMax / BigBytes) + 1;
+        const int Count = (int)(NodeLog.NodeLogPinnedBytesMax / BigBytes) + 1;
         long last = await AppendInPartsAsync(bed, bed.Log, await bed.LeadAsync(), Count);
         await bed.AppliedAsync(last);
         bed.State.Flush(); // and nothing is applied any more
@@ -141,7 +140,7 @@ public sealed class GroupLogTruncationTests
         await bed.Node.CommitOnceAsync();
         long term = await incrementing;
         other.BeginLeadership(term);
-        await AppendInPartsAsync(bed, other, term, 1 + (int)(Limits.NodeLogWeighBytes / BigBytes));
+        await AppendInPartsAsync(bed, other, term, 1 + (int)(NodeLog.NodeLogWeighBytes / BigBytes));
         await bed.Node.CommitOnceAsync();
         Assert.Equal(0, bed.Store.FirstIndex(GroupLogBed.Identity.Group));
     }

@@ -1,15 +1,14 @@
 using DynaCluster.Consensus.Logs;
-using DynaCluster.Model;
 
 namespace DynaCluster.Tests.Consensus.Logs;
 
 /// <summary>What all groups of a node together keep of its log.</summary>
 public sealed class NodeLogPinnedTests
 {
-    private const int EntryBytes = (int)Limits.LogCutBytes;
+    private const int EntryBytes = (int)GroupLog.LogCutBytes;
 
     /// <summary>Written until it is looked at, and again until what was flushed is cut off.</summary>
-    private const long Slack = 3 * Limits.NodeLogWeighBytes;
+    private const long Slack = 3 * NodeLog.NodeLogWeighBytes;
 
     [Theory]
     [InlineData(2)]
@@ -24,7 +23,7 @@ public sealed class NodeLogPinnedTests
         }
 
         long most = 0;
-        for (long written = 0; written < 3 * Limits.NodeLogPinnedBytesMax; written += count * EntryBytes)
+        for (long written = 0; written < 3 * NodeLog.NodeLogPinnedBytesMax; written += count * EntryBytes)
         {
             foreach (Writer writer in writers)
             {
@@ -38,7 +37,7 @@ public sealed class NodeLogPinnedTests
             await writer.Log.DisposeAsync();
         }
 
-        Assert.InRange(most, Limits.NodeLogPinnedBytesMax / 2, Limits.NodeLogPinnedBytesMax + Slack);
+        Assert.InRange(most, NodeLog.NodeLogPinnedBytesMax / 2, NodeLog.NodeLogPinnedBytesMax + Slack);
     }
 
     private sealed class Writer(GroupLogBed bed, GroupLog log, long term)

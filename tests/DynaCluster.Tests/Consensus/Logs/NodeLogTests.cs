@@ -1,6 +1,5 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
-using DynaCluster.Model;
 
 namespace DynaCluster.Tests.Consensus.Logs;
 
@@ -62,7 +61,7 @@ public sealed class NodeLogTests
         await using GroupLogBed bed = await GroupLogBed.OpenAsync();
         long term = await bed.LeadAsync();
         long after = 0;
-        for (int i = 0; i < Limits.NodeLogQueueRecordsMax; i++)
+        for (int i = 0; i < NodeLog.NodeLogQueueRecordsMax; i++)
         {
             after = bed.Log.TryAppend(term, after, default)?.Index ?? throw new InvalidOperationException("refused");
         }

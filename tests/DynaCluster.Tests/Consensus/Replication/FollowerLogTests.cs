@@ -1,7 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Frames;
+using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Replication;
-using DynaCluster.Model;
 using DynaCluster.Model.Log;
 using DynaCluster.Tests.Consensus.Logs;
 
@@ -86,7 +86,7 @@ public sealed class FollowerLogTests
     {
         await using GroupLogBed bed = await FollowerAsync();
         await TakeAsync(bed, Request(1, default, count: 1));
-        byte[] payload = new byte[Limits.GroupLogUnappliedBytesMax / 32];
+        byte[] payload = new byte[GroupLog.GroupLogUnappliedBytesMax / 32];
         LogEntry[] entries = [.. GroupLogBed.Entries(1, 2, 32).Select(entry => entry with { Payload = payload })];
 
         EntriesAnswer answer = await TakeAsync(bed, new EntriesRequest(1, new LogPosition(1, 1), entries, 0));

@@ -1,7 +1,6 @@
 using System.Threading.Channels;
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Replication;
-using DynaCluster.Model;
 using DynaCluster.Tests.Consensus.Logs;
 using Microsoft.Extensions.Time.Testing;
 
@@ -87,14 +86,14 @@ public sealed class ReadBarrierTests
     public async Task A_voter_that_does_not_answer_is_not_asked_without_end()
         => await RunAsync(s_three, async (_, barrier) =>
         {
-            for (int i = 0; i < 2 * Limits.ConfirmationsUnansweredMax; i++)
+            for (int i = 0; i < 2 * ReadBarrier.ConfirmationsUnansweredMax; i++)
             {
                 Task<long> confirming = barrier.ConfirmAsync();
                 (await NextAsync(voter: 8)).SetResult(true);
                 await confirming;
             }
 
-            Assert.Equal(Limits.ConfirmationsUnansweredMax, Volatile.Read(ref _askedOfTheLast));
+            Assert.Equal(ReadBarrier.ConfirmationsUnansweredMax, Volatile.Read(ref _askedOfTheLast));
         });
 
     [Fact]
@@ -104,12 +103,12 @@ public sealed class ReadBarrierTests
             Assert.False(barrier.HoldsLease(bed.Log.Term));
             Task<long> confirming = barrier.ConfirmAsync();
             (ulong _, long _, TaskCompletionSource<bool> answer) = await NextAsync();
-            _time.Advance(Limits.ReadLeaseDuration / 4); // voters may have promised at once
+            _time.Advance(ReadBarrier.ReadLeaseDuration / 4); // voters may have promised at once
             answer.SetResult(true);
             await confirming;
             Assert.True(barrier.HoldsLease(bed.Log.Term));
             Assert.False(barrier.HoldsLease(bed.Log.Term - 1));
-            _time.Advance(Limits.ReadLeaseDuration * 3 / 4);
+            _time.Advance(ReadBarrier.ReadLeaseDuration * 3 / 4);
             Assert.False(barrier.HoldsLease(bed.Log.Term));
         });
 
@@ -118,13 +117,13 @@ public sealed class ReadBarrierTests
         => await RunAsync(s_three, async (bed, barrier) =>
         {
             await LeaseAsync(barrier);
-            _time.Advance(Limits.ReadLeaseDuration / 2);
+            _time.Advance(ReadBarrier.ReadLeaseDuration / 2);
             Assert.True(barrier.HoldsLease(bed.Log.Term));
             (await NextAsync()).Answer.SetResult(true);
             (await NextAsync()).Answer.SetResult(true);
             _ = barrier.ConfirmAsync();
             await NextAsync(); // a third round begins when the second has ended
-            _time.Advance(Limits.ReadLeaseDuration * 3 / 4);
+            _time.Advance(ReadBarrier.ReadLeaseDuration * 3 / 4);
             Assert.True(barrier.HoldsLease(bed.Log.Term));
         });
 

@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Frames;
+using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Replication;
 using DynaCluster.Model;
 using DynaCluster.Model.Log;
@@ -76,7 +77,7 @@ public sealed class ReplicatorTests
     {
         await using ReplicatorBed bed = await ReplicatorBed.LeadAsync(8, 9);
         ReplicatorBed.Sent lagging = await bed.SentToAsync(8);
-        long last = await bed.AppendAsync(4, Limits.GroupLogRecentBytesMax / 2);
+        long last = await bed.AppendAsync(4, GroupLog.GroupLogRecentBytesMax / 2);
         await bed.TakeAsync(9, last);
         await bed.Bed.AppliedAsync(last); // the first entries have left the memory
         TaskCompletionSource disk = new();
@@ -220,7 +221,7 @@ public sealed class ReplicatorTests
     {
         while (!isDone())
         {
-            bed.Time.Advance(TimeSpan.FromMilliseconds(Limits.EntriesRetryMilliseconds));
+            bed.Time.Advance(TimeSpan.FromMilliseconds(Replicator.EntriesRetryMilliseconds));
             await Task.Yield();
             Token.ThrowIfCancellationRequested();
         }

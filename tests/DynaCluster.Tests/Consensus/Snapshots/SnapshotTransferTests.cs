@@ -1,5 +1,5 @@
+using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
-using DynaCluster.Model;
 using DynaCluster.Tests.Consensus.Logs;
 using Microsoft.Extensions.Time.Testing;
 
@@ -14,7 +14,7 @@ public sealed class SnapshotTransferTests
     public async Task Every_file_arrives_as_it_is()
     {
         await using SnapshotBed bed = await SnapshotBed.OpenAsync();
-        byte[] large = bed.Write("state/large", (3 * Limits.SnapshotChunkBytes) + 17);
+        byte[] large = bed.Write("state/large", (3 * SnapshotService.SnapshotChunkBytes) + 17);
         byte[] small = bed.Write("state/deeper/small", 5);
         bed.Write("empty", 0);
         using SnapshotClient client = bed.Client();
@@ -29,7 +29,7 @@ public sealed class SnapshotTransferTests
     {
         await using SnapshotBed bed = await SnapshotBed.OpenAsync();
         bed.Write("1", 1000);
-        byte[] second = bed.Write("2", 4 * Limits.SnapshotChunkBytes);
+        byte[] second = bed.Write("2", 4 * SnapshotService.SnapshotChunkBytes);
         using SnapshotClient client = bed.Client();
         TaskCompletionSource cut = new(TaskCreationOptions.RunContinuationsAsynchronously);
         Task fetching = client.FetchStateAsync(
@@ -48,7 +48,7 @@ public sealed class SnapshotTransferTests
     {
         await using SnapshotBed bed = await SnapshotBed.OpenAsync();
         bed.Write("1", 1000);
-        bed.Write("2", 4 * Limits.SnapshotChunkBytes);
+        bed.Write("2", 4 * SnapshotService.SnapshotChunkBytes);
         using SnapshotClient client = bed.Client();
         Blocking ending = new(() => bed.ClosePortAsync().GetAwaiter().GetResult(), new TaskCompletionSource());
         await Assert.ThrowsAsync<SnapshotException>(
@@ -65,11 +65,11 @@ public sealed class SnapshotTransferTests
         string id = Prepare(bed, SnapshotBed.Asker)!; // there is room
         for (int chunk = 0; chunk < 8; chunk++)
         {
-            time.Advance(Limits.SnapshotIdleDuration / 2);
+            time.Advance(SnapshotStore.SnapshotIdleDuration / 2);
             Assert.NotNull(bed.Snapshots.FindCheckpoint(id));
         }
 
-        long last = await bed.Leader.AppendAsync(1, 20, (int)Limits.LogCutBytes, 1);
+        long last = await bed.Leader.AppendAsync(1, 20, (int)GroupLog.LogCutBytes, 1);
         await bed.Leader.AppliedAsync(last);
         bed.Leader.State.Flush();
         await bed.Leader.AppliedAsync(await bed.Leader.AppendAsync(1, 1, 10, last));
@@ -111,8 +111,9 @@ public sealed class SnapshotTransferTests
     {
         await using SnapshotBed bed = await SnapshotBed.OpenAsync();
         bed.Write("file", 10);
-        string?[] ids = [.. Enumerable.Range(1, Limits.SnapshotsMax + 1).Select(asker => Prepare(bed, (ulong)asker))];
-        Assert.Equal(Limits.SnapshotsMax, ids.Count(id => id is not null));
+        string?[] ids =
+            [.. Enumerable.Range(1, SnapshotStore.SnapshotsMax + 1).Select(asker => Prepare(bed, (ulong)asker))];
+        Assert.Equal(SnapshotStore.SnapshotsMax, ids.Count(id => id is not null));
     }
 
     [Fact]
@@ -132,7 +133,7 @@ public sealed class SnapshotTransferTests
         await using SnapshotBed bed = await SnapshotBed.OpenAsync(time);
         bed.Write("file", 10);
         string id = Prepare(bed, SnapshotBed.Asker)!; // there is room
-        time.Advance(2 * Limits.SnapshotIdleDuration);
+        time.Advance(2 * SnapshotStore.SnapshotIdleDuration);
         Assert.Null(bed.Snapshots.FindCheckpoint(id));
     }
 

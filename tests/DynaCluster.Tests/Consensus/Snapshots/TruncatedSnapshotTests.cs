@@ -1,5 +1,4 @@
 using DynaCluster.Consensus.Snapshots;
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 using DynaCluster.Tests.Consensus.Logs;
 using Google.Protobuf;
@@ -22,14 +21,14 @@ public sealed class TruncatedSnapshotTests
         Truncation truncation = new(bed, "3-21-1", "2");
         await Assert.ThrowsAsync<SnapshotException>(
             () => client.FetchStateAsync(3, SnapshotBed.Asker, bed.Target, truncation, deadline.Token));
-        Assert.Equal(Limits.SnapshotRetriesMax, time.Count);
+        Assert.Equal(SnapshotClient.SnapshotRetriesMax, time.Count);
     }
 
     [Fact]
     public async Task The_service_fails_the_stream_if_a_file_shrinks_while_it_is_sent()
     {
         await using SnapshotBed bed = await SnapshotBed.OpenAsync();
-        bed.Write("file", Limits.SnapshotChunkBytes + 1);
+        bed.Write("file", SnapshotService.SnapshotChunkBytes + 1);
         string id = bed.Snapshots.Prepare(new SnapshotRequest
         {
             Cluster = ByteString.CopyFrom(GroupLogBed.Identity.Cluster.ToByteArray(bigEndian: true)),

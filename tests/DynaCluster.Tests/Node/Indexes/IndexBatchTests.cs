@@ -1,4 +1,4 @@
-using DynaCluster.Model;
+using DynaCluster.Consensus.Links;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Tables;
 using DynaCluster.Node.Indexes;
@@ -83,7 +83,8 @@ public sealed class IndexBatchTests
 
         Assert.Equal((Place(10), 20L), (Stored(await sent), Count(bed)));
         Assert.InRange(
-            bed.Log.Entries.Skip(before).Max(entry => entry.Payload.Length), 1, Limits.LinkQueueLongBytesMax / 2);
+            bed.Log.Entries.Skip(before).Max(entry => entry.Payload.Length), 1,
+            OutgoingFrames.LinkQueueLongBytesMax / 2);
     });
 
     [Fact]

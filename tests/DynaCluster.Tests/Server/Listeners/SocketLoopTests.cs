@@ -221,7 +221,7 @@ public sealed class SocketLoopTests : IAsyncDisposable
         Stream[] clients = [await ConnectAsync(tls: false), await ConnectAsync(tls: false), await ConnectAsync(true)];
         await clients[1].WriteAsync(new[] { TlsListener.HandshakeRecord }, _late.Token);
         await ReachLoopAsync(clients[2]);
-        await _listener!.StopAsync(_late.Token).WaitAsync(Limits.HandshakeDuration / 2, _late.Token);
+        await _listener!.StopAsync(_late.Token).WaitAsync(TlsListener.HandshakeDuration / 2, _late.Token);
         foreach (Stream client in clients)
         {
             Assert.Equal(0, await client.ReadAsync(new byte[1], _late.Token));

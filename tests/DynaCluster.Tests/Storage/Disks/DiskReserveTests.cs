@@ -1,3 +1,4 @@
+using DynaCluster.Consensus.Logs;
 using DynaCluster.Model;
 using DynaCluster.Storage.Disks;
 using Microsoft.Extensions.Time.Testing;
@@ -45,7 +46,8 @@ public sealed class DiskReserveTests : IDisposable
     public void What_needs_room_takes_less_than_half_of_a_small_disk(long mebibytes)
     {
         DiskShares shares = new(mebibytes * Mebibyte);
-        long log = (Limits.LogSegmentsMin + Limits.LogSegmentsSpare + 3) * (long)shares.LogSegmentBytes;
+        long log =
+            (SegmentLogStore.LogSegmentsMin + SegmentLogStore.LogSegmentsSpare + 3) * (long)shares.LogSegmentBytes;
         long taken = log + shares.Flushing.TotalBytesMax + DiskShares.BallastBytes(shares.ReserveBytes);
         Assert.InRange(taken, 1, shares.Room / 2);
     }
