@@ -87,9 +87,6 @@ public static partial class Limits
 
     public static readonly TimeSpan InvitationAgeMax = TimeSpan.FromHours(1);
 
-    /// <summary>The timeout of a keyring or access report call, including connecting to the other node.</summary>
-    public static readonly TimeSpan AccessAnswerDuration = TimeSpan.FromSeconds(4);
-
     /// <summary>The interval between checks of the certificate files.</summary>
     public static readonly TimeSpan CertificateLook = TimeSpan.FromSeconds(2);
 }

@@ -9,9 +9,6 @@ public static partial class Limits
     /// <summary>How long a watch response is valid after its request was sent. Clock rates may differ by 10%.</summary>
     public static readonly TimeSpan CacheLeaseDuration = 0.9 * CacheLagMax;
 
-    /// <summary>How long a leader keeps a watch request open while nothing changes.</summary>
-    public static readonly TimeSpan CacheWatchHold = TimeSpan.FromMilliseconds(250);
-
     /// <summary>The pause between watches of a group, so that other nodes' writes invalidate a hot key at most this
     /// often.</summary>
     public static readonly TimeSpan CacheWatchPause = TimeSpan.FromMilliseconds(10);

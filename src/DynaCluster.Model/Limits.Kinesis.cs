@@ -13,16 +13,6 @@ public static partial class Limits
     /// for larger ones.</summary>
     public const int KinesisRecordBytesDefault = 1024 * 1024;
 
-    /// <summary>Kinesis's limit for the records of one PutRecords request.</summary>
-    public const int KinesisBatchRecordsMax = 500;
-
-    /// <summary>A batch ends with the record that reaches this size.</summary>
-    public const int KinesisBatchBytes = 1024 * 1024;
-
     /// <summary>The time limit of one request to the endpoint.</summary>
     public static readonly TimeSpan KinesisCallDuration = TimeSpan.FromSeconds(10);
-
-    /// <summary>After a destination is disabled, its backlog is discarded if no delivery succeeds for this long.
-    /// </summary>
-    public static readonly TimeSpan KinesisDrainDuration = TimeSpan.FromMinutes(10);
 }

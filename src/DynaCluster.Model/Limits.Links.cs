@@ -28,9 +28,6 @@ public static partial class Limits
     public static readonly TimeSpan LinkPingDelay = TimeSpan.FromSeconds(2);
     public static readonly TimeSpan LinkPingDuration = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a stopping node waits for the other nodes to close their request streams.</summary>
-    public static readonly TimeSpan LinkDrainDuration = TimeSpan.FromMilliseconds(500);
-
     /// <summary>Another node may be unreachable for this long, as in a restart, before a warning is logged.</summary>
     public static readonly TimeSpan OutageWarningDelay = TimeSpan.FromSeconds(20);
 }

@@ -6,14 +6,8 @@ public static partial class Limits
     /// <summary>The longest recovery period, the default one, and how long a deleted table's backup is kept.</summary>
     public const int RecoveryPeriodDaysMax = 35;
 
-    /// <summary>A group writes a marker, and so ends a journal file, after this many bytes of changes.</summary>
-    public const long JournalMarkerBytes = 64L * 1024 * 1024;
-
     /// <summary>Markers that wait for the archive. Beyond this, a new marker replaces the newest one.</summary>
     public const int JournalMarkersMax = 256;
-
-    /// <summary>Inexact intervals that a group remembers. Beyond this, the two closest ones are merged.</summary>
-    public const int InexactIntervalsMax = 64;
 
     /// <summary>A page of items or changes that a job reads from a group ends after this many bytes.</summary>
     public const int ArchivePageBytes = 64 * 1024;

@@ -13,9 +13,6 @@ public static partial class Limits
     /// <summary>Messages between regions are compressed from this size on.</summary>
     public const int RegionCompressedBytesMin = 16 * 1024;
 
-    /// <summary>How long a replica is protected from deletion after it has seeded another region.</summary>
-    public static readonly TimeSpan SeedHold = TimeSpan.FromHours(24);
-
     /// <summary>The remembered global tables that have no local replica. The oldest are dropped first.</summary>
     public const int AbsentTablesMax = 256;
 }

@@ -9,15 +9,9 @@ public static partial class Limits
 
     public static readonly TimeSpan ShardIteratorDuration = TimeSpan.FromMinutes(15);
 
-    /// <summary>A table that has logged this much in a group is trimmed ahead of its hourly trim.</summary>
-    public const long ChangeTrimBytes = 1024 * 1024;
-
     /// <summary>The limits of one GetRecords response.</summary>
     public const int StreamRecordsMax = 1000;
     public const int StreamBytesMax = 1024 * 1024;
-
-    /// <summary>Changes that one read of a stream may skip because they do not belong to the stream.</summary>
-    public const int StreamSkippedMax = 10_000;
 
     /// <summary>The largest Limit of DescribeStream, and DynamoDB's default.</summary>
     public const int ShardsPageMax = 100;

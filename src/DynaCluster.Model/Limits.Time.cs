@@ -31,7 +31,4 @@ public static partial class Limits
 
     /// <summary>A node whose disk was nearly full may lead again once it has had free space for this long.</summary>
     public static readonly TimeSpan DiskRest = TimeSpan.FromSeconds(15);
-
-    /// <summary>A node that had free disk space is considered full once it is unreachable for longer.</summary>
-    public static readonly TimeSpan DiskSilenceMax = TimeSpan.FromMinutes(1);
 }

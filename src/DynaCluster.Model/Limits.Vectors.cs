@@ -20,11 +20,4 @@ public static partial class Limits
 
     /// <summary>The least that a search, or a write to one vector index, is billed for.</summary>
     public const int VectorRequestBytesMin = 1024;
-
-    /// <summary>How long a vector index that UpdateTable has added shows Backfilling as false. Applications wait for
-    /// DynamoDB's phases, which last minutes, and their tests must be able to see each one.</summary>
-    public static readonly TimeSpan VectorAllocationTime = TimeSpan.FromSeconds(1);
-
-    /// <summary>How long such an index is CREATING at least.</summary>
-    public static readonly TimeSpan VectorCreationTime = TimeSpan.FromSeconds(7);
 }

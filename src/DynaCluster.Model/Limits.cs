@@ -10,10 +10,6 @@ public static partial class Limits
     /// if it is stored.</summary>
     public const int ExpressionDepthMax = 62;
 
-    /// <summary>The encoded bytes that an evaluation may write before the result is known to be too large for an item.
-    /// An encoding is always far shorter than this multiple of its DynamoDB size.</summary>
-    public const int EvaluatedBytesMax = 16 * ItemBytesMax;
-
     /// <summary>The size of a bound expression, which contains each value as often as it is used. All values of a
     /// request total at most 2 MB.</summary>
     public const int PlanBytesMax = 8 * 1024 * 1024;
@@ -56,7 +52,6 @@ public static partial class Limits
     public const int TablesMax = 2500;
 
     public const int TableTagsMax = 50;
-    public const long ItemCollectionBytesMax = 10L * 1024 * 1024 * 1024;
 
     /// <summary>The open connections of one listener, at most the process's file limit divided by the factor below. For
     /// each further connection, the oldest one is closed after its current request.</summary>
@@ -88,38 +83,11 @@ public static partial class Limits
     /// <summary>Part of <see cref="StopDuration"/> in which requests that have begun may end.</summary>
     public static readonly TimeSpan StopDrainDuration = TimeSpan.FromSeconds(4);
 
-    /// <summary>The bytes that one sequencer has appended and that are not applied yet.</summary>
-    public const int BytesInFlightMax = 8 * 1024 * 1024;
-
-    public const int EntryOperationsMax = 512;
     public const int EntryBytesMax = 1024 * 1024;
-
-    /// <summary>This much justifies a new entry while another is in flight; less waits for that entry. Measured with 64
-    /// clients: 64 leaves processors idle, and at 12 the extra entries cost more than they gain.</summary>
-    public const int EntryGatheredOperations = 20;
-    public const int EntryGatheredBytes = 128 * 1024;
-
-    /// <summary>How long writes are evaluated for one entry, not counting the last write. Conditions can be expensive,
-    /// and other tables are waiting.</summary>
-    public static readonly TimeSpan EntryEvaluationDuration = TimeSpan.FromMilliseconds(10);
 
     /// <summary>The largest product of condition bytes and item bytes that the sequencer evaluates itself: about half a
     /// millisecond. More expensive conditions are evaluated outside the sequencer.</summary>
     public const long SequencedConditionWorkMax = 4 * 1024 * 1024;
-
-    /// <summary>Operations of one table that wait for a group's sequencer; above it a write is throttled.</summary>
-    public const int SequencerQueueOperationsMax = 4096;
-    public const int SequencerQueueBytesMax = 16 * 1024 * 1024;
-
-    /// <summary>The same limit for all tables of one group together.</summary>
-    public const int SequencerQueuesBytesMax = 64 * 1024 * 1024;
-
-    /// <summary>The bytes that are taken from one table's queue before the next table's turn.</summary>
-    public const int SequencerQuantumBytes = 64 * 1024;
-
-    /// <summary>Keys whose last change one sequencer remembers, to avoid reading them again.</summary>
-    public const int RecentChangesMax = 64 * 1024;
-    public const long RecentChangesBytesMax = 8L * 1024 * 1024;
 
     /// <summary>How long a write waits to be appended to the log, and then for its outcome.</summary>
     public const int WriteDeadlineMilliseconds = 10_000;
@@ -136,31 +104,14 @@ public static partial class Limits
     /// <summary>DynamoDB bytes of all items that a transaction writes, or reads.</summary>
     public const int TransactionBytesMax = 4 * 1024 * 1024;
 
-    /// <summary>Bytes that a transaction may add to the log, with index entries and old images: it has to fit into a
-    /// frame between nodes.</summary>
-    public const int TransactionEffectBytesMax = 8 * 1024 * 1024;
-
-    /// <summary>The prepared parts of multi-group transactions in one group at a time, and their bytes.</summary>
-    public const int PreparedTransactionsMax = 4096;
-    public const long PreparedTransactionsBytesMax = 64 * 1024 * 1024;
-
     /// <summary>How long items stay locked for a transaction before its outcome is requested.</summary>
     public static readonly TimeSpan TransactionPatience = TimeSpan.FromSeconds(2);
-
-    /// <summary>How long a rejected write has priority over transactions that only check its item.</summary>
-    public static readonly TimeSpan WantedItemWait = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The pause between attempts at a transaction.</summary>
     public static readonly TimeSpan TransactionPause = TimeSpan.FromMilliseconds(15);
 
     /// <summary>The rounds in which a read transaction tries to get two consecutive unchanged reads.</summary>
     public const int TransactionReadRoundsMax = 8;
-
-    /// <summary>The longest time that a write waits for a transaction that reads its item.</summary>
-    public static readonly TimeSpan ReadHoldDuration = TimeSpan.FromMilliseconds(200);
-
-    /// <summary>Aborted transaction attempts that a leader remembers.</summary>
-    public const int VoidTriesMax = 4096;
 
     /// <summary>How long a token prevents a transaction from being applied again.</summary>
     public static readonly TimeSpan TransactionTokenLife = TimeSpan.FromMinutes(10);

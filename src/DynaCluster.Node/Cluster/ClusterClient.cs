@@ -11,6 +11,16 @@ namespace DynaCluster.Node.Cluster;
 /// <summary>Client for querying one other node about itself and its cluster. Thread-safe.</summary>
 public sealed class ClusterClient : IClusterPeer, IDisposable
 {
+    /// <summary>The timeout of a keyring or access report call, including connecting to the other node.</summary>
+    private static readonly TimeSpan s_accessAnswerDuration = TimeSpan.FromSeconds(4);
+
+    /// <summary>The timeouts of a status call to another node, and of a call that changes something.</summary>
+    internal static readonly TimeSpan ClusterAnswerDuration = TimeSpan.FromSeconds(1);
+    internal static readonly TimeSpan ClusterJoinDuration = TimeSpan.FromSeconds(10);
+
+    /// <summary>How long a node may take to read all of a group's data for its digest.</summary>
+    private static readonly TimeSpan s_clusterDigestDuration = TimeSpan.FromMinutes(10);
+
     private readonly GrpcChannel _channel;
     private readonly Protocol.Cluster.ClusterClient _node;
     private readonly TimeProvider _time;
@@ -39,7 +49,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
     public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
 
     /// <summary>The first call also waits for the handshakes of TCP, TLS and HTTP/2.</summary>
-    private TimeSpan AnswerDuration => Timing.Extend(Limits.ClusterAnswerDuration, roundTrips: 4);
+    private TimeSpan AnswerDuration => Timing.Extend(ClusterAnswerDuration, roundTrips: 4);
 
     /// <summary>Encodes a cluster's id for requests.</summary>
     public static ByteString NameOf(Guid cluster) => ByteString.CopyFrom(cluster.ToByteArray(bigEndian: true));
@@ -56,7 +66,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<JoinResponse> JoinAsync(JoinRequest request, CancellationToken token)
-        => CallAsync(_node.JoinAsync, request, Limits.ClusterJoinDuration, token);
+        => CallAsync(_node.JoinAsync, request, ClusterJoinDuration, token);
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token) => CallAsync(
@@ -75,32 +85,32 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<NodeInspection> InspectAsync(NodeInspectionRequest request, CancellationToken token)
-        => CallAsync(_node.InspectAsync, request, Limits.ClusterJoinDuration, token);
+        => CallAsync(_node.InspectAsync, request, ClusterJoinDuration, token);
 
     public Task<TransferResponse> TransferLeadershipAsync(
         Guid cluster, uint group, ulong replica, CancellationToken token)
         => CallAsync(
             _node.TransferLeadershipAsync,
             new TransferRequest { ClusterId = NameOf(cluster), Group = group, Replica = replica },
-            Limits.ClusterJoinDuration, token);
+            ClusterJoinDuration, token);
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<DigestResponse> DigestAsync(DigestRequest request, CancellationToken token)
         => CallAsync(
-            _node.DigestAsync, request, request.Paced ? Limits.CheckInterval : Limits.ClusterDigestDuration, token);
+            _node.DigestAsync, request, request.Paced ? Limits.CheckInterval : s_clusterDigestDuration, token);
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<VerdictRecorded> RecordVerdictAsync(ComparisonVerdict verdict, CancellationToken token)
-        => CallAsync(_node.RecordVerdictAsync, verdict, Limits.ClusterJoinDuration, token);
+        => CallAsync(_node.RecordVerdictAsync, verdict, ClusterJoinDuration, token);
 
     /// <inheritdoc cref="HelloAsync"/>
     public Task<NodeAuthReport> ReportAccessAsync(NodeAuthRequest request, CancellationToken token) => CallAsync(
-        new NodeAccess.NodeAccessClient(_channel).ReportAsync, request, Limits.AccessAnswerDuration, token);
+        new NodeAccess.NodeAccessClient(_channel).ReportAsync, request, s_accessAnswerDuration, token);
 
     /// <summary>Call it only on a channel that keeps the keys confidential.</summary>
     /// <inheritdoc cref="HelloAsync" path="/exception"/>
     public Task<SealingKeys> ExchangeKeyringAsync(SealingKeys own, CancellationToken token) => CallAsync(
-        new NodeAccess.NodeAccessClient(_channel).ExchangeKeyringAsync, own, Limits.AccessAnswerDuration, token);
+        new NodeAccess.NodeAccessClient(_channel).ExchangeKeyringAsync, own, s_accessAnswerDuration, token);
 
     public IAsyncEnumerable<CatalogCopy> WatchCatalogAsync(Guid cluster, CancellationToken token)
         => WatchCatalogAsync(new CatalogWatchRequest { ClusterId = NameOf(cluster), AcceptsKeptStreams = true }, token);

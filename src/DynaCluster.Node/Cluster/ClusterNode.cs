@@ -24,6 +24,9 @@ namespace DynaCluster.Node.Cluster;
 /// </summary>
 public sealed partial class ClusterNode : IAsyncDisposable
 {
+    /// <summary>The pause between a stopping node's attempts to transfer its leaderships.</summary>
+    private static readonly TimeSpan s_handOverPause = TimeSpan.FromMilliseconds(200);
+
     private readonly ComponentStack _components;
     private readonly ExchangeDrain _drain = new();
     private readonly ClusterClients _clients;
@@ -344,7 +347,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         if (first.Contains(false))
         {
             // A transfer to or from this node that is already in progress briefly blocks a new one.
-            await Task.Delay(Limits.HandOverPause, _settings.Time, CancellationToken.None);
+            await Task.Delay(s_handOverPause, _settings.Time, CancellationToken.None);
         }
 
         int left = (await Host.HandOverAsync(timeout.Token)).Count(static isTaken => !isTaken);

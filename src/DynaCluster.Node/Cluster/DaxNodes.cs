@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Cluster;
@@ -9,6 +8,9 @@ namespace DynaCluster.Node.Cluster;
 /// </summary>
 public sealed class DaxNodes(Func<CancellationToken, Task<IReadOnlyList<NodeStatus>>> askAsync, TimeProvider time)
 {
+    /// <summary>How long a node reuses its list of DAX nodes.</summary>
+    private static readonly TimeSpan s_daxNodesAgeMax = TimeSpan.FromMilliseconds(500);
+
     private readonly Lock _lock = new();
     private Task<NodeStatus[]>? _latest;
     private long _queriedAt;
@@ -20,7 +22,7 @@ public sealed class DaxNodes(Func<CancellationToken, Task<IReadOnlyList<NodeStat
     {
         lock (_lock)
         {
-            if (_latest is null || time.GetElapsedTime(_queriedAt) > Limits.DaxNodesAgeMax)
+            if (_latest is null || time.GetElapsedTime(_queriedAt) > s_daxNodesAgeMax)
             {
                 (_queriedAt, _latest) = (time.GetTimestamp(), QueryAsync());
             }

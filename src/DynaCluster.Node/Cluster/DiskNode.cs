@@ -25,6 +25,9 @@ namespace DynaCluster.Node.Cluster;
 /// </summary>
 public sealed class DiskNode : IAsyncDisposable
 {
+    /// <summary>The rate at which a node's background checks read.</summary>
+    private const long CheckBytesPerSecond = 16 * 1024 * 1024;
+
     /// <summary>The node warns at startup if less space than this is free above the reserve.</summary>
     private const long LowSpaceWarningBytes = 1024L * 1024 * 1024;
 
@@ -66,7 +69,7 @@ public sealed class DiskNode : IAsyncDisposable
             Installing = group => (group > _identity.DataGroups ? settings.TakingSplitGroup : null)?.Invoke(),
         };
         _setAside = replicas.SetAside;
-        _checks = new TransferThrottle(Limits.CheckBytesPerSecond, settings.Time);
+        _checks = new TransferThrottle(CheckBytesPerSecond, settings.Time);
         Probe = CreateProbe(settings, parts, log, fatal);
         Links = new PeerLinks(
             cluster, _identity.Node, settings.Time, logging.CreateLogger<PeerLinks>(), settings.Certificates)

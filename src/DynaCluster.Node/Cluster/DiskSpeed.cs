@@ -13,6 +13,11 @@ namespace DynaCluster.Node.Cluster;
 /// </summary>
 internal sealed class DiskSpeed(ulong self, CatalogView view, TimeProvider time)
 {
+    /// <summary>A disk is slow if its syncs take at least this long, and <see cref="SlowDiskFactor"/> times as long as
+    /// those of a quorum of the other disks.</summary>
+    private static readonly TimeSpan s_slowSyncMin = TimeSpan.FromMilliseconds(200);
+    private const int SlowDiskFactor = 10;
+
     private volatile FrozenSet<ulong> _fasterNodes = FrozenSet<ulong>.Empty;
     private volatile bool _isSlow;
     private int _slowPolls;
@@ -28,7 +33,7 @@ internal sealed class DiskSpeed(ulong self, CatalogView view, TimeProvider time)
 
     public void Hear(SyncTime own, IReadOnlyList<PeerPoll> polls)
     {
-        _slowPolls = own.Least >= Limits.SlowSyncMin ? _slowPolls + 1 : 0;
+        _slowPolls = own.Least >= s_slowSyncMin ? _slowPolls + 1 : 0;
         if (_slowPolls >= Limits.FaultPollsMin)
         {
             _lastSlow = (time.GetTimestamp(), own.Least);
@@ -42,7 +47,7 @@ internal sealed class DiskSpeed(ulong self, CatalogView view, TimeProvider time)
 
         FrozenSet<ulong> faster = _lastSlow is var (_, sync)
             ? polls.Where(poll => poll.Hello is { HasSyncUs: true } hello
-                    && hello.SyncUs <= sync.TotalMicroseconds / Limits.SlowDiskFactor)
+                    && hello.SyncUs <= sync.TotalMicroseconds / SlowDiskFactor)
                 .Select(static poll => poll.Node.Id).ToFrozenSet()
             : FrozenSet<ulong>.Empty;
         _fasterNodes = faster;

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Cluster;
@@ -9,6 +8,15 @@ namespace DynaCluster.Node.Cluster;
 /// </summary>
 internal sealed class GroupComparison(NodeQueries questions, GroupPlacement placement, TimeProvider time)
 {
+    /// <summary>The attempts to get the digests of a group's replicas at one common log index, how far beyond the
+    /// highest applied index the first attempt aims, and how long a replica waits to reach that index.</summary>
+    private const int DigestAttemptsMax = 6;
+    private const int DigestLead = 64;
+    private static readonly TimeSpan s_digestWaitDuration = TimeSpan.FromSeconds(2);
+
+    /// <summary>The pause between the two samples that show whether a group is receiving writes.</summary>
+    private static readonly TimeSpan s_digestLookPause = TimeSpan.FromMilliseconds(100);
+
     private readonly PlacedReplica[] _replicas = [.. placement.Replicas.OrderBy(static replica => replica.Node)];
     private Dictionary<ulong, ReplicaState> _states = [];
 
@@ -62,11 +70,11 @@ internal sealed class GroupComparison(NodeQueries questions, GroupPlacement plac
     private async Task<VerifyGroupResponse> CollectAsync(CancellationToken token)
     {
         VerifyGroupResponse response = new();
-        long lead = Limits.DigestLead;
-        for (int attempt = 0; attempt < Limits.DigestAttemptsMax; attempt++)
+        long lead = DigestLead;
+        for (int attempt = 0; attempt < DigestAttemptsMax; attempt++)
         {
             IReadOnlyDictionary<ulong, long> before = await ReadAppliedIndexesAsync(token);
-            await Task.Delay(Limits.DigestLookPause, time, token);
+            await Task.Delay(s_digestLookPause, time, token);
             IReadOnlyDictionary<ulong, long> after = await ReadAppliedIndexesAsync(token);
             if (after.Count == 0)
             {
@@ -151,7 +159,7 @@ internal sealed class GroupComparison(NodeQueries questions, GroupPlacement plac
             ClusterId = ClusterClient.NameOf(questions.Identity.Cluster),
             Group = placement.Group,
             Index = index,
-            WaitMs = (long)Limits.DigestWaitDuration.TotalMilliseconds,
+            WaitMs = (long)s_digestWaitDuration.TotalMilliseconds,
             Paced = IsPaced,
         };
         VerifyGroupResponse response = new();

@@ -8,6 +8,9 @@ namespace DynaCluster.Node.Cluster;
 /// <summary>Adds the use of disk, memory and processors to this node's status report. Thread-safe.</summary>
 internal sealed class NodeMeter(DiskNode disk, DiskNodeSettings settings)
 {
+    /// <summary>A split or move adds a replica to a node only if the node has this much memory per replica.</summary>
+    private const long MemoryPerGroupBytes = 32 * 1024 * 1024;
+
     private const string MachineFile = "/proc/stat";
 
     private readonly SmoothedRate _process =
@@ -34,7 +37,7 @@ internal sealed class NodeMeter(DiskNode disk, DiskNodeSettings settings)
             DiskCritical = disk.IsCritical,
             Processors = (uint)Environment.ProcessorCount,
             Cpu = Math.Min(1, Math.Max(machine, processors / Environment.ProcessorCount)),
-            GroupsMax = (uint)Math.Min(settings.MemoryBytes / Limits.MemoryPerGroupBytes, Limits.DataGroupsMax + 1),
+            GroupsMax = (uint)Math.Min(settings.MemoryBytes / MemoryPerGroupBytes, Limits.DataGroupsMax + 1),
         };
         return status;
     }

@@ -17,6 +17,10 @@ internal sealed class ReadinessMonitor(
     Action<Exception> failed)
     : BackgroundTask(failed)
 {
+    /// <summary>How long a caught-up node waits until all others can reach it: twice the DNS cache time of Kubernetes.
+    /// A peer that still cannot reach it has a problem of its own.</summary>
+    private static readonly TimeSpan s_unreachedPatience = TimeSpan.FromMinutes(1);
+
     private readonly Lock _gate = new();
     private readonly HashSet<ulong> _caughtUp = [];
     private long? _caughtUpAt;
@@ -49,7 +53,7 @@ internal sealed class ReadinessMonitor(
             }
 
             _caughtUpAt ??= time.GetTimestamp();
-            _isReady = !IsUnreached() || time.GetElapsedTime(_caughtUpAt.Value) >= Limits.UnreachedPatience;
+            _isReady = !IsUnreached() || time.GetElapsedTime(_caughtUpAt.Value) >= s_unreachedPatience;
             return _isReady ? null : "another node cannot reach this node yet";
         }
     }

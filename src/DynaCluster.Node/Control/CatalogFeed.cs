@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -11,6 +10,9 @@ namespace DynaCluster.Node.Control;
 /// <param name="isFresh">Whether that replica leads, or has recently heard from the leader.</param>
 internal sealed class CatalogFeed(CatalogView view, Func<bool> hasReplica, Func<bool> isFresh, TimeProvider time)
 {
+    /// <summary>How often a node that serves a catalog watch checks that it still hears from the leader.</summary>
+    private static readonly TimeSpan s_catalogSourceLook = TimeSpan.FromSeconds(2);
+
     /// <summary>Returns a whole copy, and then one for each change. It ends when the replica is closed or may be cut
     /// off from its leader, so that the follower moves to a node that may know more.</summary>
     public async IAsyncEnumerable<CatalogCopy> ReadAsync(
@@ -32,7 +34,7 @@ internal sealed class CatalogFeed(CatalogView view, Func<bool> hasReplica, Func<
                 yield break;
             }
 
-            await Task.WhenAny(replaced, Task.Delay(Limits.CatalogSourceLook, time, token).OnContext());
+            await Task.WhenAny(replaced, Task.Delay(s_catalogSourceLook, time, token).OnContext());
             token.ThrowIfCancellationRequested();
         }
     }

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
@@ -34,6 +33,9 @@ internal sealed class CatalogFollower(
     CatalogView view, CatalogSource source, TimeProvider time, ILogger events, Action<Exception> failed)
     : BackgroundTask(failed)
 {
+    /// <summary>The pause between attempts to find a node that has the catalog.</summary>
+    private static readonly TimeSpan s_catalogWatchPause = TimeSpan.FromMilliseconds(250);
+
     private readonly Outage _outage = new(time);
     private CatalogSnapshot _saved = CatalogSnapshot.Empty;
     private int _next;
@@ -70,7 +72,7 @@ internal sealed class CatalogFollower(
             }
         }
 
-        await Task.Delay(Limits.CatalogWatchPause, time, Stopping);
+        await Task.Delay(s_catalogWatchPause, time, Stopping);
     }
 
     private async Task WatchAsync(string address)

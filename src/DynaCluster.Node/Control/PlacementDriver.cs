@@ -18,6 +18,9 @@ internal sealed class PlacementDriver(
     PlacementParts parts, CatalogView view, IPartitionChannel cluster, TimeProvider time, ILogger events)
     : BackgroundTask(parts.Failed)
 {
+    /// <summary>Balancing does not move a replica again for this long.</summary>
+    private static readonly TimeSpan s_moveRest = TimeSpan.FromHours(1);
+
     /// <summary>A larger cluster is polled less often, so the leader's work does not grow (hazard E33).</summary>
     private const int NodesPerPause = 10;
 
@@ -79,7 +82,7 @@ internal sealed class PlacementDriver(
     private async Task PlaceAsync(NodeStatus[] statuses)
     {
         foreach (((uint, ulong) replica, _) in
-            _balancedAt.Where(one => time.GetElapsedTime(one.Value) > Limits.MoveRest))
+            _balancedAt.Where(one => time.GetElapsedTime(one.Value) > s_moveRest))
         {
             _balancedAt.Remove(replica);
         }

@@ -20,6 +20,10 @@ namespace DynaCluster.Node.Expiry;
 /// <param name="from">The stored backfill mark.</param>
 internal sealed class ExpiryBackfillWrite(TableSchema schema, BackfillMark from) : GroupWrite<BackfillAnswer>
 {
+    /// <summary>The items, and their bytes, that one step of the expiry entry backfill scans.</summary>
+    internal const int ExpiryBackfillItemsMax = 512;
+    private const long ExpiryBackfillBytesMax = 1024 * 1024;
+
     private readonly List<(byte[] Key, long Seconds)> _found = [];
     private readonly TtlSchema _ttl = schema.Ttl ?? throw new InvariantBrokenException("time to live is enabled");
     private BackfillMark? _next;
@@ -38,7 +42,7 @@ internal sealed class ExpiryBackfillWrite(TableSchema schema, BackfillMark from)
             ColumnFamily.Items, low, KeyCodec.TableEnd(schema.Id), reverse: false, CursorUse.LongScan);
         long bytes = 0;
         ReadOnlyMemory<byte> last = from.LastKey;
-        for (int count = 0; count < Limits.ExpiryBackfillItemsMax && bytes < Limits.ExpiryBackfillBytesMax; count++)
+        for (int count = 0; count < ExpiryBackfillItemsMax && bytes < ExpiryBackfillBytesMax; count++)
         {
             if (!cursor.MoveNext())
             {

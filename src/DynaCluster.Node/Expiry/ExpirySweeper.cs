@@ -16,6 +16,16 @@ namespace DynaCluster.Node.Expiry;
 /// </summary>
 internal sealed class ExpirySweeper : BackgroundTask
 {
+    /// <summary>Expired items of one table that one group deletes in one step.</summary>
+    internal const int ExpiryStepItemsMax = 128;
+
+    /// <summary>A sweep that lags by this much does not pause between its steps.</summary>
+    private const long ExpiryLagRelaxedSeconds = 20;
+
+    /// <summary>The pause after a step is the step's duration times this factor, up to the maximum.</summary>
+    private const int ExpiryRestFactor = 2;
+    private static readonly TimeSpan s_expiryRestMax = TimeSpan.FromMilliseconds(100);
+
     /// <summary>A table with nothing to delete is not scanned again before its next entry, or this time.</summary>
     private const long QuietSecondsMax = 600;
 
@@ -87,8 +97,8 @@ internal sealed class ExpirySweeper : BackgroundTask
             walks.Enqueue(walk);
             TimeSpan pause = TimeSpan.FromTicks(
                 Math.Min(
-                Limits.ExpiryRestFactor * _core.Time.GetElapsedTime(begun).Ticks, Limits.ExpiryRestMax.Ticks));
-            if (Now() - walk.Seconds < Limits.ExpiryLagRelaxedSeconds || walk.IsBackfilling)
+                ExpiryRestFactor * _core.Time.GetElapsedTime(begun).Ticks, s_expiryRestMax.Ticks));
+            if (Now() - walk.Seconds < ExpiryLagRelaxedSeconds || walk.IsBackfilling)
             {
                 await Task.Delay(pause, _core.Time, Stopping);
             }
@@ -169,7 +179,7 @@ internal sealed class ExpirySweeper : BackgroundTask
 
         walk.Last = entries[^1];
         walk.Seconds = ExpiryKeys.SecondsOf(entries[0]);
-        walk.IsOver = entries.Count < Limits.ExpiryStepItemsMax;
+        walk.IsOver = entries.Count < ExpiryStepItemsMax;
         int pending = Array.FindIndex(answers, static answer => answer.Verdict == ExpiryVerdict.Pending);
         if (pending >= 0)
         {
@@ -213,7 +223,7 @@ internal sealed class ExpirySweeper : BackgroundTask
         List<byte[]> entries = [];
         using IStorageCursor cursor = _core.State.OpenCursor(
             ColumnFamily.LocalIndex, low, ExpiryKeys.Edge(table, generation, walk.End), reverse: false);
-        while (entries.Count < Limits.ExpiryStepItemsMax && cursor.MoveNext())
+        while (entries.Count < ExpiryStepItemsMax && cursor.MoveNext())
         {
             entries.Add(cursor.Key.ToArray());
         }

@@ -13,6 +13,9 @@ namespace DynaCluster.Node.Groups;
 /// <param name="self">This node's id.</param>
 internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
 {
+    /// <summary>A node that had free disk space is considered full once it is unreachable for longer.</summary>
+    internal static readonly TimeSpan DiskSilenceMax = TimeSpan.FromMinutes(1);
+
     /// <summary>When each other node was last known to have space; null if it reported that it has none.</summary>
     private readonly Dictionary<ulong, long?> _hadSpaceAt = [];
     private volatile FrozenSet<ulong> _nodesWithoutSpace = FrozenSet<ulong>.Empty;
@@ -60,7 +63,7 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
         }
 
         _nodesWithoutSpace = others.Select(static other => other.Node)
-            .Where(node => _hadSpaceAt[node] is not { } at || time.GetElapsedTime(at) > Limits.DiskSilenceMax)
+            .Where(node => _hadSpaceAt[node] is not { } at || time.GetElapsedTime(at) > DiskSilenceMax)
             .ToFrozenSet();
         _nearlyFullAt = isNearlyFull ? now : _nearlyFullAt;
         _declinesLeadership = _nearlyFullAt is { } last && time.GetElapsedTime(last) < Limits.DiskRest

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Node.Sequencing;
 
 namespace DynaCluster.Node.Groups;
@@ -7,6 +6,9 @@ namespace DynaCluster.Node.Groups;
 /// this node closes it would have an unknown outcome. Thread-safe.</summary>
 public sealed class ExchangeDrain
 {
+    /// <summary>How long a stopping node waits for the other nodes to close their request streams.</summary>
+    private static readonly TimeSpan s_linkDrainDuration = TimeSpan.FromMilliseconds(500);
+
     private readonly TaskCompletionSource _begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Counts the open streams, and admits none once the drain has begun.</summary>
@@ -14,11 +16,11 @@ public sealed class ExchangeDrain
 
     internal Task Begun => _begun.Task;
 
-    /// <summary>Completes when all streams have ended, or after <see cref="Limits.LinkDrainDuration"/>.</summary>
+    /// <summary>Completes when all streams have ended, or after <see cref="s_linkDrainDuration"/>.</summary>
     public async Task RunAsync(TimeProvider time)
     {
         Task closed = Streams.CloseAsync();
         _begun.TrySetResult();
-        await closed.WaitAsync(Limits.LinkDrainDuration, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await closed.WaitAsync(s_linkDrainDuration, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

@@ -21,6 +21,13 @@ namespace DynaCluster.Node.Groups;
 /// <summary>A group's replica on this node: its log, state, sequencer and read path.</summary>
 internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
 {
+    /// <summary>How long a leader keeps a watch request open while nothing changes.</summary>
+    internal static readonly TimeSpan CacheWatchHold = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>How long an eventually consistent read waits for a write that its router has acknowledged, before it
+    /// tries another replica. This is slightly longer than a commit notification takes.</summary>
+    private static readonly TimeSpan s_followerWait = TimeSpan.FromMilliseconds(30);
+
     private readonly ReadHolds _holds = new(core.Time, core.Timing);
 
     private readonly Func<PartitionState, GetRequest, IGroupAnswer> _readItem =
@@ -342,7 +349,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
     {
         if (IsServing && State.AppliedIndex == request.After)
         {
-            await WaitForAsync(request.After + 1, Limits.CacheWatchHold, token);
+            await WaitForAsync(request.After + 1, CacheWatchHold, token);
         }
 
         if (!await ConfirmAsync(token))
@@ -413,7 +420,7 @@ internal sealed class GroupReplica(ReplicaIdentity identity, GroupCore core)
         bool isFresh = IsAlone ? Sequencer.HasCaughtUp
             : !IsServing ? Log.IsFresh && !Condition.IsDamaged
             : core.Time.GetTimestamp() < Volatile.Read(ref _leaderFreshUntil) || await RenewFreshnessAsync(token);
-        return isFresh && (State.AppliedIndex >= minIndex || await WaitForAsync(minIndex, Limits.FollowerWait, token));
+        return isFresh && (State.AppliedIndex >= minIndex || await WaitForAsync(minIndex, s_followerWait, token));
     }
 
     private async ValueTask<bool> RenewFreshnessAsync(CancellationToken token)

@@ -12,6 +12,13 @@ namespace DynaCluster.Node.Groups;
 /// <summary>Settings shared by all groups of a node.</summary>
 public sealed record GroupSettings
 {
+    /// <summary>This many writes justify a new entry while another is in flight; fewer wait for that entry. Measured
+    /// with 64 clients: 64 leaves processors idle, and at 12 the extra entries cost more than they gain.</summary>
+    internal const int EntryGatheredOperations = 20;
+
+    /// <summary>How long a replica is protected from deletion after it has seeded another region.</summary>
+    internal static readonly TimeSpan DefaultSeedHold = TimeSpan.FromHours(24);
+
     public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
 
     /// <summary>How long a stopping node tries to transfer its leaderships.</summary>
@@ -46,11 +53,11 @@ public sealed record GroupSettings
     /// <summary>
     /// The number of queued writes that starts a new entry while another is in flight. With 1, any write does.
     /// </summary>
-    public int GatheredOperations { get; init; } = Limits.EntryGatheredOperations;
+    public int GatheredOperations { get; init; } = EntryGatheredOperations;
 
     /// <summary>The maximum GSI backlog of a table, in bytes. Above it, the table's writes are throttled.</summary>
     public long IndexBacklogBytesMax { get; init; } = Limits.IndexBacklogBytesMax;
 
     /// <summary>How long a global table's replica is protected from deletion after it seeded another region.</summary>
-    public TimeSpan SeedHold { get; init; } = Limits.SeedHold;
+    public TimeSpan SeedHold { get; init; } = DefaultSeedHold;
 }

@@ -1,5 +1,3 @@
-using DynaCluster.Model;
-
 namespace DynaCluster.Node.Groups;
 
 /// <summary>
@@ -8,10 +6,13 @@ namespace DynaCluster.Node.Groups;
 /// </summary>
 internal static class IndexCatchUp
 {
+    /// <summary>The longest time that a GSI read on a single node waits for earlier writes.</summary>
+    private static readonly TimeSpan s_indexReadWait = TimeSpan.FromSeconds(2);
+
     private static readonly TimeSpan s_startPause = TimeSpan.FromMilliseconds(5);
 
     /// <summary>Completes when the table's indexes have all changes that are applied now, or after
-    /// <see cref="Limits.IndexReadWait"/>.</summary>
+    /// <see cref="s_indexReadWait"/>.</summary>
     public static async ValueTask WaitAsync(
         ReplicaTable replicas, uint table, TimeProvider time, CancellationToken token)
     {
@@ -30,7 +31,7 @@ internal static class IndexCatchUp
             return;
         }
 
-        using CancellationTokenSource deadline = new(Limits.IndexReadWait, time);
+        using CancellationTokenSource deadline = new(s_indexReadWait, time);
         using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, token);
         try
         {

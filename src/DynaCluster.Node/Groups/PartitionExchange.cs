@@ -20,6 +20,7 @@ namespace DynaCluster.Node.Groups;
 /// </summary>
 internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger log)
 {
+    private const int PartitionFragmentBytes = 1024 * 1024;
     private readonly Channel<PartitionAnswer> _answers = Channel.CreateUnbounded<PartitionAnswer>(
         new UnboundedChannelOptions { SingleReader = true }); // bounded by the requests being served
     private readonly RequestGate _serving = new();
@@ -215,7 +216,7 @@ internal sealed class PartitionExchange(PartitionsServiceParts parts, ILogger lo
     {
         for (ReadOnlyMemory<byte> rest = answer.ToByteArray(); !rest.IsEmpty;)
         {
-            int length = Math.Min(rest.Length, Limits.PartitionFragmentBytes);
+            int length = Math.Min(rest.Length, PartitionFragmentBytes);
             AnswerFragment fragment = new()
             {
                 Correlation = answer.Correlation,

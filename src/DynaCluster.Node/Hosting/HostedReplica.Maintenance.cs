@@ -12,6 +12,9 @@ namespace DynaCluster.Node.Hosting;
 /// <summary>Fetches snapshots and log entries for the replica from other nodes.</summary>
 internal sealed partial class HostedReplica
 {
+    /// <summary>The pause between fetches of a learner that has caught up.</summary>
+    private static readonly TimeSpan s_learnerPause = TimeSpan.FromMilliseconds(50);
+
     private bool _hasFetchFailed;
 
     /// <summary>Runs only on a node that has a <see cref="ReplicaSupply"/>.</summary>
@@ -171,7 +174,7 @@ internal sealed partial class HostedReplica
             case CatchUpOutcome.Advanced or CatchUpOutcome.CaughtUp:
                 _backoff.Reset();
                 Volatile.Write(ref _lag, lag);
-                return outcome == CatchUpOutcome.Advanced ? TimeSpan.Zero : Limits.LearnerPause;
+                return outcome == CatchUpOutcome.Advanced ? TimeSpan.Zero : s_learnerPause;
             case CatchUpOutcome.SnapshotNeeded:
                 await ReplaceAsync(supply, replica);
                 return TimeSpan.Zero;

@@ -14,7 +14,10 @@ namespace DynaCluster.Node.Hosting;
 /// intact replica can repair two others without a quorum.</summary>
 internal sealed partial class HostedReplica
 {
-    private readonly Backoff _reopening = new(composer.NextRandom(), Limits.ReopenDelayFirst, Limits.ReopenDelayMax);
+    /// <summary>The first pause between two attempts to reopen a replica whose store has failed.</summary>
+    private static readonly TimeSpan s_reopenDelayFirst = TimeSpan.FromMilliseconds(500);
+
+    private readonly Backoff _reopening = new(composer.NextRandom(), s_reopenDelayFirst, Limits.ReopenDelayMax);
     private (long At, TimeSpan Pause)? _reopened;
     private ReplicaChecks _saved = new();
     private ReplicaDamage _logged;

@@ -1,6 +1,5 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Snapshots;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
@@ -16,7 +15,14 @@ namespace DynaCluster.Node.Hosting;
 internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaComposer composer)
     : BackgroundTask(composer.Parts.Failed)
 {
-    private readonly Backoff _backoff = new(composer.NextRandom(), Limits.FetchDelayFirst, Limits.FetchDelayMax);
+    /// <summary>A voter is stalled if it has not been up to date for this long.</summary>
+    private static readonly TimeSpan s_stallDuration = TimeSpan.FromSeconds(3);
+
+    /// <summary>The delay between attempts to fetch from another node. It doubles on failure, with jitter.</summary>
+    private static readonly TimeSpan s_fetchDelayFirst = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan s_fetchDelayMax = TimeSpan.FromSeconds(10);
+
+    private readonly Backoff _backoff = new(composer.NextRandom(), s_fetchDelayFirst, s_fetchDelayMax);
     private readonly Outage _fetchOutage = new(composer.Parts.Time);
     private volatile FetchProgress? _fetching;
     private long _freshAt;
@@ -52,7 +58,7 @@ internal sealed partial class HostedReplica(ReplicaPlacement placement, ReplicaC
                 IsServing = open is { IsServing: true },
                 IsFresh = NoteFreshness(),
                 IsStalled = Volatile.Read(ref _freshAt) is var at
-                    && (at == 0 || Parts.Time.GetElapsedTime(at) > Parts.Groups.Timing.Scale(Limits.StallDuration)),
+                    && (at == 0 || Parts.Time.GetElapsedTime(at) > Parts.Groups.Timing.Scale(s_stallDuration)),
                 Checks = Condition.Checks,
                 ForgetfulVoters = open?.Log.ForgetfulVoters ?? [],
                 AppliedIndex = applied,

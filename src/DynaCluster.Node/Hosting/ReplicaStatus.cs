@@ -1,6 +1,5 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Snapshots;
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Hosting;
@@ -27,7 +26,8 @@ public sealed record ReplicaStatus
     /// <summary>Whether the replica leads, or has applied what the leader had committed a short while ago.</summary>
     public bool IsFresh { get; init; }
 
-    /// <summary>Whether the replica has not been fresh for <see cref="Limits.StallDuration"/>, or ever.</summary>
+    /// <summary>Whether the replica has not been fresh for <see cref="HostedReplica.s_stallDuration"/>, or ever.
+    /// </summary>
     public bool IsStalled { get; init; }
 
     public ReplicaChecks Checks { get; init; } = new();

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Telemetry;
@@ -20,6 +19,13 @@ internal sealed class TableLifecycle(
     IPartitionChannel cluster, CatalogAuthority catalog, CatalogView view, NodeParts parts, ILogger events)
     : BackgroundTask(parts.Failed)
 {
+    /// <summary>How long a vector index that UpdateTable has added shows Backfilling as false. Applications wait for
+    /// DynamoDB's phases, which last minutes, and their tests must be able to see each one.</summary>
+    private static readonly TimeSpan s_vectorAllocationTime = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long such an index is CREATING at least.</summary>
+    private static readonly TimeSpan s_vectorCreationTime = TimeSpan.FromSeconds(7);
+
     /// <summary>The maximum number of tables that are processed concurrently.</summary>
     private const int ConcurrentTablesMax = 16;
 
@@ -127,7 +133,7 @@ internal sealed class TableLifecycle(
 
     private async Task<bool> ActivateAsync(TableDefinition table)
         => await SendSchemaAsync(table, dropped: false)
-            && !table.GlobalIndexes.Any(index => IsHeld(index, Limits.VectorAllocationTime))
+            && !table.GlobalIndexes.Any(index => IsHeld(index, s_vectorAllocationTime))
             && await DecideAsync(table, edit => TableRules.Activate(edit, table));
 
     private async Task<bool> DropAsync(TableDefinition table)
@@ -176,7 +182,7 @@ internal sealed class TableLifecycle(
             => new BackfillRequest { Group = group, RangeEpoch = epoch, Table = table.Id, Index = index.Id });
         if (responses.All(static response => response is { Error: null, Finished: true }))
         {
-            return !IsHeld(index, Limits.VectorCreationTime)
+            return !IsHeld(index, s_vectorCreationTime)
                 && await DecideAsync(table, edit => IndexRules.SettleIndex(edit, table, index.Id));
         }
 

@@ -16,12 +16,18 @@ namespace DynaCluster.Node.Hosting;
 internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodeParts parts, ILogger events)
     : BackgroundTask(parts.Failed)
 {
+    /// <summary>The interval between checks of whether the set of voters should change.</summary>
+    internal static readonly TimeSpan VoterPause = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>A change of voters that takes longer times out and is evaluated again.</summary>
+    private static readonly TimeSpan s_voterChangeDuration = TimeSpan.FromSeconds(5);
+
     private readonly ConcurrentDictionary<uint, long> _blockedSince = [];
 
     protected override async Task ActAsync()
     {
         await Task.WhenAll(replicas.All.Where(static replica => replica.IsServing).Select(DriveAsync));
-        await Task.Delay(Limits.VoterPause, parts.Time, Stopping);
+        await Task.Delay(VoterPause, parts.Time, Stopping);
     }
 
     /// <summary>
@@ -126,7 +132,7 @@ internal sealed class VoterDriver(ReplicaTable replicas, VoterPlan plan, NodePar
         }
 
         using var timeout = new CancellationTokenSource(
-            parts.Groups.Timing.Scale(Limits.VoterChangeDuration), parts.Time);
+            parts.Groups.Timing.Scale(s_voterChangeDuration), parts.Time);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, Stopping);
         (IReplicatedLog? log, CancellationToken token) = (replica.Log, linked.Token);
         try

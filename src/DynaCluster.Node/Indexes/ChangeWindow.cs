@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Topology;
@@ -17,6 +16,16 @@ namespace DynaCluster.Node.Indexes;
 internal sealed class ChangeWindow(
     uint table, PartitionState state, StateReads reads, GroupSchemas schemas, PartitionMap map)
 {
+    /// <summary>Changes that are read at once for the indexes of a table.</summary>
+    private const int ChangeChunkRecordsMax = 512;
+
+    /// <summary>The bytes of change records, and of the index entries derived from them, in one chunk. A chunk always
+    /// has at least one record.</summary>
+    private const int ChangeChunkBytesMax = 512 * 1024;
+
+    /// <summary>The chunks of a table that are cached and shared by the lanes to its destinations.</summary>
+    private const int ChangeChunksKept = 4;
+
     private readonly Lock _gate = new();
 
     /// <summary>The latest chunks, and those that are being read.</summary>
@@ -66,7 +75,7 @@ internal sealed class ChangeWindow(
                 return (known, true);
             }
 
-            if (_chunks.Count == Limits.ChangeChunksKept)
+            if (_chunks.Count == ChangeChunksKept)
             {
                 _chunks.RemoveAt(0);
             }
@@ -82,7 +91,7 @@ internal sealed class ChangeWindow(
         using IStorageCursor cursor = state.OpenCursorWithIndex(
             new StateRange(ColumnFamily.Changes, from.Next.Key(table), KeyCodec.TableEnd(table))
             {
-                Use = new CursorUse(Limits.ChangeChunkBytesMax, IsScan: true),
+                Use = new CursorUse(ChangeChunkBytesMax, IsScan: true),
             }).Cursor;
         if (schemas.Find(table) is not { } schema)
         {
@@ -93,7 +102,7 @@ internal sealed class ChangeWindow(
         ChangeOffset to = from;
         int records = 0;
         long bytes = 0;
-        while (records < Limits.ChangeChunkRecordsMax && bytes + entries.Bytes < Limits.ChangeChunkBytesMax
+        while (records < ChangeChunkRecordsMax && bytes + entries.Bytes < ChangeChunkBytesMax
             && cursor.MoveNext())
         {
             to = ChangeOffset.OfKey(cursor.Key);

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Items;
 using DynaCluster.Node.Sequencing;
@@ -17,6 +16,10 @@ namespace DynaCluster.Node.Indexes;
 /// </summary>
 internal sealed class IndexBatchWrite : GroupWrite<IndexBatchResponse>
 {
+    /// <summary>The index entry bytes in one entry of a destination's log; one index entry always fits. An item's index
+    /// entries can be twenty times its size, which is too large for one frame between nodes.</summary>
+    private const int IndexBatchPartBytesMax = 2 * 1024 * 1024;
+
     private const int OverheadBytes = 128;
 
     private readonly IndexBatchRequest _request;
@@ -57,7 +60,7 @@ internal sealed class IndexBatchWrite : GroupWrite<IndexBatchResponse>
         long bytes = 0;
         foreach (IndexEntryChange change in request.Changes)
         {
-            if (bytes > 0 && bytes + change.Entry.Length > Limits.IndexBatchPartBytesMax)
+            if (bytes > 0 && bytes + change.Entry.Length > IndexBatchPartBytesMax)
             {
                 IndexBatchResponse response = await sequencer.SubmitAsync(new IndexBatchWrite(part, isWhole: false));
                 if (response.Error is not null || response.Dropped || !Equals(response.Stored, request.Previous))

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
@@ -14,6 +13,13 @@ namespace DynaCluster.Node.Indexes;
 /// </summary>
 internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, GroupCore core, ConsumerParts parts)
 {
+    /// <summary>A destination saves its position after this many bytes of changes that produced no entries for it. A
+    /// new leader rereads at most this much.</summary>
+    internal const long IndexPassedBytesMax = 4L * 1024 * 1024;
+
+    /// <summary>How long a batch of index entries may be in flight before it is retried.</summary>
+    private static readonly TimeSpan s_indexBatchDuration = TimeSpan.FromSeconds(5);
+
     private readonly Backoff _backoff = new(
         parts.NewRandom(), TimeSpan.FromMilliseconds(20), TimeSpan.FromMilliseconds(500));
 
@@ -46,7 +52,7 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
                 continue;
             }
 
-            if (chunk.For(destination).Count == 0 && bytesSinceSend + chunk.Bytes < Limits.IndexPassedBytesMax)
+            if (chunk.For(destination).Count == 0 && bytesSinceSend + chunk.Bytes < IndexPassedBytesMax)
             {
                 (at, bytesSinceSend) = (chunk.To, bytesSinceSend + chunk.Bytes);
                 if (_progress is not null) // until then, the destination may be far ahead of this offset
@@ -114,7 +120,7 @@ internal sealed class IndexLane(uint table, uint destination, ulong rangeEpoch, 
             request.Changes.AddRange(chunk.For(destination));
         }
 
-        using CancellationTokenSource timeout = new(Limits.IndexBatchDuration, core.Time);
+        using CancellationTokenSource timeout = new(s_indexBatchDuration, core.Time);
         using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         try
         {

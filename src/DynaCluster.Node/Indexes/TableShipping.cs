@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Keys;
@@ -21,6 +20,13 @@ namespace DynaCluster.Node.Indexes;
 /// <param name="delivered">Every destination is known to have the changes up to this offset.</param>
 internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts parts, ChangeOffset delivered)
 {
+    /// <summary>Items that a backfill scans in one step.</summary>
+    private const int BackfillItemsMax = 256;
+    private const int BackfillBytesMax = 256 * 1024;
+
+    /// <summary>The interval between checks of a nearly full disk.</summary>
+    private static readonly TimeSpan s_backfillDiskPause = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan s_mapPause = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(100);
 
@@ -239,7 +245,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
             }
             else if (parts.IsDiskNearlyFull())
             {
-                await Task.Delay(Limits.BackfillDiskPause, core.Time, token);
+                await Task.Delay(s_backfillDiskPause, core.Time, token);
             }
             else
             {
@@ -296,7 +302,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
             ColumnFamily.Items, low, KeyCodec.TableEnd(table), reverse: false, CursorUse.LongScan);
         List<(byte[], Prefetched)> items = [];
         long bytes = 0;
-        while (items.Count < Limits.BackfillItemsMax && bytes < Limits.BackfillBytesMax)
+        while (items.Count < BackfillItemsMax && bytes < BackfillBytesMax)
         {
             if (!cursor.MoveNext())
             {

@@ -14,6 +14,7 @@ namespace DynaCluster.Node.Items;
 /// </summary>
 internal static class SecondaryState
 {
+    private const long ItemCollectionBytesMax = 10L * 1024 * 1024 * 1024;
     private const int WriteUnitBytes = 1024;
 
     /// <returns>The error for an exceeded limit, or null. A write from this region must then be discarded. The effects
@@ -119,7 +120,7 @@ internal static class SecondaryState
             metrics.CollectionBytes = bytes;
         }
 
-        return growth > 0 && bytes > Limits.ItemCollectionBytesMax ? ApiErrors.ItemCollectionTooLarge() : null;
+        return growth > 0 && bytes > ItemCollectionBytesMax ? ApiErrors.ItemCollectionTooLarge() : null;
     }
 
     private static byte[]? KeyOf(TableSchema schema, LocalIndexSchema index, ReadOnlyMemory<byte> image)

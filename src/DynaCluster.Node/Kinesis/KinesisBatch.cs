@@ -12,6 +12,12 @@ namespace DynaCluster.Node.Kinesis;
 /// <param name="Next">The checkpoint after the batch.</param>
 internal sealed record KinesisBatch(KinesisFeed Feed, KinesisCheckpoint Next)
 {
+    /// <summary>Kinesis's limit for the records of one PutRecords request.</summary>
+    private const int KinesisBatchRecordsMax = 500;
+
+    /// <summary>A batch ends with the record that reaches this size.</summary>
+    private const int KinesisBatchBytes = 1024 * 1024;
+
     public List<KinesisRecord> Records { get; } = [];
 
     /// <summary>When the first change was committed, in Unix milliseconds; 0 if there is none.</summary>
@@ -26,7 +32,7 @@ internal sealed record KinesisBatch(KinesisFeed Feed, KinesisCheckpoint Next)
             new ChangeOffset(from.Index, from.Ordinal).Key(known.Table),
             new ChangeOffset(long.MaxValue, 0).Key(known.Table),
             reverse: false,
-            new CursorUse(Limits.KinesisBatchBytes, IsScan: true));
+            new CursorUse(KinesisBatchBytes, IsScan: true));
         if (KinesisFeeds.Reread(state, known) is not { } feed)
         {
             return null;
@@ -46,7 +52,7 @@ internal sealed record KinesisBatch(KinesisFeed Feed, KinesisCheckpoint Next)
     /// <returns>Whether the cursor has no more changes of the feed.</returns>
     private bool Fill(IStorageCursor cursor, KinesisJson json)
     {
-        for (long bytes = 0; Records.Count < Limits.KinesisBatchRecordsMax && bytes < Limits.KinesisBatchBytes;)
+        for (long bytes = 0; Records.Count < KinesisBatchRecordsMax && bytes < KinesisBatchBytes;)
         {
             if (!cursor.MoveNext() || (Feed.EndIndex != 0 && ChangeOffset.OfKey(cursor.Key).Index >= Feed.EndIndex))
             {

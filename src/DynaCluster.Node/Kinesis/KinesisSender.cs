@@ -13,6 +13,10 @@ namespace DynaCluster.Node.Kinesis;
 /// </summary>
 internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisParts parts)
 {
+    /// <summary>After a destination is disabled, its backlog is discarded if no delivery succeeds for this long.
+    /// </summary>
+    private static readonly TimeSpan s_kinesisDrainDuration = TimeSpan.FromMinutes(10);
+
     private static readonly TimeSpan s_checkpointInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan s_warningInterval = TimeSpan.FromMinutes(1);
 
@@ -142,8 +146,8 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
             TableTotals.Decode(core.State.Get(ColumnFamily.Meta, TableTotals.Key(_feed.Table))),
             KinesisFeeds.Reread(core.State, _feed) ?? _feed));
         Volatile.Write(ref _backlogBytes, Math.Max(0, totals.Bytes(TableTotals.ChangeLog) - from.PassedBytes));
-        bool isAbandoned = _feed.EndIndex != 0 && AgeOf(_feed.EndedAtMs) >= Limits.KinesisDrainDuration
-            && core.Time.GetElapsedTime(_deliveredAt) >= Limits.KinesisDrainDuration;
+        bool isAbandoned = _feed.EndIndex != 0 && AgeOf(_feed.EndedAtMs) >= s_kinesisDrainDuration
+            && core.Time.GetElapsedTime(_deliveredAt) >= s_kinesisDrainDuration;
         if (_backlogBytes > parts.Settings.BacklogBytesMax)
         {
             return "the backlog exceeds --kinesis-backlog";

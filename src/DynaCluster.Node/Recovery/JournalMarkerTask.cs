@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Sequencing;
@@ -14,6 +13,9 @@ namespace DynaCluster.Node.Recovery;
 internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times, Func<bool> isDiskLow)
     : BackgroundTask(core.Failed)
 {
+    /// <summary>A group writes a marker, and so ends a journal file, after this many bytes of changes.</summary>
+    private const long JournalMarkerBytes = 64L * 1024 * 1024;
+
     private long _markedAt = core.Time.GetTimestamp();
     private long _markedBytes = -1; // an earlier leader may have left changes after its last marker
     private (long Index, long Since) _waiting;
@@ -37,7 +39,7 @@ internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times, Func
         long bytes = core.Sequencer.RecordedBytes;
         bool isBusy = bytes != _markedBytes || all.Ended.Count > 0;
         bool givesUp = HasWaitedTooLong(journal) && isDiskLow();
-        if (givesUp || _jumpedFrom != 0 || bytes - _markedBytes > Limits.JournalMarkerBytes
+        if (givesUp || _jumpedFrom != 0 || bytes - _markedBytes > JournalMarkerBytes
             || core.Time.GetElapsedTime(_markedAt) >= (isBusy ? times.MarkerInterval : times.IdleMarkerInterval))
         {
             MarkerWrite marker = new(0) { GivesUp = givesUp, JumpedFrom = _jumpedFrom };

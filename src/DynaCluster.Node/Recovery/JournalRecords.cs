@@ -16,6 +16,9 @@ namespace DynaCluster.Node.Recovery;
 /// <see cref="Recording"/> for each period in which a table is recorded. Both outlive their tables.</summary>
 internal static class JournalRecords
 {
+    /// <summary>Inexact intervals that a group remembers. Beyond this, the two closest ones are merged.</summary>
+    private const int InexactIntervalsMax = 64;
+
     public static byte[] StateKey => [RecordKind.JournalState.Mark()];
 
     /// <returns>The applied state, or null if the group has no marker yet. It is shared and must not be modified.
@@ -111,7 +114,7 @@ internal static class JournalRecords
         while (all.Count > 1)
         {
             int closest = Enumerable.Range(1, all.Count - 1).MinBy(at => (long)all[at].Low - (long)all[at - 1].High);
-            if (all[closest].Low > all[closest - 1].High && all.Count <= Limits.InexactIntervalsMax)
+            if (all[closest].Low > all[closest - 1].High && all.Count <= InexactIntervalsMax)
             {
                 break;
             }

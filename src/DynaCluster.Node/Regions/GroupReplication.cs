@@ -14,6 +14,9 @@ namespace DynaCluster.Node.Regions;
 /// </summary>
 internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : IDisposable
 {
+    /// <summary>The minimum time between log messages about other regions' timestamps that are too far ahead.</summary>
+    private static readonly TimeSpan s_stampsAheadPause = TimeSpan.FromMinutes(1);
+
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
     private GroupShipping? _shipping;
@@ -138,7 +141,7 @@ internal sealed class GroupReplication(GroupCore core, RegionBounds bounds) : ID
         core.Metrics.StampsAhead(core.Log.Group, stamps);
         lock (_gate)
         {
-            if (_aheadLoggedAt is { } last && core.Time.GetElapsedTime(last) < Limits.StampsAheadPause)
+            if (_aheadLoggedAt is { } last && core.Time.GetElapsedTime(last) < s_stampsAheadPause)
             {
                 return;
             }

@@ -14,6 +14,9 @@ namespace DynaCluster.Node.Regions;
 /// </summary>
 internal sealed class GroupShipping(Leadership leadership, GroupCore core, RegionBounds bounds)
 {
+    /// <summary>How long one request of a shipper may wait.</summary>
+    internal static readonly TimeSpan ShipmentWaitMax = TimeSpan.FromSeconds(20);
+
     /// <summary>Timers have a resolution of one millisecond, so a shorter wait would return immediately.</summary>
     private static readonly TimeSpan s_waitMin = TimeSpan.FromMilliseconds(1);
 
@@ -46,7 +49,7 @@ internal sealed class GroupShipping(Leadership leadership, GroupCore core, Regio
         }
 
         TimeSpan wait = TimeSpan.FromMilliseconds(
-            Math.Min(request.WaitMs, Limits.ShipmentWaitMax.TotalMilliseconds));
+            Math.Min(request.WaitMs, ShipmentWaitMax.TotalMilliseconds));
         if (route.Lane.TryLease(request.Shipper, wait, request.Near) is var other and not 0)
         {
             return new ReplicationResponse { Shipment = new ShipmentResponse { ShippedBy = other } };

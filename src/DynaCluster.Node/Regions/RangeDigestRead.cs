@@ -15,12 +15,15 @@ namespace DynaCluster.Node.Regions;
 /// </summary>
 internal static class RangeDigestRead
 {
+    /// <summary>Log2 of the number of equal parts of a hash range that one request digests.</summary>
+    private const int DigestPartsLog2Max = 16;
+
     /// <summary>The number of versions between two checks for cancellation.</summary>
     private const int CancellationStep = 4096;
 
     public static RangeDigestResponse Sum(PartitionState state, RangeDigestRequest request, CancellationToken token)
     {
-        int log2 = (int)Math.Min(request.PartsLog2, Limits.DigestPartsLog2Max);
+        int log2 = (int)Math.Min(request.PartsLog2, DigestPartsLog2Max);
         ulong[] digests = new ulong[1 << log2];
         ulong[] versions = new ulong[1 << log2];
         ulong width = log2 == 0 ? 0 : ((request.HighHash - request.LowHash) >> log2) + 1; // 0: one part

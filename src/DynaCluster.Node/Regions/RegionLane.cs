@@ -9,6 +9,12 @@ namespace DynaCluster.Node.Regions;
 /// </summary>
 internal sealed class RegionLane(TimeProvider time)
 {
+    /// <summary>How long an inactive shipper keeps its exclusive lease.</summary>
+    internal static readonly TimeSpan ShipperLease = TimeSpan.FromSeconds(5);
+
+    /// <summary>The interval between log entries that save a region's position while changes are shipped.</summary>
+    internal static readonly TimeSpan ShippingStorePause = TimeSpan.FromSeconds(1);
+
     private readonly Lock _gate = new();
     private ShippingPlace? _checkpoint;
     private ulong _shipper;
@@ -44,7 +50,7 @@ internal sealed class RegionLane(TimeProvider time)
                 return other;
             }
 
-            (_shipper, _leasedSince, _lease) = (shipper, time.GetTimestamp(), wait + Limits.ShipperLease);
+            (_shipper, _leasedSince, _lease) = (shipper, time.GetTimestamp(), wait + ShipperLease);
             return 0;
         }
     }
@@ -102,7 +108,7 @@ internal sealed class RegionLane(TimeProvider time)
             }
 
             bool hasAdvanced = place.PassedBytes != stored.Place.PassedBytes || place.CopiedTo != stored.Place.CopiedTo;
-            TimeSpan pause = hasAdvanced ? Limits.ShippingStorePause : Limits.ShippingIdlePause;
+            TimeSpan pause = hasAdvanced ? ShippingStorePause : Limits.ShippingIdlePause;
             if (place.Copied != stored.Place.Copied)
             {
                 pause = TimeSpan.Zero;

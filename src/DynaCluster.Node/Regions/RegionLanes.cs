@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Tables;
 using DynaCluster.Model.Time;
@@ -18,6 +17,9 @@ namespace DynaCluster.Node.Regions;
 /// </summary>
 internal sealed class RegionLanes(GroupCore core)
 {
+    /// <summary>Records that are scanned to find the oldest change that a region has not received.</summary>
+    private const int OldestChangeRecordsMax = 1_000;
+
     private readonly ConcurrentDictionary<(uint Table, uint Region), RegionLane> _lanes = new();
     private readonly ConcurrentQueue<uint> _reset = new();
 
@@ -177,7 +179,7 @@ internal sealed class RegionLanes(GroupCore core)
             ShippingPositions.LogOf(place).Key(table),
             new ChangeOffset(long.MaxValue, 0).Key(table),
             reverse: false);
-        for (int scanned = 0; scanned < Limits.OldestChangeRecordsMax && cursor.MoveNext(); scanned++)
+        for (int scanned = 0; scanned < OldestChangeRecordsMax && cursor.MoveNext(); scanned++)
         {
             ChangeRecord record = new(cursor.Value);
             oldest = HybridTime.Milliseconds(record.CommittedAt);

@@ -16,6 +16,9 @@ namespace DynaCluster.Node.Regions;
 /// </summary>
 internal sealed class ShipmentRead(PartitionState state, TableSchema schema, DestinationSchema destination)
 {
+    /// <summary>The bytes that are scanned for one response, including those that need not be sent.</summary>
+    internal const int ShipmentLookedBytesMax = 8 * Limits.ShipmentBytesMax;
+
     private readonly ShipmentResponse _response = new();
     private readonly Dictionary<ByteString, VersionedItem> _changed = [];
     private ShippingPlace _next = new();
@@ -59,7 +62,7 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
                 ColumnFamily.Changes, from.Key(schema.Id), end.Key(schema.Id), reverse: false);
             for (long scanned = 0; cursor.MoveNext(); scanned += cursor.Value.Length)
             {
-                if (_bytes >= bytesMax || scanned >= Limits.ShipmentLookedBytesMax)
+                if (_bytes >= bytesMax || scanned >= ShipmentLookedBytesMax)
                 {
                     IsAtEnd = false;
                     end = ChangeOffset.OfKey(cursor.Key);
@@ -118,7 +121,7 @@ internal sealed class ShipmentRead(PartitionState state, TableSchema schema, Des
         using var walk = new VersionWalk(state, schema.Id, low, highHash);
         bool moved = false;
         for (long scanned = 0;
-             _bytes < bytesMax && scanned < Limits.ShipmentLookedBytesMax;
+             _bytes < bytesMax && scanned < ShipmentLookedBytesMax;
              scanned += walk.Key.Length + walk.Item.Length) // a tombstone has only a key
         {
             if (!walk.MoveNext())

@@ -17,6 +17,9 @@ namespace DynaCluster.Node.Regions;
 internal sealed class TombstonePurge(TableVersion table, byte[] from, ulong horizon, ILogger events)
     : GroupWrite<PurgeAnswer>
 {
+    /// <summary>Tombstones that one log entry purges.</summary>
+    private const int TombstonesPurgedMax = 512;
+
     private readonly List<(byte[] ScheduleKey, byte[] Mark, byte[] Key, Prefetched Tombstone)> _found = [];
     private int _bytes;
 
@@ -31,7 +34,7 @@ internal sealed class TombstonePurge(TableVersion table, byte[] from, ulong hori
         long tag = state.AppliedIndex;
         using IStorageCursor cursor = state.OpenCursor(
             ColumnFamily.LocalIndex, from, TombstoneKeys.TurnEdge(table.Table, horizon + 1), reverse: false);
-        while (_found.Count < Limits.TombstonesPurgedMax && _bytes < Limits.EntryBytesMax / 2 && cursor.MoveNext())
+        while (_found.Count < TombstonesPurgedMax && _bytes < Limits.EntryBytesMax / 2 && cursor.MoveNext())
         {
             byte[] scheduleKey = cursor.Key.ToArray();
             byte[] key = TombstoneKeys.OfTurn(scheduleKey);

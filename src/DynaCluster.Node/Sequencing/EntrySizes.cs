@@ -7,5 +7,9 @@ namespace DynaCluster.Node.Sequencing;
 /// <param name="TransactionBytes">The maximum size of a transaction's effects in one entry.</param>
 public sealed record EntrySizes(int BatchBytes, int TransactionBytes)
 {
-    public static EntrySizes Default { get; } = new(Limits.EntryBytesMax, Limits.TransactionEffectBytesMax);
+    /// <summary>Bytes that a transaction may add to the log, with index entries and old images: it has to fit into a
+    /// frame between nodes.</summary>
+    internal const int TransactionEffectBytesMax = 8 * 1024 * 1024;
+
+    public static EntrySizes Default { get; } = new(Limits.EntryBytesMax, TransactionEffectBytesMax);
 }

@@ -40,6 +40,10 @@ internal readonly record struct ItemVersion(VersionStamp Stamp, int Size, ReadOn
 /// </summary>
 internal sealed class Evaluation(PartitionState state, GroupClock time, Random random) : IDisposable
 {
+    /// <summary>The encoded bytes that an evaluation may write before the result is known to be too large for an item.
+    /// An encoding is always far shorter than this multiple of its DynamoDB size.</summary>
+    internal const int EvaluatedBytesMax = 16 * Limits.ItemBytesMax;
+
     /// <summary>The maximum bytes that a mutation takes in an entry in addition to its key and value.</summary>
     private const int MutationOverheadBytes = 12;
 
@@ -83,7 +87,7 @@ internal sealed class Evaluation(PartitionState state, GroupClock time, Random r
     public ShardRegistry Shards => new(state, key => Read(RecordKind.Shard, key));
 
     /// <summary>A scratch buffer for the write being evaluated, which must reset it before use.</summary>
-    public ItemWriter Scratch { get; } = new(4096) { LengthMax = Limits.EvaluatedBytesMax };
+    public ItemWriter Scratch { get; } = new(4096) { LengthMax = EvaluatedBytesMax };
 
     /// <summary>The staged mutations, in order. The span is valid until the next mutation is staged.</summary>
     public ReadOnlySpan<StagedMutation> Staged => _staged.All;

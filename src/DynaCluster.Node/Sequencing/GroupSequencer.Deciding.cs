@@ -15,6 +15,22 @@ namespace DynaCluster.Node.Sequencing;
 /// <summary>Evaluation: turns queued writes into log entries.</summary>
 internal sealed partial class GroupSequencer
 {
+    /// <summary>A write returns to the queue at most this often for a value that is not cached. The sequencer then
+    /// reads it from the disk, so that even a cache that is far too small lets every write finish.</summary>
+    internal const int EvaluationMissesMax = 256;
+
+    /// <summary>The bytes that one sequencer has appended and that are not applied yet.</summary>
+    internal const int BytesInFlightMax = 8 * 1024 * 1024;
+
+    internal const int EntryOperationsMax = 512;
+
+    /// <summary>This many queued bytes justify a new entry while another is in flight.</summary>
+    private const int EntryGatheredBytes = 128 * 1024;
+
+    /// <summary>How long writes are evaluated for one entry, not counting the last write. Conditions can be expensive,
+    /// and other tables are waiting.</summary>
+    internal static readonly TimeSpan EntryEvaluationDuration = TimeSpan.FromMilliseconds(10);
+
     private static readonly TimeSpan s_confirmationDuration =
         TimeSpan.FromMilliseconds(Limits.WriteDeadlineMilliseconds);
 
@@ -35,7 +51,7 @@ internal sealed partial class GroupSequencer
     /// <returns>False if there is nothing to do until the next signal.</returns>
     private bool Step(LeaderEpoch epoch)
     {
-        if (epoch.InFlight >= Timing.EntriesInFlightMax || epoch.InFlightBytes >= Limits.BytesInFlightMax
+        if (epoch.InFlight >= Timing.EntriesInFlightMax || epoch.InFlightBytes >= BytesInFlightMax
             || ConfirmationsRunning() >= Timing.EntriesInFlightMax || WaitsForMoreWrites(epoch) || _pacer.IsPaused())
         {
             return false;
@@ -72,7 +88,7 @@ internal sealed partial class GroupSequencer
 
         lock (_queueLock)
         {
-            return _queues.Count < _parts.GatheredOperations && _queues.Bytes < Limits.EntryGatheredBytes;
+            return _queues.Count < _parts.GatheredOperations && _queues.Bytes < EntryGatheredBytes;
         }
     }
 
@@ -97,9 +113,9 @@ internal sealed partial class GroupSequencer
     /// </summary>
     private void Fill(LeaderEpoch epoch, long startedAt)
     {
-        while (!epoch.Poisoned && Open().Batch.Writes.Count < Limits.EntryOperationsMax
+        while (!epoch.Poisoned && Open().Batch.Writes.Count < EntryOperationsMax
             && Open().Bytes < _parts.Sizes.BatchBytes
-            && (Open().IsEmpty || _parts.Time.GetElapsedTime(startedAt) < Limits.EntryEvaluationDuration)
+            && (Open().IsEmpty || _parts.Time.GetElapsedTime(startedAt) < EntryEvaluationDuration)
             && NextWrite() is { } write)
         {
             if (write.BeginsEntry && Open().HasEffects && !AppendOpen(epoch))
@@ -148,7 +164,7 @@ internal sealed partial class GroupSequencer
         catch (CacheMissException miss)
         {
             // A cursor cannot name what it missed, so its write reads from the disk in its next attempt.
-            write.Misses += miss.Keys.Count > 0 ? 1 : Limits.EvaluationMissesMax;
+            write.Misses += miss.Keys.Count > 0 ? 1 : EvaluationMissesMax;
             _sideTasks.Add(ResubmitAsync(write, miss.Keys));
             return false;
         }
@@ -169,7 +185,7 @@ internal sealed partial class GroupSequencer
     /// <exception cref="CacheMissException">The evaluation needs the disk.</exception>
     private void Evaluate(LeaderEpoch epoch, GroupWrite write)
     {
-        using CachedReads? cached = write.Misses < Limits.EvaluationMissesMax ? CachedReads.Begin(throws: true) : null;
+        using CachedReads? cached = write.Misses < EvaluationMissesMax ? CachedReads.Begin(throws: true) : null;
         epoch.LoadTotals(write.Table.Table);
         foreach (TableVersion other in write.OtherTables)
         {
@@ -254,7 +270,7 @@ internal sealed partial class GroupSequencer
     /// </summary>
     private GroupWrite? NextWrite()
     {
-        while (Open().Batch.Writes.Count < Limits.EntryOperationsMax)
+        while (Open().Batch.Writes.Count < EntryOperationsMax)
         {
             GroupWrite write;
             bool isResumed;
@@ -329,7 +345,7 @@ internal sealed partial class GroupSequencer
             return true;
         }
 
-        bool canAppend = epoch.InFlight < Timing.EntriesInFlightMax && epoch.InFlightBytes < Limits.BytesInFlightMax;
+        bool canAppend = epoch.InFlight < Timing.EntriesInFlightMax && epoch.InFlightBytes < BytesInFlightMax;
         if (canAppend)
         {
             AppendOpen(epoch);

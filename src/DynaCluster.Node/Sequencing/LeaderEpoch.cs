@@ -13,6 +13,9 @@ namespace DynaCluster.Node.Sequencing;
 /// </summary>
 internal sealed class LeaderEpoch
 {
+    /// <summary>Keys whose last change one sequencer remembers, to avoid reading them again.</summary>
+    private const int RecentChangesMax = 64 * 1024;
+
     private readonly Dictionary<uint, TableTotals> _totals = [];
     private readonly PartitionState _state;
 
@@ -27,7 +30,7 @@ internal sealed class LeaderEpoch
         _state = parts.State;
         Clock = new HybridClock(
             parts.Time, parts.Region, parts.ClockOffsetMax, meta.HighestStamp, meta.HighestCommittedAt);
-        RecentChanges = new RecentChanges(index, Limits.RecentChangesMax);
+        RecentChanges = new RecentChanges(index, RecentChangesMax);
         Locks = new LockTable(parts.State, parts.Time) { Timing = parts.Timing };
         Ledger = new TransactionLedger(parts.State, index);
     }

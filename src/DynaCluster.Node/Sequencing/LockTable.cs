@@ -22,6 +22,13 @@ internal sealed record PreparedAttempt(uint Place, PreparedTransaction Record, l
 /// </summary>
 internal sealed class LockTable
 {
+    /// <summary>The prepared parts of multi-group transactions in one group at a time, and their bytes.</summary>
+    private const int PreparedTransactionsMax = 4096;
+    private const long PreparedTransactionsBytesMax = 64 * 1024 * 1024;
+
+    /// <summary>How long a rejected write has priority over transactions that only check its item.</summary>
+    internal static readonly TimeSpan WantedItemWait = TimeSpan.FromMilliseconds(50);
+
     private readonly HashSet<byte[]> _exclusiveLocks = new(ByteKeyComparer.Instance);
     private readonly Dictionary<byte[], int> _sharedLocks = new(ByteKeyComparer.Instance);
     private readonly Dictionary<byte[], long> _writerBlockedAt = new(ByteKeyComparer.Instance);
@@ -103,7 +110,7 @@ internal sealed class LockTable
     /// <returns>The lowest free slot, or null if the prepared transactions are too many or too large.</returns>
     public uint? FindPlace()
     {
-        if (_usedSlots.Count >= Limits.PreparedTransactionsMax || _bytes >= Limits.PreparedTransactionsBytesMax)
+        if (_usedSlots.Count >= PreparedTransactionsMax || _bytes >= PreparedTransactionsBytesMax)
         {
             return null;
         }
@@ -208,5 +215,5 @@ internal sealed class LockTable
             ? value
             : default;
 
-    private bool IsRecent(long since) => _time.GetElapsedTime(since) < Timing.Scale(Limits.WantedItemWait);
+    private bool IsRecent(long since) => _time.GetElapsedTime(since) < Timing.Scale(WantedItemWait);
 }

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Storage.Engines;
@@ -12,6 +11,9 @@ namespace DynaCluster.Node.Sequencing;
 /// </summary>
 internal sealed class StateReads(PartitionState state, ReadScheduler disk, NodeMetrics metrics)
 {
+    /// <summary>The threads among which the missing keys of one request are divided.</summary>
+    private const int DiskReadsPerRequestMax = 16;
+
     private readonly RequestGate _gate = new();
 
     /// <summary>Runs the long parts of large reads.</summary>
@@ -85,7 +87,7 @@ internal sealed class StateReads(PartitionState state, ReadScheduler disk, NodeM
     /// <summary>Neighbouring keys stay together, because they may share a block.</summary>
     private static IEnumerable<StoredKey[]> Divide(IReadOnlyList<StoredKey> keys)
         => keys.OrderBy(static key => key.Key, Comparer<byte[]>.Create(static (x, y) => x.SequenceCompareTo(y)))
-            .Chunk((keys.Count + Limits.DiskReadsPerRequestMax - 1) / Limits.DiskReadsPerRequestMax);
+            .Chunk((keys.Count + DiskReadsPerRequestMax - 1) / DiskReadsPerRequestMax);
 
     private bool Warm(StoredKey[] keys)
     {

@@ -8,10 +8,20 @@ namespace DynaCluster.Node.Sequencing;
 /// </summary>
 internal sealed class TableQueues
 {
+    /// <summary>Operations of one table that wait for a group's sequencer; above it a write is throttled.</summary>
+    internal const int SequencerQueueOperationsMax = 4096;
+    internal const int SequencerQueueBytesMax = 16 * 1024 * 1024;
+
+    /// <summary>The same limit for all tables of one group together.</summary>
+    internal const int SequencerQueuesBytesMax = 64 * 1024 * 1024;
+
+    /// <summary>The bytes that are taken from one table's queue before the next table's turn.</summary>
+    internal const int SequencerQuantumBytes = 64 * 1024;
+
     /// <summary>
     /// The most that one write counts for, so that even the largest write fits and leaves space for others.
     /// </summary>
-    private const int WriteBytesMax = Limits.SequencerQueueBytesMax / 4;
+    private const int WriteBytesMax = SequencerQueueBytesMax / 4;
 
     private readonly Dictionary<uint, TableQueue> _tables = [];
     private readonly Queue<TableQueue> _rotation = new();
@@ -28,9 +38,9 @@ internal sealed class TableQueues
         // Large writes may fill only half of a queue, which leaves space for small writes to wait behind them.
         int bytes = write.QueuedBytes = Math.Min(write.Bytes + write.PrefetchedBytes, WriteBytesMax);
         int divisor = bytes > Limits.UncountedBytesMax ? 2 : 1;
-        bool full = queue.Writes.Count >= Limits.SequencerQueueOperationsMax
-            || queue.Bytes + bytes > Limits.SequencerQueueBytesMax / divisor
-            || Bytes + bytes > Limits.SequencerQueuesBytesMax / divisor;
+        bool full = queue.Writes.Count >= SequencerQueueOperationsMax
+            || queue.Bytes + bytes > SequencerQueueBytesMax / divisor
+            || Bytes + bytes > SequencerQueuesBytesMax / divisor;
         if (full)
         {
             return false;
@@ -57,7 +67,7 @@ internal sealed class TableQueues
             }
             else if (queue.Credit <= 0)
             {
-                queue.Credit += Limits.SequencerQuantumBytes;
+                queue.Credit += SequencerQuantumBytes;
                 _rotation.Enqueue(_rotation.Dequeue());
             }
             else

@@ -15,6 +15,9 @@ namespace DynaCluster.Node.Sequencing;
 /// </summary>
 internal sealed class TransactionLedger
 {
+    /// <summary>Aborted transaction attempts that a leader remembers.</summary>
+    private const int VoidTriesMax = 4096;
+
     private static readonly long s_generationMs = (long)Limits.TransactionTokenLife.TotalMilliseconds;
 
     /// <summary>For each generation, a log index before which all of its attempts began.</summary>
@@ -80,7 +83,7 @@ internal sealed class TransactionLedger
         }
 
         _abortedAttempts.Add(tryId);
-        if (_abortedAttempts.Count >= Limits.VoidTriesMax)
+        if (_abortedAttempts.Count >= VoidTriesMax)
         {
             evaluation.EndEpoch(); // the next barrier fences all aborted attempts
         }

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Disks;
@@ -12,6 +11,9 @@ namespace DynaCluster.Node.Streams;
 /// <summary>Reads a table's changes for one stream shard from a replica's applied state.</summary>
 internal static class ChangesRead
 {
+    /// <summary>Changes that one read of a stream may skip because they do not belong to the stream.</summary>
+    private const int StreamSkippedMax = 10_000;
+
     private const int ReadaheadBytes = 128 * 1024;
 
     public static ChangesResponse Read(PartitionState state, ChangesRequest request)
@@ -73,7 +75,7 @@ internal static class ChangesRead
             bytes += cursor.Value.Length;
             bool isFull = response.Changes.Count >= request.Limit
                 || (bytes > request.MaxBytes && response.Changes.Count > 0)
-                || skipped >= Limits.StreamSkippedMax;
+                || skipped >= StreamSkippedMax;
             if (isFull)
             {
                 return next;

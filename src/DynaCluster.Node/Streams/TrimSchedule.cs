@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Storage.Partitions;
 
 namespace DynaCluster.Node.Streams;
@@ -10,6 +9,9 @@ namespace DynaCluster.Node.Streams;
 /// </summary>
 internal sealed class TrimSchedule
 {
+    /// <summary>A table that has logged this much in a group is trimmed ahead of its hourly trim.</summary>
+    internal const long ChangeTrimBytes = 1024 * 1024;
+
     private readonly PartitionState _state;
     private readonly long _pauseMs;
     private readonly Dictionary<uint, TableSchedule> _tables = [];
@@ -53,7 +55,7 @@ internal sealed class TrimSchedule
             if (tail.Newest != counted.Newest)
             {
                 TableSchedule one = Of(table);
-                bool isUrgent = tail.Bytes - counted.Bytes >= Limits.ChangeTrimBytes;
+                bool isUrgent = tail.Bytes - counted.Bytes >= ChangeTrimBytes;
                 (one.HasChanges, one.DueMs) = (true, Math.Min(one.DueMs, nowMs + _pauseMs));
                 one.UrgentUpTo = isUrgent ? Math.Max(one.UrgentUpTo, tail.Newest.Index) : one.UrgentUpTo;
                 _counted[table] = new ChangeTail(tail.Newest, isUrgent ? tail.Bytes : counted.Bytes);

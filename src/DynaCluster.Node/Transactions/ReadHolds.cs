@@ -9,10 +9,13 @@ namespace DynaCluster.Node.Transactions;
 /// Delays writes to items that a TransactGetItems over several groups could not read between two writes. A hold only
 /// gives the reader a chance: it still checks that nothing changed between two rounds. Holds therefore live in memory,
 /// and losing one is harmless. Readers that come later join a hold without extending it, so a write waits for
-/// <see cref="Limits.ReadHoldDuration"/> at most. Thread-safe.
+/// <see cref="ReadHoldDuration"/> at most. Thread-safe.
 /// </summary>
 internal sealed class ReadHolds(TimeProvider time, ClusterTiming timing)
 {
+    /// <summary>The longest time that a write waits for a transaction that reads its item.</summary>
+    internal static readonly TimeSpan ReadHoldDuration = TimeSpan.FromMilliseconds(200);
+
     private readonly Lock _gate = new();
     private readonly Dictionary<ByteString, Hold> _holds = [];
     private volatile bool _isAny;
@@ -77,7 +80,7 @@ internal sealed class ReadHolds(TimeProvider time, ClusterTiming timing)
         }
     }
 
-    private TimeSpan TimeLeft(Hold hold) => timing.Scale(Limits.ReadHoldDuration) - time.GetElapsedTime(hold.Began);
+    private TimeSpan TimeLeft(Hold hold) => timing.Scale(ReadHoldDuration) - time.GetElapsedTime(hold.Began);
 
     private void RemoveEnded()
     {

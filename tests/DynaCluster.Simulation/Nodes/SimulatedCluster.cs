@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Time;
+using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Kinesis;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Plans;
@@ -179,7 +180,7 @@ public sealed class SimulatedCluster
         bool waits = Forms is { HasController: true, Nodes: > 1 } && World.Random.Next(Forms.GrowsOneOf) > 0;
         while (waits && Groups.Any(group => Watch.Voters.FewestOf(group) < ZoneRule.Three))
         {
-            await Task.Delay(Limits.VoterPause, World.Time);
+            await Task.Delay(VoterDriver.VoterPause, World.Time);
         }
     }
 

@@ -101,7 +101,7 @@ public sealed partial class SimulatedNode
                 JoinResponse response = await calls.CallAsync(
                     calls.Find(Seeds[_world.Random.Next(Seeds.Count)]),
                     async seed => await seed.Control!.AdmitAsync(request), // it listens
-                    Limits.ClusterJoinDuration, CancellationToken.None);
+                    ClusterClient.ClusterJoinDuration, CancellationToken.None);
                 _definition = response.Refusal.Length == 0
                     ? response.Node?.Clone()
                     : throw new SimulationException(response.Refusal);

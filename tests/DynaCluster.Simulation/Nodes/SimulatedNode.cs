@@ -285,7 +285,7 @@ public sealed partial class SimulatedNode
                 : LargeTransactions.Sizes,
 
             // Under few clients a node that gathers has one entry in flight, another one several.
-            GatheredOperations = int.IsOddInteger(Number) ? Limits.EntryGatheredOperations : 1,
+            GatheredOperations = int.IsOddInteger(Number) ? GroupSettings.EntryGatheredOperations : 1,
         };
     }
 

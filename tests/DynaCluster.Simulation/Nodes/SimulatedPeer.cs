@@ -14,7 +14,7 @@ internal sealed class SimulatedPeer(SimulatedCluster nodes, NodeCalls calls, str
     private SimulatedNode Node => nodes.Nodes[NodeCalls.NodeAt(address)];
 
     public Task<HelloResponse> HelloAsync(CancellationToken token)
-        => calls.CallAsync(Node.Greeting, Describe, Limits.ClusterAnswerDuration, token);
+        => calls.CallAsync(Node.Greeting, Describe, ClusterClient.ClusterAnswerDuration, token);
 
     public Task<HelloResponse> IdentifyAsync(CancellationToken token)
         => calls.CallAsync(Node.Greeting, Describe, Limits.MeetingDuration, token, isGated: false);
@@ -30,7 +30,7 @@ internal sealed class SimulatedPeer(SimulatedCluster nodes, NodeCalls calls, str
 
     public Task<NodeStatus> StatusAsync(Guid cluster, CancellationToken token) => calls.CallAsync(
         calls.Find(address), static life => new ValueTask<NodeStatus>(life.Control!.Status()),
-        Limits.ClusterAnswerDuration, token);
+        ClusterClient.ClusterAnswerDuration, token);
 
     public Task<TransferResponse> TransferLeadershipAsync(
         Guid cluster, uint group, ulong replica, CancellationToken token)
@@ -45,7 +45,7 @@ internal sealed class SimulatedPeer(SimulatedCluster nodes, NodeCalls calls, str
                     Reason = $"{outcome}",
                 };
             },
-            Limits.ClusterJoinDuration, token);
+            ClusterClient.ClusterJoinDuration, token);
 
     public async IAsyncEnumerable<CatalogCopy> WatchCatalogAsync(
         Guid cluster, [EnumeratorCancellation] CancellationToken token)

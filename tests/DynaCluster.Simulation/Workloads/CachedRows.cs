@@ -1,6 +1,7 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Topology;
+using DynaCluster.Node.Groups;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Caching;
@@ -62,7 +63,7 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
         long end = World.Now + (3 * Limits.CacheLagMax.Ticks);
         while (World.Now < end || routers.Sum(static router => router.Cache.Hits) == 0)
         {
-            await Task.Delay(Limits.CacheWatchHold, World.Time); // without a hit, the run reaches its limit of steps
+            await Task.Delay(GroupReplica.CacheWatchHold, World.Time); // without a hit, the run reaches its step limit
         }
 
         isOver = true;

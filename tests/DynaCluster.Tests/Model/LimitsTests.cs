@@ -3,6 +3,8 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Replication;
 using DynaCluster.Model;
+using DynaCluster.Node.Regions;
+using DynaCluster.Node.Sequencing;
 
 namespace DynaCluster.Tests.Model;
 
@@ -10,22 +12,26 @@ namespace DynaCluster.Tests.Model;
 public sealed class LimitsTests
 {
     /// <summary>An entry takes writes until it is full; the last of them may be the largest that there is.</summary>
-    private const long LargestEntry = Limits.EntryBytesMax + Limits.EvaluatedBytesMax;
+    private const long LargestEntry = Limits.EntryBytesMax + Evaluation.EvaluatedBytesMax;
 
     public static TheoryData<string, long, long> Sizes => new()
     {
-        { "the largest write waits in its table's queue", Limits.EvaluatedBytesMax, Limits.SequencerQueueBytesMax },
-        { "a table's queue is a part of all", Limits.SequencerQueueBytesMax, Limits.SequencerQueuesBytesMax },
-        { "an entry may be in flight", LargestEntry, Limits.BytesInFlightMax },
         {
-            "what is in flight, and one entry more, waits to be applied", Limits.BytesInFlightMax + LargestEntry,
+            "the largest write waits in its table's queue",
+            Evaluation.EvaluatedBytesMax, TableQueues.SequencerQueueBytesMax
+        },
+        { "a table's queue is a part of all", TableQueues.SequencerQueueBytesMax, TableQueues.SequencerQueuesBytesMax },
+        { "an entry may be in flight", LargestEntry, GroupSequencer.BytesInFlightMax },
+        {
+            "what is in flight, and one entry more, waits to be applied",
+            GroupSequencer.BytesInFlightMax + LargestEntry,
             GroupLog.GroupLogUnappliedBytesMax
         },
         { "a group's entries wait for a sync", GroupLog.GroupLogUnappliedBytesMax, NodeLog.NodeLogQueueBytesMax },
         { "a frame takes entries and one more", Limits.EntriesRequestBytesMax + LargestEntry, Limits.FrameBytesMax },
         {
             "a settlement stages a transaction and one item more",
-            Limits.TransactionEffectBytesMax + Limits.EvaluatedBytesMax, Limits.WriteEffectBytesMax
+            EntrySizes.TransactionEffectBytesMax + Evaluation.EvaluatedBytesMax, Limits.WriteEffectBytesMax
         },
         {
             "a frame takes entries with their headers and the largest one",
@@ -64,8 +70,8 @@ public sealed class LimitsTests
         { "a lease ends before its promise", ReadBarrier.ReadLeaseDuration, Limits.VotePromiseDuration },
         { "a node is asked before it counts as silent", Limits.PartitionPulse, Limits.PartitionSilenceMax },
         { "a sender hears what became of a delivery", Limits.DeliveryDuration, Limits.DeliveryAnswerDuration },
-        { "a group waits as long as it is asked to", Limits.ShipmentWait, Limits.ShipmentWaitMax },
-        { "a late shipment still finds tombstones", Limits.ShipmentAgeMax, Limits.TombstoneHold },
+        { "a group waits as long as it is asked to", Limits.ShipmentWait, GroupShipping.ShipmentWaitMax },
+        { "a late shipment still finds tombstones", Limits.ShipmentAgeMax, RegionBounds.DefaultTombstoneHold },
     };
 
     [Theory]

@@ -1,7 +1,7 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Model.Topology;
+using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
@@ -191,13 +191,13 @@ internal sealed class FakePartitions : IPartitionChannel
             CatalogRequest.ChangeOneofCase.CreateTable
                 => TableRules.CreateTable(edit, request.CreateTable, now, _random),
             CatalogRequest.ChangeOneofCase.UpdateTable
-                => TableRules.UpdateTable(edit, request.UpdateTable, now, _random, Limits.SeedHold),
+                => TableRules.UpdateTable(edit, request.UpdateTable, now, _random, GroupSettings.DefaultSeedHold),
             CatalogRequest.ChangeOneofCase.UpdateTtl => TableRules.UpdateTimeToLive(
                 edit, request.UpdateTtl, now, TimeSpan.FromHours(1)),
             CatalogRequest.ChangeOneofCase.TagTable => TableRules.TagTable(edit, request.TagTable, now),
             CatalogRequest.ChangeOneofCase.ProtectTable => Protect(edit, request.ProtectTable),
             CatalogRequest.ChangeOneofCase.NoteImport => TableRules.NoteImport(edit, request.NoteImport, now),
-            _ => TableRules.DeleteTable(edit, request.DeleteTable, now, Limits.SeedHold),
+            _ => TableRules.DeleteTable(edit, request.DeleteTable, now, GroupSettings.DefaultSeedHold),
         };
         if (answer.Error is { } error)
         {

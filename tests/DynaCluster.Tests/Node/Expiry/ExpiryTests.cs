@@ -139,7 +139,7 @@ public sealed class ExpiryTests
     public void More_than_one_step_goes_in_one_sweep() => RunSweeping(async bed =>
     {
         long due = Now(bed) + 2;
-        await Task.WhenAll(Enumerable.Range(0, (3 * Limits.ExpiryStepItemsMax) + 1).Select(
+        await Task.WhenAll(Enumerable.Range(0, (3 * ExpirySweeper.ExpiryStepItemsMax) + 1).Select(
             at => bed.PutAsync(Item($"k{at}", due))));
         await bed.PassAsync(TimeSpan.FromSeconds(4));
         Assert.Equal(0, bed.TotalOf(0));
@@ -285,12 +285,12 @@ public sealed class ExpiryTests
     [Fact]
     public void Adding_entries_goes_on_under_the_next_leadership() => Run(async bed =>
     {
-        const int count = 2 * Limits.ExpiryBackfillItemsMax;
+        const int count = 2 * ExpiryBackfillWrite.ExpiryBackfillItemsMax;
         await ChangeAsync(bed, TtlStatus.Disabling, generation: 1);
         await Task.WhenAll(Enumerable.Range(0, count).Select(at => bed.PutAsync(Item($"k{at}", Now(bed) + 900))));
         await ChangeAsync(bed, TtlStatus.Enabling, generation: 2);
         await BackfillAsync(bed);
-        Assert.Equal(Limits.ExpiryBackfillItemsMax, Entries(bed).Count);
+        Assert.Equal(ExpiryBackfillWrite.ExpiryBackfillItemsMax, Entries(bed).Count);
         bed.Log.Depose();
         await bed.LeadAsync();
         await using ExpirySweeper sweeper = Sweeper(bed);
@@ -448,6 +448,6 @@ public sealed class ExpiryTests
             count += reader.Family == ColumnFamily.LocalIndex && reader.Mutation == MutationKind.Put ? 1 : 0;
         }
 
-        return count == Limits.ExpiryBackfillItemsMax;
+        return count == ExpiryBackfillWrite.ExpiryBackfillItemsMax;
     }
 }

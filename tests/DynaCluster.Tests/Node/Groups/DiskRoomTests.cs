@@ -88,7 +88,7 @@ public sealed class DiskRoomTests
         Hear(true, false, false);
         Hear(true, false, null);
         bool isRefusedAtOnce = _room.LacksQuorum(s_three, isNearlyFull: true);
-        _time.Advance(2 * Limits.DiskSilenceMax);
+        _time.Advance(2 * DiskRoom.DiskSilenceMax);
         Hear(true, false, null);
         Assert.Equal((false, true), (isRefusedAtOnce, _room.LacksQuorum(s_three, isNearlyFull: true)));
     }

@@ -119,7 +119,7 @@ public sealed class NodeReplicaTests
         await bed.OpenLeadingAsync();
         bed.Log.Unfit.Add(2);
         bed.Log.Members = new Membership(1, 2, 3);
-        await Task.Delay(2 * Limits.VoterPause, bed.Time); // virtual time: wait for the next poll
+        await Task.Delay(2 * VoterDriver.VoterPause, bed.Time); // virtual time: wait for the next poll
         Assert.Equal([2UL, 3UL], bed.Log.Transfers.Take(2));
     });
 
@@ -174,7 +174,7 @@ public sealed class NodeReplicaTests
         await bed.OpenLeadingAsync();
         bed.Log.AddRefusal = MembershipRefusal.None;
         bed.Log.Unreachable.Add(unreachable);
-        await Task.Delay(2 * Limits.VoterPause, bed.Time); // virtual time: wait for the next poll
+        await Task.Delay(2 * VoterDriver.VoterPause, bed.Time); // virtual time: wait for the next poll
         Assert.Equal(voters, bed.Log.Members.Voters);
     });
 

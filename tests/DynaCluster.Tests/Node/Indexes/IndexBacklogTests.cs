@@ -5,6 +5,7 @@ using DynaCluster.Model.Changes;
 using DynaCluster.Model.Log;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
+using DynaCluster.Node.Indexes;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -113,7 +114,7 @@ public sealed class IndexBacklogTests
     public void A_group_that_gets_nothing_of_an_index_stores_how_far_it_is_all_the_same() => Run(static async bed =>
     {
         int large = Limits.ItemBytesMax - 1000;
-        for (long bytes = 0; bytes < Limits.IndexPassedBytesMax; bytes += large)
+        for (long bytes = 0; bytes < IndexLane.IndexPassedBytesMax; bytes += large)
         {
             Assert.Null((await bed.PutAsync(large, isIndexed: false)).Error);
             await bed.PassAsync();

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Items;
@@ -114,7 +113,7 @@ public sealed class RegionShippingTests
         await bed[1].PutAsync(NodeItems.Item("a", 1));
         await bed.ShipAsync(1, 2);
         ShipmentResponse refused = await bed.ShipAsync(1, 2, change: request => request.Shipper = 9);
-        await bed[1].PassAsync(Limits.ShipperLease);
+        await bed[1].PassAsync(RegionLane.ShipperLease);
         ShipmentResponse served = await bed.ShipAsync(1, 2, change: request => request.Shipper = 9);
         Assert.Equal((1UL, "", "a=1"), (refused.ShippedBy, TextOf(refused), TextOf(served)));
     });
@@ -174,7 +173,7 @@ public sealed class RegionShippingTests
     {
         await bed[1].PutAsync(NodeItems.Item("a", 1));
         ShippingPlace confirmed = (await bed.ShipAsync(1, 2)).Next;
-        await bed[1].PassAsync(Limits.ShippingStorePause);
+        await bed[1].PassAsync(RegionLane.ShippingStorePause);
         await bed.ShipAsync(1, 2, confirmed);
         await bed[1].PutAsync(NodeItems.Item("b", 2));
         bed[1].Log.Depose();

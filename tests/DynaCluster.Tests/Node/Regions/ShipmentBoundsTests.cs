@@ -1,4 +1,4 @@
-using DynaCluster.Model;
+using DynaCluster.Node.Regions;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Tests.Node.Regions;
@@ -11,7 +11,8 @@ public sealed class ShipmentBoundsTests
     [Fact]
     public void A_copy_skips_a_bounded_number_of_tombstones_in_one_read() => RegionsBed.Run(2, async bed =>
     {
-        IEnumerable<VersionedItem> tombstones = Enumerable.Range(0, (Limits.ShipmentLookedBytesMax / KeyBytes) + 10)
+        IEnumerable<VersionedItem> tombstones = Enumerable
+            .Range(0, (ShipmentRead.ShipmentLookedBytesMax / KeyBytes) + 10)
             .Select(static number => RegionsBed.Version($"{number}".PadLeft(KeyBytes, 'k'), null, 50, region: 2));
         foreach (VersionedItem[] batch in tombstones.Chunk(256))
         {

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Entries;
@@ -53,7 +52,7 @@ public sealed class BlockedTableTests
         public ScriptedWrite(TableVersion table, int postponements, Action<int> evaluating)
         {
             (Table, _postponements, _evaluating) = (table, postponements, evaluating);
-            Misses = Limits.EvaluationMissesMax; // evaluates outside a cached scope, so that it can submit writes
+            Misses = GroupSequencer.EvaluationMissesMax; // evaluates outside a cached scope, so it can submit writes
         }
 
         public override TableVersion Table { get; }

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Node.Items;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
@@ -27,7 +26,7 @@ public sealed class SequencerBoundsTests
             served++;
         }
 
-        Assert.True(served <= 2 * Limits.SequencerQuantumBytes / 10_000, $"{served} writes came first");
+        Assert.True(served <= 2 * TableQueues.SequencerQuantumBytes / 10_000, $"{served} writes came first");
     }
 
     [Fact]
@@ -35,7 +34,7 @@ public sealed class SequencerBoundsTests
     {
         var queues = new TableQueues();
         Assert.True(queues.TryAdd(Write(table: 1, bytes: 10)));
-        Assert.True(queues.TryAdd(Write(table: 1, bytes: 2 * Limits.SequencerQueueBytesMax)));
+        Assert.True(queues.TryAdd(Write(table: 1, bytes: 2 * TableQueues.SequencerQueueBytesMax)));
         Assert.True(queues.TryAdd(Write(table: 1, bytes: 10)));
         queues.RemoveUpTo(long.MaxValue, []);
         Assert.Equal(0, queues.Bytes);
@@ -58,7 +57,7 @@ public sealed class SequencerBoundsTests
             delete.Prefetch(bed.State, bed.Schemas);
             return queues.TryAdd(delete);
         });
-        Assert.Equal(Limits.SequencerQueueBytesMax / 2 / 390_000, accepted);
+        Assert.Equal(TableQueues.SequencerQueueBytesMax / 2 / 390_000, accepted);
     });
 
     [Fact]

@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Items;
+using DynaCluster.Node.Groups;
 using DynaCluster.Node.Items;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
@@ -197,7 +198,7 @@ public sealed class SequencerTests
             await bed.IdleAsync();
             Assert.Equal((1, 2), (before, bed.CountOf(EntryKind.Effects)));
         },
-        gathered: Limits.EntryGatheredOperations);
+        gathered: GroupSettings.EntryGatheredOperations);
 
     [Fact]
     public void HazardG05_between_regions_a_write_does_not_wait_for_the_entry_on_its_way() => SequencerBed.Run(
@@ -213,7 +214,7 @@ public sealed class SequencerTests
 
             Assert.Equal(6, bed.CountOf(EntryKind.Effects));
         },
-        gathered: Limits.EntryGatheredOperations,
+        gathered: GroupSettings.EntryGatheredOperations,
         timing: ClusterTiming.Stretch);
 
     [Fact]
@@ -222,7 +223,7 @@ public sealed class SequencerTests
         {
             _ = bed.PutAsync(NodeItems.Item("first", 0));
             await bed.IdleAsync();
-            for (int i = 0; i < Limits.EntryGatheredOperations; i++)
+            for (int i = 0; i < GroupSettings.EntryGatheredOperations; i++)
             {
                 _ = bed.PutAsync(NodeItems.Item($"k{i}", i));
             }
@@ -230,12 +231,12 @@ public sealed class SequencerTests
             await bed.IdleAsync();
             Assert.Equal(2, bed.CountOf(EntryKind.Effects));
         },
-        gathered: Limits.EntryGatheredOperations);
+        gathered: GroupSettings.EntryGatheredOperations);
 
     [Fact]
     public void An_entry_holds_no_more_operations_than_the_bound() => SequencerBed.RunLeading(async bed =>
     {
-        for (int i = 0; i < Limits.EntryOperationsMax + 1; i++)
+        for (int i = 0; i < GroupSequencer.EntryOperationsMax + 1; i++)
         {
             _ = bed.PutAsync(NodeItems.Item($"k{i}", i));
         }
@@ -278,7 +279,7 @@ public sealed class SequencerTests
     {
         bed.Log.Lead(); // the barrier is not applied: everything waits
         await bed.IdleAsync();
-        for (int i = 0; i < Limits.SequencerQueueOperationsMax; i++)
+        for (int i = 0; i < TableQueues.SequencerQueueOperationsMax; i++)
         {
             _ = bed.PutAsync(NodeItems.Item("a", i));
         }
@@ -435,7 +436,7 @@ public sealed class SequencerTests
 
         public override void Evaluate(Evaluation evaluation)
         {
-            bed.Spent += Limits.EntryEvaluationDuration;
+            bed.Spent += GroupSequencer.EntryEvaluationDuration;
             if (fails)
             {
                 throw new InvalidOperationException("A fault.");

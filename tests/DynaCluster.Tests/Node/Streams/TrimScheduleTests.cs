@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Node.Streams;
 
 namespace DynaCluster.Tests.Node.Streams;
@@ -28,7 +27,7 @@ public sealed class TrimScheduleTests : IDisposable
     public void A_table_with_many_changes_stays_due_until_its_consumers_have_them()
     {
         TrimSchedule schedule = Create([], []);
-        _bed.Change(records: 4, bytes: (int)Limits.ChangeTrimBytes / 4);
+        _bed.Change(records: 4, bytes: (int)TrimSchedule.ChangeTrimBytes / 4);
 
         Assert.Single(Due(schedule, 0, new TrimResult(true, IsAwaited: true, long.MaxValue)));
         Assert.Single(Due(schedule, 1, new TrimResult(true, IsAwaited: false, long.MaxValue)));

@@ -37,11 +37,11 @@ public sealed class ReadHoldsTests
     {
         _holds.Take(reader: 1, s_read);
         Task write = WriteAsync("held");
-        _time.Advance(Limits.ReadHoldDuration / 2);
+        _time.Advance(ReadHolds.ReadHoldDuration / 2);
         _holds.Take(reader: 2, s_read);
         Assert.False(write.IsCompleted);
 
-        _time.Advance(Limits.ReadHoldDuration / 2);
+        _time.Advance(ReadHolds.ReadHoldDuration / 2);
 
         await write.WaitAsync(TestContext.Current.CancellationToken);
         Assert.True(WriteAsync("held").IsCompletedSuccessfully);

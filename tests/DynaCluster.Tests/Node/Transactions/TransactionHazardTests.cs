@@ -310,7 +310,7 @@ public sealed class TransactionHazardTests
         Assert.False(locks.BlocksRead(bed.StorageKeyOf("y")));
         await bed.WriteAloneAsync("y+1");
         Assert.True(locks.BlocksRead(bed.StorageKeyOf("y")));
-        await bed.PassAsync(Limits.WantedItemWait);
+        await bed.PassAsync(LockTable.WantedItemWait);
         Assert.False(locks.BlocksRead(bed.StorageKeyOf("y"))); // nobody has come
         deciding.Open();
         AssertDone(await looking);

@@ -1,5 +1,5 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
@@ -76,7 +76,7 @@ internal sealed class IndexCatalog
 
     public Outcome<TableDefinition> Delete()
         => Apply(edit => TableRules.DeleteTable(
-            edit, new DeleteTableChange { Name = "tab" }, s_now, Limits.SeedHold));
+            edit, new DeleteTableChange { Name = "tab" }, s_now, GroupSettings.DefaultSeedHold));
 
     /// <summary>An index of the table's own billing mode on a string attribute of its name.</summary>
     public Outcome<TableDefinition> Create(string name, params KeyAttribute[] definitions)
@@ -99,7 +99,7 @@ internal sealed class IndexCatalog
 
     public Outcome<TableDefinition> Update(UpdateTableChange change)
         => Apply(edit => TableRules.UpdateTable(
-            edit, change, s_now, new Random(1), Limits.SeedHold));
+            edit, change, s_now, new Random(1), GroupSettings.DefaultSeedHold));
 
     private CatalogEdit Edit() => new(key => _state.TryGetValue(Convert.ToHexString(key), out byte[]? value)
         ? value.AsMemory()

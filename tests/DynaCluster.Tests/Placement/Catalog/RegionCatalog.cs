@@ -1,7 +1,7 @@
 using System.Text;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
+using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
@@ -29,7 +29,7 @@ internal sealed class RegionCatalog
 
     public DateTimeOffset Now { get; set; } = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-    public TimeSpan SeedHold { get; init; } = Limits.SeedHold;
+    public TimeSpan SeedHold { get; init; } = GroupSettings.DefaultSeedHold;
 
     /// <summary>The table "tab", or null.</summary>
     public TableDefinition? Table => Edit().FindTable("tab");
@@ -41,7 +41,7 @@ internal sealed class RegionCatalog
     public IReadOnlyList<RegionDefinition> Known => Edit().ReadRegions();
 
     /// <summary>Regions that know each other; the first has the table "tab".</summary>
-    public static RegionCatalog[] Make(params string[] names) => Make(Limits.SeedHold, names);
+    public static RegionCatalog[] Make(params string[] names) => Make(GroupSettings.DefaultSeedHold, names);
 
     /// <inheritdoc cref="Make(string[])"/>
     public static RegionCatalog[] Make(TimeSpan seedHold, params string[] names)

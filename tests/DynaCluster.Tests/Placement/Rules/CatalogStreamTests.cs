@@ -1,5 +1,5 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
@@ -83,7 +83,7 @@ public sealed class CatalogStreamTests
         uint tagged = SetRetention("48").Value.Version;
 
         TableDefinition deleting = Apply(edit => TableRules.DeleteTable(
-            edit, new DeleteTableChange { Name = "tab" }, _now, Limits.SeedHold)).Value;
+            edit, new DeleteTableChange { Name = "tab" }, _now, GroupSettings.DefaultSeedHold)).Value;
 
         Assert.True(deleting.Version > tagged);
     }
@@ -245,7 +245,7 @@ public sealed class CatalogStreamTests
         },
         _now,
         _random,
-        Limits.SeedHold));
+        GroupSettings.DefaultSeedHold));
 
     private void Activate() => Apply(edit =>
     {
@@ -256,7 +256,7 @@ public sealed class CatalogStreamTests
     private void Delete()
     {
         TableDefinition table = Apply(edit => TableRules.DeleteTable(
-            edit, new DeleteTableChange { Name = "tab" }, _now, Limits.SeedHold)).Value;
+            edit, new DeleteTableChange { Name = "tab" }, _now, GroupSettings.DefaultSeedHold)).Value;
         Apply(edit =>
         {
             TableRules.Remove(edit, table);

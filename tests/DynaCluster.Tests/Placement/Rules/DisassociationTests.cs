@@ -1,5 +1,5 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Tests.Placement.Catalog;
@@ -12,7 +12,7 @@ public sealed class DisassociationTests
 
     public DisassociationTests()
     {
-        RegionCatalog[] regions = RegionCatalog.MakeGlobal(Limits.SeedHold, "us", "ap", "eu");
+        RegionCatalog[] regions = RegionCatalog.MakeGlobal(GroupSettings.DefaultSeedHold, "us", "ap", "eu");
         (_us, _ap, _eu) = (regions[0], regions[1], regions[2]);
     }
 

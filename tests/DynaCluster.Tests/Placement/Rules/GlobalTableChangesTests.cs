@@ -1,5 +1,5 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Tables;
+using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Tests.Placement.Catalog;
@@ -157,7 +157,7 @@ public sealed class GlobalTableChangesTests
     public void Regions_that_had_each_others_tables_deleted_both_keep_their_own()
     {
         AddReplica(_us);
-        _eu.Now = _us.Now += Limits.SeedHold;
+        _eu.Now = _us.Now += GroupSettings.DefaultSeedHold;
         _eu.DeleteReplica("us");
         _us.DeleteReplica("eu");
         RegionCatalog.Meet(_eu, _us);
@@ -285,7 +285,7 @@ public sealed class GlobalTableChangesTests
     public void A_day_later_the_region_may_go()
     {
         AddReplica(_us);
-        _eu.Now += Limits.SeedHold;
+        _eu.Now += GroupSettings.DefaultSeedHold;
         Assert.Null(_eu.Delete().Error);
     }
 

@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
@@ -40,7 +41,7 @@ public sealed class ImportRulesTests
     public void An_import_whose_table_is_deleted_cannot_complete()
     {
         Begin("orders");
-        TableRules.DeleteTable(_edit, new DeleteTableChange { Name = "orders" }, s_now, Limits.SeedHold);
+        TableRules.DeleteTable(_edit, new DeleteTableChange { Name = "orders" }, s_now, GroupSettings.DefaultSeedHold);
         Assert.Equal(ApiErrors.LoadEnded, End(job: 1, failureCode: ""));
         Assert.Equal(TableStatus.Deleting, _edit.FindTable("orders")?.Status);
     }

@@ -1,5 +1,6 @@
 using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
@@ -166,11 +167,11 @@ public sealed class TableRulesTests
 
     private Outcome<TableDefinition> Delete(string name)
         => Apply(edit => TableRules.DeleteTable(
-            edit, new DeleteTableChange { Name = name }, s_now, Limits.SeedHold));
+            edit, new DeleteTableChange { Name = name }, s_now, GroupSettings.DefaultSeedHold));
 
     private Outcome<TableDefinition> Update(UpdateTableChange change)
         => Apply(edit => TableRules.UpdateTable(
-            edit, change, s_now, new Random(1), Limits.SeedHold));
+            edit, change, s_now, new Random(1), GroupSettings.DefaultSeedHold));
 
     private void Activate(string name) => Apply(edit => TableRules.Activate(edit, Find(name)!)); // it is there
 

@@ -1,5 +1,5 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
+using DynaCluster.Node.Groups;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Tests.Node.Vectors;
@@ -9,7 +9,7 @@ namespace DynaCluster.Tests.Placement.Rules;
 
 public sealed class VectorIndexRulesTests
 {
-    private readonly RegionCatalog[] _regions = RegionCatalog.MakeGlobal(Limits.SeedHold, "us", "eu");
+    private readonly RegionCatalog[] _regions = RegionCatalog.MakeGlobal(GroupSettings.DefaultSeedHold, "us", "eu");
 
     private RegionCatalog Us => _regions[0];
 
