@@ -15,18 +15,10 @@ public static partial class Limits
     /// <inheritdoc cref="RangeReadUnits"/>
     public const long RangeWriteUnits = 1_000;
 
-    /// <summary>DynamoDB splits a partition of this size.</summary>
-    public const long RangeBytesMax = 10L * 1024 * 1024 * 1024;
-
     /// <summary>A Query or Scan continues on other threads after it has evaluated this many bytes.</summary>
     public const int FirstPieceBytes = 64 * 1024;
 
-    public const int ScalingPoliciesMax = 50;
-    public const int ScalingSchedulesMax = 200;
     public const int ScalingActivitiesMax = 50;
-
-    /// <summary>All targets of a table and its GSIs, which are stored in the table's definition.</summary>
-    public const int ScalingBytesMax = 128 * 1024;
 
     public const int UsageDaysMax = 400;
 

@@ -8,8 +8,6 @@ public static partial class Limits
     /// <summary>Nodes of one cluster that are not removed.</summary>
     public const int NodesMax = 100;
 
-    public const int NodeIncarnationBytes = 16;
-    public const int NodeAddressLengthMax = 260;
     public const int ZoneNameLengthMax = 64;
 
     /// <summary>Pending requests to one other node, and requests from one other node that are being served. Further

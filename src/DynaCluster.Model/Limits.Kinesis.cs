@@ -3,9 +3,6 @@ namespace DynaCluster.Model;
 /// <summary>Bounds of the delivery to Kinesis destinations.</summary>
 public static partial class Limits
 {
-    /// <summary>The destinations that a table lists, including the disabled ones.</summary>
-    public const int KinesisDestinationsMax = 10;
-
     /// <summary>The default limit of the undelivered changes of one table in one group.</summary>
     public const long KinesisBacklogBytesMax = 1024L * 1024 * 1024;
 

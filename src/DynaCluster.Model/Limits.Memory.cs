@@ -23,9 +23,6 @@ public static partial class Limits
     /// connections and calls bound their number.</summary>
     public const int UncountedBytesMax = 8 * 1024;
 
-    /// <summary>The item bytes of one BatchWriteItem that are in flight at a time.</summary>
-    public const int BatchWriteAheadBytes = 2 * 1024 * 1024;
-
     /// <summary>Requests that may wait, unread, until other requests release memory.</summary>
     public const int MemoryLineMax = 256;
 

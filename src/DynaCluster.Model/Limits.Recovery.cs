@@ -18,9 +18,6 @@ public static partial class Limits
     /// <summary>DynamoDB's limit on concurrent restores.</summary>
     public const int RestoresMax = 50;
 
-    /// <summary>Concurrent jobs of each other kind. DynamoDB allows this many concurrent exports.</summary>
-    public const int JobsOfKindMax = 300;
-
     /// <summary>Jobs in one response of the catalog's leader.</summary>
     public const int JobPageMax = 100;
 
@@ -37,7 +34,4 @@ public static partial class Limits
     public static readonly TimeSpan BackupIntervalMin = TimeSpan.FromMinutes(1);
 
     public static readonly TimeSpan BackupIntervalMax = TimeSpan.FromDays(366);
-
-    /// <summary>A backup whose time is not fixed within this time fails.</summary>
-    public static readonly TimeSpan BackupStartDuration = TimeSpan.FromSeconds(5);
 }

@@ -8,11 +8,4 @@ public static partial class Limits
 
     public const int RegionNameLengthMax = 64;
     public const int RegionEndpointsMax = 32;
-    public const int GlobalTableIdBytes = 16;
-
-    /// <summary>Messages between regions are compressed from this size on.</summary>
-    public const int RegionCompressedBytesMin = 16 * 1024;
-
-    /// <summary>The remembered global tables that have no local replica. The oldest are dropped first.</summary>
-    public const int AbsentTablesMax = 256;
 }

@@ -20,10 +20,8 @@ public static partial class Limits
     /// <summary>Versions in one list.</summary>
     public const int VersionsListedMax = 10_000;
 
-    /// <summary>How long a settled lane waits for a change, on its leader's node and from another node. A request from
-    /// another node cannot be cancelled.</summary>
+    /// <summary>How long a settled lane waits for a change on its leader's node.</summary>
     public static readonly TimeSpan ShipmentPark = TimeSpan.FromMinutes(10);
-    public static readonly TimeSpan ShipmentParkRemote = TimeSpan.FromMinutes(1);
 
     /// <summary>The interval between log entries that save a region's position while there are no changes.</summary>
     public static readonly TimeSpan ShippingIdlePause = TimeSpan.FromSeconds(30);

@@ -8,11 +8,6 @@ public static partial class Limits
     /// <summary>The timeout of a meeting, and so how long a starting node waits for unreachable peers.</summary>
     public static readonly TimeSpan MeetingDuration = TimeSpan.FromSeconds(2);
 
-    /// <summary>The runs that a run record keeps, and the most that it keeps while a member has not seen the last one.
-    /// </summary>
-    public const int RunsKept = 32;
-    public const int RunsMax = 10_000;
-
     /// <summary>The removed nodes whose run records are kept, because an absent peer may still dispute them.</summary>
     public const int RemovedHistoriesMax = 16;
 }

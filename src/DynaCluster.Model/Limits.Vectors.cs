@@ -7,9 +7,6 @@ public static partial class Limits
 
     public const int VectorDimensionsMax = 4096;
 
-    /// <summary>The INLINE_FILTER attributes of one index.</summary>
-    public const int VectorFiltersMax = 18;
-
     public const int SearchResultsMax = 100;
 
     /// <summary>The comparisons and function calls of a SearchConditionExpression.</summary>

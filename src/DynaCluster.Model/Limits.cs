@@ -34,7 +34,6 @@ public static partial class Limits
     public const int ExpressionCacheTextBytesMax = 512 * 1024;
     public const int PageBytesMax = 1024 * 1024;
     public const int BatchGetKeysMax = 100;
-    public const int BatchGetBytesMax = 16 * 1024 * 1024;
 
     /// <summary>The size of a BatchGetItem response as sent: items with many tiny values are 14 times as long in JSON.
     /// Keys whose items do not fit are returned as unprocessed.</summary>
@@ -43,9 +42,6 @@ public static partial class Limits
     public const int RequestBodyBytesMax = 16 * 1024 * 1024;
     public const int LocalIndexesMax = 5;
     public const int GlobalIndexesMax = 20;
-
-    /// <summary>HASH attributes, and RANGE attributes, in the key of a GSI.</summary>
-    public const int IndexKeyAttributesMax = 4;
 
     /// <summary>Names in NonKeyAttributes over all indexes of a table.</summary>
     public const int ProjectedAttributesMax = 100;

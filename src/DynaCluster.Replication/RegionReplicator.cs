@@ -23,6 +23,12 @@ namespace DynaCluster.Replication;
 /// </summary>
 public sealed class RegionReplicator : IAsyncDisposable
 {
+    /// <summary>Polling all groups for the other regions' progress takes at most 1/N of the time.</summary>
+    private const int SurveyRest = 10;
+
+    /// <summary>The interval between checks of which groups this node ships for.</summary>
+    private static readonly TimeSpan s_shippingLook = TimeSpan.FromMilliseconds(250);
+
     private readonly ReplicatorParts _parts;
     private readonly RegionLinks _links;
     private readonly GroupSurvey _survey;
@@ -130,7 +136,7 @@ public sealed class RegionReplicator : IAsyncDisposable
         }
 
         await _handovers.SetAsync(Handover.Choose(_parts, catalog, _survey.Busy));
-        return catalog.Regions.Count == 0 ? null : Limits.ShippingLook;
+        return catalog.Regions.Count == 0 ? null : s_shippingLook;
     });
 
     private Task SurveyAsync() => RepeatAsync("survey", async () =>
@@ -144,7 +150,7 @@ public sealed class RegionReplicator : IAsyncDisposable
 
         long startedAt = _parts.Time.GetTimestamp();
         await _survey.PollAsync(table => _service.Gossip.MergeOf(table).PurgeHorizon(), _stop.Token);
-        TimeSpan rest = _parts.Time.GetElapsedTime(startedAt) * Limits.SurveyRest;
+        TimeSpan rest = _parts.Time.GetElapsedTime(startedAt) * SurveyRest;
         await _disassociations.EndAsync(_stop.Token);
         TimeSpan pause = _survey.Busy.IsAnyCreating ? Limits.RegionSyncPauseMin : Limits.RegionSyncPause;
         return rest > pause ? rest : pause;

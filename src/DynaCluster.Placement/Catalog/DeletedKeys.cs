@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Catalog;
@@ -11,6 +10,9 @@ namespace DynaCluster.Placement.Catalog;
 /// may have had the same --first-key as the lost one whose users it imports.</summary>
 public static class DeletedKeys
 {
+    /// <summary>The deleted access keys that an import recognizes. Each takes eight bytes in the catalog.</summary>
+    private const int DeletedKeysMax = 20_000;
+
     public static bool WasDeleted(this Identities all, string userId, string id)
         => all.DeletedKeys.Contains(HashOf(userId, id));
 
@@ -24,7 +26,7 @@ public static class DeletedKeys
             return;
         }
 
-        ulong[] kept = [.. all.DeletedKeys.Union(hashes).TakeLast(Limits.DeletedKeysMax)];
+        ulong[] kept = [.. all.DeletedKeys.Union(hashes).TakeLast(DeletedKeysMax)];
         all.DeletedKeys.Clear();
         all.DeletedKeys.Add(kept);
     }

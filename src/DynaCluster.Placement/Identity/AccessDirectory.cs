@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Runtime.CompilerServices;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
@@ -18,6 +17,9 @@ namespace DynaCluster.Placement.Identity;
 /// </summary>
 public sealed class AccessDirectory(CatalogSnapshot catalog)
 {
+    /// <summary>Combinations of caller, action and table whose matching statements a node caches.</summary>
+    private const int CachedEvaluatorsMax = 32_768;
+
     /// <summary>By the instance of the text, which the catalog's snapshots share until its record changes.</summary>
     private static readonly ConditionalWeakTable<string, PolicyDocument> s_compiled = [];
 
@@ -134,7 +136,7 @@ public sealed class AccessDirectory(CatalogSnapshot catalog)
             return known;
         }
 
-        if (Interlocked.Increment(ref _evaluatorCount) % Limits.CachedEvaluatorsMax == 0)
+        if (Interlocked.Increment(ref _evaluatorCount) % CachedEvaluatorsMax == 0)
         {
             _evaluators.Clear();
         }

@@ -9,6 +9,9 @@ namespace DynaCluster.Placement.Identity;
 /// </summary>
 public sealed class RefusalTally(TimeProvider time)
 {
+    /// <summary>Rejected callers that a node reports separately. The least recently seen one is evicted.</summary>
+    public const int RefusedCallersMax = 256;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Address, string Key, string Reason), RefusedCaller> _callers = [];
     private long _total;
@@ -24,7 +27,7 @@ public sealed class RefusalTally(TimeProvider time)
         {
             if (!_callers.TryGetValue((address, key, reason), out RefusedCaller? caller))
             {
-                if (_callers.Count >= Limits.RefusedCallersMax)
+                if (_callers.Count >= RefusedCallersMax)
                 {
                     _callers.Remove(_callers.MinBy(static one => one.Value.LastAtMs).Key);
                 }

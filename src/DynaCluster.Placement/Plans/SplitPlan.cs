@@ -8,6 +8,12 @@ namespace DynaCluster.Placement.Plans;
 /// <summary>Decides which group splits next, from successive reports of the nodes. Not thread-safe.</summary>
 public sealed class SplitPlan(ElasticitySettings settings, TimeProvider time)
 {
+    /// <summary>A group splits at this size, which is copied in 80 s.</summary>
+    private const long DefaultSplitBytes = 8L * 1024 * 1024 * 1024;
+
+    /// <summary>After a load-based or cancelled split, the groups do not split automatically for this long.</summary>
+    private static readonly TimeSpan s_splitRest = TimeSpan.FromMinutes(10);
+
     /// <summary>With fewer processors, one group is fastest.</summary>
     private const int HeatProcessorsMin = 4;
 
@@ -87,14 +93,14 @@ public sealed class SplitPlan(ElasticitySettings settings, TimeProvider time)
 
     private long SizeMax(ClusterLoad load, int groups) => settings.SplitBytes
         ?? (load.Nodes.Count == 1 || groups > load.Nodes.Sum(node => load.StatusOf(node.Id)?.Load?.Processors)
-            ? CrowdedFactor * Limits.SplitBytes
-            : Limits.SplitBytes);
+            ? CrowdedFactor * DefaultSplitBytes
+            : DefaultSplitBytes);
 
     private bool IsResting(CatalogSnapshot catalog, uint group) => catalog.Cluster.Tasks.Any(task
         => (task.Group == group || task.Child == group)
         && (task.State == ClusterTaskState.Running
             || (task is { Cause: SplitCause.Heat } or { State: ClusterTaskState.Cancelled }
-                && time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(task.EndedAtMs) < Limits.SplitRest)));
+                && time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(task.EndedAtMs) < s_splitRest)));
 
     /// <summary>A second sequencer helps only if there are idle processors, on this machine or another.</summary>
     private bool IsHot(ClusterLoad load, uint group)

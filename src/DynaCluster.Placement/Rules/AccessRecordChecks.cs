@@ -10,6 +10,18 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>Validates a user, group, role, policy, network or provider on its own.</summary>
 public static class AccessRecordChecks
 {
+    /// <summary>This and the following sizes of policies are IAM's, in characters without whitespace.</summary>
+    private const int ManagedPolicySizeMax = 6_144;
+    private const int TrustPolicySizeMax = 4_096;
+    private const int UserInlinePoliciesSizeMax = 2_048;
+    private const int GroupInlinePoliciesSizeMax = 5_120;
+    private const int RoleInlinePoliciesSizeMax = 10_240;
+
+    public const int AttachedPoliciesMax = 20;
+    public const int IdentityTagsMax = 50;
+    public const int NetworkRangesMax = 50;
+    private const int PolicyVersionsMax = 5;
+    private const int AccessDescriptionLengthMax = 1_000;
     private const int TagKeyLengthMax = 128;
     private const int TagValueLengthMax = 256;
 
@@ -24,7 +36,7 @@ public static class AccessRecordChecks
 
     /// <returns>What is wrong with the tags of an identity, a policy or a session; null if nothing is.</returns>
     public static string? CheckTags(ICollection<KeyValuePair<string, string>> tags)
-        => tags.Count > Limits.IdentityTagsMax ? $"There can be at most {Limits.IdentityTagsMax} tags."
+        => tags.Count > IdentityTagsMax ? $"There can be at most {IdentityTagsMax} tags."
             : tags.Any(static tag => tag.Key.Length is 0 or > TagKeyLengthMax || tag.Value.Length > TagValueLengthMax
                 || !(tag.Key + tag.Value).All(static c => char.IsLetterOrDigit(c) || " _.:/=+-@".Contains(c)))
                 ? $"A tag's key must have 1 to {TagKeyLengthMax} characters and its value at most {TagValueLengthMax}, "
@@ -119,10 +131,10 @@ public static class AccessRecordChecks
     {
         (int documentMax, int inlineMax) = record.Kind switch
         {
-            AccessKind.User => (0, Limits.UserInlinePoliciesSizeMax),
-            AccessKind.Group => (0, Limits.GroupInlinePoliciesSizeMax),
-            AccessKind.Role => (Limits.TrustPolicySizeMax, Limits.RoleInlinePoliciesSizeMax),
-            _ => (Limits.ManagedPolicySizeMax, 0),
+            AccessKind.User => (0, UserInlinePoliciesSizeMax),
+            AccessKind.Group => (0, GroupInlinePoliciesSizeMax),
+            AccessKind.Role => (TrustPolicySizeMax, RoleInlinePoliciesSizeMax),
+            _ => (ManagedPolicySizeMax, 0),
         };
         return record.Versions.Select(static one => one.Document).Append(record.Document).Max(PolicyDocument.SizeOf)
                 > documentMax
@@ -130,14 +142,14 @@ public static class AccessRecordChecks
             : record.InlinePolicies.Values.Sum(PolicyDocument.SizeOf) > inlineMax
                 ? $"The inline policies have more than {inlineMax} characters without whitespace. Store them with "
                     + "`dyna policies create` and attach them."
-            : record.Policies.Count > Limits.AttachedPoliciesMax
-                ? $"At most {Limits.AttachedPoliciesMax} policies can be attached. Merge some of them."
+            : record.Policies.Count > AttachedPoliciesMax
+                ? $"At most {AttachedPoliciesMax} policies can be attached. Merge some of them."
             : record.Groups.Count > Limits.GroupsOfUserMax
                 ? $"A user can be in at most {Limits.GroupsOfUserMax} groups."
-            : record.Ranges.Count > Limits.NetworkRangesMax
-                ? $"A network can have at most {Limits.NetworkRangesMax} ranges."
-            : record.Versions.Count > Limits.PolicyVersionsMax
-                ? $"A policy can have at most {Limits.PolicyVersionsMax} versions. Delete one first."
+            : record.Ranges.Count > NetworkRangesMax
+                ? $"A network can have at most {NetworkRangesMax} ranges."
+            : record.Versions.Count > PolicyVersionsMax
+                ? $"A policy can have at most {PolicyVersionsMax} versions. Delete one first."
             : record.CalculateSize() <= RecordBytesMax ? null
             : record.Kind == AccessKind.Provider ? $"The keys and CAs have more than {RecordBytesMax >> 10} KiB."
             : "The policies have too much whitespace. Remove some of it.";
@@ -154,9 +166,9 @@ public static class AccessRecordChecks
             : record.Path.Length > 0 && !IsPath(record.Path)
                 ? $"A path must begin and end with a slash, and have at most {Limits.AccessPathLengthMax} ASCII "
                     + "characters without spaces."
-            : record.Description.Length > Limits.AccessDescriptionLengthMax
+            : record.Description.Length > AccessDescriptionLengthMax
                 || record.Description.Any(static c => char.IsControl(c) && c is not ('\t' or '\r' or '\n'))
-                ? $"A description can have {Limits.AccessDescriptionLengthMax} characters, and no control characters."
+                ? $"A description can have {AccessDescriptionLengthMax} characters, and no control characters."
             : !AreVersionsConsistent(record) ? "The policy's versions are inconsistent. Export the identities again."
             : record is
             {

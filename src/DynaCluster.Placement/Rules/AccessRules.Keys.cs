@@ -9,6 +9,11 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>The rules for access keys, the sealing key and invitations.</summary>
 public sealed partial class AccessRules
 {
+    /// <summary>Invitations that are open at a time. Beyond this, the oldest is dropped.</summary>
+    public const int InvitationsMax = 16;
+
+    private static readonly TimeSpan s_invitationAgeMax = TimeSpan.FromHours(1);
+
     /// <summary>Null: there is no such key.</summary>
     public static (UserDefinition User, AccessKeyDefinition Key)? FindKey(Identities all, string id)
     {
@@ -132,13 +137,13 @@ public sealed partial class AccessRules
 
     private ApiError? Invite(ByteString hash)
     {
-        if (_all.Invitations.Count >= Limits.InvitationsMax)
+        if (_all.Invitations.Count >= InvitationsMax)
         {
             _all.Invitations.RemoveAt(0);
         }
 
         _all.Invitations.Add(
-            new Invitation { SecretHash = hash, EndsAtMs = (now + Limits.InvitationAgeMax).ToUnixTimeMilliseconds() });
+            new Invitation { SecretHash = hash, EndsAtMs = (now + s_invitationAgeMax).ToUnixTimeMilliseconds() });
         return null;
     }
 }

@@ -9,6 +9,9 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>The rules that begin a job. The caller discards all changes if a rule returns an error.</summary>
 public sealed partial class JobRules
 {
+    /// <summary>Concurrent jobs of each other kind. DynamoDB allows this many concurrent exports.</summary>
+    private const int JobsOfKindMax = 300;
+
     private Outcome<JobResponse> Begin(Job job, BeginJob request)
     {
         if (job.NeedsBulkPutLevel && edit.ReadNodes().Require(FeatureLevels.BulkPut) is { } unsupported)
@@ -29,7 +32,7 @@ public sealed partial class JobRules
                 : ApiErrors.ExportConflict;
         }
 
-        int limit = job.Restore is null ? Limits.JobsOfKindMax : Limits.RestoresMax;
+        int limit = job.Restore is null ? JobsOfKindMax : Limits.RestoresMax;
         ApiError? error = job.Source switch
         {
             _ when job.Rewind is not null => BeginRewind(job),

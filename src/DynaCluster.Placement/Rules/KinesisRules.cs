@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -8,6 +7,9 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>The states of a table's Kinesis destinations. Only the last one in the list can be in use.</summary>
 public static class KinesisRules
 {
+    /// <summary>The destinations that a table lists, including the disabled ones.</summary>
+    public const int KinesisDestinationsMax = 10;
+
     public static Outcome<TableDefinition> Apply(CatalogEdit edit, KinesisChange change)
     {
         if (edit.FindTable(change.Table) is not { } table)
@@ -83,7 +85,7 @@ public static class KinesisRules
         KinesisDestination[] earlier =
         [
             .. table.Kinesis.Where(one => one.StreamArn != change.StreamArn)
-                .TakeLast(Limits.KinesisDestinationsMax - 1),
+                .TakeLast(KinesisDestinationsMax - 1),
         ];
         table.Kinesis.Clear();
         table.Kinesis.Add(

@@ -8,6 +8,9 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>Rules for the cluster's nodes, and for the placement of groups on them.</summary>
 public static partial class NodeRules
 {
+    public const int NodeIncarnationBytes = 16;
+    private const int NodeAddressLengthMax = 260;
+
     /// <summary>Defines the cluster once, with its first node and that node's replicas of all groups; later calls
     /// change nothing.</summary>
     /// <param name="first">The node that makes the cluster; null: the replicas are placed by other means.</param>
@@ -205,7 +208,7 @@ public static partial class NodeRules
     }
 
     private static ApiError? Check(NodeDefinition node)
-        => node.Incarnation.Length != Limits.NodeIncarnationBytes ? ApiErrors.NodeMalformed("its incarnation")
+        => node.Incarnation.Length != NodeIncarnationBytes ? ApiErrors.NodeMalformed("its incarnation")
             : !IsName(node.Zone) ? ApiErrors.NodeMalformed("its zone")
             : !IsAddress(node.NodeAddress) ? ApiErrors.NodeMalformed("its node address")
             : node.GrpcAddress.Length > 0 && !IsAddress(node.GrpcAddress) ? ApiErrors.NodeMalformed("its gRPC address")
@@ -217,5 +220,5 @@ public static partial class NodeRules
         && zone.All(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.');
 
     internal static bool IsAddress(string address)
-        => address.Length <= Limits.NodeAddressLengthMax && NodeAddresses.TryParse(address, out _, out _);
+        => address.Length <= NodeAddressLengthMax && NodeAddresses.TryParse(address, out _, out _);
 }

@@ -9,6 +9,8 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>Validates an OpenID Connect provider. Each method returns what is wrong, or null.</summary>
 internal static class ProviderChecks
 {
+    private const int AudiencesMax = 100;
+    private const int ConsoleRolesMax = 20;
     private const int ThumbprintsMax = 5;
     private const int ThumbprintLength = 40;
 
@@ -26,9 +28,9 @@ internal static class ProviderChecks
     }
 
     public static string? Check(AccessRecord provider)
-        => provider.Audiences.Count > Limits.AudiencesMax || provider.Audiences.Any(static audience
+        => provider.Audiences.Count > AudiencesMax || provider.Audiences.Any(static audience
                 => audience.Length is 0 or > Limits.ClaimLengthMax || audience.Any(char.IsControl))
-                ? $"A provider can have {Limits.AudiencesMax} audiences of 1 to {Limits.ClaimLengthMax} characters."
+                ? $"A provider can have {AudiencesMax} audiences of 1 to {Limits.ClaimLengthMax} characters."
             : provider.Thumbprints.Count > ThumbprintsMax || provider.Thumbprints.Any(static thumbprint
                 => thumbprint.Length != ThumbprintLength || !thumbprint.All(char.IsAsciiHexDigit))
                 ? $"A provider can have {ThumbprintsMax} thumbprints, each of {ThumbprintLength} hexadecimal digits."
@@ -42,9 +44,9 @@ internal static class ProviderChecks
                 ? "Sign-in to the console needs both a client id and a role. Specify both, or remove both."
             : provider.ConsoleClient.Length > 0 && !provider.Audiences.Contains(provider.ConsoleClient)
                 ? "The console's client id must be one of the provider's audiences."
-            : provider.ConsoleRoles.Count > Limits.ConsoleRolesMax
+            : provider.ConsoleRoles.Count > ConsoleRolesMax
                 || !provider.ConsoleRoles.All(static role => AccessRecordChecks.IsName(role, Limits.UserNameLengthMax))
-                ? $"The console can offer {Limits.ConsoleRolesMax} roles, each given by its name."
+                ? $"The console can offer {ConsoleRolesMax} roles, each given by its name."
             : null;
 
     private static string? CheckFiles(AccessRecord provider)

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
@@ -13,6 +12,11 @@ namespace DynaCluster.Placement.Rules;
 /// </summary>
 public static partial class RegionRules
 {
+    public const int GlobalTableIdBytes = 16;
+
+    /// <summary>The remembered global tables that have no local replica. The oldest are dropped first.</summary>
+    private const int AbsentTablesMax = 256;
+
     /// <summary>
     /// Takes over what another region knows better of a global table. The table is made here if this region has become
     /// a replica, and deleted if a user has deleted that replica.
@@ -22,7 +26,7 @@ public static partial class RegionRules
         CatalogEdit edit, MergeTableChange change, DateTimeOffset now, Random random)
     {
         TableDefinition theirs = change.Theirs;
-        if (theirs.Global?.Id.Length != Limits.GlobalTableIdBytes)
+        if (theirs.Global?.Id.Length != GlobalTableIdBytes)
         {
             return ApiErrors.NoGlobalTable(theirs.Name);
         }
@@ -343,7 +347,7 @@ public static partial class RegionRules
         List<TableDefinition> known = edit.ReadAbsentTables();
         known.RemoveAll(table => table.Global.Id.Equals(absent.Global.Id));
         known.Add(absent);
-        edit.StoreAbsent(known.TakeLast(Limits.AbsentTablesMax));
+        edit.StoreAbsent(known.TakeLast(AbsentTablesMax));
         return absent;
     }
 

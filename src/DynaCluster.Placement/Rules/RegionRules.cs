@@ -10,6 +10,9 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>Rules for adding and removing other regions.</summary>
 public static partial class RegionRules
 {
+    /// <summary>The total size of one region's CA certificates.</summary>
+    private const int RegionAuthorityBytesMax = 16 * 1024;
+
     /// <summary>Another region may be given replicas from now on. One that is known already gets its new
     /// endpoints, behind those that an operator has given.</summary>
     public static Outcome<RegionDefinition> AddRegion(CatalogEdit edit, AddRegionChange change, DateTimeOffset now)
@@ -150,7 +153,7 @@ public static partial class RegionRules
             : region.Endpoints.Count is 0 or > Limits.RegionEndpointsMax || !region.Endpoints.All(NodeRules.IsAddress)
                 || region.GivenEndpoints.Count > Limits.RegionEndpointsMax
                 ? ApiErrors.RegionMalformed("its endpoints")
-            : region.Authorities.Sum(static one => one.Length) > Limits.RegionAuthorityBytesMax
+            : region.Authorities.Sum(static one => one.Length) > RegionAuthorityBytesMax
                 ? ApiErrors.RegionMalformed("its CA certificates")
             : null;
 

@@ -10,6 +10,12 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>The changes that users make to targets, policies and scheduled actions.</summary>
 internal sealed partial class ScalingRules
 {
+    private const int ScalingPoliciesMax = 50;
+    private const int ScalingSchedulesMax = 200;
+
+    /// <summary>All targets of a table and its GSIs, which are stored in the table's definition.</summary>
+    private const int ScalingBytesMax = 128 * 1024;
+
     public ApiError? Edit(TableDefinition table, ScalingEdits edits)
     {
         foreach (ScalingEdit one in edits.Edits)
@@ -23,9 +29,9 @@ internal sealed partial class ScalingRules
             }
         }
 
-        return CapacityResource.AllOf(table).Sum(static one => one.State.CalculateSize()) > Limits.ScalingBytesMax
+        return CapacityResource.AllOf(table).Sum(static one => one.State.CalculateSize()) > ScalingBytesMax
             ? ApiErrors.ScalingLimit(
-                $"The policies, scheduled actions and tags of a table's targets can have {Limits.ScalingBytesMax} "
+                $"The policies, scheduled actions and tags of a table's targets can have {ScalingBytesMax} "
                 + "bytes in all.")
             : null;
     }
@@ -72,8 +78,8 @@ internal sealed partial class ScalingRules
             case (ScalingEdit.EditOneofCase.PutPolicy, { } target):
                 TrackingPolicy policy = one.PutPolicy.Clone();
                 policy.CreatedAtMs = Put(target.Policies, policy, static own => own.Name)?.CreatedAtMs ?? _nowMs;
-                return target.Policies.Count > Limits.ScalingPoliciesMax
-                    ? ApiErrors.ScalingLimit($"A scalable target can have {Limits.ScalingPoliciesMax} policies.")
+                return target.Policies.Count > ScalingPoliciesMax
+                    ? ApiErrors.ScalingLimit($"A scalable target can have {ScalingPoliciesMax} policies.")
                     : null;
             case (ScalingEdit.EditOneofCase.DeletePolicy, { } target):
                 return Remove(target.Policies, one.DeletePolicy, static own => own.Name) is null
@@ -82,9 +88,9 @@ internal sealed partial class ScalingRules
             case (ScalingEdit.EditOneofCase.PutSchedule, { } target):
                 ScalingSchedule schedule = one.PutSchedule.Clone();
                 schedule.CreatedAtMs = Put(target.Schedules, schedule, static own => own.Name)?.CreatedAtMs ?? _nowMs;
-                return target.Schedules.Count > Limits.ScalingSchedulesMax
+                return target.Schedules.Count > ScalingSchedulesMax
                     ? ApiErrors.ScalingLimit(
-                        $"A scalable target can have {Limits.ScalingSchedulesMax} scheduled actions.")
+                        $"A scalable target can have {ScalingSchedulesMax} scheduled actions.")
                     : null;
             case (ScalingEdit.EditOneofCase.DeleteSchedule, { } target):
                 return Remove(target.Schedules, one.DeleteSchedule, static own => own.Name) is null

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Topology;
 using DynaCluster.Placement.Catalog;
@@ -10,6 +9,9 @@ namespace DynaCluster.Placement.Rules;
 /// <summary>The catalog's rules for the tasks that change nodes, groups and replicas.</summary>
 public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
 {
+    /// <summary>The number of finished tasks that the catalog keeps.</summary>
+    public const int EndedTasksMax = 32;
+
     /// <summary>The <see cref="ClusterTask.StartedBy"/> of a task that no operator has requested.</summary>
     public const string Automatic = "cluster";
 
@@ -69,7 +71,7 @@ public sealed class TaskRules(CatalogEdit edit, DateTimeOffset now)
 
         (task.Id, task.StartedAtMs) = ((_cluster.Tasks.LastOrDefault()?.Id ?? 0) + 1, now.ToUnixTimeMilliseconds());
         foreach (ClusterTask old in
-            _cluster.Tasks.Where(one => !IsInForce(one)).SkipLast(Limits.EndedTasksMax).ToArray())
+            _cluster.Tasks.Where(one => !IsInForce(one)).SkipLast(EndedTasksMax).ToArray())
         {
             _cluster.Tasks.Remove(old);
         }

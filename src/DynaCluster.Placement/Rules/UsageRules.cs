@@ -9,6 +9,9 @@ namespace DynaCluster.Placement.Rules;
 /// </summary>
 public static class UsageRules
 {
+    /// <summary>DynamoDB splits a partition of this size.</summary>
+    private const long RangeBytesMax = 10L * 1024 * 1024 * 1024;
+
     public const long HourMs = 3_600_000;
     public const long DayMs = 24 * HourMs;
 
@@ -195,17 +198,17 @@ public static class UsageRules
     /// <summary>Strict mode cuts a large table into more key ranges.</summary>
     private static void NoteSizes(CatalogEdit edit, TableHoldings sample)
     {
-        if (sample.Resources.All(static held => held.StoredBytes <= Limits.RangeBytesMax)
+        if (sample.Resources.All(static held => held.StoredBytes <= RangeBytesMax)
             || edit.FindTable(sample.Name) is not { } table || table.Id != sample.Table)
         {
             return;
         }
 
         TableDefinition before = table.Clone();
-        foreach (Holdings held in sample.Resources.Where(static held => held.StoredBytes > Limits.RangeBytesMax))
+        foreach (Holdings held in sample.Resources.Where(static held => held.StoredBytes > RangeBytesMax))
         {
             CapacityState? state = CapacityResource.Find(table, held.Index)?.EditState();
-            state?.RangesBySize = Math.Max(state.RangesBySize, ((held.StoredBytes - 1) / Limits.RangeBytesMax) + 1);
+            state?.RangesBySize = Math.Max(state.RangesBySize, ((held.StoredBytes - 1) / RangeBytesMax) + 1);
         }
 
         if (!table.Equals(before))

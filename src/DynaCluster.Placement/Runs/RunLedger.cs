@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Runs;
@@ -12,6 +11,11 @@ namespace DynaCluster.Placement.Runs;
 public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Task> save)
 #pragma warning restore CA1001
 {
+    /// <summary>The runs that a run record keeps, and the most that it keeps while a member has not seen the last one.
+    /// </summary>
+    public const int RunsKept = 32;
+    private const int RunsMax = 10_000;
+
     private readonly Lock _gate = new();
     private readonly SemaphoreSlim _saving = new(1);
     private volatile StoredRuns _current = stored;
@@ -121,7 +125,7 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
         return new RunHistory(identity)
         {
             Era = before?.Era ?? 0,
-            Runs = { runs.TakeLast(_isWitnessed ? Limits.RunsKept : Limits.RunsMax) },
+            Runs = { runs.TakeLast(_isWitnessed ? RunsKept : RunsMax) },
         };
     }
 }

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Replication.Comparing;
@@ -12,6 +11,11 @@ internal delegate Task<RangeDigestResponse> DigestRange(RangeDigestRequest reque
 /// </summary>
 internal sealed class RangeComparison(DigestRange own, DigestRange other)
 {
+    /// <summary>The versions that a comparison of two regions digests at once, and log2 of the number of parts into
+    /// which it divides them.</summary>
+    private const int ComparedVersionsWanted = 100_000;
+    private const int ComparedPartsLog2 = 6;
+
     private const int FirstSlices = 64;
     private const int RecheckedAtOnce = 64;
 
@@ -41,7 +45,7 @@ internal sealed class RangeComparison(DigestRange own, DigestRange other)
 
             low = high + 1;
             width = (ulong)Math.Clamp(
-                width * ((double)Limits.ComparedVersionsWanted / Math.Max(versions, 1)), 1, long.MaxValue);
+                width * ((double)ComparedVersionsWanted / Math.Max(versions, 1)), 1, long.MaxValue);
         }
     }
 
@@ -68,13 +72,13 @@ internal sealed class RangeComparison(DigestRange own, DigestRange other)
         {
             LowHash = slice.Low,
             HighHash = slice.High,
-            PartsLog2 = Limits.ComparedPartsLog2,
+            PartsLog2 = ComparedPartsLog2,
             Tombstones = TombstonesAbove is not null,
             TombstonesAbove = TombstonesAbove ?? 0,
         };
         RangeDigestResponse[] sides = await Task.WhenAll(own(request, token), other(request, token));
         (RangeDigestResponse local, RangeDigestResponse remote) = (sides[0], sides[1]);
-        ulong width = ((slice.High - slice.Low) >> Limits.ComparedPartsLog2) + 1; // must match the groups' part size
+        ulong width = ((slice.High - slice.Low) >> ComparedPartsLog2) + 1; // must match the groups' part size
         (ulong versions, ulong others) = (0, 0);
         for (int part = 0; part < local.Digests.Count; part++)
         {

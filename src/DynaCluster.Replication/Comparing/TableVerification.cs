@@ -16,6 +16,10 @@ namespace DynaCluster.Replication.Comparing;
 internal sealed class TableVerification(
     ReplicatorParts parts, RegionRanges ranges, TableEntry table, RegionLink link)
 {
+    /// <summary>How many times a comparison rechecks the differences, and the pause before each check.</summary>
+    private const int ComparisonLooksMax = 5;
+    private static readonly TimeSpan s_comparisonPause = TimeSpan.FromSeconds(1);
+
     private readonly RangeComparison _comparison = new(
         (request, token) => ranges.DigestAsync(table.Schema.Id, request, token),
         (request, token) => link.DigestAsync(table.Definition.Global.Id, request, token));
@@ -33,9 +37,9 @@ internal sealed class TableVerification(
             OtherDigest = _comparison.OtherDigest,
         };
         Dictionary<ByteString, Difference> found = await ListAsync(differing, token);
-        for (int checks = 1; checks < Limits.ComparisonLooksMax && found.Count > 0; checks++)
+        for (int checks = 1; checks < ComparisonLooksMax && found.Count > 0; checks++)
         {
-            await Task.Delay(Limits.ComparisonPause, parts.Time, token);
+            await Task.Delay(s_comparisonPause, parts.Time, token);
             Dictionary<ByteString, Difference> rechecked = await ListAsync(differing, token);
             int before = found.Count;
             found = found.Where(one => rechecked.GetValueOrDefault(one.Key) == one.Value).ToDictionary();

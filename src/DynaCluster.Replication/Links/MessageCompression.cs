@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using Google.Protobuf;
 using Grpc.Core;
 
@@ -10,9 +9,12 @@ namespace DynaCluster.Replication.Links;
 /// </summary>
 internal static class MessageCompression
 {
+    /// <summary>Messages between regions are compressed from this size on.</summary>
+    private const int RegionCompressedBytesMin = 16 * 1024;
+
     private static readonly WriteOptions s_uncompressed = new(WriteFlags.NoCompress);
 
     /// <summary>The write options for a message; null selects the channel's compression.</summary>
     public static WriteOptions? Of(IMessage message)
-        => message.CalculateSize() < Limits.RegionCompressedBytesMin ? s_uncompressed : null;
+        => message.CalculateSize() < RegionCompressedBytesMin ? s_uncompressed : null;
 }

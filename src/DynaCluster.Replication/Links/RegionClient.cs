@@ -13,6 +13,9 @@ namespace DynaCluster.Replication.Links;
 /// </summary>
 public sealed class RegionClient : IRegionChannel, IDisposable
 {
+    /// <summary>How long the sender of a shipment waits for the response. This outlasts the delivery.</summary>
+    internal static readonly TimeSpan DeliveryAnswerDuration = TimeSpan.FromSeconds(12);
+
     /// <summary>Selects gzip for large requests. The other region decides how to compress its responses.</summary>
     private static readonly Metadata s_headers = new() { { "grpc-internal-encoding-request", "gzip" } };
 
@@ -43,7 +46,7 @@ public sealed class RegionClient : IRegionChannel, IDisposable
     public ValueTask<DeliveryResponse> DeliverAsync(DeliveryRequest request, CancellationToken token)
         => CallAsync(
             static (region, message, options) => region.DeliverAsync(message, options), request,
-            Limits.DeliveryAnswerDuration, token);
+            DeliveryAnswerDuration, token);
 
     public ValueTask<SyncResponse> SyncAsync(SyncRequest request, CancellationToken token)
         => CallAsync(

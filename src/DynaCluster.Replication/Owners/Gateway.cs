@@ -18,6 +18,9 @@ namespace DynaCluster.Replication.Owners;
 /// </summary>
 internal sealed class Gateway(ReplicatorParts parts)
 {
+    /// <summary>How long a gateway works on a call.</summary>
+    private static readonly TimeSpan s_gatewayCallDuration = TimeSpan.FromSeconds(10);
+
     private static readonly TimeSpan s_pollPause = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan s_changeWait = TimeSpan.FromMilliseconds(Limits.TableChangeWaitMilliseconds);
 
@@ -32,7 +35,7 @@ internal sealed class Gateway(ReplicatorParts parts)
 
     public async Task<GatewayResponse> AnswerAsync(GatewayRequest request, CancellationToken token)
     {
-        using CancellationTokenSource timeout = new(Limits.GatewayCallDuration, parts.Time);
+        using CancellationTokenSource timeout = new(s_gatewayCallDuration, parts.Time);
         using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         GatewayResponse response;
         try

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Replication.Owners;
@@ -9,6 +8,9 @@ namespace DynaCluster.Replication.Owners;
 /// </summary>
 internal sealed class GatewayEndpoint(IRegionChannel channel, TimeProvider time)
 {
+    /// <summary>How long a caller waits for a gateway. This outlasts the gateway's work on the call.</summary>
+    private static readonly TimeSpan s_gatewayAnswerDuration = TimeSpan.FromSeconds(12);
+
     /// <summary>Allows for the handshakes of a new connection, and for the gateway's own retries.</summary>
     private static readonly TimeSpan s_probeDuration = TimeSpan.FromSeconds(4);
 
@@ -26,7 +28,7 @@ internal sealed class GatewayEndpoint(IRegionChannel channel, TimeProvider time)
         TimeSpan timeout = request.CallCase switch
         {
             GatewayRequest.CallOneofCase.Ping or GatewayRequest.CallOneofCase.Get => s_probeDuration,
-            _ => Limits.GatewayAnswerDuration,
+            _ => s_gatewayAnswerDuration,
         };
         GatewayResponse response = await channel.CallGatewayAsync(request, timeout, token);
         Sight = response.Error is { Fate: not RequestFate.Refused }

@@ -17,6 +17,12 @@ namespace DynaCluster.Replication.Owners;
 /// </summary>
 internal sealed class Handover(uint tableId, HandoverParts parts)
 {
+    /// <summary>A handover begins only if every remaining member lags less.</summary>
+    private static readonly TimeSpan s_handoverLagMax = TimeSpan.FromSeconds(1);
+
+    /// <summary>An owner that has been sealed for this long is unsealed.</summary>
+    private static readonly TimeSpan s_sealDurationMax = TimeSpan.FromSeconds(10);
+
     /// <summary>Items that are being written differ until their changes arrive, so a few rounds exclude most.</summary>
     private const int RechecksMax = 4;
 
@@ -47,7 +53,7 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
                 }
                 else if (IsReady(table) && !await TryAsync(table.Definition, token))
                 {
-                    pause = Limits.SealDurationMax; // the table must not be sealed most of the time
+                    pause = s_sealDurationMax; // the table must not be sealed most of the time
                 }
             }
 
@@ -74,14 +80,14 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
                 && news.Definition.Global is { Ownership: not null } theirs
                 && theirs.Own() is { } own && own.IsDestination() && own.Version == member.Version
                 && Array.Find(progress, one => one.Region == member.RegionId) is { Copied: true } lane
-                && lane.LagMs < Limits.HandoverLagMax.TotalMilliseconds);
+                && lane.LagMs < s_handoverLagMax.TotalMilliseconds);
     }
 
     private async Task UnsealIfAbandonedAsync(TableDefinition table, CancellationToken token)
     {
         ulong epoch = table.Global.Ownership.Epoch;
         _seal = _seal.Epoch == epoch ? _seal : (epoch, _role.Time.GetTimestamp());
-        if (_role.Time.GetElapsedTime(_seal.At) >= Limits.SealDurationMax)
+        if (_role.Time.GetElapsedTime(_seal.At) >= s_sealDurationMax)
         {
             await StepAsync(table, HandoverStep.Unseal, token);
         }
@@ -138,7 +144,7 @@ internal sealed class Handover(uint tableId, HandoverParts parts)
         TableDefinition table, TokenHandover tokens, Func<CancellationToken, Task<List<HashRange>>> recheck,
         CancellationToken token)
     {
-        using CancellationTokenSource timeout = new(Limits.SealDurationMax, _role.Time);
+        using CancellationTokenSource timeout = new(s_sealDurationMax, _role.Time);
         using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         uint successor = table.Global.Ownership.Successor;
         try

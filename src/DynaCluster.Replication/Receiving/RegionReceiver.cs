@@ -15,12 +15,15 @@ namespace DynaCluster.Replication.Receiving;
 /// </summary>
 internal sealed class RegionReceiver(ReplicatorParts parts)
 {
+    /// <summary>How long a region tries to deliver a received shipment to its groups.</summary>
+    internal static readonly TimeSpan DeliveryDuration = TimeSpan.FromSeconds(8);
+
     /// <summary>
     /// Applies a delivery. Returns when all its changes are durable, it is rejected, or it times out.
     /// </summary>
     public async Task<DeliveryResponse> TakeAsync(DeliveryRequest delivery, CancellationToken token)
     {
-        using CancellationTokenSource timeout = new(Limits.DeliveryDuration, parts.Time);
+        using CancellationTokenSource timeout = new(DeliveryDuration, parts.Time);
         using CancellationTokenSource linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, token);
         Backoff backoff = new(parts.NewRandom(), Limits.RoutingDelayFirst, Limits.RoutingDelayMax);
         IReadOnlyList<VersionedItem> remaining = delivery.Changes;

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Replication.Links;
@@ -14,6 +13,10 @@ namespace DynaCluster.Replication.Shipping;
 /// </summary>
 internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, GroupSurvey survey)
 {
+    /// <summary>If no node has shipped changes for this long, any node may ship them for the relief period.</summary>
+    internal static readonly TimeSpan ShipmentNeglect = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_shipmentRelief = TimeSpan.FromSeconds(30);
+
     /// <summary>
     /// The lanes that this node has temporarily taken over because no node was shipping them, with the time of the
     /// takeover.
@@ -85,14 +88,14 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
     private void TakeOver(uint[] ownGroups)
     {
         foreach (LaneKey lane in _takenOver.Keys
-            .Where(lane => parts.Time.GetElapsedTime(_takenOver[lane]) > Limits.ShipmentRelief).ToArray())
+            .Where(lane => parts.Time.GetElapsedTime(_takenOver[lane]) > s_shipmentRelief).ToArray())
         {
             _takenOver.Remove(lane);
         }
 
         foreach ((LaneKey lane, ShippingState state) in survey.Open)
         {
-            if (state.ShippedBy == 0 && survey.LagOf(state) >= Limits.ShipmentNeglect.TotalMilliseconds
+            if (state.ShippedBy == 0 && survey.LagOf(state) >= ShipmentNeglect.TotalMilliseconds
                 && !ownGroups.Contains(lane.Group) && links.Find(lane.Region) is { Health.IsReachable: true })
             {
                 _takenOver.TryAdd(lane, parts.Time.GetTimestamp());

@@ -17,8 +17,30 @@ namespace DynaCluster.Replication.Shipping;
 /// </summary>
 internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts parts)
 {
+    /// <summary>The bytes that a lane requests when there may be no changes, and so the memory that every waiting lane
+    /// may use. At least one change is always returned.</summary>
+    internal const int ShipmentFirstBytesMax = 16 * 1024;
+
+    /// <summary>How long a settled lane waits for a change from another node. Such a request cannot be cancelled.
+    /// </summary>
+    private static readonly TimeSpan s_shipmentParkRemote = TimeSpan.FromMinutes(1);
+
+    /// <summary>How long a group waits for changes to ship. The wait is shorter until the initial copy is done, because
+    /// the copy depends on conditions that are decided elsewhere.</summary>
+    internal static readonly TimeSpan ShipmentWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan s_shipmentWaitBeforeCopy = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>The first backoff after a failed shipment, and the interval between checks of a lane that another node
+    /// is shipping.</summary>
+    private static readonly TimeSpan s_shipmentDelayFirst = TimeSpan.FromMilliseconds(20);
+    internal static readonly TimeSpan ShipmentElsewherePause = TimeSpan.FromSeconds(1);
+
+    /// <summary>An older shipment is not delivered, because after RegionBounds.TombstoneHold its items may have been
+    /// deleted everywhere without leaving a tombstone.</summary>
+    internal static readonly TimeSpan ShipmentAgeMax = TimeSpan.FromMinutes(1);
+
     private readonly Backoff _backoff = new(
-        parts.Role.NewRandom(), Limits.ShipmentDelayFirst, Limits.ShipmentDelayMax);
+        parts.Role.NewRandom(), s_shipmentDelayFirst, Limits.ShipmentDelayMax);
 
     /// <summary>The checkpoint that the destination has confirmed; if null, the group uses its own.</summary>
     private ShippingPlace? _confirmed;
@@ -45,7 +67,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             if (step is LaneStep.Failed or LaneStep.Elsewhere)
             {
                 await Task.Delay(
-                    step == LaneStep.Failed ? _backoff.Next() : Limits.ShipmentElsewherePause, parts.Role.Time, token);
+                    step == LaneStep.Failed ? _backoff.Next() : ShipmentElsewherePause, parts.Role.Time, token);
                 continue;
             }
 
@@ -63,8 +85,8 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
     /// </summary>
     private async Task<LaneStep> WaitAndShipAsync(CancellationToken token)
     {
-        TimeSpan wait = _confirmed is { Copied: true } ? Limits.ShipmentWait : Limits.ShipmentWaitBeforeCopy;
-        (LaneStep step, ShipmentResponse? shipment) = await FetchAsync(Limits.ShipmentFirstBytesMax, wait, token);
+        TimeSpan wait = _confirmed is { Copied: true } ? ShipmentWait : s_shipmentWaitBeforeCopy;
+        (LaneStep step, ShipmentResponse? shipment) = await FetchAsync(ShipmentFirstBytesMax, wait, token);
         if (shipment is null)
         {
             return step;
@@ -106,7 +128,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
         };
         if (wait > TimeSpan.Zero)
         {
-            request.ParkMs = (uint)(request.Near ? Limits.ShipmentPark : Limits.ShipmentParkRemote).TotalMilliseconds;
+            request.ParkMs = (uint)(request.Near ? Limits.ShipmentPark : s_shipmentParkRemote).TotalMilliseconds;
         }
 
         if (_copy?.HighHash is { } high)
@@ -132,7 +154,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             return LaneStep.Elsewhere;
         }
 
-        if (shipment.Changes.Count > 0 && parts.Role.Time.GetElapsedTime(_fetchedAt) > Limits.ShipmentAgeMax)
+        if (shipment.Changes.Count > 0 && parts.Role.Time.GetElapsedTime(_fetchedAt) > ShipmentAgeMax)
         {
             return LaneStep.Failed; // the process stalled, so the shipment is too old to deliver
         }

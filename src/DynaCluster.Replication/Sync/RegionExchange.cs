@@ -14,6 +14,9 @@ namespace DynaCluster.Replication.Sync;
 /// </summary>
 internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, RegionGossip gossip)
 {
+    /// <summary>With many tables, the interval between exchanges grows to stay within this rate.</summary>
+    private const int RegionSyncBytesPerSecond = 1024 * 1024;
+
     private readonly Outage _outage = new(parts.Time);
     private readonly Random _random = parts.NewRandom();
 
@@ -48,7 +51,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
             if (!gossip.Busy.IsAnyCreating)
             {
                 TimeSpan pause = TimeSpan.FromSeconds(
-                    (double)request.CalculateSize() / Limits.RegionSyncBytesPerSecond);
+                    (double)request.CalculateSize() / RegionSyncBytesPerSecond);
                 pause = pause > Limits.RegionSyncPause && (_passedAt is null || busy is not null)
                     ? pause
                     : Limits.RegionSyncPause;

@@ -16,6 +16,8 @@ namespace DynaCluster.Router.Batches;
 internal sealed class BatchGetItemOperation(ItemContext context)
     : ItemOperation<BatchGetInput, BatchGetCall, BatchGetDone>("BatchGetItem", context)
 {
+    private const int BatchGetBytesMax = 16 * 1024 * 1024;
+
     protected override ApiCodec<RequestBody, BatchGetInput, ResponseWriter, BatchGetDone> Json { get; } =
         new(BatchGetItemWire.Read, BatchGetItemWire.Write);
 
@@ -63,7 +65,7 @@ internal sealed class BatchGetItemOperation(ItemContext context)
         }
 
         // As JSON they are a little longer; where they are much longer, the answer asks for more.
-        int answer = (int)Math.Min(held, Limits.BatchGetBytesMax) / 8 * 9;
+        int answer = (int)Math.Min(held, BatchGetBytesMax) / 8 * 9;
         held += answer;
         if (!await Context.Router.Memory.TakeInTurnAsync(held))
         {
@@ -176,7 +178,7 @@ internal sealed class BatchGetItemOperation(ItemContext context)
                 }
 
                 long size = outcome.Value.Size + outcome.Value.UnbilledBytes;
-                if (bytes + size > Limits.BatchGetBytesMax)
+                if (bytes + size > BatchGetBytesMax)
                 {
                     continue;
                 }

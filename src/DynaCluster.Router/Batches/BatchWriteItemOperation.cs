@@ -1,5 +1,4 @@
 using DynaCluster.Capacity.Metering;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Protocol;
@@ -16,6 +15,9 @@ namespace DynaCluster.Router.Batches;
 internal sealed class BatchWriteItemOperation(ItemContext context)
     : ItemOperation<BatchWriteInput, BatchWriteCall, BatchWriteDone>("BatchWriteItem", context)
 {
+    /// <summary>The item bytes of one BatchWriteItem that are in flight at a time.</summary>
+    private const int BatchWriteAheadBytes = 2 * 1024 * 1024;
+
     protected override ApiCodec<RequestBody, BatchWriteInput, ResponseWriter, BatchWriteDone> Json { get; } =
         new(BatchWriteItemWire.Read, BatchWriteItemWire.Write);
 
@@ -80,7 +82,7 @@ internal sealed class BatchWriteItemOperation(ItemContext context)
                     continue;
                 }
 
-                if (bytes > 0 && bytes + request.Item.Length > Limits.BatchWriteAheadBytes)
+                if (bytes > 0 && bytes + request.Item.Length > BatchWriteAheadBytes)
                 {
                     await Task.WhenAll(writes.AsSpan(0, next));
                     bytes = 0;

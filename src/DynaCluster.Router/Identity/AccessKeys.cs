@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Identity;
@@ -14,6 +13,9 @@ namespace DynaCluster.Router.Identity;
 /// </summary>
 internal sealed class AccessKeys
 {
+    /// <summary>Authorization headers that a node caches for each listener.</summary>
+    private const int RememberedHeadersMax = 4_096;
+
     private readonly Dictionary<string, Lazy<AccessKey?>>.AlternateLookup<ReadOnlySpan<char>> _byId;
     private readonly ConcurrentDictionary<string, AccessKey> _sessions = new(StringComparer.Ordinal);
     private readonly CatalogSnapshot _catalog;
@@ -53,7 +55,7 @@ internal sealed class AccessKeys
     public static void Remember<T>(ConcurrentDictionary<string, T> known, string header, T value)
     {
         const int headerLengthMax = 512;
-        if (known.Count >= Limits.RememberedHeadersMax)
+        if (known.Count >= RememberedHeadersMax)
         {
             known.Clear();
         }
@@ -86,7 +88,7 @@ internal sealed class AccessKeys
         }
 
         Outcome<Principal> principal = _directory.PrincipalOf(session);
-        if (_sessions.Count >= Limits.RememberedHeadersMax)
+        if (_sessions.Count >= RememberedHeadersMax)
         {
             _sessions.Clear();
         }

@@ -19,6 +19,9 @@ namespace DynaCluster.Router.Identity;
 /// </summary>
 public sealed class Gatekeeper(AccessState state, RouterOptions options)
 {
+    /// <summary>How long a DAX connection's signature is valid. Clients renew it after at most 225 s.</summary>
+    internal static readonly TimeSpan DaxSignatureDuration = TimeSpan.FromMinutes(5);
+
     private const int UsualKeyIdLength = 20;
     private const int ShownKeyIdLength = 4;
 
@@ -196,7 +199,7 @@ public sealed class Gatekeeper(AccessState state, RouterOptions options)
     private Outcome<Caller> VerifyConnection(ConnectionSignature? signature)
     {
         (AccessKeys keys, DateTimeOffset now) = (Keys, state.Time.GetUtcNow());
-        if (signature is null || now - signature.ReceivedAt > Limits.DaxSignatureDuration)
+        if (signature is null || now - signature.ReceivedAt > DaxSignatureDuration)
         {
             return ApiErrors.MissingSignature;
         }

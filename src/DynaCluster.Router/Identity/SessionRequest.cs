@@ -12,6 +12,12 @@ namespace DynaCluster.Router.Identity;
 /// <summary>The validated parameters of a request for temporary credentials. Absent ones are null.</summary>
 internal sealed partial record SessionRequest(IQueryCollection Fields)
 {
+    /// <summary>As in IAM, in characters without whitespace.</summary>
+    internal const int SessionPolicySizeMax = 2_048;
+
+    private const int SessionPoliciesMax = 10;
+    private const int WebTokenLengthMax = 20_000;
+    private const int SessionSecondsMin = 15 * 60;
     private const int ArnLengthMax = 2048;
     private const int SessionNameLengthMax = 64;
     private const int ExternalIdLengthMax = 1224;
@@ -70,12 +76,12 @@ internal sealed partial record SessionRequest(IQueryCollection Fields)
                     => KeyValuePair.Create(fields[key].ToString(), fields[key[..^"Key".Length] + "Value"].ToString())),
             ],
         };
-        return request.DurationSeconds is < Limits.SessionSecondsMin or > Limits.SessionSecondsMax
+        return request.DurationSeconds is < SessionSecondsMin or > Limits.SessionSecondsMax
                 ? ApiErrors.StsInvalid(
-                    $"DurationSeconds must be from {Limits.SessionSecondsMin} to {Limits.SessionSecondsMax}.")
+                    $"DurationSeconds must be from {SessionSecondsMin} to {Limits.SessionSecondsMax}.")
             : isOfRole && request.CheckRole() is { } reason ? ApiErrors.StsInvalid(reason)
-            : permit.IsUnsigned && request.WebIdentityToken is not { Length: >= 4 and <= Limits.WebTokenLengthMax }
-                ? ApiErrors.StsInvalid($"WebIdentityToken must have 4 to {Limits.WebTokenLengthMax} characters.")
+            : permit.IsUnsigned && request.WebIdentityToken is not { Length: >= 4 and <= WebTokenLengthMax }
+                ? ApiErrors.StsInvalid($"WebIdentityToken must have 4 to {WebTokenLengthMax} characters.")
             : request.CheckPolicy() is { } invalid ? invalid
             : request;
     }
@@ -91,13 +97,13 @@ internal sealed partial record SessionRequest(IQueryCollection Fields)
                     + "+=,.@_-"
             : ExternalId?.Length is < 2 or > ExternalIdLengthMax
                 ? $"ExternalId must have 2 to {ExternalIdLengthMax} characters."
-            : Policies.Length > Limits.SessionPoliciesMax
-                ? $"PolicyArns can have at most {Limits.SessionPoliciesMax} policies."
+            : Policies.Length > SessionPoliciesMax
+                ? $"PolicyArns can have at most {SessionPoliciesMax} policies."
             : AccessRecordChecks.CheckTags(Tags);
 
     private ApiError? CheckPolicy()
     {
-        if (Policy is null || PolicyDocument.SizeOf(Policy) > Limits.SessionPolicySizeMax)
+        if (Policy is null || PolicyDocument.SizeOf(Policy) > SessionPolicySizeMax)
         {
             return Policy is null ? null : ApiErrors.SessionTooLarge;
         }

@@ -9,6 +9,8 @@ namespace DynaCluster.Router.Identity;
 /// <summary>The unverified signature fields from a request's Authorization header or query string.</summary>
 internal struct SignatureFields
 {
+    private static readonly TimeSpan s_presignedAgeMax = TimeSpan.FromDays(7);
+
     public const string SignatureParameter = "X-Amz-Signature";
     public const string TimeName = "X-Amz-Date";
 
@@ -126,6 +128,6 @@ internal struct SignatureFields
                 : TimeSpan.MaxValue;
         }
 
-        return AgeMax > Limits.PresignedAgeMax ? ApiErrors.PresignedTooLong : null;
+        return AgeMax > s_presignedAgeMax ? ApiErrors.PresignedTooLong : null;
     }
 }

@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
@@ -19,6 +18,9 @@ internal sealed class TableOwners(
     CatalogView catalog, PartitionClient partitions, GatewayCall gateways, TimeProvider time, Random random)
     : IItemStore
 {
+    /// <summary>How long a request waits for a handover to end.</summary>
+    private static readonly TimeSpan s_handoverPatience = TimeSpan.FromSeconds(12);
+
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(100);
 
     private readonly FormerOwners _formerOwners = new(gateways, time);
@@ -137,7 +139,7 @@ internal sealed class TableOwners(
                 return outcome;
             }
 
-            if (time.GetElapsedTime(begun ??= time.GetTimestamp()) > Limits.HandoverPatience)
+            if (time.GetElapsedTime(begun ??= time.GetTimestamp()) > s_handoverPatience)
             {
                 return ApiErrors.OwnerChanging;
             }

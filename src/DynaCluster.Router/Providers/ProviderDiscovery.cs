@@ -2,7 +2,6 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
-using DynaCluster.Model;
 using DynaCluster.Policies.Vocabulary;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
@@ -13,6 +12,9 @@ namespace DynaCluster.Router.Providers;
 /// <summary>Fetches a registered provider's discovery document and its keys, and nothing else (hazard I1).</summary>
 internal sealed class ProviderDiscovery(ProviderNetwork network, TimeProvider time)
 {
+    /// <summary>The size of a provider's discovery document or key set.</summary>
+    internal const int ProviderResponseBytesMax = 256 * 1024;
+
     private static readonly TimeSpan s_durationMax = TimeSpan.FromSeconds(5);
 
     /// <summary>The link-local ranges, and the range of EC2's metadata service for IPv6.</summary>
@@ -25,7 +27,7 @@ internal sealed class ProviderDiscovery(ProviderNetwork network, TimeProvider ti
         string issuer = AccessRecord.IssuerScheme + provider.Name;
         using CancellationTokenSource deadline = new(s_durationMax, time);
         using SocketsHttpHandler handler = CreateHandler(provider);
-        using HttpClient client = new(handler) { MaxResponseContentBufferSize = Limits.ProviderResponseBytesMax };
+        using HttpClient client = new(handler) { MaxResponseContentBufferSize = ProviderResponseBytesMax };
         client.DefaultRequestHeaders.UserAgent.ParseAdd("DynaCluster");
         try
         {

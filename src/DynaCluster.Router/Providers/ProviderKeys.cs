@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Router.Metering;
@@ -11,6 +10,9 @@ namespace DynaCluster.Router.Providers;
 internal sealed partial class ProviderKeys(
     AccessRecord provider, ProviderDiscovery discovery, TimeProvider time, ILogger log)
 {
+    /// <summary>The tokens of one provider that may wait on a node while the node fetches the keys.</summary>
+    internal const int WaitingWebTokensMax = 256;
+
     private static readonly TimeSpan s_pause = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan s_freshness = TimeSpan.FromHours(1);
     private static readonly TimeSpan s_ageMax = TimeSpan.FromHours(24);
@@ -52,7 +54,7 @@ internal sealed partial class ProviderKeys(
         // Only waiting requests are bounded, so that they cannot keep out the tokens of known keys.
         if (Refresh(insufficient) is { } fetch)
         {
-            await (Interlocked.Increment(ref _waiting) <= Limits.WaitingWebTokensMax ? fetch : Task.CompletedTask);
+            await (Interlocked.Increment(ref _waiting) <= WaitingWebTokensMax ? fetch : Task.CompletedTask);
             Interlocked.Decrement(ref _waiting);
         }
 

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Api;
@@ -12,6 +11,9 @@ namespace DynaCluster.Router.Recovery;
 internal sealed class CreateBackupOperation(RouterContext context, JobCatalog jobs)
     : MessageOperation<CreateBackupRequest, CreateBackupResponse>("CreateBackup")
 {
+    /// <summary>A backup whose time is not fixed within this time fails.</summary>
+    internal static readonly TimeSpan BackupStartDuration = TimeSpan.FromSeconds(5);
+
     protected override IEnumerable<Demand> DemandsOf(CreateBackupRequest request)
         => [new(Name, request.TableName)];
 
@@ -65,7 +67,7 @@ internal sealed class CreateBackupOperation(RouterContext context, JobCatalog jo
     {
         if (await jobs.WaitAsync(
             catalog => !catalog.Jobs.Any(job => job.Phase == JobPhase.Starting && job.Id.Equals(id)),
-            Limits.BackupStartDuration,
+            BackupStartDuration,
             token))
         {
             return await jobs.FindAsync(id, token);

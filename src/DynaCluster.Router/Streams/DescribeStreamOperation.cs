@@ -10,6 +10,9 @@ namespace DynaCluster.Router.Streams;
 internal sealed class DescribeStreamOperation(RouterContext context)
     : ControlOperation<DescribeStreamWire, StreamAnswer>("DescribeStream")
 {
+    /// <summary>The shards of a DescribeStream without a Limit. As JSON, they take less than 1 MB.</summary>
+    private const int ShardsUnlimitedPageMax = 3900;
+
     public override bool IsOfStreams => true;
 
     protected override Outcome<DescribeStreamWire> Read(RequestBody body) => DescribeStreamWire.Read(body);
@@ -43,7 +46,7 @@ internal sealed class DescribeStreamOperation(RouterContext context)
         ];
 
         // Some connectors never ask for a second page, and even a small table has shards in every group.
-        int limit = input.Limit ?? (context.Options.IsStrict ? Limits.ShardsPageMax : Limits.ShardsUnlimitedPageMax);
+        int limit = input.Limit ?? (context.Options.IsStrict ? Limits.ShardsPageMax : ShardsUnlimitedPageMax);
         StreamShard[] page = behind.Length > limit ? behind[..limit] : behind;
         return new StreamAnswer(stream.Value, page, behind.Length > limit ? page[^1].Id : null);
     }

@@ -1,5 +1,4 @@
 using DynaCluster.Capacity.Metering;
-using DynaCluster.Model;
 using DynaCluster.Model.Changes;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
@@ -12,6 +11,10 @@ namespace DynaCluster.Router.Streams;
 internal sealed class GetRecordsOperation(RouterContext context)
     : ControlOperation<GetRecordsWire, RecordsPage>("GetRecords")
 {
+    /// <summary>The size of one GetRecords response.</summary>
+    private const int StreamBytesMax = 1024 * 1024;
+
+    private static readonly TimeSpan s_shardIteratorDuration = TimeSpan.FromMinutes(15);
     private readonly StreamLag _lag = new();
 
     public override bool IsOfStreams => true;
@@ -39,7 +42,7 @@ internal sealed class GetRecordsOperation(RouterContext context)
             return ApiErrors.InvalidShardIterator;
         }
 
-        if (now - DateTimeOffset.FromUnixTimeMilliseconds(iterator.IssuedMs) > Limits.ShardIteratorDuration)
+        if (now - DateTimeOffset.FromUnixTimeMilliseconds(iterator.IssuedMs) > s_shardIteratorDuration)
         {
             return ApiErrors.ExpiredIterator;
         }
@@ -90,7 +93,7 @@ internal sealed class GetRecordsOperation(RouterContext context)
             From = new ChangePosition { Index = iterator.Place.Index, Ordinal = iterator.Place.Ordinal },
             Start = ChangeStart.At,
             Limit = (uint)limit,
-            MaxBytes = Limits.StreamBytesMax,
+            MaxBytes = StreamBytesMax,
         };
         Outcome<ChangesResponse> read = await context.Partitions.AskAsync(request, token);
         if (read.Error is null && read.Value.Trimmed && iterator.IsHorizon)

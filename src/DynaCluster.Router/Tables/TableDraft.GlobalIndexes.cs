@@ -7,6 +7,9 @@ namespace DynaCluster.Router.Tables;
 /// <summary>Validation of global secondary indexes.</summary>
 internal static partial class TableDraft
 {
+    /// <summary>HASH attributes, and RANGE attributes, in the key of a GSI.</summary>
+    private const int IndexKeyAttributesMax = 4;
+
     /// <summary>Keys and projection of an index that CreateTable or UpdateTable is to make.</summary>
     public static ApiError? CheckIndex(GlobalIndexMember index)
         => CheckIndexKeys(index.KeySchema!) ?? CheckProjection(index.Projection!); // required by the reader
@@ -142,8 +145,8 @@ internal static partial class TableDraft
             return keys.Count == 2 && hashes == 1 ? ApiErrors.KeysOfOneName : ApiErrors.KeyAttributeRepeated;
         }
 
-        return hashes > Limits.IndexKeyAttributesMax ? ApiErrors.TooManyKeyAttributes("HASH")
-            : keys.Count - hashes > Limits.IndexKeyAttributesMax ? ApiErrors.TooManyKeyAttributes("RANGE")
+        return hashes > IndexKeyAttributesMax ? ApiErrors.TooManyKeyAttributes("HASH")
+            : keys.Count - hashes > IndexKeyAttributesMax ? ApiErrors.TooManyKeyAttributes("RANGE")
             : null;
     }
 

@@ -10,6 +10,9 @@ namespace DynaCluster.Router.Tables;
 /// <summary>Validates the vector indexes of requests, and converts them to and from their definitions.</summary>
 internal static class VectorIndexMembers
 {
+    /// <summary>The INLINE_FILTER attributes of one index.</summary>
+    private const int VectorFiltersMax = 18;
+
     private const string Hash = "HASH";
     private const string InlineFilter = "INLINE_FILTER";
 
@@ -50,8 +53,8 @@ internal static class VectorIndexMembers
         string attribute = index.VectorAttribute.AttributeName;
         return index.Dimensions > Limits.VectorDimensionsMax ? ApiErrors.TooManyDimensions
             : hashes > 1 ? ApiErrors.SearchSchemaTooLarge(hashes, Hash, 1)
-            : filters > Limits.VectorFiltersMax
-                ? ApiErrors.SearchSchemaTooLarge(filters, InlineFilter, Limits.VectorFiltersMax)
+            : filters > VectorFiltersMax
+                ? ApiErrors.SearchSchemaTooLarge(filters, InlineFilter, VectorFiltersMax)
             : index.SearchSchema.CountBy(static one => one.AttributeName).FirstOrDefault(static one => one.Value > 1)
                 .Key is { } repeated ? ApiErrors.SearchSchemaRepeats(repeated)
             : !index.SearchSchema.All(element => defined.Exists(one => one.Name == element.AttributeName))

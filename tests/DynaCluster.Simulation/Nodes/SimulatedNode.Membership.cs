@@ -3,6 +3,7 @@ using DynaCluster.Consensus.Logs;
 using DynaCluster.Model;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Hosting;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Checkers;
 using DynaCluster.Simulation.Worlds;
@@ -69,7 +70,7 @@ public sealed partial class SimulatedNode
 
     private NodeDefinition NewDefinition()
     {
-        byte[] incarnation = new byte[Limits.NodeIncarnationBytes];
+        byte[] incarnation = new byte[NodeRules.NodeIncarnationBytes];
         _world.Random.NextBytes(incarnation);
         return new NodeDefinition
         {

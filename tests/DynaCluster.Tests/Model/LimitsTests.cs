@@ -5,6 +5,9 @@ using DynaCluster.Consensus.Replication;
 using DynaCluster.Model;
 using DynaCluster.Node.Regions;
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Replication.Links;
+using DynaCluster.Replication.Receiving;
+using DynaCluster.Replication.Shipping;
 
 namespace DynaCluster.Tests.Model;
 
@@ -69,9 +72,12 @@ public sealed class LimitsTests
         { "draining is a part of a stop", Limits.StopDrainDuration, Limits.StopDuration },
         { "a lease ends before its promise", ReadBarrier.ReadLeaseDuration, Limits.VotePromiseDuration },
         { "a node is asked before it counts as silent", Limits.PartitionPulse, Limits.PartitionSilenceMax },
-        { "a sender hears what became of a delivery", Limits.DeliveryDuration, Limits.DeliveryAnswerDuration },
-        { "a group waits as long as it is asked to", Limits.ShipmentWait, GroupShipping.ShipmentWaitMax },
-        { "a late shipment still finds tombstones", Limits.ShipmentAgeMax, RegionBounds.DefaultTombstoneHold },
+        {
+            "a sender hears what became of a delivery",
+            RegionReceiver.DeliveryDuration, RegionClient.DeliveryAnswerDuration
+        },
+        { "a group waits as long as it is asked to", ShippingLane.ShipmentWait, GroupShipping.ShipmentWaitMax },
+        { "a late shipment still finds tombstones", ShippingLane.ShipmentAgeMax, RegionBounds.DefaultTombstoneHold },
     };
 
     [Theory]

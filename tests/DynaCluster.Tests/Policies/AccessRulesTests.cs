@@ -199,10 +199,10 @@ public sealed class AccessRulesTests
 
     [Theory]
     [InlineData("users", Limits.UsersMax)]
-    [InlineData("policies", Limits.AttachedPoliciesMax)]
+    [InlineData("policies", AccessRecordChecks.AttachedPoliciesMax)]
     [InlineData("groups", Limits.GroupsOfUserMax)]
-    [InlineData("tags", Limits.IdentityTagsMax)]
-    [InlineData("ranges", Limits.NetworkRangesMax)]
+    [InlineData("tags", AccessRecordChecks.IdentityTagsMax)]
+    [InlineData("ranges", AccessRecordChecks.NetworkRangesMax)]
     public void A_count_can_reach_its_limit_but_not_exceed_it(string counted, int limit)
     {
         IEnumerable<AccessRecord> Records(string[] names) => counted switch

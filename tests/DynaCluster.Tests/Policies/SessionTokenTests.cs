@@ -5,6 +5,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Identity;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
+using DynaCluster.Router.Identity;
 using DynaCluster.Tests.Storage;
 using Google.Protobuf;
 
@@ -106,7 +107,7 @@ public sealed class SessionTokenTests : IDisposable
     [Fact]
     public void HazardS32_A_token_above_the_length_limit_is_rejected()
     {
-        _session.Policy = PolicyBed.OfSize(Limits.SessionPolicySizeMax);
+        _session.Policy = PolicyBed.OfSize(SessionRequest.SessionPolicySizeMax);
         Assert.NotNull(Open(Seal()));
         _session.Policy = PolicyBed.OfSize(Limits.SessionTokenLengthMax);
         Assert.Null(Open(Seal()));

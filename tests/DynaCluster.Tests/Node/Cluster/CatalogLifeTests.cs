@@ -1,6 +1,6 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Simulation.Nodes;
@@ -132,7 +132,7 @@ public sealed class CatalogLifeTests
     private static CatalogRequest Merge()
     {
         TableDefinition theirs = NodeItems.Draft("one");
-        theirs.Global = new GlobalTable { Id = ByteString.CopyFrom(new byte[Limits.GlobalTableIdBytes]) };
+        theirs.Global = new GlobalTable { Id = ByteString.CopyFrom(new byte[RegionRules.GlobalTableIdBytes]) };
         theirs.Global.Replicas.Add(new TableReplica
         {
             Region = "mars",

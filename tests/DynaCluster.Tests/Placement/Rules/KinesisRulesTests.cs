@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Placement.Rules;
@@ -51,7 +50,7 @@ public sealed class KinesisRulesTests
     [Fact]
     public void A_table_lists_only_its_latest_destinations()
     {
-        for (int stream = 0; stream <= Limits.KinesisDestinationsMax; stream++)
+        for (int stream = 0; stream <= KinesisRules.KinesisDestinationsMax; stream++)
         {
             Change(KinesisStatus.Enabling, $"{stream}");
             Check("There is no such stream.");

@@ -1,4 +1,4 @@
-using DynaCluster.Model;
+using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Tests.Placement.Plans;
 
@@ -15,7 +15,7 @@ public sealed class TaskRulesTests
         uint BeginSplit()
             => bed.Change(new() { Begin = new() { Kind = ClusterTaskKind.Split, Group = 1 } }).Value.Task.Id;
         List<uint> ended = [];
-        for (int count = 0; count <= Limits.EndedTasksMax; count++)
+        for (int count = 0; count <= TaskRules.EndedTasksMax; count++)
         {
             ended.Add(bed.Change(new() { Cancel = BeginSplit() }).Value.Task.Id);
         }

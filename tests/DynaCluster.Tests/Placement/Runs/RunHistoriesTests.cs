@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Placement.Runs;
 using DynaCluster.Protocol;
 
@@ -36,7 +35,7 @@ public sealed class RunHistoriesTests
     public async Task HazardX12_A_crash_loop_keeps_its_runs_until_every_member_has_seen_the_last()
     {
         StoredRuns disk = new();
-        for (ulong run = 1; run <= 2 * Limits.RunsKept; run++)
+        for (ulong run = 1; run <= 2 * RunLedger.RunsKept; run++)
         {
             RunLedger ledger = new(disk, run, saved => Task.FromResult(disk = saved));
             ledger.BeginCounting(new RunHistory());
@@ -48,7 +47,7 @@ public sealed class RunHistoriesTests
         last.BeginCounting(new RunHistory());
         last.NoteWitnessed();
         await last.SaveAsync();
-        Assert.Equal(Limits.RunsKept, disk.Own.Runs.Count);
+        Assert.Equal(RunLedger.RunsKept, disk.Own.Runs.Count);
     }
 
     [Fact]

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 using DynaCluster.Replication.Links;
 using DynaCluster.Replication.Shipping;
@@ -62,7 +61,7 @@ public sealed class RegionPumpTests : IDisposable
             Status = new ShippingStatusResponse { States = { State(request.Group, shipper) } },
         });
         await _survey.PollAsync(static _ => 0, Token);
-        _bed.Time.Advance(2 * Limits.ShipmentNeglect);
+        _bed.Time.Advance(2 * RegionPump.ShipmentNeglect);
         Assert.Equal(helps, Chosen.Contains(2U));
     }
 

@@ -91,7 +91,7 @@ public sealed class ShippingLaneTests : IAsyncLifetime
         _verdict = DeliveryVerdict.Unwanted;
         await GiveAsync(Place(5), ReplicationBed.Version(1));
         await DeliveredAsync();
-        await _bed.Time.AdvanceInStepsAsync(2 * Limits.ShipmentElsewherePause);
+        await _bed.Time.AdvanceInStepsAsync(2 * ShippingLane.ShipmentElsewherePause);
         Assert.Null((await QuestionAsync()).Shipment.Confirmed);
     }
 
@@ -107,7 +107,7 @@ public sealed class ShippingLaneTests : IAsyncLifetime
     public async Task Hazard10_What_was_read_long_ago_is_not_delivered_but_read_again()
     {
         Asked asked = await NextAsync();
-        await _bed.Time.AdvanceInStepsAsync(2 * Limits.ShipmentAgeMax);
+        await _bed.Time.AdvanceInStepsAsync(2 * ShippingLane.ShipmentAgeMax);
         asked.Answer(new ShipmentResponse { Next = Place(5), Changes = { ReplicationBed.Version(1) } });
         Assert.Null((await QuestionAsync()).Shipment.Confirmed);
         Assert.False(_delivered.Reader.TryPeek(out _));
@@ -119,7 +119,7 @@ public sealed class ShippingLaneTests : IAsyncLifetime
         await GiveAsync(Place(5));
         ShipmentRequest question = (await QuestionAsync()).Shipment;
         Assert.Equal(
-            ((uint)Limits.ShipmentWait.TotalMilliseconds, (uint)Limits.ShipmentFirstBytesMax),
+            ((uint)ShippingLane.ShipmentWait.TotalMilliseconds, (uint)ShippingLane.ShipmentFirstBytesMax),
             (question.WaitMs, question.MaxBytes));
     }
 

@@ -5,6 +5,7 @@ using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Router.Dax;
+using DynaCluster.Router.Identity;
 using DynaCluster.Tests.Router.Identity;
 using Google.Protobuf;
 using static DynaCluster.Tests.Router.Dax.DaxBed;
@@ -199,7 +200,7 @@ public sealed class DaxEndpointTests
         Assert.Equal("", ErrorOf(await client.CallAsync([.. signed, .. s_get])));
         Assert.StartsWith(
             "4 37 38 42 ", ErrorOf(await client.CallAsync(Request(DaxMethod.DeleteItem, Table, Key, null))));
-        gate.Time.Advance(Limits.DaxSignatureDuration + TimeSpan.FromSeconds(1));
+        gate.Time.Advance(Gatekeeper.DaxSignatureDuration + TimeSpan.FromSeconds(1));
         Assert.StartsWith("4 23 31 33 ", ErrorOf(await client.CallAsync(s_get)));
         gate.Time.Advance(Limits.SignatureSkewMax);
         Assert.Contains("Signature expired", ErrorOf(await client.CallAsync([.. signed, .. s_get])));

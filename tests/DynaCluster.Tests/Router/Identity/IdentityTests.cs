@@ -1,5 +1,4 @@
 using System.Text;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Time;
 using DynaCluster.Placement.Catalog;
@@ -83,7 +82,8 @@ public sealed class IdentityTests : IDisposable
     public void A_full_list_of_invitations_drops_its_oldest_one()
     {
         ByteString[] hashes =
-            [.. Enumerable.Range(0, Limits.InvitationsMax + 1).Select(static at => ByteString.CopyFromUtf8($"{at}"))];
+            [.. Enumerable.Range(0, AccessRules.InvitationsMax + 1).Select(
+                static at => ByteString.CopyFromUtf8($"{at}"))];
         Assert.All(hashes, hash => Assert.Null(_bed.Change(new IdentityChange { Invite = hash })));
         Assert.Equal(hashes[1..], _bed.Identities.Invitations.Select(static one => one.SecretHash));
     }

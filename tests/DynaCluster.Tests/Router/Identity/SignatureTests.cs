@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using DynaCluster.Placement.Identity;
 using DynaCluster.Protocol;
 using Microsoft.AspNetCore.Http;
 
@@ -203,7 +204,7 @@ public sealed class SignatureTests : IDisposable
             Assert.True((await _bed.SendAsync(request)).Status == 400, text.ToString());
         }
 
-        Assert.Equal(DynaCluster.Model.Limits.RefusedCallersMax, _bed.State.Refusals.Read().Length);
+        Assert.Equal(RefusalTally.RefusedCallersMax, _bed.State.Refusals.Read().Length);
     }
 
     private async Task AssertRefusedAsync(HttpRequest request, string text, string error = "InvalidSignature")

@@ -1,6 +1,6 @@
-using DynaCluster.Model;
 using DynaCluster.Processes;
 using DynaCluster.Protocol;
+using DynaCluster.Router.Providers;
 using DynaCluster.Tests.Router.Iam;
 
 namespace DynaCluster.Tests.Router.Providers;
@@ -83,7 +83,7 @@ public sealed class ProviderKeysTests : IDisposable
         _server.Pages["/keys"] = fault switch
         {
             "redirect" => "HTTP/1.1 302 Found\r\nLocation: https://keys.example/moved\r\nConnection: close\r\n\r\n",
-            "large" => _issuer.KeySet.PadRight(Limits.ProviderResponseBytesMax + 1),
+            "large" => _issuer.KeySet.PadRight(ProviderDiscovery.ProviderResponseBytesMax + 1),
             "not JSON" => "<html>",
             _ => _issuer.KeySet,
         };
@@ -101,7 +101,7 @@ public sealed class ProviderKeysTests : IDisposable
         _server.Held = released.Task;
         string token = _issuer.Sign(_issuer.Claims(_bed.Now));
         Task<FormReply>[] waiting =
-            [.. Enumerable.Range(0, Limits.WaitingWebTokensMax).Select(_ => _bed.ExchangeAsync(token))];
+            [.. Enumerable.Range(0, ProviderKeys.WaitingWebTokensMax).Select(_ => _bed.ExchangeAsync(token))];
         Assert.Equal("Throttling", await TryAsync(_issuer));
         await _server.Called.Task;
         _bed.Gate.Time.Advance(TimeSpan.FromSeconds(5));
@@ -118,7 +118,7 @@ public sealed class ProviderKeysTests : IDisposable
         _bed.Gate.Time.Advance(TimeSpan.FromSeconds(30));
         string token = _rotated.Sign(_rotated.Claims(_bed.Now));
         Task<FormReply>[] waiting =
-            [.. Enumerable.Range(0, Limits.WaitingWebTokensMax).Select(_ => _bed.ExchangeAsync(token))];
+            [.. Enumerable.Range(0, ProviderKeys.WaitingWebTokensMax).Select(_ => _bed.ExchangeAsync(token))];
         Assert.Equal(("Throttling", null), (await TryAsync(_rotated), await TryAsync(_issuer)));
         released.SetResult();
         Assert.All(await Task.WhenAll(waiting), static reply => Assert.Equal(Invalid, reply.Code));

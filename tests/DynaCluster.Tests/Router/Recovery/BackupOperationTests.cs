@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using DynaCluster.Model;
 using DynaCluster.Protocol;
+using DynaCluster.Router.Recovery;
 
 namespace DynaCluster.Tests.Router.Recovery;
 
@@ -29,7 +29,7 @@ public sealed class BackupOperationTests
         RecoveryBed bed = await RecoveryBed.CreateAsync();
         bed.Partitions.JobsStart = false;
         Task<DoorAnswer> call = bed.Host.CallAsync("CreateBackup", RecoveryBed.Backup);
-        bed.Host.Time.Advance(Limits.BackupStartDuration);
+        bed.Host.Time.Advance(CreateBackupOperation.BackupStartDuration);
         Assert.Equal(503, (await call).Status);
         Assert.Equal(JobPhase.Cleaning, Assert.Single(bed.OpenJobs).Phase);
     }
