@@ -1,6 +1,5 @@
 using DynaCluster.Expressions.Evaluation;
 using DynaCluster.Expressions.Plans;
-using DynaCluster.Model;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Numbers;
 
@@ -12,12 +11,16 @@ namespace DynaCluster.Expressions;
 /// </remarks>
 public static class ConditionEvaluator
 {
+    /// <summary>The largest product of condition bytes and item bytes that the sequencer evaluates itself: about half a
+    /// millisecond. More expensive conditions are evaluated outside the sequencer.</summary>
+    private const long SequencedConditionWorkMax = 4 * 1024 * 1024;
+
     // Tag, length and digits of the number that size(…) gives.
     private const int SizeValueLength = 2 + NumberCodec.EncodedLengthMax;
 
     /// <summary>Whether deciding may take so long that nobody else should wait for it.</summary>
     public static bool IsCostly(ReadOnlySpan<byte> plan, int itemLength)
-        => (long)plan.Length * itemLength > Limits.SequencedConditionWorkMax;
+        => (long)plan.Length * itemLength > SequencedConditionWorkMax;
 
     /// <param name="plan">Made by <see cref="ExpressionCompiler"/>; empty: true.</param>
     /// <param name="item">Default where there is no item.</param>

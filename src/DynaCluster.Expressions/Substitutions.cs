@@ -1,5 +1,4 @@
 using System.Text;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 
 namespace DynaCluster.Expressions;
@@ -10,6 +9,7 @@ namespace DynaCluster.Expressions;
 /// </summary>
 public sealed class Substitutions(ReadOnlyMemory<byte> names, ReadOnlyMemory<byte> values)
 {
+    private const int PlaceholderBytesMax = 255;
     private const string NamesParameter = "ExpressionAttributeNames";
     private const string ValuesParameter = "ExpressionAttributeValues";
 
@@ -54,7 +54,7 @@ public sealed class Substitutions(ReadOnlyMemory<byte> names, ReadOnlyMemory<byt
         for (int i = 0; i < table.Count; i++)
         {
             ReadOnlySpan<byte> key = table.NameAt(i).Span;
-            if (key.Length > Limits.PlaceholderBytesMax)
+            if (key.Length > PlaceholderBytesMax)
             {
                 return ApiErrors.PlaceholderTooLong(parameter, key.Length);
             }

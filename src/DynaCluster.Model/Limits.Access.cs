@@ -40,7 +40,4 @@ public static partial class Limits
 
     /// <summary>The allowed difference between the clocks of a signer and the server.</summary>
     public static readonly TimeSpan SignatureSkewMax = TimeSpan.FromMinutes(15);
-
-    /// <summary>The interval between checks of the certificate files.</summary>
-    public static readonly TimeSpan CertificateLook = TimeSpan.FromSeconds(2);
 }

@@ -7,12 +7,6 @@ public static partial class Limits
 
     public const long BulkPutUnitsMin = 1024;
 
-    public const long BulkPutObjectBytesMax = 5L << 30;
-
-    public const long BulkPutBytesMax = 100L << 30;
-
-    public const long AcceleratedBulkPutBytesMax = 1L << 40;
-
     /// <summary>An export's FilterSpecification together with its compiled form, both of which the catalog stores.
     /// </summary>
     public const int ExportFilterBytesMax = 1024 * 1024;

@@ -6,9 +6,6 @@ public static partial class Limits
     /// <summary>A token bucket's credit and debt are each limited to this many seconds of its rate.</summary>
     public const int BurstSeconds = 300;
 
-    /// <summary>In strict mode, the read or write units per second of one table or GSI.</summary>
-    public const long TableUnitsMax = 40_000;
-
     /// <summary>In strict mode, the units per second of one key range.</summary>
     public const long RangeReadUnits = 3_000;
 
@@ -21,9 +18,6 @@ public static partial class Limits
     public const int ScalingActivitiesMax = 50;
 
     public const int UsageDaysMax = 400;
-
-    /// <summary>Above this total size, the oldest usage records are deleted.</summary>
-    public const long UsageBytesMax = 64 * 1024 * 1024;
 
     /// <summary>Nodes record their usage at the end of each window. Burst capacity covers the same time.</summary>
     public const long UsageWindowMs = BurstSeconds * 1000;

@@ -24,11 +24,6 @@ public static partial class Limits
     /// rejected before it is sent, and a larger response is sent in fragments.</summary>
     public const int PartitionCallBytesMax = PartitionMessageBytesMax - (4 * PartitionBatchBytes);
 
-    /// <summary>How often a node is pinged while requests wait for it, and how long it may be unresponsive before they
-    /// go to other nodes: two election timeouts.</summary>
-    public static readonly TimeSpan PartitionPulse = TimeSpan.FromMilliseconds(200);
-    public static readonly TimeSpan PartitionSilenceMax = TimeSpan.FromMilliseconds(1_200);
-
     /// <summary>The interval between checks for replicas and leaders that should move.</summary>
     public static readonly TimeSpan PlacementPause = TimeSpan.FromMilliseconds(300);
 

@@ -10,9 +10,6 @@ public static partial class Limits
     /// </summary>
     public const int FaultPollsMin = 3;
 
-    /// <summary>A disk hangs while a sync has waited for this long.</summary>
-    public static readonly TimeSpan HungSyncMin = TimeSpan.FromSeconds(2);
-
     /// <summary>The default time between two verifications of a store's checksums.</summary>
     public static readonly TimeSpan CheckInterval = TimeSpan.FromDays(1);
 

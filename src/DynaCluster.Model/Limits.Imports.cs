@@ -25,8 +25,6 @@ public static partial class Limits
     /// <summary>A request is sent when its rows reach this many bytes.</summary>
     public const int LoadBytes = 480 * 1024;
 
-    public const int LoadsInFlightMax = 4;
-
     /// <summary>As in spreadsheets.</summary>
     public const int CsvColumnsMax = 16_384;
 }

@@ -9,7 +9,4 @@ public static partial class Limits
     /// <summary>Every stream accepts a record whose data and partition key have this size. A stream can be configured
     /// for larger ones.</summary>
     public const int KinesisRecordBytesDefault = 1024 * 1024;
-
-    /// <summary>The time limit of one request to the endpoint.</summary>
-    public static readonly TimeSpan KinesisCallDuration = TimeSpan.FromSeconds(10);
 }

@@ -27,7 +27,4 @@ public static partial class Limits
     /// which the connection is considered dead.</summary>
     public static readonly TimeSpan LinkPingDelay = TimeSpan.FromSeconds(2);
     public static readonly TimeSpan LinkPingDuration = TimeSpan.FromSeconds(2);
-
-    /// <summary>Another node may be unreachable for this long, as in a restart, before a warning is logged.</summary>
-    public static readonly TimeSpan OutageWarningDelay = TimeSpan.FromSeconds(20);
 }

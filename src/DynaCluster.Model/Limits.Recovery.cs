@@ -12,9 +12,6 @@ public static partial class Limits
     /// <summary>A page of items or changes that a job reads from a group ends after this many bytes.</summary>
     public const int ArchivePageBytes = 64 * 1024;
 
-    /// <summary>Bytes per second and processor that the jobs of a node copy while it serves clients.</summary>
-    public const long BusyJobBytesPerProcessor = 8 * 1024 * 1024;
-
     /// <summary>DynamoDB's limit on concurrent restores.</summary>
     public const int RestoresMax = 50;
 
@@ -25,9 +22,6 @@ public static partial class Limits
     public const int HistoryChangesDefault = 100;
 
     public const int HistoryChangesMax = 10_000;
-
-    /// <summary>Beyond this many bytes of items, ReadHistory leaves out the oldest changes.</summary>
-    public const int HistoryBytesMax = 4 * 1024 * 1024;
 
     public const int ScheduledBackupsKeptMax = 1000;
 

@@ -15,14 +15,6 @@ public static partial class Limits
     /// <summary>Sets of request buffers that are kept while no request uses them.</summary>
     public const int KeptExchangesMax = 256;
 
-    /// <summary>Concurrent calls on one connection to the gRPC API.</summary>
-    public const int GrpcStreamsMax = 1_000;
-
-    /// <summary>The flow control windows of the gRPC API, per connection and per call. They cover all shipments that
-    /// another region has in flight, whatever the latency.</summary>
-    public const int GrpcConnectionWindowBytes = ShipmentsInFlightMax * ShipmentBytesMax;
-    public const int GrpcStreamWindowBytes = 2 * ShipmentBytesMax;
-
     /// <summary>The largest message of the gRPC API: a batch of the largest items.</summary>
     public const int GrpcMessageBytesMax = 32 * 1024 * 1024;
 

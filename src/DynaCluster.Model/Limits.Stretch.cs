@@ -8,9 +8,6 @@ public static partial class Limits
     /// <summary>The retries, about a second in total, after which a gateway leaves a request to another.</summary>
     public const int GatewayRetriesMax = 8;
 
-    /// <summary>How long changes accumulate for a shipment to a mirror.</summary>
-    public static readonly TimeSpan MirrorShipmentGather = TimeSpan.FromMilliseconds(10);
-
     /// <summary>How long a caller looks for a gateway that reaches the leader. This outlasts an election.</summary>
     public static readonly TimeSpan GatewayPatience = TimeSpan.FromSeconds(8);
 }

@@ -6,25 +6,15 @@ public static partial class Limits
     /// and a timestamp that is further ahead of a node's clock does not advance its group's clock.</summary>
     public static readonly TimeSpan ClockOffsetMax = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>The range that the server's option accepts.</summary>
-    public static readonly TimeSpan ClockOffsetLeast = TimeSpan.FromMilliseconds(1);
-    public static readonly TimeSpan ClockOffsetMost = TimeSpan.FromDays(1);
-
     /// <summary>How long a jump of the wall clock must last before timestamps follow it.</summary>
     public static readonly TimeSpan ClockJumpDelay = TimeSpan.FromSeconds(5);
 
     /// <summary>The longest time for which a jump of the wall clock postpones deletions.</summary>
     public static readonly TimeSpan DeletionDelayMax = TimeSpan.FromHours(1);
 
-    /// <summary>How long one agreement of a quorum's clocks allows deletions by time.</summary>
-    public static readonly TimeSpan ClockAgreementDuration = TimeSpan.FromSeconds(10);
-
     /// <summary>A group's commit clock that is this much further ahead than clocks may differ is set back. With a
     /// smaller lead, it waits for the wall clock.</summary>
     public static readonly TimeSpan ClockResetLead = TimeSpan.FromSeconds(30);
-
-    /// <summary>An earlier time comes from a clock that was never set, so no group's clock is set back to it.</summary>
-    public static readonly DateTimeOffset ClockTimeMin = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
     /// <summary>The interval between checks of the other nodes' clocks and disks.</summary>
     public static readonly TimeSpan FitnessLookPause = TimeSpan.FromSeconds(1);

@@ -10,9 +10,6 @@ public static partial class Limits
     /// if it is stored.</summary>
     public const int ExpressionDepthMax = 62;
 
-    /// <summary>The size of a bound expression, which contains each value as often as it is used. All values of a
-    /// request total at most 2 MB.</summary>
-    public const int PlanBytesMax = 8 * 1024 * 1024;
     public const int PartitionKeyBytesMax = 2048;
     public const int SortKeyBytesMax = 1024;
     public const int KeyNameBytesMax = 255;
@@ -21,17 +18,7 @@ public static partial class Limits
     public const int TableNameLengthMax = 255;
     public const int AttributeNameBytesMax = 65_535;
     public const int ExpressionBytesMax = 4096;
-    public const int ExpressionOperatorsMax = 300;
-    public const int PlaceholderBytesMax = 255;
 
-    /// <summary>
-    /// Parentheses open at once in an expression: more than a valid one can have, as each needs an operator of its own.
-    /// </summary>
-    public const int ExpressionNestingMax = 320;
-
-    /// <summary>Text of parsed expressions that one compiler keeps, per grammar (condition, update,
-    /// projection).</summary>
-    public const int ExpressionCacheTextBytesMax = 512 * 1024;
     public const int PageBytesMax = 1024 * 1024;
     public const int BatchGetKeysMax = 100;
 
@@ -49,19 +36,9 @@ public static partial class Limits
 
     public const int TableTagsMax = 50;
 
-    /// <summary>The open connections of one listener, at most the process's file limit divided by the factor below. For
-    /// each further connection, the oldest one is closed after its current request.</summary>
-    public const int HttpConnectionsMax = 10_000;
-    public const int FilesPerHttpConnection = 4;
-
-    /// <summary>Connections beyond that limit that have not closed yet. Further connections are rejected.</summary>
-    public const int HttpConnectionsClosingMax = 1_000;
-    public const int HttpHeadersMax = 100;
-
     /// <summary>The unprocessed bytes that are buffered for one connection.</summary>
     public const int HttpReceiveBytesMax = 128 * 1024;
     public const int HttpHeadersBytesMax = 32 * 1024;
-    public static readonly TimeSpan HttpHeadersDuration = TimeSpan.FromSeconds(30);
     public static readonly TimeSpan HttpIdleDuration = TimeSpan.FromSeconds(130);
 
     /// <summary>The longest body of a request that runs on the thread which received it.</summary>
@@ -76,20 +53,13 @@ public static partial class Limits
     /// <summary>From a stop signal to the end of the process.</summary>
     public static readonly TimeSpan StopDuration = TimeSpan.FromSeconds(9);
 
-    /// <summary>Part of <see cref="StopDuration"/> in which requests that have begun may end.</summary>
-    public static readonly TimeSpan StopDrainDuration = TimeSpan.FromSeconds(4);
-
     public const int EntryBytesMax = 1024 * 1024;
-
-    /// <summary>The largest product of condition bytes and item bytes that the sequencer evaluates itself: about half a
-    /// millisecond. More expensive conditions are evaluated outside the sequencer.</summary>
-    public const long SequencedConditionWorkMax = 4 * 1024 * 1024;
 
     /// <summary>How long a write waits to be appended to the log, and then for its outcome.</summary>
     public const int WriteDeadlineMilliseconds = 10_000;
 
     /// <summary>How long CreateTable and DeleteTable wait for every group to apply them. It is short enough for a
-    /// stopping node to respond within <see cref="StopDrainDuration"/>.</summary>
+    /// stopping node to respond within the time that it gives requests to end.</summary>
     public const int TableChangeWaitMilliseconds = 3_000;
 
     public const int DataGroupsMax = 128;
@@ -105,9 +75,6 @@ public static partial class Limits
 
     /// <summary>The pause between attempts at a transaction.</summary>
     public static readonly TimeSpan TransactionPause = TimeSpan.FromMilliseconds(15);
-
-    /// <summary>The rounds in which a read transaction tries to get two consecutive unchanged reads.</summary>
-    public const int TransactionReadRoundsMax = 8;
 
     /// <summary>How long a token prevents a transaction from being applied again.</summary>
     public static readonly TimeSpan TransactionTokenLife = TimeSpan.FromMinutes(10);

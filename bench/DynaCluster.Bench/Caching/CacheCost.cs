@@ -63,7 +63,7 @@ internal static class CacheCost
     private static bool JudgeTags(double putMicroseconds)
     {
         const int calls = 5_000_000;
-        (RecentTags ring, byte[] key) = (new(0, Limits.RecentTagsMax), new byte[32]);
+        (RecentTags ring, byte[] key) = (new(0, PartitionState.RecentTagsMax), new byte[32]);
         long begun = Stopwatch.GetTimestamp();
         for (int index = 1; index <= calls; index++)
         {

@@ -12,6 +12,10 @@ namespace DynaCluster.Archive.Buckets;
 /// <see cref="BucketException"/> for a failure that ends the job.</summary>
 public sealed class BulkInput
 {
+    private const long BulkPutObjectBytesMax = 5L << 30;
+    private const long BulkPutBytesMax = 100L << 30;
+    private const long AcceleratedBulkPutBytesMax = 1L << 40;
+
     public const string ModifiedCode = "ObjectModifiedInS3DuringImport";
 
     private readonly InputS3Configuration _input;
@@ -38,7 +42,7 @@ public sealed class BulkInput
         }
 
         (Listing, Bytes) = (Convert.ToHexStringLower(digest.GetCurrentHash()), Objects.Sum(static one => one.Length));
-        CheckLimits(job.BulkPut.IsAccelerated ? Limits.AcceleratedBulkPutBytesMax : Limits.BulkPutBytesMax);
+        CheckLimits(job.BulkPut.IsAccelerated ? AcceleratedBulkPutBytesMax : BulkPutBytesMax);
     }
 
     /// <summary>In the order of their keys.</summary>
@@ -62,11 +66,11 @@ public sealed class BulkInput
                 $"The input has more than {Limits.ImportFilesMax:N0} objects. Join them, or use a longer prefix.");
         }
 
-        if (Objects.FirstOrDefault(static one => one.Length > Limits.BulkPutObjectBytesMax) is { } large)
+        if (Objects.FirstOrDefault(static one => one.Length > BulkPutObjectBytesMax) is { } large)
         {
             throw new BucketException(
                 "InputObjectTooLarge",
-                $"{large.Key} is larger than {Limits.BulkPutObjectBytesMax >> 30} GB. Split it.");
+                $"{large.Key} is larger than {BulkPutObjectBytesMax >> 30} GB. Split it.");
         }
 
         if (Bytes > bytesMax)

@@ -10,6 +10,9 @@ namespace DynaCluster.Capacity.Metering;
 /// <param name="IsEnforced">If false, the limit is only compared with what is consumed.</param>
 public readonly record struct BucketLimit(double Rate, ThrottleCause Cause, bool IsEnforced)
 {
+    /// <summary>In strict mode, the read or write units per second of one table or GSI.</summary>
+    internal const long TableUnitsMax = 40_000;
+
     public double Burst => Rate * Limits.BurstSeconds;
 
     public static BucketLimit Of(CapacityResource resource, bool isWrite, ThroughputMode mode)
@@ -23,9 +26,9 @@ public readonly record struct BucketLimit(double Rate, ThrottleCause Cause, bool
                 (units, cause) = (warm, ThrottleCause.KeyRange);
             }
 
-            if (units > Limits.TableUnitsMax)
+            if (units > TableUnitsMax)
             {
-                (units, cause) = (Limits.TableUnitsMax, ThrottleCause.Quota);
+                (units, cause) = (TableUnitsMax, ThrottleCause.Quota);
             }
         }
 

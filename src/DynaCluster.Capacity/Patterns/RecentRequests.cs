@@ -1,5 +1,4 @@
 using DynaCluster.Capacity.Metering;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 
@@ -9,6 +8,9 @@ namespace DynaCluster.Capacity.Patterns;
 /// keep them. Thread-safe.</summary>
 public sealed class RecentRequests(TimeProvider time)
 {
+    /// <summary>The requests that an ephemeral or local-mode server remembers.</summary>
+    internal const int RecentRequestsMax = 200;
+
     private const int ShapesMax = 5;
     private const int MessageLengthMax = 1000;
 
@@ -55,7 +57,7 @@ public sealed class RecentRequests(TimeProvider time)
         {
             request.Number = ++_count;
             _requests.Enqueue(request);
-            if (_requests.Count > Limits.RecentRequestsMax)
+            if (_requests.Count > RecentRequestsMax)
             {
                 _requests.Dequeue();
             }

@@ -1,7 +1,6 @@
 using System.Text;
 using DynaCluster.Capacity.Metering;
 using DynaCluster.Expressions;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Keys;
 using DynaCluster.Model.Tables;
@@ -16,8 +15,12 @@ namespace DynaCluster.Capacity.Patterns;
 /// </summary>
 public sealed class RequestPart(PatternKind kind, TableSchema table)
 {
+    /// <summary>The UTF-8 bytes of each expression of a pattern. Expressions that differ only after them count as one.
+    /// </summary>
+    private const int PatternExpressionBytesMax = 512;
+
     /// <summary>The expressions of a shape, each followed by a byte that UTF-8 does not have.</summary>
-    internal const int TextBytesMax = Expressions * (Limits.PatternExpressionBytesMax + 1);
+    internal const int TextBytesMax = Expressions * (PatternExpressionBytesMax + 1);
 
     private const int Expressions = 4;
     private const byte Separator = 0xFF;
@@ -113,7 +116,7 @@ public sealed class RequestPart(PatternKind kind, TableSchema table)
         int length = 0;
         for (int i = 0; i < Expressions; i++)
         {
-            ShapeText text = new(buffer.Slice(length, Limits.PatternExpressionBytesMax));
+            ShapeText text = new(buffer.Slice(length, PatternExpressionBytesMax));
             if (i == 0)
             {
                 WriteKeyCondition(ref text);

@@ -10,6 +10,8 @@ namespace DynaCluster.Capacity.Services;
 /// <summary>Access patterns and recent requests.</summary>
 public sealed partial class CapacityService
 {
+    private const int FindingsOfKindMax = 50;
+
     /// <summary>The nodes share this, so that the sum of their reports fits into one node's memory.</summary>
     private const int ReportBytesMax = 16 * 1024 * 1024;
 
@@ -51,7 +53,7 @@ public sealed partial class CapacityService
 
         PatternFinding[] findings = [.. new PatternAdvisor(observed, catalog, response.NowMs).Find(isComplete)];
         response.Findings.Add(
-            findings.GroupBy(static one => one.Kind).SelectMany(static kind => kind.Take(Limits.FindingsOfKindMax)));
+            findings.GroupBy(static one => one.Kind).SelectMany(static kind => kind.Take(FindingsOfKindMax)));
         response.Patterns.Add(
             observed.Top(request.Order, request.Limit == 0 ? Limits.PatternsListedDefault : request.Limit, catalog));
         (response.TotalPatterns, response.TotalFindings) = (observed.Patterns.Count, findings.Length);

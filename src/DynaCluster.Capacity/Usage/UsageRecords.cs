@@ -13,6 +13,9 @@ namespace DynaCluster.Capacity.Usage;
 /// <summary>Reads the usage records from the applied state of the catalog's group.</summary>
 internal static class UsageRecords
 {
+    /// <summary>Above this total size, the oldest usage records are deleted.</summary>
+    private const long UsageBytesMax = 64 * 1024 * 1024;
+
     private const int RowsMax = 10_000;
     private const int KeysPerTrim = 500;
 
@@ -74,7 +77,7 @@ internal static class UsageRecords
     }
 
     /// <summary>The state of the records, and some of those that must be deleted.</summary>
-    public static CapacityResponse FindOldest(PartitionState state, long nowMs, long bytesMax = Limits.UsageBytesMax)
+    public static CapacityResponse FindOldest(PartitionState state, long nowMs, long bytesMax = UsageBytesMax)
     {
         CapacityResponse response = new()
         {

@@ -1,7 +1,6 @@
 using System.Buffers;
 using System.Buffers.Binary;
 using DynaCluster.Expressions.Syntax;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 
@@ -10,6 +9,10 @@ namespace DynaCluster.Expressions.Plans;
 /// <summary>Builds one plan in a pooled buffer.</summary>
 internal sealed class PlanWriter : IDisposable
 {
+    /// <summary>The size of a bound expression, which contains each value as often as it is used. All values of a
+    /// request total at most 2 MB.</summary>
+    private const int PlanBytesMax = 8 * 1024 * 1024;
+
     private byte[] _buffer = ArrayPool<byte>.Shared.Rent(512);
 
     public PlanWriter(PlanKind kind)
@@ -81,7 +84,7 @@ internal sealed class PlanWriter : IDisposable
     {
         if (_buffer.Length - Length < more)
         {
-            if (more > Limits.PlanBytesMax - Length)
+            if (more > PlanBytesMax - Length)
             {
                 throw new ExpressionException(ExpressionFaults.PlanTooLarge);
             }

@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using System.Text;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 
 namespace DynaCluster.Expressions.Syntax;
@@ -23,6 +22,13 @@ namespace DynaCluster.Expressions.Syntax;
 /// </remarks>
 internal sealed partial class Parser
 {
+    private const int ExpressionOperatorsMax = 300;
+
+    /// <summary>
+    /// Parentheses open at once in an expression: more than a valid one can have, as each needs an operator of its own.
+    /// </summary>
+    private const int ExpressionNestingMax = 320;
+
     private readonly ReadOnlyMemory<byte> _text;
     private readonly Token[] _tokens;
     private int _at;
@@ -73,7 +79,7 @@ internal sealed partial class Parser
         }
 
         int operators = OperatorCount();
-        return operators <= Limits.ExpressionOperatorsMax
+        return operators <= ExpressionOperatorsMax
             ? node
             : throw new ExpressionException(ExpressionFaults.TooManyOperators(operators));
     }
@@ -186,7 +192,7 @@ internal sealed partial class Parser
     // Deeper than any expression that the operator bound and the rule on parentheses let pass: the stack stays small.
     private void BeginGroup()
     {
-        if (++_nesting > Limits.ExpressionNestingMax)
+        if (++_nesting > ExpressionNestingMax)
         {
             throw SyntaxError();
         }

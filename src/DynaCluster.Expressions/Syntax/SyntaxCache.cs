@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.IO.Hashing;
-using DynaCluster.Model;
 
 namespace DynaCluster.Expressions.Syntax;
 
@@ -13,7 +12,11 @@ namespace DynaCluster.Expressions.Syntax;
 internal sealed class SyntaxCache<TNode>(Func<ReadOnlyMemory<byte>, TNode> parse)
     where TNode : SyntaxNode
 {
-    private const int GenerationTextBytesMax = Limits.ExpressionCacheTextBytesMax / 2;
+    /// <summary>Text of parsed expressions that one compiler keeps, per grammar (condition, update,
+    /// projection).</summary>
+    internal const int ExpressionCacheTextBytesMax = 512 * 1024;
+
+    private const int GenerationTextBytesMax = ExpressionCacheTextBytesMax / 2;
 
     private readonly Lock _turn = new();
     private volatile Generation _young = new();

@@ -12,6 +12,7 @@ namespace DynaCluster.Files.Sources;
 /// <param name="send">Sends a request, and retries for as long as a retry can help.</param>
 public sealed class LoadPump(RowSource source, ImportJob job, Func<LoadRequest, Task<LoadResponse>> send)
 {
+    private const int LoadsInFlightMax = 4;
     private readonly Queue<Sent> _sent = new();
     private long _rows;
     private ulong _digest;
@@ -56,7 +57,7 @@ public sealed class LoadPump(RowSource source, ImportJob job, Func<LoadRequest, 
             {
                 // A delete leaves nothing that an earlier put would lose against, so none may come behind it.
                 bool waitsForAll = job.Id == 0 || rows.Exists(static row => row.Deletes);
-                await SettleAsync(waitsForAll ? 0 : Limits.LoadsInFlightMax - 1, advanced);
+                await SettleAsync(waitsForAll ? 0 : LoadsInFlightMax - 1, advanced);
                 LoadRequest request = new() { TableName = job.TableName, Job = job.Id, FirstRow = _rows - rows.Count };
                 request.Rows.Add(rows.Select(static row
                     => new LoadRow { Json = UnsafeByteOperations.UnsafeWrap(row.Json), Deletes = row.Deletes }));

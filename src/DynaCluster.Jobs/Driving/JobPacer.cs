@@ -10,6 +10,9 @@ namespace DynaCluster.Jobs.Driving;
 /// <param name="limitAsync">Waits until so many bytes may be copied by a busy node.</param>
 public sealed class JobPacer(Func<long> activity, Func<int, CancellationToken, ValueTask> limitAsync, TimeProvider time)
 {
+    /// <summary>Bytes per second and processor that the jobs of a node copy while it serves clients.</summary>
+    private const long BusyJobBytesPerProcessor = 8 * 1024 * 1024;
+
     /// <summary>Journal markers and health checks stay below this rate.</summary>
     private const int BusyPerSecond = 50;
 
@@ -21,7 +24,7 @@ public sealed class JobPacer(Func<long> activity, Func<int, CancellationToken, V
 
     /// <summary>The limit for a busy node with this many processors.</summary>
     public static long BusyBytesPerSecond(int processors)
-        => Math.Min(processors * Limits.BusyJobBytesPerProcessor, Limits.SnapshotBytesPerSecond);
+        => Math.Min(processors * BusyJobBytesPerProcessor, Limits.SnapshotBytesPerSecond);
 
     public ValueTask WaitAsync(int bytes, CancellationToken token) => IsBusy() ? limitAsync(bytes, token) : default;
 

@@ -18,6 +18,9 @@ namespace DynaCluster.Jobs.Services;
 /// </summary>
 internal sealed class JournalService(JobContext context, ArchiveSources sources, BackupsService backups)
 {
+    /// <summary>Beyond this many bytes of items, ReadHistory leaves out the oldest changes.</summary>
+    private const int HistoryBytesMax = 4 * 1024 * 1024;
+
     private static readonly long s_historyPeriodMs = (long)TimeSpan.FromDays(1).TotalMilliseconds;
 
     public Task<JobsResponse> BeginRewindAsync(RewindWindow window, RewindCaller caller, CancellationToken token)
@@ -186,7 +189,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
         {
             latest.Enqueue(change with { Old = change.Old.ToArray(), New = change.New.ToArray() });
             bytes += change.New.Length;
-            while (latest.Count > (limit == 0 ? Limits.HistoryChangesDefault : limit) || bytes > Limits.HistoryBytesMax)
+            while (latest.Count > (limit == 0 ? Limits.HistoryChangesDefault : limit) || bytes > HistoryBytesMax)
             {
                 bytes -= latest.Dequeue().New.Length;
                 history.Omitted++;

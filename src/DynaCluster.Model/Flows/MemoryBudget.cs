@@ -8,6 +8,23 @@ namespace DynaCluster.Model.Flows;
 /// <param name="bytesMax">The budget for large requests. A request that needs more runs alone.</param>
 public sealed class MemoryBudget(long bytesMax, TimeProvider time)
 {
+    /// <summary>All requests together may use the process's memory divided by the share, capped per processor: more
+    /// concurrent full batches finish no sooner, and delay small requests.</summary>
+    private const int RequestMemoryShare = 3;
+    private const long RequestMemoryBytesPerProcessor = 64 * 1024 * 1024;
+
+    /// <summary>Requests that use no more than this have priority, and an additional reserve: the request memory
+    /// divided by the share.</summary>
+    private const int SmallRequestMemoryBytes = 256 * 1024;
+    internal const int SmallRequestMemoryShare = 8;
+
+    /// <summary>Requests that may wait, unread, until other requests release memory.</summary>
+    internal const int MemoryLineMax = 256;
+
+    /// <summary>The longest wait for memory, and the longest wait while no request releases any.</summary>
+    internal static readonly TimeSpan MemoryLineDuration = TimeSpan.FromSeconds(20);
+    internal static readonly TimeSpan MemoryLineStall = TimeSpan.FromSeconds(3);
+
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _line = new();
     private long _held;
@@ -19,14 +36,14 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     /// <summary>There is no room for small requests either.</summary>
     public bool IsUsedUp => Held >= bytesMax + SmallBytesMax;
 
-    private long SmallBytesMax => bytesMax / Limits.SmallRequestMemoryShare;
+    private long SmallBytesMax => bytesMax / SmallRequestMemoryShare;
 
     /// <param name="processBytes">What the process may use.</param>
     public static MemoryBudget OfProcess(long processBytes, TimeProvider time)
     {
         long bytes = Math.Min(
-            processBytes / Limits.RequestMemoryShare,
-            Environment.ProcessorCount * Limits.RequestMemoryBytesPerProcessor);
+            processBytes / RequestMemoryShare,
+            Environment.ProcessorCount * RequestMemoryBytesPerProcessor);
         return new MemoryBudget(Math.Max(bytes, Limits.RequestMemoryBytesMin), time);
     }
 
@@ -58,13 +75,13 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
         Waiter waiter;
         lock (_gate)
         {
-            if ((_line.Count == 0 || bytes <= Limits.SmallRequestMemoryBytes) && Fits(bytes))
+            if ((_line.Count == 0 || bytes <= SmallRequestMemoryBytes) && Fits(bytes))
             {
                 _held += bytes;
                 return new(true);
             }
 
-            if (_line.Count >= Limits.MemoryLineMax)
+            if (_line.Count >= MemoryLineMax)
             {
                 return new(false);
             }
@@ -102,10 +119,10 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
         long begun = time.GetTimestamp();
         Task served = waiter.Task.OnContext();
         bool moves = true;
-        while (moves && time.GetElapsedTime(begun) < Limits.MemoryLineDuration)
+        while (moves && time.GetElapsedTime(begun) < MemoryLineDuration)
         {
             long seen = Volatile.Read(ref _returns);
-            await Task.WhenAny(served, Task.Delay(Limits.MemoryLineStall, time));
+            await Task.WhenAny(served, Task.Delay(MemoryLineStall, time));
             if (waiter.Task.IsCompleted)
             {
                 return true;
@@ -124,7 +141,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
 
     // What small requests hold keeps no large one out.
     private bool Fits(long bytes) => _held <= SmallBytesMax
-        || _held + bytes <= bytesMax + (bytes <= Limits.SmallRequestMemoryBytes ? SmallBytesMax : 0);
+        || _held + bytes <= bytesMax + (bytes <= SmallRequestMemoryBytes ? SmallBytesMax : 0);
 
     private sealed class Waiter(long bytes) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
     {

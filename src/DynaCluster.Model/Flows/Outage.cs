@@ -4,9 +4,12 @@ namespace DynaCluster.Model.Flows;
 /// outages, so only one that persists deserves a warning. Not thread-safe.</summary>
 public sealed class Outage(TimeProvider time)
 {
+    /// <summary>Another node may be unreachable for this long, as in a restart, before a warning is logged.</summary>
+    internal static readonly TimeSpan OutageWarningDelay = TimeSpan.FromSeconds(20);
+
     private long? _began;
 
-    /// <summary>A failure came <see cref="Limits.OutageWarningDelay"/> or more after the first one.</summary>
+    /// <summary>A failure came <see cref="OutageWarningDelay"/> or more after the first one.</summary>
     public bool IsPersistent { get; private set; }
 
     /// <returns>True for the first failure and for the one that makes the outage persistent.</returns>
@@ -23,7 +26,7 @@ public sealed class Outage(TimeProvider time)
             return false;
         }
 
-        IsPersistent = time.GetElapsedTime(began) >= Limits.OutageWarningDelay;
+        IsPersistent = time.GetElapsedTime(began) >= OutageWarningDelay;
         return IsPersistent;
     }
 

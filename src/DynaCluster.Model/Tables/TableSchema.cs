@@ -9,6 +9,9 @@ namespace DynaCluster.Model.Tables;
 /// </summary>
 public sealed class TableSchema
 {
+    /// <summary>How long changes accumulate for a shipment to a mirror.</summary>
+    private static readonly TimeSpan s_mirrorShipmentGather = TimeSpan.FromMilliseconds(10);
+
     private ReadOnlyMemory<byte>[]? _indexedNames;
 
     public required uint Id { get; init; }
@@ -63,7 +66,7 @@ public sealed class TableSchema
     public bool HasIndexEntries => GlobalIndexes.Count > 0 && !OmitsIndexEntries;
 
     /// <summary>How long changes gather for a shipment to another region.</summary>
-    public TimeSpan ShipmentGather => OwnerEpoch == 0 ? Limits.ShipmentGather : Limits.MirrorShipmentGather;
+    public TimeSpan ShipmentGather => OwnerEpoch == 0 ? Limits.ShipmentGather : s_mirrorShipmentGather;
 
     /// <summary>Rows of an import are taken. Under any later version they would undo what was written.</summary>
     public bool IsLoading { get; init; }

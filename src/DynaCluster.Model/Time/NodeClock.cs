@@ -9,6 +9,12 @@ namespace DynaCluster.Model.Time;
 /// <param name="deletionDelayMax">The longest time for which a jump postpones deletions.</param>
 public sealed class NodeClock(TimeProvider time, TimeSpan offsetMax, TimeSpan deletionDelayMax)
 {
+    /// <summary>How long one agreement of a quorum's clocks allows deletions by time.</summary>
+    internal static readonly TimeSpan ClockAgreementDuration = TimeSpan.FromSeconds(10);
+
+    /// <summary>An earlier time comes from a clock that was never set, so no group's clock is set back to it.</summary>
+    private static readonly DateTimeOffset s_clockTimeMin = new(2025, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
     private readonly SteadyTime _forTimestamps = new(time, offsetMax, Limits.ClockJumpDelay);
     private readonly SteadyTime _forDeletions = new(time, offsetMax, deletionDelayMax);
     private volatile Reading? _reading;
@@ -60,12 +66,12 @@ public sealed class NodeClock(TimeProvider time, TimeSpan offsetMax, TimeSpan de
     internal bool PostponesDeletions(bool isAlone)
         => time.GetUtcNow() is var wall && !(IsAgreed(wall, isAlone) && IsNear(_forDeletions.GetUtcNow(), wall));
 
-    internal bool IsTrusted(bool isAlone) => time.GetUtcNow() is var wall && wall >= Limits.ClockTimeMin
+    internal bool IsTrusted(bool isAlone) => time.GetUtcNow() is var wall && wall >= s_clockTimeMin
         && IsNear(_forTimestamps.GetUtcNow(), wall) && IsAgreed(wall, isAlone);
 
     private bool IsAgreed(DateTimeOffset wall, bool isAlone) => isAlone || !IsCompared
         || (_reading is { IsAgreed: true } reading && IsNear(wall, TimeBy(reading))
-            && time.GetElapsedTime(reading.Timestamp) <= Limits.ClockAgreementDuration);
+            && time.GetElapsedTime(reading.Timestamp) <= ClockAgreementDuration);
 
     private DateTimeOffset TimeBy(Reading reading) => reading.Time + time.GetElapsedTime(reading.Timestamp);
 

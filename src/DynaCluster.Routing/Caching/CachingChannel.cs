@@ -19,6 +19,9 @@ namespace DynaCluster.Routing.Caching;
 public sealed class CachingChannel(IPartitionChannel groups, CacheSettings settings) : IPartitionChannel,
 IAsyncDisposable
 {
+    /// <summary>No entry is used for longer, which limits the impact of a bug.</summary>
+    internal static readonly TimeSpan CacheEntryAgeMax = TimeSpan.FromMinutes(5);
+
     private const int ShardBits = 4;
     private const int MarksShare = 16;
     private const int ResponseShare = 256;
@@ -29,7 +32,7 @@ IAsyncDisposable
     private readonly CacheShard[] _shards = [.. Enumerable.Range(0, 1 << ShardBits)
         .Select(_ => new CacheShard((settings.Bytes - (settings.Bytes / MarksShare)) >> ShardBits))];
 
-    private readonly long _ageMax = (long)(Limits.CacheEntryAgeMax.TotalSeconds * settings.Time.TimestampFrequency);
+    private readonly long _ageMax = (long)(CacheEntryAgeMax.TotalSeconds * settings.Time.TimestampFrequency);
     private readonly ConcurrentDictionary<uint, GroupWatch> _watches = [];
     private readonly Lock _adding = new();
     private long _bypasses;

@@ -11,6 +11,16 @@ namespace DynaCluster.Routing.Caching;
 internal sealed class GroupWatch(uint group, GroupMarks marks, IPartitionChannel leaders, CacheSettings settings)
     : BackgroundTask(settings.Failed)
 {
+    /// <summary>How long a watch response is valid after its request was sent. Clock rates may differ by 10%.</summary>
+    private static readonly TimeSpan s_cacheLeaseDuration = 0.9 * Limits.CacheLagMax;
+
+    /// <summary>The pause between watches of a group, so that other nodes' writes invalidate a hot key at most this
+    /// often.</summary>
+    internal static readonly TimeSpan CacheWatchPause = TimeSpan.FromMilliseconds(10);
+
+    /// <summary>A group that has had no read for this long is no longer watched.</summary>
+    internal static readonly TimeSpan CacheWatchIdle = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan s_retryPause = TimeSpan.FromMilliseconds(50);
 
     private readonly Lock _lock = new();
@@ -37,7 +47,7 @@ internal sealed class GroupWatch(uint group, GroupMarks marks, IPartitionChannel
 
         // A lease is published after its marks, so it is read before them (hazard D8).
         return _lease is { } lease && lease.RangeEpoch == rangeEpoch
-            && settings.Time.GetElapsedTime(lease.SentAt, now) < Limits.CacheLeaseDuration
+            && settings.Time.GetElapsedTime(lease.SentAt, now) < s_cacheLeaseDuration
             ? marks.NeedOf(tag)
             : null;
     }
@@ -60,7 +70,7 @@ internal sealed class GroupWatch(uint group, GroupMarks marks, IPartitionChannel
             _lease = new Lease(epoch, response.Through, sentAt);
         }
 
-        await Task.Delay(response is null ? s_retryPause : Limits.CacheWatchPause, settings.Time, Stopping);
+        await Task.Delay(response is null ? s_retryPause : CacheWatchPause, settings.Time, Stopping);
     }
 
     private async Task WaitForReadsAsync()
@@ -77,7 +87,7 @@ internal sealed class GroupWatch(uint group, GroupMarks marks, IPartitionChannel
             read = _read.Task;
         }
 
-        if (_readAt is not { } at || settings.Time.GetElapsedTime(at) > Limits.CacheWatchIdle)
+        if (_readAt is not { } at || settings.Time.GetElapsedTime(at) > CacheWatchIdle)
         {
             await read.OnContext().WaitAsync(Stopping);
         }
@@ -86,7 +96,7 @@ internal sealed class GroupWatch(uint group, GroupMarks marks, IPartitionChannel
     /// <returns>Null if no leader has responded in time.</returns>
     private async Task<WatchResponse?> AskAsync(WatchRequest request)
     {
-        using CancellationTokenSource late = new(Limits.CacheLeaseDuration, settings.Time);
+        using CancellationTokenSource late = new(s_cacheLeaseDuration, settings.Time);
         using CancellationTokenSource ending = CancellationTokenSource.CreateLinkedTokenSource(late.Token, Stopping);
         try
         {

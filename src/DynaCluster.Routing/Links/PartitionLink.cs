@@ -17,6 +17,11 @@ namespace DynaCluster.Routing.Links;
 /// </summary>
 public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
 {
+    /// <summary>How often a node is pinged while requests wait for it, and how long it may be unresponsive before they
+    /// go to other nodes: two election timeouts.</summary>
+    public static readonly TimeSpan PartitionPulse = TimeSpan.FromMilliseconds(200);
+    public static readonly TimeSpan PartitionSilenceMax = TimeSpan.FromMilliseconds(1_200);
+
     private readonly string _address;
     private readonly Backoff _backoff;
     private readonly PartitionConnect _connect;
@@ -92,7 +97,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     }
 
     /// <summary>Whether the node has sent nothing for too long since a ping. Requires the lock.</summary>
-    private bool IsSilent => _pingedAt is { } at && _time.GetElapsedTime(at) > Limits.PartitionSilenceMax;
+    private bool IsSilent => _pingedAt is { } at && _time.GetElapsedTime(at) > PartitionSilenceMax;
 
     /// <returns>False if there is no connection, or the node is unresponsive or stopping.</returns>
     private bool TryQueue(PartitionCall call, PendingAnswer pending)
@@ -194,7 +199,7 @@ public sealed class PartitionLink : IPartitionChannel, IAsyncDisposable
     /// <summary>Pings the node while requests are waiting for it.</summary>
     private async Task ListenAsync(ChannelWriter<PartitionCall> queue, CancellationToken token)
     {
-        using PeriodicTimer pulse = new(Limits.PartitionPulse, _time);
+        using PeriodicTimer pulse = new(PartitionPulse, _time);
         try
         {
             while (await pulse.WaitForNextTickAsync(token))

@@ -14,6 +14,9 @@ namespace DynaCluster.Routing.Transactions;
 /// </summary>
 public sealed class TransactionClient(PartitionClient partitions, Random random)
 {
+    /// <summary>The rounds in which a read transaction tries to get two consecutive unchanged reads.</summary>
+    private const int TransactionReadRoundsMax = 8;
+
     /// <summary>No client's token begins with a zero byte and has this length.</summary>
     public const int GeneratedTokenBytes = 1 + (2 * sizeof(long));
 
@@ -175,7 +178,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
                 return Join(parts, answers, count);
             }
 
-            if (round >= Limits.TransactionReadRoundsMax)
+            if (round >= TransactionReadRoundsMax)
             {
                 return ApiErrors.TransactionCancelled([.. ReasonsOf(parts, answers, count)]);
             }

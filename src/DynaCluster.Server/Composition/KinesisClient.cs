@@ -15,6 +15,9 @@ namespace DynaCluster.Server.Composition;
 /// </summary>
 internal sealed partial class KinesisClient : IKinesisEndpoint, IDisposable
 {
+    /// <summary>The time limit of one request to the endpoint.</summary>
+    private static readonly TimeSpan s_kinesisCallDuration = TimeSpan.FromSeconds(10);
+
     private const int ReasonLengthMax = 500;
     private const int CheckAttempts = 3;
 
@@ -27,7 +30,7 @@ internal sealed partial class KinesisClient : IKinesisEndpoint, IDisposable
         ServerCredentials.Configure(config);
         (config.MaxErrorRetry, config.AllowAutoRedirect) = (0, false); // the senders retry
         ServerCredentials credentials =
-            new("Kinesis", options.Region, Limits.KinesisCallDuration, AwsSettings.Variable);
+            new("Kinesis", options.Region, s_kinesisCallDuration, AwsSettings.Variable);
         try
         {
             _client = new AmazonKinesisClient(credentials.CreateProvider(options.UsesInstanceCredentials), config);
@@ -114,7 +117,7 @@ internal sealed partial class KinesisClient : IKinesisEndpoint, IDisposable
     /// <summary>Runs a call within its time limit, and turns every failure into a reason.</summary>
     private static async Task<string?> CallAsync(Func<CancellationToken, Task<string?>> call, CancellationToken token)
     {
-        using CancellationTokenSource late = new(Limits.KinesisCallDuration, TimeProvider.System);
+        using CancellationTokenSource late = new(s_kinesisCallDuration, TimeProvider.System);
         using CancellationTokenSource either = CancellationTokenSource.CreateLinkedTokenSource(token, late.Token);
         string? reason;
         try

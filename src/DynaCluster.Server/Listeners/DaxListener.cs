@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using DynaCluster.Consensus.Ports;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Protocol.Security;
@@ -25,6 +24,9 @@ namespace DynaCluster.Server.Listeners;
 /// <summary>The listener of the DAX protocol. Clients connect to every node that one of them lists.</summary>
 public sealed class DaxListener(ServerOptions options, ClusterNode node) : IAsyncDisposable
 {
+    /// <summary>How long a stopping node still serves its DAX clients, which ask for the nodes every 4 s.</summary>
+    private static readonly TimeSpan s_daxLeaveDuration = TimeSpan.FromSeconds(6);
+
     private static readonly TimeSpan s_poll = TimeSpan.FromMilliseconds(100);
 
     private readonly Meter _meter = new("DynaCluster.Server");
@@ -68,7 +70,7 @@ public sealed class DaxListener(ServerOptions options, ClusterNode node) : IAsyn
             return;
         }
 
-        using CancellationTokenSource late = new(Limits.DaxLeaveDuration, TimeProvider.System);
+        using CancellationTokenSource late = new(s_daxLeaveDuration, TimeProvider.System);
         if ((await node.Dax.FindAsync()).All(other => other.Node == node.Identity.Node))
         {
             _keepsConnections = true;

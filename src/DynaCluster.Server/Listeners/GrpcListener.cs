@@ -9,6 +9,14 @@ namespace DynaCluster.Server.Listeners;
 /// <summary>The gRPC listener for applications and operators: HTTP/2, with server reflection.</summary>
 public static class GrpcListener
 {
+    /// <summary>Concurrent calls on one connection to the gRPC API.</summary>
+    public const int GrpcStreamsMax = 1_000;
+
+    /// <summary>The flow control windows of the gRPC API, per connection and per call. They cover all shipments that
+    /// another region has in flight, whatever the latency.</summary>
+    private const int GrpcConnectionWindowBytes = Limits.ShipmentsInFlightMax * Limits.ShipmentBytesMax;
+    private const int GrpcStreamWindowBytes = 2 * Limits.ShipmentBytesMax;
+
     public static WebApplication Build(
         ReservedPort port, ILoggerFactory logging, IReadOnlyList<GrpcListenerService> services, ServerSecrets secrets,
         CallGate gate, bool mapsOnFirstCall, SharedPort? shared = null)
@@ -17,9 +25,9 @@ public static class GrpcListener
             port.EndPoint, logging, secrets.ForRegions, HttpProtocols.Http2, shared is null ? null : shared.Serve);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
-            kestrel.Limits.Http2.MaxStreamsPerConnection = Limits.GrpcStreamsMax;
-            kestrel.Limits.Http2.InitialConnectionWindowSize = Limits.GrpcConnectionWindowBytes;
-            kestrel.Limits.Http2.InitialStreamWindowSize = Limits.GrpcStreamWindowBytes;
+            kestrel.Limits.Http2.MaxStreamsPerConnection = GrpcStreamsMax;
+            kestrel.Limits.Http2.InitialConnectionWindowSize = GrpcConnectionWindowBytes;
+            kestrel.Limits.Http2.InitialStreamWindowSize = GrpcStreamWindowBytes;
         });
         port.GiveTo(builder);
         builder.Services.AddLogging();

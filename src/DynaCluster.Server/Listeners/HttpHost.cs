@@ -19,6 +19,20 @@ namespace DynaCluster.Server.Listeners;
 /// </summary>
 public static class HttpHost
 {
+    /// <summary>The open connections of one listener, at most the process's file limit divided by the factor below. For
+    /// each further connection, the oldest one is closed after its current request.</summary>
+    private const int HttpConnectionsMax = 10_000;
+    private const int FilesPerHttpConnection = 4;
+
+    /// <summary>Connections beyond that limit that have not closed yet. Further connections are rejected.</summary>
+    private const int HttpConnectionsClosingMax = 1_000;
+    private const int HttpHeadersMax = 100;
+
+    private static readonly TimeSpan s_httpHeadersDuration = TimeSpan.FromSeconds(30);
+
+    /// <summary>The part of <see cref="Limits.StopDuration"/> in which requests that have begun may end.</summary>
+    public static readonly TimeSpan StopDrainDuration = TimeSpan.FromSeconds(4);
+
     /// <summary>Creates a minimal Kestrel host for one HTTP version on one address, with the bounds of
     /// <see cref="Limits"/>.</summary>
     /// <param name="tls">Null for plaintext only. Otherwise accepts both; the listener may reject plaintext.</param>
@@ -114,7 +128,7 @@ public static class HttpHost
     /// <summary>Like <see cref="StopAsync"/>, but the listener's services stay usable.</summary>
     public static async Task DrainAsync(WebApplication listener)
     {
-        using CancellationTokenSource drain = new(Limits.StopDrainDuration, TimeProvider.System);
+        using CancellationTokenSource drain = new(StopDrainDuration, TimeProvider.System);
         await listener.StopAsync(drain.Token);
     }
 
@@ -172,15 +186,15 @@ public static class HttpHost
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton(logging).AddSingleton<IHostLifetime, SignalFreeLifetime>();
         var connections = new ConnectionTurnover(
-            (int)Math.Min(Limits.HttpConnectionsMax, OpenFileLimit.Read() / Limits.FilesPerHttpConnection));
+            (int)Math.Min(HttpConnectionsMax, OpenFileLimit.Read() / FilesPerHttpConnection));
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxConcurrentConnections = connections.Most + Limits.HttpConnectionsClosingMax;
+            kestrel.Limits.MaxConcurrentConnections = connections.Most + HttpConnectionsClosingMax;
             kestrel.Limits.MaxRequestHeadersTotalSize = Limits.HttpHeadersBytesMax;
-            kestrel.Limits.MaxRequestHeaderCount = Limits.HttpHeadersMax;
+            kestrel.Limits.MaxRequestHeaderCount = HttpHeadersMax;
             kestrel.Limits.KeepAliveTimeout = Limits.HttpIdleDuration;
-            kestrel.Limits.RequestHeadersTimeout = Limits.HttpHeadersDuration;
+            kestrel.Limits.RequestHeadersTimeout = s_httpHeadersDuration;
             // The endpoint limits the body size itself, so that it can return DynamoDB's error.
             kestrel.Limits.MaxRequestBodySize = null;
             foreach (IPEndPoint address in addresses)

@@ -12,6 +12,14 @@ namespace DynaCluster.Server.Options;
 /// <summary>Converts text values to validated settings. It reports all errors together, each with its source.</summary>
 public sealed partial class OptionsBinder(OptionValues values)
 {
+    /// <summary>The range that the server's TTL options accept.</summary>
+    private static readonly TimeSpan s_ttlSweepIntervalMin = TimeSpan.FromMilliseconds(10);
+    private static readonly TimeSpan s_ttlIntervalMax = TimeSpan.FromDays(1);
+
+    /// <summary>The range that the option for the clock offset accepts.</summary>
+    private static readonly TimeSpan s_clockOffsetLeast = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan s_clockOffsetMost = TimeSpan.FromDays(1);
+
     private const string RouterRole = "router";
     private const string StorageRole = "storage";
     private const string ReplicatorRole = "replicator";
@@ -69,7 +77,7 @@ public sealed partial class OptionsBinder(OptionValues values)
             DiskReserveBytes = Size(OptionTable.DiskReserve) ?? (ephemeral ? 0 : null),
             Ttl = Ttl(TtlDefaults(ephemeral)),
             ClockOffsetMax = Time(
-                OptionTable.ClockOffsetMax, Limits.ClockOffsetMax, Limits.ClockOffsetLeast, Limits.ClockOffsetMost),
+                OptionTable.ClockOffsetMax, Limits.ClockOffsetMax, s_clockOffsetLeast, s_clockOffsetMost),
             RegionBacklogBytes = Size(OptionTable.RegionBacklog) ?? Limits.RegionBacklogBytesMax,
             Elasticity = Elasticity(),
             CheckInterval = CheckInterval(ephemeral),
@@ -333,10 +341,10 @@ public sealed partial class OptionsBinder(OptionValues values)
         return new TtlTiming
         {
             SweepInterval = Time(
-                OptionTable.TtlSweepInterval, byDefault.SweepInterval, Limits.TtlSweepIntervalMin,
-                Limits.TtlIntervalMax),
+                OptionTable.TtlSweepInterval, byDefault.SweepInterval, s_ttlSweepIntervalMin,
+                s_ttlIntervalMax),
             ChangeInterval = Time(
-                OptionTable.TtlChangeInterval, byDefault.ChangeInterval, TimeSpan.Zero, Limits.TtlIntervalMax),
+                OptionTable.TtlChangeInterval, byDefault.ChangeInterval, TimeSpan.Zero, s_ttlIntervalMax),
         };
     }
 

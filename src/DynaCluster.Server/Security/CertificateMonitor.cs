@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using DynaCluster.Consensus;
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Protocol.Security;
 using DynaCluster.Server.Logging;
@@ -13,6 +12,9 @@ namespace DynaCluster.Server.Security;
 /// </summary>
 public sealed class CertificateMonitor : BackgroundTask
 {
+    /// <summary>The interval between checks of the certificate files.</summary>
+    private static readonly TimeSpan s_certificateLook = TimeSpan.FromSeconds(2);
+
     private readonly string _folder;
     private readonly TimeProvider _time;
     private readonly ILogger _log;
@@ -77,7 +79,7 @@ public sealed class CertificateMonitor : BackgroundTask
 
     protected override async Task ActAsync()
     {
-        await Task.Delay(Limits.CertificateLook, _time, Stopping);
+        await Task.Delay(s_certificateLook, _time, Stopping);
         Look();
     }
 

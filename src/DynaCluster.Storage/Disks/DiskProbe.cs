@@ -8,7 +8,7 @@ namespace DynaCluster.Storage.Disks;
 /// <summary>How long a disk takes to sync.</summary>
 /// <param name="Least">A lower bound: every recent sync took at least this long.</param>
 /// <param name="Most">An upper bound: no recent sync took longer.</param>
-/// <param name="Hangs">A sync has been waiting for <see cref="Limits.HungSyncMin"/> or longer.</param>
+/// <param name="Hangs">A sync has been waiting for <see cref="DiskProbe.s_hungSyncMin"/> or longer.</param>
 public readonly record struct SyncTime(TimeSpan Least, TimeSpan Most, bool Hangs);
 
 /// <summary>Times one small sync a second, so that a disk that is slow or hangs shows even on an idle node, and the
@@ -19,6 +19,9 @@ public sealed class DiskProbe(
     Func<Task> syncAsync, Func<TimeSpan> logWait, TimeProvider time, Action<Exception> failed)
     : BackgroundTask(failed)
 {
+    /// <summary>A disk hangs while a sync has waited for this long.</summary>
+    private static readonly TimeSpan s_hungSyncMin = TimeSpan.FromSeconds(2);
+
     private const int SamplesKept = 3;
 
     private readonly Lock _gate = new();
@@ -37,7 +40,7 @@ public sealed class DiskProbe(
             {
                 wait = _waitingSince is { } since ? Longer(wait, time.GetElapsedTime(since)) : wait;
                 TimeSpan least = _samples.Length < SamplesKept ? TimeSpan.Zero : _samples.Min();
-                bool hangs = wait >= Limits.HungSyncMin;
+                bool hangs = wait >= s_hungSyncMin;
                 return new SyncTime(hangs ? wait : least, _samples.Aggregate(wait, Longer), hangs);
             }
         }

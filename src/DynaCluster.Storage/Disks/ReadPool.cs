@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 
 namespace DynaCluster.Storage.Disks;
@@ -11,6 +10,9 @@ namespace DynaCluster.Storage.Disks;
 /// <param name="largeReadsMax">The most reads that build a large result at once.</param>
 public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadScheduler
 {
+    /// <summary>While this many reads of a table wait for a thread, its further misses are rejected as busy.</summary>
+    internal const int DiskReadsWaitingMax = 4096;
+
     private const int StackBytes = 1024 * 1024;
     private const int SmallResultBytesMax = 64 * 1024;
 
@@ -60,7 +62,7 @@ public sealed class ReadPool(int threadsMax, int largeReadsMax = 1) : ReadSchedu
     {
         lock (_lock)
         {
-            return _tables.GetValueOrDefault(table)?.Queue.Count >= Limits.DiskReadsWaitingMax;
+            return _tables.GetValueOrDefault(table)?.Queue.Count >= DiskReadsWaitingMax;
         }
     }
 

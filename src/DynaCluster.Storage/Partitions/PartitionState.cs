@@ -14,6 +14,9 @@ namespace DynaCluster.Storage.Partitions;
 /// </summary>
 public sealed partial class PartitionState : IDisposable
 {
+    /// <summary>The tags of the latest changes that a replica remembers.</summary>
+    public const int RecentTagsMax = 65_536;
+
     private readonly IStorageEngine _engine;
     private readonly StorageBatch _batch;
     private readonly TimeProvider _time;
@@ -38,7 +41,7 @@ public sealed partial class PartitionState : IDisposable
         _tables = LoadTables(engine);
         NextRangeEpoch = _meta.RangeEpoch;
         OpenedIndex = _meta.AppliedIndex;
-        Recent = new RecentTags(_meta.AppliedIndex, Limits.RecentTagsMax);
+        Recent = new RecentTags(_meta.AppliedIndex, RecentTagsMax);
         _flushedIndex = ReadFlushedIndex();
         Invariant.That(_flushedIndex <= _meta.AppliedIndex);
         Invariant.That(_meta.LastEffectIndex >= _meta.Epoch && _meta.LastEffectIndex <= _meta.AppliedIndex);

@@ -1,6 +1,6 @@
 using System.Globalization;
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
+using DynaCluster.Routing.Links;
 using DynaCluster.Simulation.Worlds;
 
 namespace DynaCluster.Simulation.Nodes;
@@ -68,14 +68,14 @@ internal sealed class NodeCalls(SimulatedCluster cluster, NodeLife own)
     private async Task TravelAsync(NodeLife target, TimeProvider time)
     {
         await Task.Delay(cluster.Network.NextDelay(), time);
-        for (TimeSpan waited = default; !Connects(target); waited += Limits.PartitionPulse)
+        for (TimeSpan waited = default; !Connects(target); waited += PartitionLink.PartitionPulse)
         {
-            if (waited > Limits.PartitionSilenceMax)
+            if (waited > PartitionLink.PartitionSilenceMax)
             {
                 throw new IOException("Connection timed out");
             }
 
-            await Task.Delay(Limits.PartitionPulse, time);
+            await Task.Delay(PartitionLink.PartitionPulse, time);
         }
     }
 }

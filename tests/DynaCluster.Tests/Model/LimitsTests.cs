@@ -8,6 +8,8 @@ using DynaCluster.Node.Sequencing;
 using DynaCluster.Replication.Links;
 using DynaCluster.Replication.Receiving;
 using DynaCluster.Replication.Shipping;
+using DynaCluster.Routing.Links;
+using DynaCluster.Server.Listeners;
 
 namespace DynaCluster.Tests.Model;
 
@@ -67,11 +69,14 @@ public sealed class LimitsTests
     {
         {
             "a node that stops answers CreateTable", TimeSpan.FromMilliseconds(Limits.TableChangeWaitMilliseconds),
-            Limits.StopDrainDuration
+            HttpHost.StopDrainDuration
         },
-        { "draining is a part of a stop", Limits.StopDrainDuration, Limits.StopDuration },
+        { "draining is a part of a stop", HttpHost.StopDrainDuration, Limits.StopDuration },
         { "a lease ends before its promise", ReadBarrier.ReadLeaseDuration, Limits.VotePromiseDuration },
-        { "a node is asked before it counts as silent", Limits.PartitionPulse, Limits.PartitionSilenceMax },
+        {
+            "a node is asked before it counts as silent",
+            PartitionLink.PartitionPulse, PartitionLink.PartitionSilenceMax
+        },
         {
             "a sender hears what became of a delivery",
             RegionReceiver.DeliveryDuration, RegionClient.DeliveryAnswerDuration

@@ -1,7 +1,6 @@
 using System.Text;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Expressions;
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Router.GlobalTables;
 using DynaCluster.Router.Http;
@@ -99,7 +98,7 @@ internal sealed class RouterHost
     {
         while (!call.IsCompleted)
         {
-            Time.Advance(Limits.MemoryLineStall);
+            Time.Advance(MemoryBudget.MemoryLineStall);
             await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System);
         }
 

@@ -1,5 +1,4 @@
 using DynaCluster.Capacity.Metering;
-using DynaCluster.Model;
 using DynaCluster.Model.Errors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -57,7 +56,7 @@ public sealed class TableMeterTests
     [InlineData(ThroughputMode.On, 0, 0, 0, ThrottleCause.Ceiling)]
     [InlineData(ThroughputMode.On, 0, 100, 100, ThrottleCause.Ceiling)]
     [InlineData(ThroughputMode.On, 90_000, 0, 90_000, ThrottleCause.Provisioned)]
-    [InlineData(ThroughputMode.Strict, 90_000, 0, Limits.TableUnitsMax, ThrottleCause.Quota)]
+    [InlineData(ThroughputMode.Strict, 90_000, 0, BucketLimit.TableUnitsMax, ThrottleCause.Quota)]
     [InlineData(ThroughputMode.Strict, 0, 0, 4_000, ThrottleCause.KeyRange)]
     [InlineData(ThroughputMode.Strict, 0, 100, 100, ThrottleCause.Ceiling)]
     [InlineData(ThroughputMode.Strict, 0, 9_000, 4_000, ThrottleCause.KeyRange)]

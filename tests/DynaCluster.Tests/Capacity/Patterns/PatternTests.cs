@@ -297,12 +297,13 @@ public sealed class PatternTests
     {
         RecentRequests recent = new(_time);
         RequestEnd end = new(ApiErrors.Validation(new string('x', 1 << 20)), 0, 1);
-        for (int request = 0; request <= Limits.RecentRequestsMax; request++)
+        for (int request = 0; request <= RecentRequests.RecentRequestsMax; request++)
         {
             recent.Add("DescribeTable", null, null, "tab", end);
         }
 
-        Assert.Equal(Enumerable.Range(2, Limits.RecentRequestsMax).Reverse(), recent.Read().Select(r => (int)r.Number));
+        Assert.Equal(
+            Enumerable.Range(2, RecentRequests.RecentRequestsMax).Reverse(), recent.Read().Select(r => (int)r.Number));
         Assert.Equal(1001, recent.Read()[0].Message.Length);
     }
 

@@ -1,6 +1,5 @@
 using System.Text;
 using DynaCluster.Expressions.Syntax;
-using DynaCluster.Model;
 
 namespace DynaCluster.Tests.Expressions.Syntax;
 
@@ -34,7 +33,8 @@ public sealed class SyntaxCacheTests
         }
 
         Assert.Equal(2_000, _parsed);
-        Assert.InRange(cache.TextBytes, Limits.ExpressionCacheTextBytesMax / 2, Limits.ExpressionCacheTextBytesMax);
+        Assert.InRange(cache.TextBytes, SyntaxCache<SyntaxNode>.ExpressionCacheTextBytesMax / 2,
+            SyntaxCache<SyntaxNode>.ExpressionCacheTextBytesMax);
     }
 
     [Fact]

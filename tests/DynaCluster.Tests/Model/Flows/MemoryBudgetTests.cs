@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using Microsoft.Extensions.Time.Testing;
 
@@ -42,9 +41,9 @@ public sealed class MemoryBudgetTests
     {
         _memory.Take(50 * MiB);
         Task<bool> first = _memory.TakeInTurnAsync(90 * MiB).AsTask();
-        _time.Advance(Limits.MemoryLineStall / 2);
+        _time.Advance(MemoryBudget.MemoryLineStall / 2);
         Task<bool> second = _memory.TakeInTurnAsync(40 * MiB).AsTask();
-        _time.Advance(Limits.MemoryLineStall / 2);
+        _time.Advance(MemoryBudget.MemoryLineStall / 2);
         Assert.Equal((false, true), (await first, await second));
     }
 
@@ -58,7 +57,7 @@ public sealed class MemoryBudgetTests
     [Fact]
     public void Small_requests_have_an_end_too()
     {
-        _memory.Take(BytesMax + (BytesMax / Limits.SmallRequestMemoryShare));
+        _memory.Take(BytesMax + (BytesMax / MemoryBudget.SmallRequestMemoryShare));
         Assert.Equal((false, true), (_memory.TryTake(1), _memory.IsUsedUp));
     }
 
@@ -83,7 +82,7 @@ public sealed class MemoryBudgetTests
     {
         _memory.Take(BytesMax);
         Task<bool> waiting = _memory.TakeInTurnAsync(MiB).AsTask();
-        _time.Advance(Limits.MemoryLineStall);
+        _time.Advance(MemoryBudget.MemoryLineStall);
         Assert.False(await waiting);
         _memory.Return(BytesMax);
         Assert.Equal(0, _memory.Held);
@@ -95,16 +94,16 @@ public sealed class MemoryBudgetTests
         _memory.Take(BytesMax + MiB);
         Task<bool> waiting = _memory.TakeInTurnAsync(MiB).AsTask();
         TimeSpan waited = TimeSpan.Zero;
-        while (!waiting.IsCompleted && waited < 2 * Limits.MemoryLineDuration)
+        while (!waiting.IsCompleted && waited < 2 * MemoryBudget.MemoryLineDuration)
         {
             _memory.Return(1); // others go on
-            _time.Advance(Limits.MemoryLineStall);
-            waited += Limits.MemoryLineStall;
+            _time.Advance(MemoryBudget.MemoryLineStall);
+            waited += MemoryBudget.MemoryLineStall;
             await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, TestContext.Current.CancellationToken);
         }
 
         Assert.False(await waiting);
-        Assert.True(waited >= Limits.MemoryLineDuration);
+        Assert.True(waited >= MemoryBudget.MemoryLineDuration);
     }
 
     [Fact]
@@ -112,9 +111,9 @@ public sealed class MemoryBudgetTests
     {
         _memory.Take(BytesMax);
         Task<bool>[] waiting =
-            [.. Enumerable.Range(0, Limits.MemoryLineMax).Select(_ => _memory.TakeInTurnAsync(MiB).AsTask())];
+            [.. Enumerable.Range(0, MemoryBudget.MemoryLineMax).Select(_ => _memory.TakeInTurnAsync(MiB).AsTask())];
         Assert.False(await _memory.TakeInTurnAsync(MiB));
-        _time.Advance(Limits.MemoryLineStall);
+        _time.Advance(MemoryBudget.MemoryLineStall);
         Assert.DoesNotContain(true, await Task.WhenAll(waiting));
     }
 }

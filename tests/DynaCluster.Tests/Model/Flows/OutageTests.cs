@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using Microsoft.Extensions.Time.Testing;
 
@@ -17,10 +16,10 @@ public sealed class OutageTests
             return (outage.NoteFailure(), outage.IsPersistent);
         }
 
-        Assert.Equal((true, false), FailAfter(Limits.OutageWarningDelay));
-        Assert.Equal((false, false), FailAfter(Limits.OutageWarningDelay / 2));
-        Assert.Equal((true, true), FailAfter(Limits.OutageWarningDelay / 2));
-        Assert.Equal((false, true), FailAfter(Limits.OutageWarningDelay));
+        Assert.Equal((true, false), FailAfter(Outage.OutageWarningDelay));
+        Assert.Equal((false, false), FailAfter(Outage.OutageWarningDelay / 2));
+        Assert.Equal((true, true), FailAfter(Outage.OutageWarningDelay / 2));
+        Assert.Equal((false, true), FailAfter(Outage.OutageWarningDelay));
         outage.End();
         Assert.Equal((true, false), FailAfter(TimeSpan.Zero));
     }

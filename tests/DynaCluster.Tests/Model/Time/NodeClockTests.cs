@@ -44,7 +44,7 @@ public sealed class NodeClockTests
         GroupClock clock = new(node, static () => false);
         Assert.Null(clock.ExpiryTime);
         node.NoteAgreement();
-        _time.Pass(Limits.ClockAgreementDuration);
+        _time.Pass(NodeClock.ClockAgreementDuration);
         Assert.Equal(_time.TrueTime, clock.ExpiryTime);
         _time.Pass(TimeSpan.FromSeconds(1));
         Assert.Null(clock.ExpiryTime);

@@ -117,7 +117,7 @@ internal sealed class ForwardingBed : IAsyncDisposable
     {
         IPEndPoint address = new(IPAddress.Loopback, 0);
         WebApplicationBuilder builder = HttpHost.CreateBuilder(address, Log, tls: null, protocols);
-        builder.WebHost.ConfigureKestrel(one => one.Limits.Http2.MaxStreamsPerConnection = Limits.GrpcStreamsMax);
+        builder.WebHost.ConfigureKestrel(one => one.Limits.Http2.MaxStreamsPerConnection = GrpcListener.GrpcStreamsMax);
         WebApplication listener = builder.Build();
         _listeners.Add(listener);
         listener.Run(serve);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using DynaCluster.Model;
+using DynaCluster.Model.Flows;
 using DynaCluster.Router.Http;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -74,7 +75,7 @@ public sealed class KestrelTests : IAsyncLifetime
     {
         const int bytes = 10_000_000;
         _host.Memory.Take(10 * bytes);
-        for (int waiting = 0; waiting < Limits.MemoryLineMax; waiting++)
+        for (int waiting = 0; waiting < MemoryBudget.MemoryLineMax; waiting++)
         {
             _ = _host.Memory.TakeInTurnAsync(bytes).AsTask(); // until the line is full, and nobody has to wait
         }

@@ -160,16 +160,16 @@ public sealed class CachingChannelTests : IPartitionChannel, IAsyncDisposable
         await StartAsync();
         await IsHitAsync(1);
         TimeSpan step = TimeSpan.FromMilliseconds(400);
-        for (TimeSpan age = default; age < Limits.CacheEntryAgeMax; age += step)
+        for (TimeSpan age = default; age < CachingChannel.CacheEntryAgeMax; age += step)
         {
             await IsHitAsync(2);
-            _time.Advance(step - Limits.CacheWatchPause);
+            _time.Advance(step - GroupWatch.CacheWatchPause);
             await RespondAsync(new() { Through = 10 });
         }
 
         Assert.Equal((false, 1), (await IsHitAsync(1), _cache.Bypasses));
         await RespondAsync(new() { Through = 10 });
-        _time.Advance(2 * Limits.CacheWatchIdle);
+        _time.Advance(2 * GroupWatch.CacheWatchIdle);
         for (int turn = 0; turn < 20; turn++)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System, Token);
@@ -218,7 +218,7 @@ public sealed class CachingChannelTests : IPartitionChannel, IAsyncDisposable
         Task pausing = _time.NextTimer();
         _watch.Response.SetResult(response);
         await pausing;
-        _time.Advance(Limits.CacheWatchPause);
+        _time.Advance(GroupWatch.CacheWatchPause);
         _watch = await _watches.Reader.ReadAsync(Token);
     }
 

@@ -1,4 +1,3 @@
-using DynaCluster.Model;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Links;
@@ -84,9 +83,10 @@ public sealed class SilentNodeTests : IAsyncDisposable
     {
         Task<WriteResponse> writing = _link.AskAsync(new WriteRequest(), _late.Token).AsTask();
         await _node.NextAsync(PartitionCall.CallOneofCase.Write, _late.Token);
-        for (TimeSpan past = default; past < 2 * Limits.PartitionSilenceMax; past += Limits.PartitionPulse)
+        for (TimeSpan past = default; past < 2 * PartitionLink.PartitionSilenceMax;
+            past += PartitionLink.PartitionPulse)
         {
-            _time.Advance(Limits.PartitionPulse);
+            _time.Advance(PartitionLink.PartitionPulse);
             await _node.NextAsync(PartitionCall.CallOneofCase.Ping, _late.Token);
             _node.Say(new PartitionAnswer { Ping = new LinkPing() });
 
@@ -110,8 +110,8 @@ public sealed class SilentNodeTests : IAsyncDisposable
 
     private async Task PassSilenceAsync()
     {
-        _time.Advance(Limits.PartitionPulse);
+        _time.Advance(PartitionLink.PartitionPulse);
         await _node.NextAsync(PartitionCall.CallOneofCase.Ping, _late.Token);
-        _time.Advance(Limits.PartitionSilenceMax + TimeSpan.FromMilliseconds(1));
+        _time.Advance(PartitionLink.PartitionSilenceMax + TimeSpan.FromMilliseconds(1));
     }
 }

@@ -17,7 +17,7 @@ public sealed class ReadPoolTests : IDisposable
     public async Task A_table_whose_reads_hang_leaves_threads_for_another_table_and_fills_only_its_own_queue()
     {
         ReadPool pool = new(threadsMax: 4);
-        Task<bool>[] hanging = [.. Enumerable.Range(0, Limits.DiskReadsWaitingMax + 3).Select(_ => Hang(pool))];
+        Task<bool>[] hanging = [.. Enumerable.Range(0, ReadPool.DiskReadsWaitingMax + 3).Select(_ => Hang(pool))];
         Assert.Equal("read", await pool.RunAsync(2, static () => "read").WaitAsync(s_patience, Token));
         Assert.Equal((true, false), (pool.IsFull(1), pool.IsFull(2)));
         _disk.Set();
