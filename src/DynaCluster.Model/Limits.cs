@@ -1,6 +1,6 @@
 namespace DynaCluster.Model;
 
-/// <summary>All of the product's limits, each with its unit in its name. DynamoDB's own limits come first.</summary>
+/// <summary>The limits that several types use, each with its unit in its name. DynamoDB's own come first.</summary>
 public static partial class Limits
 {
     public const int ItemBytesMax = 400 * 1024;

@@ -33,8 +33,8 @@ public static class HttpHost
     /// <summary>The part of <see cref="Limits.StopDuration"/> in which requests that have begun may end.</summary>
     public static readonly TimeSpan StopDrainDuration = TimeSpan.FromSeconds(4);
 
-    /// <summary>Creates a minimal Kestrel host for one HTTP version on one address, with the bounds of
-    /// <see cref="Limits"/>.</summary>
+    /// <summary>Creates a minimal Kestrel host for one HTTP version on one address, with the bounds above and
+    /// those of <see cref="Limits"/>.</summary>
     /// <param name="tls">Null for plaintext only. Otherwise accepts both; the listener may reject plaintext.</param>
     /// <param name="extend">Adds to the connection pipeline, after TLS.</param>
     public static WebApplicationBuilder CreateBuilder(
