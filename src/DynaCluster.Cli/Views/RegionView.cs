@@ -16,9 +16,9 @@ internal static class RegionView
     {
         List<IRenderable> rows =
             [new Markup($"Replication from [bold]{report.Region.EscapeMarkup()}[/] to other regions")];
-        if (report.RolledBackWitness is { } witness)
+        if (report.RolledBackWitness is { } peer)
         {
-            rows.Add(new Markup($"This region was [red]rolled back[/]: {witness.EscapeMarkup()} has seen a later state "
+            rows.Add(new Markup($"This region was [red]rolled back[/]: {peer.EscapeMarkup()} has seen a later state "
                 + "of it. Its global tables reject requests until you run `dyna region rejoin` here."));
         }
 

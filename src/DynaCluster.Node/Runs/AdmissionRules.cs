@@ -152,9 +152,9 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
 
     /// <summary>A witness that is cut off from the cluster may not know that the original has gone on running. One
     /// that has missed at most the last meeting was not cut off.</summary>
-    private bool Vouches(Meeting witness, RunHistory own)
+    private bool Vouches(Meeting meeting, RunHistory own)
     {
-        Greeting peer = witness.Peer;
+        Greeting peer = meeting.Peer;
         string? known = _stored.Others.Find(peer.Incarnation)?.Address
             ?? parts.Members.FirstOrDefault(node => node.Incarnation == peer.Incarnation)?.NodeAddress;
         bool isClose = peer.Histories.Find(_self.Incarnation)?.Runs is [.., var seen] && own.Runs is [.., var last]

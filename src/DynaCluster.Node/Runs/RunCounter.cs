@@ -9,12 +9,12 @@ namespace DynaCluster.Node.Runs;
 /// </summary>
 internal sealed class RunCounter(RunParts parts) : BackgroundTask(parts.Failed)
 {
-    private bool HasWitnesses => parts.Members.Any() || parts.Catalog.Current.Regions.Count > 0;
+    private bool HasPeers => parts.Members.Any() || parts.Catalog.Current.Regions.Count > 0;
 
     /// <summary>A history begins only when every node understands it. A router's directory needs none, because an
     /// older copy of it lacks nothing that matters.</summary>
     private bool KeepsHistory => parts.Ledger.Current.Own is not null
-        || ((parts.Self.Storage || parts.Self.Replicator) && HasWitnesses
+        || ((parts.Self.Storage || parts.Self.Replicator) && HasPeers
             && parts.Catalog.Current.Reaches(FeatureLevels.History));
 
     public Task CountAsync()
@@ -32,7 +32,7 @@ internal sealed class RunCounter(RunParts parts) : BackgroundTask(parts.Failed)
     protected override async Task ActAsync()
     {
         await Task.Delay(Limits.RunCountPause, parts.Time, Stopping);
-        if ((KeepsHistory && HasWitnesses) || parts.Ledger.HasUnsavedChanges)
+        if ((KeepsHistory && HasPeers) || parts.Ledger.HasUnsavedChanges)
         {
             await CountAsync();
         }

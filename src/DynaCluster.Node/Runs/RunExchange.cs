@@ -161,8 +161,8 @@ internal sealed class RunExchange(RunParts parts)
             }
 
             // A greeting of the node's previous process may arrive late.
-            if (known.Others.Find(peer.Incarnation) is { Runs: [.., var last] } witnessed && last.Id != peer.Run
-                && !peer.Histories.Find(peer.Incarnation).Reaches(witnessed))
+            if (known.Others.Find(peer.Incarnation) is { Runs: [.., var last] } recorded && last.Id != peer.Run
+                && !peer.Histories.Find(peer.Incarnation).Reaches(recorded))
             {
                 return false;
             }

@@ -160,7 +160,7 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         else if (parts.Members.All(node => Exchange.Meetings.Any(meeting => meeting.Peer.Incarnation == node.Incarnation
             && meeting.Peer.Histories.Find(parts.Self.Incarnation)?.Runs is [.., var last] && last.Id == Ledger.Run)))
         {
-            Ledger.NoteWitnessed();
+            Ledger.NoteRecorded();
         }
     }
 

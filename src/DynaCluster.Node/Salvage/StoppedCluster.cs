@@ -152,10 +152,10 @@ public sealed class StoppedCluster : IDisposable
 
     private void NoteRollbacks()
     {
-        RunHistory[] witnessed = [.. _nodes.SelectMany(static node => node.Histories)];
+        RunHistory[] recorded = [.. _nodes.SelectMany(static node => node.Histories)];
         _notes.AddRange(
             from node in _nodes
-            where node.IsRolledBack(witnessed)
+            where node.IsRolledBack(recorded)
             select $"{node.Folder} is an older copy of node {node.Identity.Node}. The writes that the node "
                 + "acknowledged later are missing, unless another of these directories has them.");
         if (Catalog is { IsRolledBack: true })

@@ -52,8 +52,8 @@ internal sealed class StoppedNode : IDisposable
         => RunsFile.Load(Folder) is { } runs ? runs.Others.Append(runs.Own).OfType<RunHistory>() : [];
 
     /// <summary>Whether the node, or one of these histories, knows of a later state of this directory.</summary>
-    public bool IsRolledBack(IEnumerable<RunHistory> witnessed) => RunsFile.Load(Folder) is { Own: { } own } runs
-        && witnessed.Append(runs.Accusation).Any(seen => seen?.Incarnation == own.Incarnation && !own.Reaches(seen));
+    public bool IsRolledBack(IEnumerable<RunHistory> recorded) => RunsFile.Load(Folder) is { Own: { } own } runs
+        && recorded.Append(runs.Accusation).Any(seen => seen?.Incarnation == own.Incarnation && !own.Reaches(seen));
 
     public bool IsEncrypted => _keys.NewestLogKey is not null;
 

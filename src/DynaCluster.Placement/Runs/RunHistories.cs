@@ -9,9 +9,9 @@ public static class RunHistories
     /// <summary>Whether a history contains everything that a witness has seen. Counts are compared only within one run,
     /// so a copy cannot catch up by running longer (hazard X1).</summary>
     /// <param name="history">Null if the directory has none.</param>
-    public static bool Reaches(this RunHistory? history, RunHistory witnessed)
+    public static bool Reaches(this RunHistory? history, RunHistory recorded)
     {
-        if (witnessed.Runs is not [.., var seen])
+        if (recorded.Runs is not [.., var seen])
         {
             return true;
         }

@@ -21,7 +21,7 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
     private volatile StoredRuns _current = stored;
     private volatile StoredRuns _saved = stored;
     private volatile RunHistory? _counted;
-    private volatile bool _isWitnessed;
+    private volatile bool _isRecorded;
     private long _begunSaves;
     private long _lastGoodSave;
     private bool _isClosed;
@@ -60,7 +60,7 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
     public void BeginCounting(RunHistory identity) => _counted = identity;
 
     /// <summary>Every member has seen this run, so older ones may be dropped (hazard X12).</summary>
-    public void NoteWitnessed() => _isWitnessed = true;
+    public void NoteRecorded() => _isRecorded = true;
 
     /// <summary>Holds the node from now on, unless an operator has lifted this retirement.</summary>
     public void Retire(Retirement retirement) => Change(all
@@ -125,7 +125,7 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
         return new RunHistory(identity)
         {
             Era = before?.Era ?? 0,
-            Runs = { runs.TakeLast(_isWitnessed ? RunsKept : RunsMax) },
+            Runs = { runs.TakeLast(_isRecorded ? RunsKept : RunsMax) },
         };
     }
 }

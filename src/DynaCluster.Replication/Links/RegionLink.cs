@@ -35,7 +35,7 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
 
     /// <summary>What the region last said that it has seen of this one; null until it has responded to this process.
     /// </summary>
-    public RegionRuns? Witnessed { get; private set; }
+    public RegionRuns? Recorded { get; private set; }
 
     /// <summary>The region's latest report on each of its tables, by global table id.</summary>
     public ImmutableDictionary<ByteString, GlobalTableNews> News => _news;
@@ -50,8 +50,8 @@ internal sealed class RegionLink(uint own, RegionDefinition definition, IRegionC
         }
     }
 
-    /// <param name="witnessed">Null if the responding node has seen nothing, although another one may have.</param>
-    public void NoteWitnessed(RegionRuns? witnessed) => Witnessed = witnessed ?? Witnessed ?? new RegionRuns();
+    /// <param name="recorded">Null if the responding node has seen nothing, although another one may have.</param>
+    public void NoteRecorded(RegionRuns? recorded) => Recorded = recorded ?? Recorded ?? new RegionRuns();
 
     /// <summary>Records that the region responded.</summary>
     /// <param name="clockOffset">The offset of the region's clock from the local clock, in milliseconds.</param>

@@ -35,7 +35,7 @@ public sealed class GatewayClient(
         ClusterDefinition own = catalog.Current.Cluster;
         (request.Region, request.ClusterId) = (RegionId.Of(own.Region), own.ClusterId);
         RegionDefinition? called = catalog.Current.Regions.FirstOrDefault(one => one.Id == region);
-        request.Witnessed = called is null ? null : RegionWitness.LatestOf(runs, called);
+        request.Witnessed = called is null ? null : RollbackDetector.LatestOf(runs, called);
         bool mayBeApplied = false;
         for (long begun = time.GetTimestamp(); time.GetElapsedTime(begun) < Limits.GatewayPatience;)
         {

@@ -77,7 +77,7 @@ internal sealed class RegionIntroduction(ReplicatorParts parts, RegionTrust trus
             }
 
             RegionHello hello = new() { Region = own, Invitation = invitation?.Secret ?? ByteString.Empty };
-            hello.Runs = new RegionWitness(parts).Present();
+            hello.Runs = new RollbackDetector(parts).Present();
             RegionHelloResponse reply = await client.HelloAsync(hello, token);
             if (reply.Refusal.Length > 0)
             {

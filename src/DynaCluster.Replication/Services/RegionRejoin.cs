@@ -84,9 +84,9 @@ internal sealed class RegionRejoin(ReplicatorParts parts, RegionLinks links)
                 + "cluster; see docs/runbooks/strong-tables.md.";
         }
 
-        if (links.All.FirstOrDefault(static link => link.Health.Problem == LinkHealth.OwnClone) is { } witness)
+        if (links.All.FirstOrDefault(static link => link.Health.Problem == LinkHealth.OwnClone) is { } peer)
         {
-            return $"This is a clone: {witness.Definition.Name} still exchanges data with another copy of {own}. Stop "
+            return $"This is a clone: {peer.Definition.Name} still exchanges data with another copy of {own}. Stop "
                 + "this one. If you have just stopped the other one for good, run the command again.";
         }
 

@@ -66,9 +66,9 @@ internal sealed class RegionRemoval(ReplicatorParts parts, RegionTrust trust)
             : (one.Name, await ProbeFromAsync(one, lost, token))));
         RemoveRegionResponse response = new();
         if (views.Where(static view => view.Reaches == true).Select(static view => view.Region).ToArray()
-            is [_, ..] witnesses)
+            is [_, ..] peers)
         {
-            response.Refusal = $"{lost.Name} is not lost: it is still reachable from {string.Join(", ", witnesses)}. "
+            response.Refusal = $"{lost.Name} is not lost: it is still reachable from {string.Join(", ", peers)}. "
                 + "Repair the connection to it. To retire it instead, delete its table replicas, then remove it "
                 + "without --lost.";
         }
@@ -79,8 +79,8 @@ internal sealed class RegionRemoval(ReplicatorParts parts, RegionTrust trust)
         return response;
     }
 
-    private async Task<bool?> ProbeFromAsync(RegionDefinition witness, RegionDefinition lost, CancellationToken token)
-        => await TryHelloAsync(witness, new RegionHello { ProbedCluster = lost.ClusterId }, token)
+    private async Task<bool?> ProbeFromAsync(RegionDefinition peer, RegionDefinition lost, CancellationToken token)
+        => await TryHelloAsync(peer, new RegionHello { ProbedCluster = lost.ClusterId }, token)
             is { HasReachesProbed: true } response
             ? response.ReachesProbed
             : null;
@@ -93,7 +93,7 @@ internal sealed class RegionRemoval(ReplicatorParts parts, RegionTrust trust)
         using RegionClient client = new(region.Endpoints, parts.Time, trust.TlsTo(region));
         try
         {
-            RegionHello hello = new() { Region = own, Leaves = true, Runs = new RegionWitness(parts).Present() };
+            RegionHello hello = new() { Region = own, Leaves = true, Runs = new RollbackDetector(parts).Present() };
             RegionHelloResponse left = await client.HelloAsync(hello, token);
             if (left.Refusal.Length > 0 && ErrorCodes.Of(left.RefusalCode, left.Refusal) != ErrorCode.RegionNotFound)
             {

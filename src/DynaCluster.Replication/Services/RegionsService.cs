@@ -18,7 +18,7 @@ namespace DynaCluster.Replication.Services;
 /// </summary>
 internal sealed class RegionsService(RegionsServiceParts parts)
 {
-    private RegionWitness Witness => parts.Gossip.Witness;
+    private RollbackDetector Detector => parts.Gossip.Detector;
 
     /// <summary>Registers or removes the calling region, or only returns this region's definition.</summary>
     public async Task<RegionHelloResponse> HelloAsync(RegionHello hello, CancellationToken token)
@@ -34,9 +34,9 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         {
             // Without histories, a hello may also introduce a third region.
             if ((hello.Leaves || hello.Runs is not null) && parts.Links.Find(region.Id) is { Definition: var known }
-                && known.ClusterId == region.ClusterId && !Witness.Accepts(known, hello.Runs))
+                && known.ClusterId == region.ClusterId && !Detector.Accepts(known, hello.Runs))
             {
-                return new RegionHelloResponse { Refusal = RegionWitness.Rejection };
+                return new RegionHelloResponse { Refusal = RollbackDetector.Rejection };
             }
 
             CatalogRequest change = hello.Leaves
@@ -70,7 +70,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         }
 
         DeliveryResponse response = await parts.Receiver.TakeAsync(delivery, token);
-        response.Runs = response.Verdict == DeliveryVerdict.Taken ? await Witness.PresentAfterSaveAsync(token) : null;
+        response.Runs = response.Verdict == DeliveryVerdict.Taken ? await Detector.PresentAfterSaveAsync(token) : null;
         return response;
     }
 
@@ -96,14 +96,14 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         SyncResponse response = new()
         {
             Region = OwnRegion.Of(parts.Role.Catalog.Current),
-            Runs = Witness.Present(),
-            Witnessed = Witness.WitnessedOf(link.Definition),
+            Runs = Detector.Present(),
+            Witnessed = Detector.RecordedOf(link.Definition),
             ReachesIntact = link.Health.IsReachable,
             Stretch = StrongStatus.OwnHealth(parts.Role, parts.Gossip.Probe),
             IsPartial = busy is not null,
             AcceptsPartial = true,
         };
-        response.Stretch?.HasQuorum &= link.Witnessed is not null; // until then, the gateway rejects the caller
+        response.Stretch?.HasQuorum &= link.Recorded is not null; // until then, the gateway rejects the caller
         parts.Gossip.ComposeFor(link, busy, response.Tables, response.OwnedTables);
         response.ClockMs = parts.Role.Time.GetUtcNow().ToUnixTimeMilliseconds();
         return response;
@@ -159,7 +159,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
         }
 
         // The calling node may be a router or a new node, and know less than its region.
-        if (caller.Witnessed is null)
+        if (caller.Recorded is null)
         {
             return GatewayCalls.Failure(ApiErrors.NotApplied);
         }
@@ -174,14 +174,14 @@ internal sealed class RegionsService(RegionsServiceParts parts)
     /// </summary>
     private bool IsAccused(GatewayRequest request)
     {
-        RegionRuns? own = Witness.Present();
-        return Witness.IsAccused(own, request.Witnessed)
-            || parts.Links.All.Any(link => Witness.IsAccused(own, link.Witnessed));
+        RegionRuns? own = Detector.Present();
+        return Detector.IsAccused(own, request.Witnessed)
+            || parts.Links.All.Any(link => Detector.IsAccused(own, link.Recorded));
     }
 
     /// <summary>A clone must neither deliver writes nor attract shipments to its endpoints (hazard X5).</summary>
     private bool MayExchange(RegionLink caller, RegionRuns? runs)
-        => Witness.AcceptsCaller(caller, runs) && !parts.Role.Catalog.Current.IsRolledBack;
+        => Detector.AcceptsCaller(caller, runs) && !parts.Role.Catalog.Current.IsRolledBack;
 
     /// <param name="region">The id of the calling region.</param>
     /// <param name="id">The table's global id.</param>

@@ -204,12 +204,12 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             Region = global.OwnRegion,
             Table = global.Id,
             Membership = global.Own()?.Version ?? 0,
-            Runs = await parts.Gossip.Witness.PresentAfterSaveAsync(token),
+            Runs = await parts.Gossip.Detector.PresentAfterSaveAsync(token),
         };
         delivery.Changes.Add(shipment.Changes);
         DeliveryResponse response = await link.Channel.DeliverAsync(delivery, token);
         if (response.Verdict == DeliveryVerdict.Taken
-            && !parts.Gossip.Witness.Accepts(link.Definition, response.Runs))
+            && !parts.Gossip.Detector.Accepts(link.Definition, response.Runs))
         {
             return DeliveryVerdict.Later; // a clone, or an older copy, has taken the changes
         }

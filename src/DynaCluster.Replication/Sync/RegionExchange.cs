@@ -32,7 +32,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
             SyncRequest request = new()
             {
                 Region = gossip.Present(),
-                Runs = gossip.Witness.Present(),
+                Runs = gossip.Detector.Present(),
                 ClockMs = parts.Time.GetUtcNow().ToUnixTimeMilliseconds(),
             };
             bool isContinuous = parts.Time.GetElapsedTime(_exchangedAt) < BusyTables.Duration / 2;
@@ -110,8 +110,8 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         RegionRuns? presented, SyncResponse response, CancellationToken token)
     {
         string name = link.Definition.Name;
-        link.NoteWitnessed(response.Witnessed);
-        bool isAccused = gossip.Witness.IsAccused(presented, response.Witnessed);
+        link.NoteRecorded(response.Witnessed);
+        bool isAccused = gossip.Detector.IsAccused(presented, response.Witnessed);
         if (isAccused && !parts.Catalog.Current.IsRolledBack)
         {
             parts.Log.RegionRolledBack(parts.Catalog.Current.Cluster.Region, name);
@@ -124,7 +124,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
             await parts.Client.ChangeCatalogAsync(new CatalogRequest { Rollback = change }, token); // or the next time
         }
 
-        if (!gossip.Witness.Accepts(link.Definition, response.Runs))
+        if (!gossip.Detector.Accepts(link.Definition, response.Runs))
         {
             if (response.Runs is null)
             {

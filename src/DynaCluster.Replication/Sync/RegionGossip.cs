@@ -18,7 +18,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
 
     public BusyTables Busy => survey.Busy;
 
-    public RegionWitness Witness { get; } = new(parts);
+    public RollbackDetector Detector { get; } = new(parts);
 
     /// <summary>
     /// Returns this region's definition. Only one node includes the CA certificates, because the nodes' files differ

@@ -24,9 +24,9 @@ internal static class DiskCopies
         => Shell.MustAsync($"rm -r {data} && mv {snapshot} {data}");
 
     /// <summary>Waits until a witness has stored a later state of a node than the snapshot has.</summary>
-    public static Task UntilWitnessedAsync(string snapshot, string witness) => Eventually.IsSoAsync(
+    public static Task UntilRecordedAsync(string snapshot, string peer) => Eventually.IsSoAsync(
         "the witness has seen a later state",
-        () => Task.FromResult(RunsFile.Load(snapshot)?.Own is { } own && RunsFile.Load(witness) is { } runs
+        () => Task.FromResult(RunsFile.Load(snapshot)?.Own is { } own && RunsFile.Load(peer) is { } runs
             && runs.Others.Concat(runs.Regions.SelectMany(static region => region.Nodes)).Find(own.Incarnation) is
                 RunHistory seen && !own.Reaches(seen)));
 

@@ -43,7 +43,7 @@ public sealed class NodeCopyTests : IDisposable
         RoundTable table = await RoundTable.CreateAsync(cluster.Sdk);
         string snapshot = await SnapshotOfAsync(cluster, 0);
         await table.WriteRoundAsync();
-        await RevertAsync(cluster, 0, snapshot, witness: 1);
+        await RevertAsync(cluster, 0, snapshot, peer: 1);
 
         Assert.Equal(4UL, await cluster.StartNodeAsync(0));
         await UntilHealthyAsync(cluster);
@@ -54,7 +54,7 @@ public sealed class NodeCopyTests : IDisposable
     }
 
     [Fact(Explicit = true)]
-    public async Task A_reverted_majority_waits_until_its_loss_is_accepted_and_the_witness_keeps_the_lost_writes()
+    public async Task A_reverted_majority_waits_until_its_loss_is_accepted_and_the_current_node_keeps_the_lost_writes()
     {
         Runbook runbook = new("runbooks/snapshots.md", _site.Path);
         await using ElasticCluster cluster = await ElasticCluster.StartAsync(3);
@@ -66,9 +66,9 @@ public sealed class NodeCopyTests : IDisposable
         await Clients.CreateTableAsync(cluster.Sdk, "later");
         await table.WriteRoundAsync();
         await cluster.UntilCaughtUpAsync();
-        await UntilWitnessedAsync(snapshots[1], places[2].Data);
-        await RevertAsync(cluster, 0, snapshots[0], witness: 2);
-        await RevertAsync(cluster, 1, snapshots[1], witness: 2);
+        await UntilRecordedAsync(snapshots[1], places[2].Data);
+        await RevertAsync(cluster, 0, snapshots[0], peer: 2);
+        await RevertAsync(cluster, 1, snapshots[1], peer: 2);
         foreach (NodeSetup place in places[..2])
         {
             cluster.Nodes.Start(place.Index);
@@ -92,7 +92,7 @@ public sealed class NodeCopyTests : IDisposable
     }
 
     [Fact(Explicit = true)]
-    public async Task A_reverted_node_that_has_served_with_a_lagging_one_stops_when_its_witness_returns()
+    public async Task A_reverted_node_that_has_served_with_a_lagging_one_stops_when_an_informed_peer_returns()
     {
         await using ElasticCluster cluster = await ElasticCluster.StartAsync(3);
         NodeSetup[] places = [.. cluster.Nodes.Places];
@@ -101,7 +101,7 @@ public sealed class NodeCopyTests : IDisposable
         await cluster.Nodes.TerminateAsync(1);
         string snapshot = await SnapshotOfAsync(cluster, 0);
         await table.WriteRoundAsync();
-        await RevertAsync(cluster, 0, snapshot, witness: 2);
+        await RevertAsync(cluster, 0, snapshot, peer: 2);
         await cluster.Nodes.KillAsync(2);
         await Task.WhenAll(cluster.StartNodeAsync(0), cluster.StartNodeAsync(1));
         await Clients.CreateTableAsync(cluster.Sdk, "diverged");
@@ -182,9 +182,9 @@ public sealed class NodeCopyTests : IDisposable
         return await SnapshotAsync(cluster.Nodes.Places[node].Data, cluster.Nodes.ProcessIdOf(node));
     }
 
-    private static async Task RevertAsync(ElasticCluster cluster, int node, string snapshot, int witness)
+    private static async Task RevertAsync(ElasticCluster cluster, int node, string snapshot, int peer)
     {
-        await UntilWitnessedAsync(snapshot, cluster.Nodes.Places[witness].Data);
+        await UntilRecordedAsync(snapshot, cluster.Nodes.Places[peer].Data);
         await cluster.Nodes.KillAsync(node);
         await DiskCopies.RevertAsync(cluster.Nodes.Places[node].Data, snapshot);
     }

@@ -124,7 +124,7 @@ public sealed class RegionCopyTests : IAsyncLifetime
     public async Task HazardX5_A_clone_of_a_region_is_stopped_and_changes_nothing_in_production()
     {
         string snapshot = await SnapshotAsync(_site.At(Eu), _servers[Eu].Process.Id);
-        await UntilWitnessedAsync(snapshot, _site.At(Us));
+        await UntilRecordedAsync(snapshot, _site.At(Us));
         Directory.Move(snapshot, _site.At("clone"));
         _servers[Us].Process.Pause();
         await StartAsync("clone", Eu);
@@ -147,9 +147,9 @@ public sealed class RegionCopyTests : IAsyncLifetime
     {
         string older = await SnapshotAsync(_site.At(Eu), _servers[Eu].Process.Id);
         await InUs.PutItemAsync(Table, Item("kept", "1"), Token);
-        await UntilWitnessedAsync(older, _site.At(Us));
+        await UntilRecordedAsync(older, _site.At(Us));
         string newer = await SnapshotAsync(_site.At(Us), _servers[Us].Process.Id);
-        await UntilWitnessedAsync(newer, _site.At(Eu));
+        await UntilRecordedAsync(newer, _site.At(Eu));
         await Task.WhenAll(KillAsync(Us), KillAsync(Eu));
 
         // The older copy has witnessed what the newer one lacks only if it has run beside the original.
@@ -157,7 +157,7 @@ public sealed class RegionCopyTests : IAsyncLifetime
         await StartAsync(Us, Us);
         await StartAsync(Eu, Eu);
         await UntilStoppedAsync(InEu);
-        await UntilWitnessedAsync(newer, _site.At(Eu));
+        await UntilRecordedAsync(newer, _site.At(Eu));
         await KillAsync(Us);
         await RevertAsync(_site.At(Us), newer);
         await StartAsync(Us, Us);

@@ -26,8 +26,8 @@ public sealed class CloneRun
     private readonly RunReport _report;
     private readonly HashSet<SimulatedNode> _reported = [];
     private readonly List<RowKey> _acknowledged = [];
-    private StartedCopy[] _witnessed = [];
-    private bool _hasUnwitnessedLoss;
+    private StartedCopy[] _recorded = [];
+    private bool _hasUnrecordedLoss;
     private bool _mayDiverge;
     private bool _isOver;
 
@@ -67,7 +67,7 @@ public sealed class CloneRun
     /// </summary>
     private void Find(Checker checker, string text)
     {
-        if (checker == Checker.Clones || !(checker == Checker.None ? _hasUnwitnessedLoss : _mayDiverge))
+        if (checker == Checker.Clones || !(checker == Checker.None ? _hasUnrecordedLoss : _mayDiverge))
         {
             _report.Find(checker, text);
         }
@@ -98,16 +98,16 @@ public sealed class CloneRun
             _ = WriteAsync(table, site, reschedules ? s_pause / 5 : 2 * s_pause); // it may wait for a quorum for good
         }
 
-        await (reschedules ? _nemesis.RescheduleAsync() : _nemesis.RunAsync(FindWitnesses));
+        await (reschedules ? _nemesis.RescheduleAsync() : _nemesis.RunAsync(FindRecordedLosses));
         await Task.Delay(s_reporting, _world.Time);
         _isOver = true;
-        foreach (StartedCopy copy in _witnessed.Where(copy => !_reported.Contains(copy.Machine)))
+        foreach (StartedCopy copy in _recorded.Where(copy => !_reported.Contains(copy.Machine)))
         {
             Find(Checker.Clones, $"machine {copy.Machine.Number} has not reported a loss that a node had witnessed");
         }
 
         await StopClonesAsync();
-        if (!_hasUnwitnessedLoss && await OperateAsync() is { } hasAcceptedLoss)
+        if (!_hasUnrecordedLoss && await OperateAsync() is { } hasAcceptedLoss)
         {
             await CheckWritesAsync(table, hasAcceptedLoss);
         }
@@ -156,15 +156,15 @@ public sealed class CloneRun
 
     /// <summary>A loss is witnessed if the disk of another machine that will run was saved after its process had heard
     /// of something that the copy lacks.</summary>
-    private void FindWitnesses()
+    private void FindRecordedLosses()
     {
-        _witnessed = [.. _nemesis.Copies.Where(copy => _cluster.Nodes
+        _recorded = [.. _nemesis.Copies.Where(copy => _cluster.Nodes
             .Where(node => node != copy.Machine && !node.IsGone)
             .SelectMany(static node => node.Disk.Moment.Past()).Any(moment => moment.Seen.Any(copy.Lost.Contains)))];
-        _report.HasWitnessedLoss = Array.Exists(_witnessed, static copy => !copy.IsClone);
-        _hasUnwitnessedLoss = _nemesis.Copies.Except(_witnessed).Any(static copy => !copy.IsClone && !copy.IsCurrent);
-        _mayDiverge = _hasUnwitnessedLoss
-            || (_report.HasWitnessedLoss && (_nemesis.Copies.Count > 1 || !_nemesis.IsUndisturbed));
+        _report.HasRecordedLoss = Array.Exists(_recorded, static copy => !copy.IsClone);
+        _hasUnrecordedLoss = _nemesis.Copies.Except(_recorded).Any(static copy => !copy.IsClone && !copy.IsCurrent);
+        _mayDiverge = _hasUnrecordedLoss
+            || (_report.HasRecordedLoss && (_nemesis.Copies.Count > 1 || !_nemesis.IsUndisturbed));
     }
 
     private async Task StopClonesAsync()
@@ -242,7 +242,7 @@ public sealed class CloneRun
     private async Task CheckWritesAsync(RowTable table, bool hasAcceptedLoss)
     {
         foreach (SimulatedNode node in _cluster.Nodes.Where(node => node.HasDeletedDisk
-            && !Array.Exists(_witnessed, copy => copy.Machine == node)))
+            && !Array.Exists(_recorded, copy => copy.Machine == node)))
         {
             Find(Checker.Clones, $"machine {node.Number} has deleted a disk that was not rolled back");
         }

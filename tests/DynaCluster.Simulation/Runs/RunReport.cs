@@ -35,7 +35,7 @@ public sealed class RunReport
     public long HitCount { get; set; }
 
     /// <summary>A disk was rolled back, and a running node had seen its later state.</summary>
-    public bool HasWitnessedLoss { get; set; }
+    public bool HasRecordedLoss { get; set; }
 
     public int LifeCount { get; private set; }
 

@@ -18,7 +18,7 @@ public sealed class RunSummary(TimeProvider time)
     private long _elections;
     private long _compared;
     private long _steps;
-    private int _witnessed;
+    private int _recorded;
     private int _rewinds;
     private TimeSpan _virtual;
 
@@ -41,7 +41,7 @@ public sealed class RunSummary(TimeProvider time)
         _snapshots += report.SnapshotCount;
         _elections += report.LeadershipCount;
         _compared += report.ComparedCount;
-        _witnessed += report.HasWitnessedLoss ? 1 : 0;
+        _recorded += report.HasRecordedLoss ? 1 : 0;
         _rewinds += report.RewoundCount;
         _steps += report.StepCount;
         _virtual += report.VirtualTime;
@@ -54,6 +54,6 @@ public sealed class RunSummary(TimeProvider time)
             + $"{_entries} entries, {_crashes} crashes, {_elections} elections, {_splits} splits, {_moves} moves, "
             + $"{_snapshots} snapshots, {_compared} states compared, {_steps} steps, "
             + $"{(_rewinds > 0 ? $"{_rewinds} rewinds, " : "")}"
-            + $"{(_witnessed > 0 ? $"{_witnessed} seeds with a witnessed loss, " : "")}"
+            + $"{(_recorded > 0 ? $"{_recorded} seeds with a witnessed loss, " : "")}"
             + $"{_virtual.TotalHours:F1} hours of virtual time, {time.GetElapsedTime(_begun).TotalSeconds:F0} s");
 }

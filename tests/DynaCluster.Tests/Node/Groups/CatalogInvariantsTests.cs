@@ -38,13 +38,13 @@ public sealed class CatalogInvariantsTests
     [InlineData(TableStatus.Creating, "", true)]
     [InlineData(TableStatus.Active, "eu-west-1", true)]
     public void A_protected_table_is_deleted_only_if_it_is_incomplete_or_its_region_rejoins(
-        TableStatus status, string witness, bool isAllowed)
+        TableStatus status, string peer, bool isAllowed)
     {
         TableDefinition table = new(Table()) { Status = status, DeletionProtection = true };
         AssertChange(
             edit =>
             {
-                edit.Define(new ClusterDefinition { RegionStanding = new RegionStanding { Witness = witness } });
+                edit.Define(new ClusterDefinition { RegionStanding = new RegionStanding { Witness = peer } });
                 edit.Store(table);
             },
             edit => edit.Store(new TableDefinition(table) { Status = TableStatus.Deleting }),

@@ -117,7 +117,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task HazardX14_A_witness_that_was_absent_does_not_hold_a_confirmed_node_again()
+    public async Task HazardX14_A_peer_that_was_absent_does_not_hold_a_confirmed_node_again()
     {
         _responses["node2:1"] = From(2, History(1, (1, 20)));
         RunGuard guard = Start();
@@ -130,7 +130,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task A_loss_is_not_accepted_if_the_witnesses_are_the_majority()
+    public async Task A_loss_is_not_accepted_if_the_accusers_are_the_majority()
     {
         (_responses["node2:1"], _responses["node3:1"]) = (From(2, History(1, (1, 20))), From(3, History(1, (1, 20))));
         Assert.Contains("no majority", (await Start().ConfirmAsync(acceptsLoss: true, Token)).Refusal);
@@ -158,11 +158,11 @@ public sealed class RunGuardTests : IAsyncDisposable
     [InlineData(7, true, false, true)]
     [InlineData(7, false, false, false)]
     [InlineData(7, true, true, false)]
-    public void A_witness_that_knows_an_early_count_vouches_for_a_move_only_with_a_quorum_or_after_a_clean_stop(
-        ulong witnessed, bool wasInterrupted, bool hasQuorum, bool isHeld)
+    public void A_peer_that_knows_an_early_count_vouches_for_a_move_only_with_a_quorum_or_after_a_clean_stop(
+        ulong recorded, bool wasInterrupted, bool hasQuorum, bool isHeld)
     {
         (_self.NodeAddress, _disk.IsRunning) = ("elsewhere:1", wasInterrupted);
-        _responses["node2:1"] = From(2, History(1, (1, witnessed)));
+        _responses["node2:1"] = From(2, History(1, (1, recorded)));
         _responses["node2:1"].Coverage = hasQuorum ? new() { FreshVoters = { new ReplicaState() } } : null;
         Assert.Equal(isHeld ? DoubtKind.Moved : null, Start().Doubt?.Kind);
     }
@@ -170,7 +170,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     [Theory]
     [InlineData(2, false)]
     [InlineData(3, true)]
-    public async Task HazardX18_Only_the_periodic_saves_tell_how_much_a_witness_has_missed(int ticks, bool isHeld)
+    public async Task HazardX18_Only_the_periodic_saves_tell_how_much_a_peer_has_missed(int ticks, bool isHeld)
     {
         RunLedger original = new(_disk.Clone(), run: 1, static _ => Task.CompletedTask);
         original.BeginCounting(History(1));
@@ -203,7 +203,7 @@ public sealed class RunGuardTests : IAsyncDisposable
             Address = $"node{node}:1",
         };
 
-    private static Greeting From(ulong node, params RunHistory[] witnessed) => new()
+    private static Greeting From(ulong node, params RunHistory[] recorded) => new()
     {
         ClusterId = Guid.Empty.ToString(),
         Node = node,
@@ -211,7 +211,7 @@ public sealed class RunGuardTests : IAsyncDisposable
         Address = Node(node).NodeAddress,
         Run = node,
         IsAdmitted = true,
-        Histories = { History(node, (node, 10)), witnessed },
+        Histories = { History(node, (node, 10)), recorded },
     };
 
     /// <summary>Every call completes at once, so the first round is over when this returns.</summary>

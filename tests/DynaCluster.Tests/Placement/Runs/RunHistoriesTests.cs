@@ -45,7 +45,7 @@ public sealed class RunHistoriesTests
 
         RunLedger last = new(disk, 1000, saved => Task.FromResult(disk = saved));
         last.BeginCounting(new RunHistory());
-        last.NoteWitnessed();
+        last.NoteRecorded();
         await last.SaveAsync();
         Assert.Equal(RunLedger.RunsKept, disk.Own.Runs.Count);
     }

@@ -43,7 +43,7 @@ public sealed class GatewayHistoryTests : IDisposable
     public async Task HazardG25_A_region_is_served_once_it_has_responded()
     {
         Assert.Equal(ApiErrors.OwnerUnreachable.Message, await CallAsync(null));
-        Link.NoteWitnessed(Seen(History(1, 10), History(2, 12)));
+        Link.NoteRecorded(Seen(History(1, 10), History(2, 12)));
         Link.Lose("it is down");
         Assert.Null(await CallAsync(Seen(History(1, 9))));
     }
@@ -55,15 +55,15 @@ public sealed class GatewayHistoryTests : IDisposable
     [Fact]
     public async Task HazardG25_A_node_that_knows_less_than_its_region_is_rejected_too()
     {
-        Link.NoteWitnessed(Seen(History(1, 11)));
-        Link.NoteWitnessed(null); // a new node has responded
+        Link.NoteRecorded(Seen(History(1, 11)));
+        Link.NoteRecorded(null); // a new node has responded
         Assert.Equal(ApiErrors.StretchRolledBack.Message, await CallAsync(null));
     }
 
     [Fact]
     public async Task HazardG25_A_call_fails_if_it_was_served_by_an_older_copy_that_the_gateway_met_meanwhile()
     {
-        Link.NoteWitnessed(Seen(History(1, 10), History(2, 11)));
+        Link.NoteRecorded(Seen(History(1, 10), History(2, 11)));
         _bed.Groups.OnCatalog = _ =>
         {
             _ledger.Change(static all => all.Others[0] = History(2, 10, 1));
@@ -80,11 +80,11 @@ public sealed class GatewayHistoryTests : IDisposable
 
     private static RegionRuns Seen(params RunHistory[] nodes) => new() { Nodes = { nodes } };
 
-    private async Task<string?> CallAsync(RegionRuns? witnessed)
+    private async Task<string?> CallAsync(RegionRuns? recorded)
     {
         RegionDefinition caller = ReplicationBed.Region;
         GatewayRequest ping = new() { Region = caller.Id, ClusterId = caller.ClusterId, Ping = new() };
-        ping.Witnessed = witnessed;
+        ping.Witnessed = recorded;
         return GatewayCalls.ErrorOf(await _service.CallGatewayAsync(ping, TestContext.Current.CancellationToken))
             ?.Message;
     }

@@ -66,11 +66,11 @@ public sealed class SimulationRunTests
 
     [Fact(Explicit = true)]
     [Trait("Suite", "properties")]
-    public void A_witnessed_rollback_is_reported_and_its_run_replays_to_the_byte()
+    public void A_recorded_rollback_is_reported_and_its_run_replays_to_the_byte()
     {
         NodeForms forms = NodeForms.Three.WithController();
         RunReport report = Enumerable.Range(1, 20).Select(seed => CloneRun.Run(seed, forms))
-            .First(static run => run.Findings.Count > 0 || run.HasWitnessedLoss);
+            .First(static run => run.Findings.Count > 0 || run.HasRecordedLoss);
         Assert.Empty(report.Findings);
         Assert.Equal(report.Hash, CloneRun.Run(report.Seed, forms).Hash);
     }

@@ -7,7 +7,7 @@ namespace DynaCluster.Replication.Links;
 
 /// <summary>Presents the histories of this region's nodes to other regions, and remembers theirs. A region whose
 /// histories conflict with the remembered ones is an older copy or a clone. Thread-safe.</summary>
-internal sealed class RegionWitness(ReplicatorParts parts)
+internal sealed class RollbackDetector(ReplicatorParts parts)
 {
     public const string Rejection = "the calling region was rolled back or is a clone";
 
@@ -31,7 +31,7 @@ internal sealed class RegionWitness(ReplicatorParts parts)
     }
 
     /// <returns>Null if the region has never presented a history to this node.</returns>
-    public RegionRuns? WitnessedOf(RegionDefinition region) => Find(parts.Runs?.Current, region);
+    public RegionRuns? RecordedOf(RegionDefinition region) => Find(parts.Runs?.Current, region);
 
     /// <summary>The same with only the last run of each node, which is short enough for every call.</summary>
     public static RegionRuns? LatestOf(RunLedger? ledger, RegionDefinition region)
@@ -55,7 +55,7 @@ internal sealed class RegionWitness(ReplicatorParts parts)
     {
         if (presented is null || parts.Runs is not { } ledger)
         {
-            return WitnessedOf(region) is null;
+            return RecordedOf(region) is null;
         }
 
         (string cluster, bool isAccepted) = (region.ClusterId, false);
@@ -86,7 +86,7 @@ internal sealed class RegionWitness(ReplicatorParts parts)
     public bool AcceptsCaller(RegionLink link, RegionRuns? presented)
     {
         bool isNew = presented is { Nodes: [{ Runs: [.., var run] } sender, ..] }
-            && WitnessedOf(link.Definition) is { } known
+            && RecordedOf(link.Definition) is { } known
             && (presented.Era > known.Era
                 || (known.Nodes.Find(sender.Incarnation) is { } seen && seen.Runs.All(one => one.Id != run.Id)));
         return (!isNew || link.Health.IsVacant) && Accepts(link.Definition, presented);
@@ -94,9 +94,9 @@ internal sealed class RegionWitness(ReplicatorParts parts)
 
     /// <summary>Whether a witness has seen something of this region that it lacks.</summary>
     /// <param name="presented">What this node had presented to the witness.</param>
-    public bool IsAccused(RegionRuns? presented, RegionRuns? witnessed)
-        => presented is not null && witnessed is not null && (IsBehind(presented, witnessed)
-            || (witnessed.Era == presented.Era && witnessed.Nodes.Find(presented.Nodes[0].Incarnation) is { } own
+    public bool IsAccused(RegionRuns? presented, RegionRuns? recorded)
+        => presented is not null && recorded is not null && (IsBehind(presented, recorded)
+            || (recorded.Era == presented.Era && recorded.Nodes.Find(presented.Nodes[0].Incarnation) is { } own
                 && !parts.Runs!.Current.Own.Reaches(own))); // it has presented a history
 
     private static RegionRuns? Find(StoredRuns? stored, RegionDefinition region)

@@ -11,7 +11,7 @@ namespace DynaCluster.Cluster.Tests.Disasters;
 
 /// <summary>Single servers that share an archive with a copy of themselves, or with their successor.</summary>
 [Trait("Suite", "disasters")]
-public sealed class ArchiveWitnessTests : IDisposable
+public sealed class SharedArchiveTests : IDisposable
 {
     private readonly SalvageSite _site = new();
 
