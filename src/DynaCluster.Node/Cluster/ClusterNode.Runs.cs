@@ -11,7 +11,7 @@ public sealed partial class ClusterNode
 {
     private readonly RunGuard _guard;
 
-    /// <summary>This node's history, and those that it has witnessed.</summary>
+    /// <summary>This node's history, and those that it has recorded.</summary>
     public RunLedger Runs { get; }
 
     /// <summary>Null unless the node is held, or disagrees with other nodes about a history.</summary>

@@ -12,14 +12,14 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
     private readonly StoredRuns _stored = parts.Ledger.Current;
     private readonly NodeDefinition _self = parts.Self;
 
-    /// <summary>The latest history of this node that a witness has and the node lacks; null if there is none. An
+    /// <summary>The latest history of this node that a peer has and the node lacks; null if there is none. An
     /// operator's confirmation supersedes those of earlier eras (hazard X14).</summary>
     public RunHistory? Accusation => Others.SelectMany(meeting => meeting.Peer.Histories.Concat(meeting.Peer.Disputed))
         .Append(_stored.Accusation).OfType<RunHistory>()
         .Where(seen => IsMissed(seen) && seen.Era >= (_stored.Own?.Era ?? 0))
         .MaxBy(static seen => (seen.Era, seen.Runs[^1].Number, seen.Runs[^1].Count));
 
-    /// <summary>The running nodes that have witnessed something of this node that it lacks.</summary>
+    /// <summary>The running nodes that have recorded something of this node that it lacks.</summary>
     public Meeting[] Accusers => [.. Running.Where(meeting => meeting.Peer.Histories.Any(IsMissed))];
 
     /// <summary>The running nodes that disagree with this one about any node.</summary>
@@ -150,7 +150,7 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
             : null;
     }
 
-    /// <summary>A witness that is cut off from the cluster may not know that the original has gone on running. One
+    /// <summary>A peer that is cut off from the cluster may not know that the original has gone on running. One
     /// that has missed at most the last meeting was not cut off.</summary>
     private bool Vouches(Meeting meeting, RunHistory own)
     {

@@ -22,7 +22,7 @@ public enum DoubtKind
     /// <summary>The node may be a copy whose original is only unreachable.</summary>
     Moved,
 
-    /// <summary>A witness has seen a later state of the node.</summary>
+    /// <summary>A peer has seen a later state of the node.</summary>
     RolledBack,
 
     /// <summary>Other nodes follow another history of some node.</summary>

@@ -4,8 +4,8 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Runs;
 
-/// <summary>Raises the count of an admitted node's run while anyone can witness it, and saves what the node has
-/// witnessed. It is separate from the meetings, so that neither a hung disk nor a silent node stops the other.
+/// <summary>Raises the count of an admitted node's run while a peer can record it, and saves what the node has
+/// recorded. It is separate from the meetings, so that neither a hung disk nor a silent node stops the other.
 /// </summary>
 internal sealed class RunCounter(RunParts parts) : BackgroundTask(parts.Failed)
 {

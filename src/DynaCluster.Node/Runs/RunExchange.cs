@@ -91,7 +91,7 @@ internal sealed class RunExchange(RunParts parts)
             : Met.Find(run, (2 * Pause) + Limits.MeetingDuration);
 
     /// <summary>Whether a peer has recorded a recent state of this node. Histories travel together, so it then also has
-    /// what this node had witnessed by then. A node without a history has nothing to record.</summary>
+    /// what this node had recorded by then. A node without a history has nothing to record.</summary>
     private bool IsInformed(Greeting peer)
     {
         if (Ledger.Current.Own is not { Runs: [.., var own] })
@@ -167,7 +167,7 @@ internal sealed class RunExchange(RunParts parts)
                 return false;
             }
 
-            // An uninformed caller could use the vote of a rolled-back node, and then overwrite a witness (hazard X3).
+            // An uninformed caller could use a rolled-back node's vote, then overwrite an informed peer (hazard X3).
             Merge(peer.Histories);
             if (Met.Note(peer, mayCall: IsInformed(peer)))
             {

@@ -9,7 +9,7 @@ using DynaCluster.Telemetry;
 namespace DynaCluster.Node.Runs;
 
 /// <summary>
-/// Admits a starting node, and keeps checking it against its witnesses. A node is held only before it opens its
+/// Admits a starting node, and keeps checking it against its peers. A node is held only before it opens its
 /// replicas, so one that is found out later restarts. Thread-safe.
 /// </summary>
 internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
@@ -48,7 +48,7 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         tasks.OnStop(async () => await Ledger.CloseAsync());
         tasks.Start(_counter);
 
-        // The witnesses learn of this run now, so that they accept its first connections.
+        // The peers learn of this run now, so that they accept its first connections.
         await Exchange.MeetAsync([.. Exchange.Meetings.Select(static meeting => meeting.Address)], token);
         tasks.Start(this);
     }
@@ -145,7 +145,7 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         Report(doubt);
         if (doubt is { Holds: true } && Ledger.HasUnsavedChanges)
         {
-            await Ledger.SaveAsync(); // the node stays held even if its witness goes away
+            await Ledger.SaveAsync(); // the node stays held even if its accuser goes away
         }
 
         if (doubt is { Holds: true } && Exchange.IsAdmitted)
@@ -264,7 +264,7 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
         }
     }
 
-    /// <summary>The node also forgets what it has witnessed, or it would dispute others that were rolled back further.
+    /// <summary>The node also forgets what it has recorded, or it would dispute others that were rolled back further.
     /// </summary>
     private void BeginEra(StoredRuns all)
     {

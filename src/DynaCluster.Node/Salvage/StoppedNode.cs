@@ -47,7 +47,7 @@ internal sealed class StoppedNode : IDisposable
 
     public NodeIdentity Identity { get; }
 
-    /// <summary>The node's own history, and those that it has witnessed.</summary>
+    /// <summary>The node's own history, and those that it has recorded.</summary>
     public IEnumerable<RunHistory> Histories
         => RunsFile.Load(Folder) is { } runs ? runs.Others.Append(runs.Own).OfType<RunHistory>() : [];
 

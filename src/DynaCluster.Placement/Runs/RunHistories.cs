@@ -6,7 +6,7 @@ namespace DynaCluster.Placement.Runs;
 /// <summary>Compares and merges the histories of data directories. It never modifies them.</summary>
 public static class RunHistories
 {
-    /// <summary>Whether a history contains everything that a witness has seen. Counts are compared only within one run,
+    /// <summary>Whether a history contains all that a peer has recorded. Counts are compared only within one run,
     /// so a copy cannot catch up by running longer (hazard X1).</summary>
     /// <param name="history">Null if the directory has none.</param>
     public static bool Reaches(this RunHistory? history, RunHistory recorded)

@@ -2,7 +2,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Runs;
 
-/// <summary>One process's view of the file node.runs: its own history, and what it has witnessed. Thread-safe.
+/// <summary>One process's view of the file node.runs: its own history, and what it has recorded. Thread-safe.
 /// </summary>
 /// <param name="stored">The file's content at the start.</param>
 /// <param name="run">A random id of this process; not 0.</param>
@@ -67,7 +67,7 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
         => all.Retirement = retirement.AtMs > all.LiftedAtMs ? retirement : all.Retirement);
 
     /// <summary>Completes after a save that began after the call. Concurrent callers share one.</summary>
-    /// <returns>False if the disk rejected it. The history then stays as it is, which no witness can object to.
+    /// <returns>False if the disk rejected it. The history then stays as it is, which no peer can object to.
     /// </returns>
     public Task<bool> SaveAsync() => SaveAsync(closes: false);
 

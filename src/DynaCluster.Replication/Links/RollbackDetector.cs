@@ -92,8 +92,8 @@ internal sealed class RollbackDetector(ReplicatorParts parts)
         return (!isNew || link.Health.IsVacant) && Accepts(link.Definition, presented);
     }
 
-    /// <summary>Whether a witness has seen something of this region that it lacks.</summary>
-    /// <param name="presented">What this node had presented to the witness.</param>
+    /// <summary>Whether a peer has recorded something of this region that it lacks.</summary>
+    /// <param name="presented">What this node had presented to the peer.</param>
     public bool IsAccused(RegionRuns? presented, RegionRuns? recorded)
         => presented is not null && recorded is not null && (IsBehind(presented, recorded)
             || (recorded.Era == presented.Era && recorded.Nodes.Find(presented.Nodes[0].Incarnation) is { } own
@@ -103,7 +103,7 @@ internal sealed class RollbackDetector(ReplicatorParts parts)
         => stored?.Regions.FirstOrDefault(
             one => (one.ClusterId, one.AddedAtMs) == (region.ClusterId, region.AddedAtMs));
 
-    /// <summary>A delayed message may lack the latest counts, but not all the runs that the witness has kept.</summary>
+    /// <summary>A delayed message may lack the latest counts, but not all the runs that the peer has kept.</summary>
     private static bool IsBehind(RegionRuns presented, RegionRuns? known)
     {
         if (known is null || known.Era != presented.Era)

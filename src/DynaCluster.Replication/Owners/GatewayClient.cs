@@ -15,7 +15,7 @@ namespace DynaCluster.Replication.Owners;
 /// leader's region. If a node cannot reach the leader, it uses another (hazard G21). Thread-safe.
 /// </summary>
 /// <param name="connect">Opens a channel to the only endpoint of a definition.</param>
-/// <param name="runs">What this node has witnessed of other clusters; null if it has no data directory.</param>
+/// <param name="runs">What this node has recorded of other clusters; null if it has no data directory.</param>
 public sealed class GatewayClient(
     CatalogView catalog, Func<RegionDefinition, IRegionChannel> connect, RunLedger? runs, TimeProvider time)
     : IDisposable

@@ -23,9 +23,9 @@ internal static class DiskCopies
     public static Task RevertAsync(string data, string snapshot)
         => Shell.MustAsync($"rm -r {data} && mv {snapshot} {data}");
 
-    /// <summary>Waits until a witness has stored a later state of a node than the snapshot has.</summary>
+    /// <summary>Waits until a peer has recorded a later state of a node than the snapshot has.</summary>
     public static Task UntilRecordedAsync(string snapshot, string peer) => Eventually.IsSoAsync(
-        "the witness has seen a later state",
+        "the peer has recorded a later state",
         () => Task.FromResult(RunsFile.Load(snapshot)?.Own is { } own && RunsFile.Load(peer) is { } runs
             && runs.Others.Concat(runs.Regions.SelectMany(static region => region.Nodes)).Find(own.Incarnation) is
                 RunHistory seen && !own.Reaches(seen)));

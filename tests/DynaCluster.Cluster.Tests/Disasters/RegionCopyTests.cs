@@ -152,7 +152,7 @@ public sealed class RegionCopyTests : IAsyncLifetime
         await UntilRecordedAsync(newer, _site.At(Eu));
         await Task.WhenAll(KillAsync(Us), KillAsync(Eu));
 
-        // The older copy has witnessed what the newer one lacks only if it has run beside the original.
+        // The older copy has recorded what the newer one lacks only if it has run beside the original.
         await RevertAsync(_site.At(Eu), older);
         await StartAsync(Us, Us);
         await StartAsync(Eu, Eu);

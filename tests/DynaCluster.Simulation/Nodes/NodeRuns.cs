@@ -66,7 +66,7 @@ internal sealed class NodeRuns
     public (Greeting Response, DiskMoment? Moment) Respond(Greeting caller)
         => (Guard.Exchange.Respond(caller), Guard.Exchange.IsAdmitted ? Reported : null);
 
-    /// <summary>Notes that a response has arrived. A node that is held witnesses nothing.</summary>
+    /// <summary>Notes that a response has arrived. A node that is held records nothing.</summary>
     public void NoteSeen(DiskMoment? moment)
     {
         if (moment is not null && Guard.Exchange.IsAdmitted)

@@ -63,7 +63,7 @@ public sealed class CloneRun
         return run._report;
     }
 
-    /// <summary>The other checkers assume one history. After a loss that nobody has witnessed, a node may even fail.
+    /// <summary>The other checkers assume one history. After a loss that nobody has recorded, a node may even fail.
     /// </summary>
     private void Find(Checker checker, string text)
     {
@@ -103,7 +103,7 @@ public sealed class CloneRun
         _isOver = true;
         foreach (StartedCopy copy in _recorded.Where(copy => !_reported.Contains(copy.Machine)))
         {
-            Find(Checker.Clones, $"machine {copy.Machine.Number} has not reported a loss that a node had witnessed");
+            Find(Checker.Clones, $"machine {copy.Machine.Number} has not reported a loss that a node had recorded");
         }
 
         await StopClonesAsync();
@@ -154,7 +154,7 @@ public sealed class CloneRun
         }
     }
 
-    /// <summary>A loss is witnessed if the disk of another machine that will run was saved after its process had heard
+    /// <summary>A loss is recorded if the disk of another machine that will run was saved after its process had heard
     /// of something that the copy lacks.</summary>
     private void FindRecordedLosses()
     {
@@ -201,7 +201,7 @@ public sealed class CloneRun
                 }
                 else if (hasAcceptedLoss && !node.KnowsCopies && waited > 1.5 * s_healing)
                 {
-                    node.KnowsCopies = true; // a witness calls only the addresses that it knows
+                    node.KnowsCopies = true; // a peer calls only the addresses that it knows
                     node.Kill();
                     node.Start();
                 }

@@ -54,6 +54,6 @@ public sealed class RunSummary(TimeProvider time)
             + $"{_entries} entries, {_crashes} crashes, {_elections} elections, {_splits} splits, {_moves} moves, "
             + $"{_snapshots} snapshots, {_compared} states compared, {_steps} steps, "
             + $"{(_rewinds > 0 ? $"{_rewinds} rewinds, " : "")}"
-            + $"{(_recorded > 0 ? $"{_recorded} seeds with a witnessed loss, " : "")}"
+            + $"{(_recorded > 0 ? $"{_recorded} seeds with a recorded loss, " : "")}"
             + $"{_virtual.TotalHours:F1} hours of virtual time, {time.GetElapsedTime(_begun).TotalSeconds:F0} s");
 }

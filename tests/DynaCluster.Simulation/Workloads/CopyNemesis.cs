@@ -5,7 +5,7 @@ using DynaCluster.Simulation.Worlds;
 namespace DynaCluster.Simulation.Workloads;
 
 /// <summary>Takes snapshots of some nodes at different times, and later starts them in place of the originals or at
-/// other addresses. Meanwhile nodes are down or cut off, so that some witnesses know less than others.</summary>
+/// other addresses. Meanwhile nodes are down or cut off, so that some peers know less than others.</summary>
 internal sealed class CopyNemesis(SimulatedCluster cluster)
 {
     private readonly SimulatedWorld _world = cluster.World;
