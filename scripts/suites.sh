@@ -512,6 +512,6 @@ suite_capacity() {
 }
 
 suite_histories() {
-  DYNA_HISTORY_ROUNDS=${1:-25} cluster_tests -class '*HistoryTests'
+  DYNA_HISTORY_ROUNDS=${1:-25} cluster_tests -class '*ThreeNodeLinearizabilityTests'
   cluster_tests -trait Suite=histories
 }

@@ -9,5 +9,5 @@ public static partial class Limits
     public static readonly TimeSpan MeetingDuration = TimeSpan.FromSeconds(2);
 
     /// <summary>The removed nodes whose run records are kept, because an absent peer may still dispute them.</summary>
-    public const int RemovedHistoriesMax = 16;
+    public const int RemovedRunRecordsMax = 16;
 }

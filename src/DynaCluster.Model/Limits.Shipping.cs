@@ -24,7 +24,7 @@ public static partial class Limits
     public static readonly TimeSpan RegionReadDuration = TimeSpan.FromMinutes(2);
 
     /// <summary>The number of seconds for which a region's lag is remembered.</summary>
-    public const int LagHistorySeconds = 180;
+    public const int RecentLagSeconds = 180;
 
     /// <summary>Differing keys that a comparison remembers in order to recheck them.</summary>
     public const int DifferencesMax = 10_000;

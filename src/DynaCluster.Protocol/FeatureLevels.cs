@@ -27,7 +27,7 @@ public static class FeatureLevels
     public static uint Repair { get; } =
         Add(13, "the renewal and comparison of replicas, and recovery from future timestamps");
     public static uint Replicas { get; } = Add(14, "five replicas");
-    public static uint History { get; } = Add(15, "the detection of clones and rollbacks");
+    public static uint RunRecords { get; } = Add(15, "the detection of clones and rollbacks");
     public static uint BulkPut { get; } = Add(16, "bulk puts, filtered exports and the disassociation of replicas");
     public static uint Strong { get; } = Add(17, "strongly consistent global tables");
     public static uint Vector { get; } = Add(18, "vector indexes");

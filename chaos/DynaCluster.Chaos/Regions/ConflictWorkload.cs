@@ -6,7 +6,7 @@ namespace DynaCluster.Chaos.Regions;
 
 /// <summary>Puts, updates, deletes and reads of keys that the clients of all regions write at the same time.</summary>
 /// <param name="region">From 0 on.</param>
-internal sealed class ConflictWorkload(ClientField field, int region, SharedHistory history, double generationSeconds)
+internal sealed class ConflictWorkload(ClientField field, int region, SharedOperations shared, double generationSeconds)
     : IWorkload
 {
     private const int Slots = 8;
@@ -44,7 +44,7 @@ internal sealed class ConflictWorkload(ClientField field, int region, SharedHist
         client.Route.Learn(node, answer.Fate);
         if (answer.Fate is Fate.Done or Fate.Unknown)
         {
-            history.Add(new SharedWrite(
+            shared.Add(new SharedWrite(
                 region, key, value, began, answer.Fate == Fate.Done ? field.Tally.Now : null));
         }
     }
@@ -60,7 +60,7 @@ internal sealed class ConflictWorkload(ClientField field, int region, SharedHist
         client.Route.Learn(node, answer.Fate);
         if (answer.Fate == Fate.Done)
         {
-            history.Add(new SharedRead(region, key, ItemAccess.TextOf(answer.Member("Item")), field.Tally.Now));
+            shared.Add(new SharedRead(region, key, ItemAccess.TextOf(answer.Member("Item")), field.Tally.Now));
         }
     }
 }

@@ -28,7 +28,7 @@ internal sealed class RegionRun(ChaosOptions options)
 
     private readonly LoadClock _clock = new();
     private readonly HistoryRecorder _recorder = new();
-    private readonly SharedHistory _shared = new();
+    private readonly SharedOperations _shared = new();
 
     /// <summary>Seconds by which clocks may differ without one being wrong.</summary>
     private double ClockBound => (options.ClockOffsetMax > 0 ? options.ClockOffsetMax : ClockOffsetDefault) / 1000.0;

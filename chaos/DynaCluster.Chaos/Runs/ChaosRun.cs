@@ -61,8 +61,8 @@ internal sealed class ChaosRun(ChaosOptions options)
         (IReadOnlyList<string> digests, IReadOnlyList<string> differing) =
             await DigestCheck.RunAsync(watch, cluster.Count, token);
         violations.AddRange([.. differing, .. LogCheck.FindViolations(folder)]);
-        IReadOnlyList<Operation> history = field.Recorder.Operations;
-        CheckReport check = LinearizabilityChecker.Check(history);
+        IReadOnlyList<Operation> operations = field.Recorder.Operations;
+        CheckReport check = LinearizabilityChecker.Check(operations);
         violations.AddRange(check.Findings.Select(static finding => finding.ToString()));
         IReadOnlyList<WriteGap> gaps = WriteGap.Of(nemesisField.Losses, tally.Samples, end);
         AddGapBar(violations, gaps);
@@ -72,7 +72,7 @@ internal sealed class ChaosRun(ChaosOptions options)
             Deeds = [.. workloads.Select(static workload => workload.Deeds).Where(static text => text.Length > 0)],
             Digests = digests,
             Elements = set.Acknowledged,
-            Unknown = history.Count(static operation => operation.Returned is null),
+            Unknown = operations.Count(static operation => operation.Returned is null),
             Load = File.Exists("/proc/loadavg") ? (await File.ReadAllTextAsync("/proc/loadavg", token)).Trim() : "",
         };
     }

@@ -15,7 +15,7 @@ internal sealed class AppendWorkload(ClientField field, double generationSeconds
 
     private readonly Generations _keys = new("l", generationSeconds, field);
     private readonly Lock _lock = new();
-    private readonly List<ListTransaction> _history = [];
+    private readonly List<ListTransaction> _transactions = [];
     private readonly Dictionary<string, int> _lengths = [];
     private long _now;
 
@@ -27,7 +27,7 @@ internal sealed class AppendWorkload(ClientField field, double generationSeconds
 
     public string Deeds => string.Create(
         CultureInfo.InvariantCulture,
-        $"{_history.Count} transactions and single-item requests on lists checked for serializability");
+        $"{_transactions.Count} transactions and single-item requests on lists checked for serializability");
 
     public Task StepAsync(WorkloadClient client, CancellationToken token)
     {
@@ -57,7 +57,7 @@ internal sealed class AppendWorkload(ClientField field, double generationSeconds
             Close(open with { Seen = [See(list, answer.Member("Item"))] }, Fate.Done);
         }
 
-        return SerializabilityChecker.Check(_history);
+        return SerializabilityChecker.Check(_transactions);
     }
 
     private static JsonObject Element(string text) => new()
@@ -159,7 +159,7 @@ internal sealed class AppendWorkload(ClientField field, double generationSeconds
 
         lock (_lock)
         {
-            _history.Add(open with { Returned = fate == Fate.Done ? Interlocked.Increment(ref _now) : null });
+            _transactions.Add(open with { Returned = fate == Fate.Done ? Interlocked.Increment(ref _now) : null });
         }
     }
 }

@@ -36,7 +36,7 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
         ulong time, ulong skipsBefore, [EnumeratorCancellation] CancellationToken token)
     {
         (JournalName[] all, List<JournalName> chain) = await FindChainAsync(time, ListsFrom, token);
-        ClockHistory clock = new(all);
+        ClockFaults clock = new(all);
         if (!AllowsInexact && (clock.MayBeFromFuture(chain[^1].To)
             || (!IsLatest && clock.WasShownBefore(time, range.StartIndex, chain[^1].To))))
         {
@@ -179,7 +179,7 @@ public sealed class JournalReader(IObjectStore store, string timeline, TableDefi
         // Changes outside these bounds may belong to another generation, with a gap in between.
         return blocks.Length == place.Length
             ? Blocks.Records(blocks, key).Where(change => change.Index >= range.StartIndex && change.Index < end)
-                .Select(change => AllowsInexact || change.Time < Math.Max(time, name.To.Time + ClockHistory.ResetLead)
+                .Select(change => AllowsInexact || change.Time < Math.Max(time, name.To.Time + ClockFaults.ResetLead)
                     ? change
                     : throw ClockWasSetBack()) // it is from the future, and no marker shows that
             : throw ArchiveDamagedException.Damaged(key);

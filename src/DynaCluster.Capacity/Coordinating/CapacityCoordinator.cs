@@ -78,21 +78,21 @@ internal sealed class CapacityCoordinator(uint group, CatalogView view, TimeProv
     }
 
     /// <param name="table">0 for all tables, which come without their minutes.</param>
-    public List<BucketHistory> History(uint table)
+    public List<BucketHistory> LastHour(uint table)
     {
         lock (_lock)
         {
             return
             [
                 .. _tables.Where(one => table == 0 || one.Key == table).SelectMany(static one => one.Value)
-                    .Select(one => HistoryOf(one.Key.Resource, one.Key.IsWrite, one.Value.Minutes, table != 0)),
+                    .Select(one => LastHourOf(one.Key.Resource, one.Key.IsWrite, one.Value.Minutes, table != 0)),
             ];
         }
     }
 
-    private BucketHistory HistoryOf(uint resource, bool isWrite, MinuteLog log, bool hasMinutes)
+    private BucketHistory LastHourOf(uint resource, bool isWrite, MinuteLog log, bool hasMinutes)
     {
-        BucketHistory history = new() { Resource = resource, IsWrite = isWrite };
+        BucketHistory hour = new() { Resource = resource, IsWrite = isWrite };
         long current = CurrentMinute;
         for (long number = current - MinuteLog.Length + 1; number <= current; number++)
         {
@@ -101,12 +101,12 @@ internal sealed class CapacityCoordinator(uint group, CatalogView view, TimeProv
                 continue;
             }
 
-            history.Units += minute.Halves / 2.0;
-            history.ReplicatedUnits += minute.Replicated / 2.0;
-            history.Throttled += minute.Throttled;
-            history.ExcessUnits += minute.Excess / 2;
-            history.PeakPerSecond = Math.Max(history.PeakPerSecond, minute.Halves / 120.0);
-            history.Minutes.Add(!hasMinutes ? [] :
+            hour.Units += minute.Halves / 2.0;
+            hour.ReplicatedUnits += minute.Replicated / 2.0;
+            hour.Throttled += minute.Throttled;
+            hour.ExcessUnits += minute.Excess / 2;
+            hour.PeakPerSecond = Math.Max(hour.PeakPerSecond, minute.Halves / 120.0);
+            hour.Minutes.Add(!hasMinutes ? [] :
             [
                 new CapacityMinute
                 {
@@ -119,7 +119,7 @@ internal sealed class CapacityCoordinator(uint group, CatalogView view, TimeProv
             ]);
         }
 
-        return history;
+        return hour;
     }
 
     private TableGrant? Answer(ulong process, TableReport report, CatalogSnapshot catalog)

@@ -25,13 +25,13 @@ public sealed partial class CapacityService
 
         status.OlderNodes.Add(catalog.Nodes.Values.IdsBelow(FeatureLevels.Capacity));
         TableDefinition? only = catalog.Find(request.Table)?.Definition;
-        Dictionary<(uint, bool), BucketHistory> histories =
+        Dictionary<(uint, bool), BucketHistory> lastHours =
             catalog.SupportsCapacity ? await CollectAsync(status, catalog, only, token) : [];
         BucketStatus BucketOf(CapacityResource resource, bool isWrite)
         {
             BucketStatus bucket =
                 new() { Limit = resource.Limit(isWrite), Scaling = resource.Target(isWrite)?.Clone() };
-            bucket.LastHour = histories.GetValueOrDefault((resource.Id, isWrite)) ?? new BucketHistory();
+            bucket.LastHour = lastHours.GetValueOrDefault((resource.Id, isWrite)) ?? new BucketHistory();
             bucket.Scaling?.Tags.Clear();
             return bucket;
         }

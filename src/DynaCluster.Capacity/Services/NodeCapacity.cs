@@ -90,7 +90,7 @@ public sealed class NodeCapacity
     private static CapacityResponse Answer(CapacityCoordinator coordinator, CapacityRequest request)
         => request.Reports is { } reports
             ? new CapacityResponse { Grants = { coordinator.Answer(reports) } }
-            : new CapacityResponse { Histories = { coordinator.History(request.History?.Table ?? 0) } };
+            : new CapacityResponse { Histories = { coordinator.LastHour(request.History?.Table ?? 0) } };
 
     private PatternReport Answer(PatternQuery query)
     {

@@ -14,7 +14,7 @@ public static partial class ApiErrors
         "The cluster has five replicas, but this node does not advertise support for that. Run a newer version on the "
         + "node, without --hold-level.");
 
-    public static ApiError NodeKeepsNoHistory { get; } = Validation(
+    public static ApiError NodeKeepsNoRunRecord { get; } = Validation(
         "The cluster detects clones and rollbacks, but this node does not advertise support for that. Run a newer "
         + "version on the node.");
 

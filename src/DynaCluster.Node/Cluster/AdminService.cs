@@ -43,7 +43,7 @@ internal sealed class AdminService(AdminServiceParts parts) : Protocol.Admin.Adm
         NodeQueries questions = new(parts.Identity, parts.View.Current, parts.Clients);
         NodeHistory[] nodes = await Task.WhenAll(questions.Catalog.Nodes.Values.Where(questions.TakesPart)
             .OrderBy(static node => node.Id)
-            .Select(node => questions.HistoryAsync(node.Id, context.CancellationToken)));
+            .Select(node => questions.ReadMetricsAsync(node.Id, context.CancellationToken)));
         return new MetricHistoryResponse { NowMs = parts.Time.GetUtcNow().ToUnixTimeMilliseconds(), Nodes = { nodes } };
     }
 

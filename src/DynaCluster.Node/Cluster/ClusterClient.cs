@@ -74,7 +74,7 @@ public sealed class ClusterClient : IClusterPeer, IDisposable
         token);
 
     /// <inheritdoc cref="HelloAsync"/>
-    public Task<NodeHistory> HistoryAsync(Guid cluster, CancellationToken token) => CallAsync(
+    public Task<NodeHistory> ReadMetricsAsync(Guid cluster, CancellationToken token) => CallAsync(
         _node.HistoryAsync, new NodeStatusRequest { ClusterId = NameOf(cluster) }, AnswerDuration,
         token);
 

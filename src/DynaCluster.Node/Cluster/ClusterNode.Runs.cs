@@ -42,16 +42,16 @@ public sealed partial class ClusterNode
         StoredRuns? stored = RunsFile.Load(settings.Folder);
         if (stored is null)
         {
-            events.HistoryDamaged(Path.Combine(settings.Folder, RunsFile.FileName));
+            events.RunRecordDamaged(Path.Combine(settings.Folder, RunsFile.FileName));
         }
 
-        Action? keepingHistory = settings.KeepingHistory;
+        Action? keepingRunRecord = settings.KeepingRunRecord;
         void Save(StoredRuns runs)
         {
             if (runs.Own is not null)
             {
-                keepingHistory?.Invoke();
-                keepingHistory = null;
+                keepingRunRecord?.Invoke();
+                keepingRunRecord = null;
             }
 
             RunsFile.Save(settings.Folder, runs);

@@ -69,7 +69,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         settings.Keys.Required = () => _catalog.Current.Cluster.Encryption?.Generation ?? 0;
         settings.Keys.IsAccepted = membership.Port is not null; // the node has just joined
         _heard = new LastHeard(settings.Time);
-        History = new MetricHistory(settings.Time);
+        RecentMetrics = new RecentMetrics(settings.Time);
         Dax = new DaxNodes(AskNodesAsync, settings.Time);
         Memory = MemoryBudget.OfProcess(settings.Memory.HeapBytes, settings.Time);
         _events = logging.CreateLogger("DynaCluster.Node");
@@ -166,7 +166,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
     public Admin.AdminBase Admin => new AdminService(AdminParts);
 
     /// <summary>Recent values of the metrics. It is empty until the server starts it.</summary>
-    public MetricHistory History { get; }
+    public RecentMetrics RecentMetrics { get; }
 
     public DaxNodes Dax { get; }
 
@@ -250,7 +250,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         await WaitForCatalogAsync(token);
         await (_membership.Rebuild?.FinishAsync(_catalog.Current, Partitions, _settings.Time, token)
             ?? Task.CompletedTask);
-        _components.Add(History); // the server starts it when all of its metrics exist
+        _components.Add(RecentMetrics); // the server starts it when all of its metrics exist
         _components.Start(_readiness);
         _components.Start(new ComparisonTask(Host, Queries, _settings.Groups.CheckInterval, _settings.Time, Fail));
     }
@@ -287,7 +287,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Memory = Memory,
         Identity = Identity,
         Definition = _definition,
-        Runs = new PeerRuns(Runs.Run, node => Runs.Current.Others.Any(history => history.Node == node)),
+        Runs = new PeerRuns(Runs.Run, node => Runs.Current.Others.Any(record => record.Node == node)),
         Catalog = _catalog,
         MayLead = () => _fitness is not { MayLead: false }, // null only while composing
         MustStepDown = members => _fitness?.MustStepDown(members) == true,
@@ -380,7 +380,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Time = _settings.Time,
         Clients = _clients,
         Status = ReportStatus,
-        History = History,
+        RecentMetrics = RecentMetrics,
         Encryption = Encryption.Survey,
         InspectAsync = request => InspectAsync(request),
         TransferAsync = Host.TransferLeadershipAsync,

@@ -74,7 +74,7 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
     public override Task<NodeHistory> History(NodeStatusRequest request, ServerCallContext context)
     {
         Check(request.ClusterId);
-        return Task.FromResult(parts.History.Read(parts.Identity.Node));
+        return Task.FromResult(parts.RecentMetrics.Read(parts.Identity.Node));
     }
 
     public override Task<NodeEncryption> Encryption(NodeStatusRequest request, ServerCallContext context)
@@ -162,7 +162,7 @@ internal sealed record ClusterServiceParts(NodeIdentity Identity, CatalogView Vi
 
     public required Func<NodeStatus> Status { get; init; }
 
-    public required MetricHistory History { get; init; }
+    public required RecentMetrics RecentMetrics { get; init; }
 
     public Func<NodeEncryption> Encryption { get; init; } = static () => new();
 

@@ -78,7 +78,7 @@ public sealed record DiskNodeSettings
     public string Site { get; init; } = "";
 
     /// <summary>Called before the node saves a history, which an earlier version would not continue.</summary>
-    public Action? KeepingHistory { get; init; }
+    public Action? KeepingRunRecord { get; init; }
 
     /// <summary>Must stop the node and open it again, without waiting for that.</summary>
     public required Action Restart { get; init; }

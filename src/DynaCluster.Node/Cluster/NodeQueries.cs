@@ -38,14 +38,14 @@ internal sealed record NodeQueries(NodeIdentity Identity, CatalogSnapshot Catalo
         return [.. answers.Select(static answer => answer.Status).OfType<NodeStatus>()];
     }
 
-    public async Task<NodeHistory> HistoryAsync(ulong node, CancellationToken token)
+    public async Task<NodeHistory> ReadMetricsAsync(ulong node, CancellationToken token)
     {
         try
         {
-            NodeHistory history = await To(node).HistoryAsync(Identity.Cluster, token);
-            return history.Node == node
-                ? history
-                : new NodeHistory { Node = node, Silence = $"node {history.Node} now responds at its address" };
+            NodeHistory samples = await To(node).ReadMetricsAsync(Identity.Cluster, token);
+            return samples.Node == node
+                ? samples
+                : new NodeHistory { Node = node, Silence = $"node {samples.Node} now responds at its address" };
         }
         catch (IOException e)
         {

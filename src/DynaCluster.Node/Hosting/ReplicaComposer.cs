@@ -122,7 +122,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             applied();
         }
 
-        catalog.Learn(GroupSplitter.HistoryOf(state));
+        catalog.Learn(GroupSplitter.SplitsOf(state));
         IReplicatedLog log = parts.OpenLog(identity, founding, new GroupState(state, inFlight, applied)
         {
             CreateChildAsync = entry => Children.CreateAsync(identity, state, entry),

@@ -32,7 +32,7 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
     /// <summary>Whether this node has not run since its rollback, so that its data is only an older copy. Once a
     /// loss has been accepted, the other nodes may be older still.</summary>
     public bool IsMerelyOld => Accusation is { } seen && (_stored.Own is not { } own || seen.Reaches(own))
-        && Others.SelectMany(static meeting => meeting.Peer.Histories).All(static history => history.Era == 0);
+        && Others.SelectMany(static meeting => meeting.Peer.Histories).All(static record => record.Era == 0);
 
     private IEnumerable<Meeting> Others => meetings.Where(meeting => meeting.Peer.Incarnation != _self.Incarnation)
         .DistinctBy(static meeting => meeting.Peer.Incarnation);
@@ -78,13 +78,13 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
                 DoubtKind.Moved,
                 $"Node {_self.Id} may be a copy, because {reason}. If the original stays off for good, run `dyna node "
                 + $"confirm` on this node. {Runbook}")
-            : JudgeHistory();
+            : JudgeStoredRuns();
     }
 
     /// <summary>The first rule that applies to a running node.</summary>
     public Doubt? JudgeRun()
     {
-        if (JudgeHistory() is { } hold)
+        if (JudgeStoredRuns() is { } hold)
         {
             return hold;
         }
@@ -110,7 +110,7 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
     private static string Name(Meeting[] nodes) => (nodes.Length == 1 ? "node " : "the nodes ")
         + string.Join(", ", nodes.Select(static meeting => meeting.Peer.Node).Order());
 
-    private Doubt? JudgeHistory()
+    private Doubt? JudgeStoredRuns()
     {
         if (_stored.Retirement is { } retirement)
         {
@@ -166,5 +166,5 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
     private bool IsMissed(RunHistory seen) => seen.Incarnation == _self.Incarnation && !_stored.Own.Reaches(seen);
 
     private IEnumerable<(RunHistory Mine, RunHistory Theirs)> ConflictsWith(Meeting meeting)
-        => RunHistories.Conflicts(_stored.Others, meeting.Peer.Histories);
+        => RunRecords.Conflicts(_stored.Others, meeting.Peer.Histories);
 }

@@ -13,13 +13,13 @@ internal sealed class RunCounter(RunParts parts) : BackgroundTask(parts.Failed)
 
     /// <summary>A history begins only when every node understands it. A router's directory needs none, because an
     /// older copy of it lacks nothing that matters.</summary>
-    private bool KeepsHistory => parts.Ledger.Current.Own is not null
+    private bool KeepsRunRecord => parts.Ledger.Current.Own is not null
         || ((parts.Self.Storage || parts.Self.Replicator) && HasPeers
-            && parts.Catalog.Current.Reaches(FeatureLevels.History));
+            && parts.Catalog.Current.Reaches(FeatureLevels.RunRecords));
 
     public Task CountAsync()
     {
-        if (KeepsHistory)
+        if (KeepsRunRecord)
         {
             NodeDefinition self = parts.Self;
             parts.Ledger.BeginCounting(
@@ -32,7 +32,7 @@ internal sealed class RunCounter(RunParts parts) : BackgroundTask(parts.Failed)
     protected override async Task ActAsync()
     {
         await Task.Delay(Limits.RunCountPause, parts.Time, Stopping);
-        if ((KeepsHistory && HasPeers) || parts.Ledger.HasUnsavedChanges)
+        if ((KeepsRunRecord && HasPeers) || parts.Ledger.HasUnsavedChanges)
         {
             await CountAsync();
         }

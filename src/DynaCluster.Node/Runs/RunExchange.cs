@@ -71,9 +71,9 @@ internal sealed class RunExchange(RunParts parts)
         response.Coverage = isAccepted ? null : CoverageFor(caller.Node);
         response.Disputed.Add(
             from meeting in _meetings
-            let history = meeting.Peer.Histories.Find(caller.Incarnation)
-            where history is not null && response.Histories.Find(caller.Incarnation)?.ConflictsWith(history) == true
-            select history);
+            let record = meeting.Peer.Histories.Find(caller.Incarnation)
+            where record is not null && response.Histories.Find(caller.Incarnation)?.ConflictsWith(record) == true
+            select record);
         if (caller.Histories.Find(parts.Self.Incarnation) is { } seen && seen.Address == parts.Self.NodeAddress
             && !Ledger.Current.Own.Reaches(seen) && parts.Members.All(node => node.Incarnation != caller.Incarnation))
         {
@@ -111,7 +111,7 @@ internal sealed class RunExchange(RunParts parts)
         Run = Ledger.Run,
         Address = parts.Self.NodeAddress,
         IsAdmitted = IsAdmitted,
-        Histories = { Ledger.Histories },
+        Histories = { Ledger.Records },
         ClusterUptimeMs = (long)ClusterUptime.TotalMilliseconds,
     };
 
@@ -153,7 +153,7 @@ internal sealed class RunExchange(RunParts parts)
         lock (_merging)
         {
             StoredRuns known = Ledger.Current;
-            if (RunHistories.Conflicts(known.Others, peer.Histories).Any()
+            if (RunRecords.Conflicts(known.Others, peer.Histories).Any()
                 || (peer.Histories.Find(parts.Self.Incarnation) is { } seen && !known.Own.Reaches(seen)))
             {
                 Met.Revoke(peer);
@@ -179,20 +179,20 @@ internal sealed class RunExchange(RunParts parts)
         }
     }
 
-    private void Merge(IEnumerable<RunHistory> histories)
+    private void Merge(IEnumerable<RunHistory> records)
     {
         HashSet<ByteString> unwanted =
         [
             parts.Self.Incarnation,
             .. parts.FormerMembers.Where(static node => node.Storage || node.Replicator)
-                .OrderByDescending(static node => node.Id).Skip(Limits.RemovedHistoriesMax)
+                .OrderByDescending(static node => node.Id).Skip(Limits.RemovedRunRecordsMax)
                 .Select(static node => node.Incarnation),
         ];
         Ledger.Change(all =>
         {
-            RunHistory[] merged = RunHistories.Merge(all.Others, histories);
+            RunHistory[] merged = RunRecords.Merge(all.Others, records);
             all.Others.Clear();
-            all.Others.Add(merged.Where(history => !unwanted.Contains(history.Incarnation)));
+            all.Others.Add(merged.Where(record => !unwanted.Contains(record.Incarnation)));
         });
     }
 

@@ -287,8 +287,8 @@ internal sealed class RunGuard(RunParts parts) : BackgroundTask(parts.Failed)
             members, node => Exchange.Meetings.Any(meeting => meeting.Peer.Incarnation == node.Incarnation));
         IEnumerable<string> others = members.SelectMany(node => (string[])[node.NodeAddress, Exchange.Met.Locate(node)])
             .Concat(Ledger.Current.Others.ExceptBy(
-                    parts.FormerMembers.Select(static node => node.Incarnation), static history => history.Incarnation)
-                .Select(static history => history.Address))
+                    parts.FormerMembers.Select(static node => node.Incarnation), static record => record.Incarnation)
+                .Select(static record => record.Address))
             .Concat(knowsAll && Exchange.IsAdmitted ? [] : parts.Seeds)
             .Append(Exchange.Stranger).OfType<string>().Except([parts.Self.NodeAddress]);
         return Exchange.IsAdmitted ? others : others.Union(FindOwnAddresses());

@@ -152,7 +152,7 @@ public sealed class StoppedCluster : IDisposable
 
     private void NoteRollbacks()
     {
-        RunHistory[] recorded = [.. _nodes.SelectMany(static node => node.Histories)];
+        RunHistory[] recorded = [.. _nodes.SelectMany(static node => node.Records)];
         _notes.AddRange(
             from node in _nodes
             where node.IsRolledBack(recorded)
@@ -182,7 +182,7 @@ public sealed class StoppedCluster : IDisposable
         // Equal terms and indexes may name different entries in such logs.
         foreach (StoppedNode other in _nodes.SkipLast(1))
         {
-            if (RunHistories.Conflicts(other.Histories, node.Histories).Select(static one => one.Mine).FirstOrDefault()
+            if (RunRecords.Conflicts(other.Records, node.Records).Select(static one => one.Mine).FirstOrDefault()
                 is { } disputed)
             {
                 throw new SalvageException($"{other.Folder} and {node.Folder} know different histories of node "

@@ -48,7 +48,7 @@ internal sealed class StoppedNode : IDisposable
     public NodeIdentity Identity { get; }
 
     /// <summary>The node's own history, and those that it has recorded.</summary>
-    public IEnumerable<RunHistory> Histories
+    public IEnumerable<RunHistory> Records
         => RunsFile.Load(Folder) is { } runs ? runs.Others.Append(runs.Own).OfType<RunHistory>() : [];
 
     /// <summary>Whether the node, or one of these histories, knows of a later state of this directory.</summary>

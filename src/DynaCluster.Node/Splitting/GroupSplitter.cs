@@ -24,7 +24,7 @@ internal sealed class GroupSplitter(GroupCore core, Func<Random> newRandom, Func
     private const int MeasuredPrefixesMax = 64;
 
     /// <summary>The splits that led to a group's range.</summary>
-    public static IEnumerable<GroupSplit> HistoryOf(PartitionState state) => state.Meta.HasSplit
+    public static IEnumerable<GroupSplit> SplitsOf(PartitionState state) => state.Meta.HasSplit
         ? MetaRecords.All(state, RecordKind.Split, GroupSplit.Parser).Select(static one => one.Record)
         : [];
 

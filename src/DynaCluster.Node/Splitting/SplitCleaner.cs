@@ -58,7 +58,7 @@ internal sealed class SplitCleaner(GroupCore core, IPartitionChannel cluster) : 
 
     private BackfillRequest[] FindHandovers() =>
     [
-        .. from origin in GroupSplitter.HistoryOf(core.State)
+        .. from origin in GroupSplitter.SplitsOf(core.State)
            where origin.Child == core.State.Group
            from table in core.State.Tables.Known.Keys.Order()
            where core.State.Get(ColumnFamily.Meta, ChangeKeys.Handover(table)) is not null

@@ -24,5 +24,5 @@ internal static partial class RunEvents
     [LoggerMessage(EventName = "HistoryDamaged", Level = LogLevel.Warning,
         Message = "The file {File} is damaged and is ignored, so other nodes and regions treat this node as rolled "
             + "back. Check its disk")]
-    public static partial void HistoryDamaged(this ILogger log, string file);
+    public static partial void RunRecordDamaged(this ILogger log, string file);
 }

@@ -29,8 +29,8 @@ public static class FeatureGates
         new(FeatureLevels.Replicas, null, ApiErrors.NodeLacksFiveReplicas,
             edit => edit.FindCluster() is { } cluster && (cluster.Replicas == ZoneRule.Five || cluster.Tasks.Any(
                 one => one is { Kind: ClusterTaskKind.Replicas, State: ClusterTaskState.Running }))),
-        new(FeatureLevels.History, null, ApiErrors.NodeKeepsNoHistory,
-            edit => edit.ReadNodes() is var nodes && nodes.Reach(FeatureLevels.History)
+        new(FeatureLevels.RunRecords, null, ApiErrors.NodeKeepsNoRunRecord,
+            edit => edit.ReadNodes() is var nodes && nodes.Reach(FeatureLevels.RunRecords)
                 && (nodes.Count(one => one.State == NodeState.Active) > 1 || edit.ReadRegions().Count > 0)),
         new(FeatureLevels.BulkPut, _ => ApiErrors.NodesKnowNoBulkPuts, ApiErrors.NodeLacksBulkPuts,
             edit => edit.ReadRecovery().OpenJobs.Any(id => edit.FindJob(id) is { NeedsBulkPutLevel: true })),

@@ -41,7 +41,7 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
     public bool HasUnsavedChanges => !_current.Equals(_saved);
 
     /// <summary>This node's history, if it has one, and those of the cluster's other nodes.</summary>
-    public IReadOnlyList<RunHistory> Histories
+    public IReadOnlyList<RunHistory> Records
         => _current is { Own: { } own } all ? [own, .. all.Others] : _current.Others;
 
     /// <summary>Changes a copy of the content, which the next save stores.</summary>

@@ -14,7 +14,7 @@ internal sealed class RollbackDetector(ReplicatorParts parts)
     private CatalogSnapshot Catalog => parts.Catalog.Current;
 
     /// <returns>Null while this node keeps no history.</returns>
-    public RegionRuns? Present() => Present(parts.Runs?.Histories ?? []);
+    public RegionRuns? Present() => Present(parts.Runs?.Records ?? []);
 
     /// <summary>Raises this node's count first. A copy that lacks what was committed before the call then lacks that
     /// count too, however recent the copy is (hazard X7).</summary>
@@ -65,7 +65,7 @@ internal sealed class RollbackDetector(ReplicatorParts parts)
             isAccepted = presented.ClusterId == cluster && !presented.IsRolledBack && !IsBehind(presented, known);
             if (isAccepted)
             {
-                RunHistory[] nodes = RunHistories.Merge(
+                RunHistory[] nodes = RunRecords.Merge(
                     known?.Era == presented.Era ? known.Nodes : [], presented.Nodes);
                 RegionRuns[] others = [.. all.Regions.Where(one => one.ClusterId != cluster && IsConnected(one))];
                 all.Regions.Clear();
@@ -74,7 +74,7 @@ internal sealed class RollbackDetector(ReplicatorParts parts)
                     ClusterId = cluster,
                     AddedAtMs = region.AddedAtMs,
                     Era = presented.Era,
-                    Nodes = { nodes.TakeLast(Limits.NodesMax + Limits.RemovedHistoriesMax) },
+                    Nodes = { nodes.TakeLast(Limits.NodesMax + Limits.RemovedRunRecordsMax) },
                 }));
             }
         });
@@ -111,7 +111,7 @@ internal sealed class RollbackDetector(ReplicatorParts parts)
             return known?.Era > presented.Era;
         }
 
-        return RunHistories.Conflicts(known.Nodes, presented.Nodes).Any()
+        return RunRecords.Conflicts(known.Nodes, presented.Nodes).Any()
             || (presented.Nodes is [{ Runs: [.., var last] } sender, ..]
                 && known.Nodes.Find(sender.Incarnation)?.Runs is [var first, ..] && last.Number < first.Number);
     }

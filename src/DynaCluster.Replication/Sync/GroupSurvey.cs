@@ -12,7 +12,7 @@ namespace DynaCluster.Replication.Sync;
 /// </summary>
 internal sealed class GroupSurvey(ReplicatorParts parts)
 {
-    private readonly LagHistory _lags = new();
+    private readonly RecentLags _lags = new();
 
     /// <summary>By group, then by table.</summary>
     private volatile ImmutableDictionary<uint, GroupReport> _groups = ImmutableDictionary<uint, GroupReport>.Empty;
@@ -192,7 +192,7 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
 
         foreach ((LaneKey lane, long last) in _laggedAt.ToArray())
         {
-            _ = second - last > Limits.LagHistorySeconds ? _laggedAt.Remove(lane) : lags.TryAdd(lane, 0);
+            _ = second - last > Limits.RecentLagSeconds ? _laggedAt.Remove(lane) : lags.TryAdd(lane, 0);
         }
 
         _lags.Note(second, lags);

@@ -82,7 +82,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
         }
 
         _outage.End();
-        if (!await CompareHistoriesAsync(request.Runs, response, token))
+        if (!await CompareRunRecordsAsync(request.Runs, response, token))
         {
             return false;
         }
@@ -106,7 +106,7 @@ internal sealed class RegionExchange(ReplicatorParts parts, RegionLink link, Reg
 
     /// <summary>Only a response is evidence, because a clone can call too.</summary>
     /// <returns>Whether the regions may exchange data.</returns>
-    private async Task<bool> CompareHistoriesAsync(
+    private async Task<bool> CompareRunRecordsAsync(
         RegionRuns? presented, SyncResponse response, CancellationToken token)
     {
         string name = link.Definition.Name;

@@ -68,7 +68,7 @@ public static class Roles
             StretchZones = options.Stretch,
             Site = options.Site,
             Restart = restart,
-            KeepingHistory = () => folder.RequireReader(FolderManifest.HistoryReader),
+            KeepingRunRecord = () => folder.RequireReader(FolderManifest.RunRecordReader),
             IsStorage = options.IsStorage,
             IsReplicator = options.IsReplicator,
             AdvertisedHost = options.GrpcHost,

@@ -194,7 +194,7 @@ public sealed class ServerHost(ServerOptions options, ProcessLog processLog) : I
             _sharedPort);
         string grpc = await StartApiAsync(listener, _grpcPort.EndPoint, OptionTable.GrpcPort.Name);
         _replicator?.Start();
-        node.History.Start();
+        node.RecentMetrics.Start();
         _ready = true;
         WarnIfNodePortIsOpen(node, gate, secrets);
         Announce(node, gate, endpoint, grpc, admin);

@@ -33,7 +33,7 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
     public const int SplitReader = 5;
 
     /// <summary>Of a node that keeps a history. Other nodes would take an earlier version for an older copy.</summary>
-    public const int HistoryReader = 6;
+    public const int RunRecordReader = 6;
 
     /// <summary>Of a stretch node, and of a node whose cluster has had a strongly consistent table. An earlier version
     /// would use shorter leases, and write to a mirror.</summary>

@@ -39,13 +39,13 @@ public sealed class FailPointTests
         await using HostTrio trio = new();
         await using HostDoor door = new(trio.Clients);
         await trio.StartAsync(HostTrio.All);
-        CounterHistory history = new(await trio.CreateTableAsync("counters"), door, Keys);
+        CounterClients clients = new(await trio.CreateTableAsync("counters"), door, Keys);
         for (int round = 0; round < Rounds; round++)
         {
-            await WriteAWhileAsync(history);
+            await WriteAWhileAsync(clients);
             await trio.KillAsync(HostTrio.All);
             using CancellationTokenSource stop = new();
-            Task load = history.RunAsync(Readers, stop.Token);
+            Task load = clients.RunAsync(Readers, stop.Token);
             await Task.WhenAll(HostTrio.All.Select(node => trio.LaunchAsync(
                 node, string.Create(CultureInfo.InvariantCulture, $"{point}:kill:{1 + random.Next(reachedMax)}"))));
             int[] dead = await FirstTwoAsync(trio, point);
@@ -53,13 +53,13 @@ public sealed class FailPointTests
             await stop.CancelAsync();
             await load;
             await trio.StartAsync(dead); // two that ended there: together they have everything acknowledged
-            await history.CheckAllAsync();
-            Assert.Empty(history.Faults);
+            await clients.CheckAllAsync();
+            Assert.Empty(clients.Faults);
             await trio.StartAsync(HostTrio.All.Except(dead));
         }
 
-        Assert.True(history.Acknowledged > Keys, $"only {history.Acknowledged} writes were acknowledged");
-        TestContext.Current.TestOutputHelper?.WriteLine($"{point}: {Rounds} rounds; {history.Summary}");
+        Assert.True(clients.Acknowledged > Keys, $"only {clients.Acknowledged} writes were acknowledged");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{point}: {Rounds} rounds; {clients.Summary}");
     }
 
     [Theory(Explicit = true)]
@@ -69,17 +69,17 @@ public sealed class FailPointTests
     [InlineData(FailPoint.CommittedBeforeApplied, ReachedMax)]
     [InlineData(FailPoint.BallotDurableBeforeReply, 1)]
     [InlineData(FailPoint.ElectedBeforeFirstEntry, 1)]
-    public async Task Histories_are_linearizable_when_nodes_stop_themselves_and_go_on_at(
+    public async Task Operations_are_linearizable_when_nodes_stop_themselves_and_go_on_at(
         FailPoint point, int reachedMax)
     {
         Random random = new((int)point);
         await using HostTrio trio = new();
         await using HostDoor door = new(trio.Clients);
         await trio.StartAsync(HostTrio.All);
-        ItemHistory history = new(await trio.CreateTableAsync("items"), door, ItemKeys);
+        ItemClients clients = new(await trio.CreateTableAsync("items"), door, ItemKeys);
         await trio.KillAsync(HostTrio.All);
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Clients, stop.Token);
+        Task load = clients.RunAsync(Clients, stop.Token);
         await Task.WhenAll(HostTrio.All.Select(node => trio.LaunchAsync(
             node, string.Create(CultureInfo.InvariantCulture, $"{point}:stop:{1 + random.Next(reachedMax)}"))));
         Task[] stopping = [.. HostTrio.All.Select(node => trio.Process(node).WaitUntilStoppedAsync(stop.Token))];
@@ -89,15 +89,15 @@ public sealed class FailPointTests
             stopping.Count(static one => one.IsCompletedSuccessfully) > 1));
         await Task.Delay(s_stopped, TimeProvider.System, CancellationToken.None);
         Task[] resuming = [.. HostTrio.All.Select(node => ResumeAsync(trio, node, stopping[node - 1]))];
-        long target = history.Acknowledged + WritesAfter;
-        await trio.UntilAsync("further writes", () => Task.FromResult(history.Acknowledged >= target));
+        long target = clients.Acknowledged + WritesAfter;
+        await trio.UntilAsync("further writes", () => Task.FromResult(clients.Acknowledged >= target));
         await stop.CancelAsync();
         await load;
         await Task.WhenAll(resuming);
-        CheckReport report = await history.JudgeAsync(Clients);
-        Assert.Empty(history.Faults);
+        CheckReport report = await clients.JudgeAsync(Clients);
+        Assert.Empty(clients.Faults);
         Assert.True(report.Verdict == Verdict.Linearizable, report.ToString());
-        TestContext.Current.TestOutputHelper?.WriteLine($"{point}: {history.Describe()}");
+        TestContext.Current.TestOutputHelper?.WriteLine($"{point}: {clients.Describe()}");
     }
 
     [Fact(Explicit = true)]
@@ -109,8 +109,8 @@ public sealed class FailPointTests
         await trio.StartAsync(
             1, $"{FailPoint.MembershipBeforeOwnSync}:pause:1,{FailPoint.MembershipReplicatedBeforeOwnSync}:kill:1");
         await trio.StartAsync(3);
-        CounterHistory history = new(await trio.CreateTableAsync("counters"), door, Keys);
-        await WriteAWhileAsync(history);
+        CounterClients clients = new(await trio.CreateTableAsync("counters"), door, Keys);
+        await WriteAWhileAsync(clients);
         // If the new voter does not answer at once, the leader steps down before it reaches the fail point.
         await trio.WaitUntilLevelAsync(2);
         await trio.UntilAsync("the link to the new voter", async () =>
@@ -125,10 +125,10 @@ public sealed class FailPointTests
             (LogEntryKind.Configuration, true), (second[^1].Kind, second[^1].Index > first[^1].Index));
 
         await trio.StartAsync(HostTrio.All);
-        await WriteAWhileAsync(history);
+        await WriteAWhileAsync(clients);
         await trio.AddVoterAsync(leader: 1, added: 2);
-        await WriteAWhileAsync(history);
-        Assert.Empty(history.Faults);
+        await WriteAWhileAsync(clients);
+        Assert.Empty(clients.Faults);
         await trio.KillAsync(HostTrio.All);
         Dictionary<(long Index, long Term), LogEntry> named = [];
         foreach (LogEntry entry in first.Concat(second).Concat(Entries(trio, 1)).Concat(Entries(trio, 2)))
@@ -141,11 +141,11 @@ public sealed class FailPointTests
         }
     }
 
-    private static async Task WriteAWhileAsync(CounterHistory history)
+    private static async Task WriteAWhileAsync(CounterClients clients)
     {
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Readers, stop.Token);
-        await history.WaitForWriteAsync();
+        Task load = clients.RunAsync(Readers, stop.Token);
+        await clients.WaitForWriteAsync();
         await stop.CancelAsync();
         await load;
     }

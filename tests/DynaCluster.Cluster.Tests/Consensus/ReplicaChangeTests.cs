@@ -24,10 +24,10 @@ public sealed class ReplicaChangeTests
         await using HostTrio trio = new() { Voters = 1 };
         await using HostDoor door = new(trio.Clients);
         await trio.StartAsync(HostTrio.All);
-        CounterHistory history = new(await trio.CreateTableAsync("counters"), door, Keys);
+        CounterClients clients = new(await trio.CreateTableAsync("counters"), door, Keys);
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Readers, stop.Token);
-        await trio.WaitForWriteAsync(history);
+        Task load = clients.RunAsync(Readers, stop.Token);
+        await trio.WaitForWriteAsync(clients);
         foreach (int learner in new[] { 2, 3 })
         {
             await trio.WaitForStatusAsync(learner, "catches up", static status =>
@@ -37,16 +37,16 @@ public sealed class ReplicaChangeTests
 
         await trio.Process(2).PauseAsync(); // as a voter it would hold up every write
         await trio.ControlAsync(1, $"want {HostTrio.Group} 1 2 3");
-        await trio.WaitForWriteAsync(history);
+        await trio.WaitForWriteAsync(clients);
         await trio.WaitForVotersAsync(1, "1");
         trio.Process(2).Continue();
         await trio.WaitForVotersAsync(1, "1 2 3");
-        await trio.WaitForWriteAsync(history);
+        await trio.WaitForWriteAsync(clients);
         await trio.WaitUntilLevelAsync(2);
         await trio.WaitUntilLevelAsync(3);
         await trio.KillAsync(1);
-        await trio.WaitForWriteAsync(history); // two of three go on
-        await EndAsync(history, load, stop);
+        await trio.WaitForWriteAsync(clients); // two of three go on
+        await EndAsync(clients, load, stop);
     }
 
     [Fact(Explicit = true)]
@@ -55,20 +55,20 @@ public sealed class ReplicaChangeTests
         await using HostTrio trio = new();
         await using HostDoor door = new(trio.Clients);
         await trio.StartAsync(HostTrio.All);
-        CounterHistory history = new(await trio.CreateTableAsync("counters"), door, Keys);
+        CounterClients clients = new(await trio.CreateTableAsync("counters"), door, Keys);
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Readers, stop.Token);
-        await trio.WaitForWriteAsync(history);
+        Task load = clients.RunAsync(Readers, stop.Token);
+        await trio.WaitForWriteAsync(clients);
         int leader = await trio.LeaderAsync();
         int emptied = HostTrio.All.First(node => node != leader);
         await trio.KillAsync(emptied);
         Directory.Delete(trio.FolderOf(emptied), recursive: true);
         trio.Joining.Add(emptied);
         await trio.StartAsync(emptied, failPoint: null);
-        await trio.WaitForWriteAsync(history);
+        await trio.WaitForWriteAsync(clients);
 
         await trio.KillAsync(leader); // of the voters one is left, and one that is nobody any more
-        Task<TimeSpan> writing = history.WaitForWriteAsync();
+        Task<TimeSpan> writing = clients.WaitForWriteAsync();
         Task first = await Task.WhenAny(writing, Task.Delay(s_silence, TimeProvider.System, Token));
         Assert.NotSame(writing, first);
         await trio.StartAsync(leader, failPoint: null);
@@ -87,8 +87,8 @@ public sealed class ReplicaChangeTests
 
         await trio.WaitUntilLevelAsync(emptied);
         await trio.KillAsync(HostTrio.All.First(node => node != leader && node != emptied));
-        await trio.WaitForWriteAsync(history); // with its vote
-        await EndAsync(history, load, stop);
+        await trio.WaitForWriteAsync(clients); // with its vote
+        await EndAsync(clients, load, stop);
     }
 
     [Fact(Explicit = true)]
@@ -99,12 +99,12 @@ public sealed class ReplicaChangeTests
         await using HostDoor door = new(trio.Clients);
         await trio.StartAsync(HostTrio.All);
         RowTable table = await trio.CreateTableAsync("counters");
-        CounterHistory history = new(table, door, Keys);
+        CounterClients clients = new(table, door, Keys);
         int leader = await trio.LeaderAsync();
         int away = HostTrio.All.First(node => node != leader);
         await trio.LeaveBehindAsync(away, table);
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Readers, stop.Token);
+        Task load = clients.RunAsync(Readers, stop.Token);
         await trio.StartAsync(away, failPoint: null);
         for (int kills = 0; kills < 2; kills++)
         {
@@ -118,17 +118,17 @@ public sealed class ReplicaChangeTests
             away, "has a new state", static status => HostTrio.NumberIn(status, "replacements") == 1);
         await trio.WaitUntilLevelAsync(away);
         await trio.KillAsync(HostTrio.All.First(node => node != leader && node != away));
-        await trio.WaitForWriteAsync(history); // with its vote
-        await EndAsync(history, load, stop);
+        await trio.WaitForWriteAsync(clients); // with its vote
+        await EndAsync(clients, load, stop);
     }
 
-    private static async Task EndAsync(CounterHistory history, Task load, CancellationTokenSource stop)
+    private static async Task EndAsync(CounterClients clients, Task load, CancellationTokenSource stop)
     {
         await stop.CancelAsync();
         await load;
-        await history.CheckAllAsync();
-        Assert.Empty(history.Faults);
-        Assert.True(history.Acknowledged > Keys, $"only {history.Acknowledged} writes were acknowledged");
-        TestContext.Current.TestOutputHelper?.WriteLine(history.Summary);
+        await clients.CheckAllAsync();
+        Assert.Empty(clients.Faults);
+        Assert.True(clients.Acknowledged > Keys, $"only {clients.Acknowledged} writes were acknowledged");
+        TestContext.Current.TestOutputHelper?.WriteLine(clients.Summary);
     }
 }

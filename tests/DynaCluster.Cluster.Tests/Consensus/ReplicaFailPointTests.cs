@@ -24,12 +24,12 @@ public sealed class ReplicaFailPointTests
         await using HostDoor door = new(trio.Clients);
         await trio.StartAsync(HostTrio.All);
         RowTable table = await trio.CreateTableAsync("counters");
-        CounterHistory history = new(table, door, Keys);
+        CounterClients clients = new(table, door, Keys);
         int leader = await trio.LeaderAsync();
         int away = HostTrio.All.First(node => node != leader);
         await trio.LeaveBehindAsync(away, table);
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Readers, stop.Token);
+        Task load = clients.RunAsync(Readers, stop.Token);
         await trio.LaunchAsync(away, $"{point}:kill:{reached}");
         await trio.Process(away).WaitForExitAsync();
         Assert.Contains($"fail point {point}", trio.Process(away).Output, StringComparison.Ordinal);
@@ -41,8 +41,8 @@ public sealed class ReplicaFailPointTests
             static name => name!.Split('.')[0] == $"{HostTrio.Group}")!;
         Assert.Equal("1.1", state);
         await trio.KillAsync(HostTrio.All.First(node => node != leader && node != away));
-        await trio.WaitForWriteAsync(history); // with its vote
-        await EndAsync(history, load, stop);
+        await trio.WaitForWriteAsync(clients); // with its vote
+        await EndAsync(clients, load, stop);
     }
 
     [Fact(Explicit = true)]
@@ -53,10 +53,10 @@ public sealed class ReplicaFailPointTests
         await trio.LaunchAsync(2, failPoint: null);
         await trio.LaunchAsync(3, failPoint: null);
         await trio.StartAsync(1, $"{FailPoint.MembershipBeforeOwnSync}:kill:2");
-        CounterHistory history = new(await trio.CreateTableAsync("counters"), door, Keys);
+        CounterClients clients = new(await trio.CreateTableAsync("counters"), door, Keys);
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Readers, stop.Token);
-        await trio.WaitForWriteAsync(history);
+        Task load = clients.RunAsync(Readers, stop.Token);
+        await trio.WaitForWriteAsync(clients);
         await trio.ControlAsync(1, $"want {HostTrio.Group} 1 2 3");
         await trio.Process(1).WaitForExitAsync();
         await trio.StartAsync(1, failPoint: null);
@@ -65,17 +65,17 @@ public sealed class ReplicaFailPointTests
         await trio.WaitUntilLevelAsync(2);
         await trio.WaitUntilLevelAsync(3);
         await trio.KillAsync(1);
-        await trio.WaitForWriteAsync(history);
-        await EndAsync(history, load, stop);
+        await trio.WaitForWriteAsync(clients);
+        await EndAsync(clients, load, stop);
     }
 
-    private static async Task EndAsync(CounterHistory history, Task load, CancellationTokenSource stop)
+    private static async Task EndAsync(CounterClients clients, Task load, CancellationTokenSource stop)
     {
         await stop.CancelAsync();
         await load;
-        await history.CheckAllAsync();
-        Assert.Empty(history.Faults);
-        Assert.True(history.Acknowledged > Keys, $"only {history.Acknowledged} writes were acknowledged");
-        TestContext.Current.TestOutputHelper?.WriteLine(history.Summary);
+        await clients.CheckAllAsync();
+        Assert.Empty(clients.Faults);
+        Assert.True(clients.Acknowledged > Keys, $"only {clients.Acknowledged} writes were acknowledged");
+        TestContext.Current.TestOutputHelper?.WriteLine(clients.Summary);
     }
 }

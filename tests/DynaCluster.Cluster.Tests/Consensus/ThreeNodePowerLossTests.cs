@@ -28,20 +28,20 @@ public sealed class ThreeNodePowerLossTests
         await using HostTrio trio = new(Folders(disks));
         await using HostDoor door = new(trio.Clients);
         await trio.StartAsync(HostTrio.All);
-        CounterHistory history = new(await trio.CreateTableAsync("counters"), door, Keys);
+        CounterClients clients = new(await trio.CreateTableAsync("counters"), door, Keys);
         await trio.KillAsync(HostTrio.All);
         trio.Syncs = false;
         await trio.StartAsync(HostTrio.All);
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Readers, stop.Token);
-        await history.WaitForWriteAsync();
+        Task load = clients.RunAsync(Readers, stop.Token);
+        await clients.WaitForWriteAsync();
         await CutAsync(trio, disks, HostTrio.All);
         await stop.CancelAsync();
         await load;
         await Task.WhenAll(disks.Select(static disk => disk.RestoreAsync()));
         await trio.StartAsync(HostTrio.All);
-        await history.CheckAllAsync();
-        Assert.Contains(history.Faults, static fault => fault.Contains(", possible ")); // a wrong value, not an error
+        await clients.CheckAllAsync();
+        Assert.Contains(clients.Faults, static fault => fault.Contains(", possible ")); // a wrong value, not an error
     });
 
     private static async Task WithDisksAsync(Func<IReadOnlyList<LoopDisk>, Task> run)
@@ -65,18 +65,18 @@ public sealed class ThreeNodePowerLossTests
         await using HostTrio trio = new(Folders(disks));
         await using HostDoor door = new(trio.Clients);
         await trio.StartAsync(HostTrio.All);
-        CounterHistory history = new(await trio.CreateTableAsync("counters"), door, Keys);
+        CounterClients clients = new(await trio.CreateTableAsync("counters"), door, Keys);
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Readers, stop.Token);
+        Task load = clients.RunAsync(Readers, stop.Token);
         foreach (int lost in Enumerable.Repeat(HostTrio.All, Rounds).SelectMany(static nodes => nodes))
         {
-            await history.WaitForWritesAsync(20 + random.Next(180)); // each round fails at a different point
+            await clients.WaitForWritesAsync(20 + random.Next(180)); // each round fails at a different point
             int leader = await trio.LeaderAsync();
             int[] victims = [leader, .. HostTrio.All.Where(node => node != leader).Take(lost - 1)];
             await CutAsync(trio, disks, victims);
             if (lost == 1)
             {
-                await history.WaitForWriteAsync(); // the others go on
+                await clients.WaitForWriteAsync(); // the others go on
             }
 
             foreach (int node in victims)
@@ -85,17 +85,17 @@ public sealed class ThreeNodePowerLossTests
             }
 
             await trio.StartAsync(victims);
-            await history.WaitForWriteAsync();
-            await history.CheckAllAsync();
-            Assert.Empty(history.Faults);
+            await clients.WaitForWriteAsync();
+            await clients.CheckAllAsync();
+            Assert.Empty(clients.Faults);
         }
 
         await stop.CancelAsync();
         await load;
-        await history.CheckAllAsync();
-        Assert.Empty(history.Faults);
-        Assert.True(history.Acknowledged > Keys, $"only {history.Acknowledged} writes were acknowledged");
-        Say($"{Rounds} power losses of one, two and all nodes; {history.Summary}");
+        await clients.CheckAllAsync();
+        Assert.Empty(clients.Faults);
+        Assert.True(clients.Acknowledged > Keys, $"only {clients.Acknowledged} writes were acknowledged");
+        Say($"{Rounds} power losses of one, two and all nodes; {clients.Summary}");
     }
 
     private static void Say(string line) => TestContext.Current.TestOutputHelper?.WriteLine(line);

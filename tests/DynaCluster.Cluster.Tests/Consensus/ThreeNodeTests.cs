@@ -28,29 +28,29 @@ public sealed class ThreeNodeTests
         List<TimeSpan> leaderless = [];
         await using HostTrio trio = new();
         await using HostDoor door = new(trio.Clients);
-        CounterHistory history = await BeginAsync(trio, door);
-        history.Pause = s_pause;
+        CounterClients clients = await BeginAsync(trio, door);
+        clients.Pause = s_pause;
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Readers, stop.Token);
+        Task load = clients.RunAsync(Readers, stop.Token);
         for (int round = 0; round < Rounds; round++)
         {
-            await history.WaitForWritesAsync(20 + random.Next(180)); // each round fails at a different point
+            await clients.WaitForWritesAsync(20 + random.Next(180)); // each round fails at a different point
             int leader = await trio.LeaderAsync();
             trio.Process(leader).Kill();
-            leaderless.Add(await history.WaitForWriteAsync());
+            leaderless.Add(await clients.WaitForWriteAsync());
             await trio.StartAsync(leader, failPoint: null);
             await trio.WaitUntilLevelAsync(leader);
-            Assert.Empty(history.Faults);
+            Assert.Empty(clients.Faults);
         }
 
-        await EndAsync(history, load, stop);
+        await EndAsync(clients, load, stop);
         leaderless.Sort();
         TimeSpan p95 = leaderless[(int)Math.Ceiling(leaderless.Count * 0.95) - 1];
         string line = string.Create(
             CultureInfo.InvariantCulture,
             $"{Rounds} kills of the leader: writing resumed after p50 "
             + $"{leaderless[(leaderless.Count - 1) / 2].TotalSeconds:F2} s, p95 {p95.TotalSeconds:F2} s, "
-            + $"at most {leaderless[^1].TotalSeconds:F2} s; {history.Summary}");
+            + $"at most {leaderless[^1].TotalSeconds:F2} s; {clients.Summary}");
         Say(line);
         Assert.True(LongRounds is null || p95 < s_resumeDurationMax, line);
     }
@@ -61,23 +61,23 @@ public sealed class ThreeNodeTests
         Random random = new(Rounds);
         await using HostTrio trio = new();
         await using HostDoor door = new(trio.Clients);
-        CounterHistory history = await BeginAsync(trio, door);
+        CounterClients clients = await BeginAsync(trio, door);
         for (int round = 0; round < Rounds; round++)
         {
             using CancellationTokenSource stop = new();
-            Task load = history.RunAsync(Readers, stop.Token);
-            await history.WaitForWritesAsync(20 + random.Next(180)); // each round fails at a different point
+            Task load = clients.RunAsync(Readers, stop.Token);
+            await clients.WaitForWritesAsync(20 + random.Next(180)); // each round fails at a different point
             int leader = await trio.LeaderAsync();
             await trio.KillAsync(HostTrio.All);
             await stop.CancelAsync();
             await load;
             await trio.StartAsync(HostTrio.All.Except([leader]));
-            await history.CheckAllAsync();
-            Assert.Empty(history.Faults);
+            await clients.CheckAllAsync();
+            Assert.Empty(clients.Faults);
             await trio.StartAsync(leader, failPoint: null);
         }
 
-        Say($"{Rounds} kills of all; {history.Summary}");
+        Say($"{Rounds} kills of all; {clients.Summary}");
     }
 
     [Fact(Explicit = true)]
@@ -85,43 +85,43 @@ public sealed class ThreeNodeTests
     {
         await using HostTrio trio = new();
         await using HostDoor door = new(trio.Clients);
-        CounterHistory history = await BeginAsync(trio, door);
+        CounterClients clients = await BeginAsync(trio, door);
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Readers, stop.Token);
+        Task load = clients.RunAsync(Readers, stop.Token);
         for (int round = 0; round < Rounds; round++)
         {
-            await history.WaitForWriteAsync();
+            await clients.WaitForWriteAsync();
             int leader = await trio.LeaderAsync();
             await trio.Process(leader).PauseAsync();
-            await history.WaitForWriteAsync();
+            await clients.WaitForWriteAsync();
             // Asked behind writes that its successor acknowledged; it answers when it goes on.
-            Task[] late = [.. Enumerable.Range(0, Keys).Select(key => history.TryReadAsync(key, leader))];
+            Task[] late = [.. Enumerable.Range(0, Keys).Select(key => clients.TryReadAsync(key, leader))];
             await Task.Delay(TimeSpan.FromSeconds(1), TimeProvider.System, Token);
             trio.Process(leader).Continue();
             await Task.WhenAll(late);
             await trio.WaitUntilLevelAsync(leader);
-            Assert.Empty(history.Faults);
+            Assert.Empty(clients.Faults);
         }
 
-        await EndAsync(history, load, stop);
+        await EndAsync(clients, load, stop);
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    private static async Task<CounterHistory> BeginAsync(HostTrio trio, HostDoor door)
+    private static async Task<CounterClients> BeginAsync(HostTrio trio, HostDoor door)
     {
         await trio.StartAsync(HostTrio.All);
-        return new CounterHistory(await trio.CreateTableAsync("counters"), door, Keys);
+        return new CounterClients(await trio.CreateTableAsync("counters"), door, Keys);
     }
 
-    private static async Task EndAsync(CounterHistory history, Task load, CancellationTokenSource stop)
+    private static async Task EndAsync(CounterClients clients, Task load, CancellationTokenSource stop)
     {
         await stop.CancelAsync();
         await load;
-        await history.CheckAllAsync();
-        Assert.Empty(history.Faults);
-        Assert.True(history.Acknowledged > Keys, $"only {history.Acknowledged} writes were acknowledged");
-        Say(history.Summary);
+        await clients.CheckAllAsync();
+        Assert.Empty(clients.Faults);
+        Assert.True(clients.Acknowledged > Keys, $"only {clients.Acknowledged} writes were acknowledged");
+        Say(clients.Summary);
     }
 
     private static void Say(string line) => TestContext.Current.TestOutputHelper?.WriteLine(line);

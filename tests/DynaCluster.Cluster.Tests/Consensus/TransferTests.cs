@@ -32,17 +32,17 @@ public sealed class TransferTests(SharedHosts shared)
         List<TimeSpan> silences = [];
         HostTrio trio = await shared.RunningAsync();
         await using HostDoor door = new(trio.Clients);
-        CounterHistory history = new(await shared.CreateTableAsync(), door, Keys) { Pause = s_pause };
+        CounterClients clients = new(await shared.CreateTableAsync(), door, Keys) { Pause = s_pause };
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Readers, stop.Token);
-        await history.WaitForWriteAsync();
+        Task load = clients.RunAsync(Readers, stop.Token);
+        await clients.WaitForWriteAsync();
         List<string> others = []; // those after which somebody else led
         for (int round = 0; round < rounds; round++)
         {
             int leader = await trio.LeaderAsync();
             int target = 1 + ((leader - 1 + 1 + random.Next(HostTrio.Count - 1)) % HostTrio.Count);
             string outcome = "";
-            silences.Add(await history.LongestSilenceAsync(async () =>
+            silences.Add(await clients.LongestSilenceAsync(async () =>
                 outcome = await trio.ControlAsync(leader, $"transfer {HostTrio.Group} {target}")));
             int led = await trio.LeaderAsync();
             if (outcome != nameof(TransferOutcome.Transferred) || led != target)
@@ -53,9 +53,9 @@ public sealed class TransferTests(SharedHosts shared)
 
         await stop.CancelAsync();
         await load;
-        await history.CheckAllAsync();
-        Assert.Empty(history.Faults);
-        Report(silences, others, history.Summary);
+        await clients.CheckAllAsync();
+        Assert.Empty(clients.Faults);
+        Report(silences, others, clients.Summary);
     }
 
     private static void Report(List<TimeSpan> silences, List<string> others, string summary)

@@ -30,7 +30,7 @@ internal static class DiskCopies
             && runs.Others.Concat(runs.Regions.SelectMany(static region => region.Nodes)).Find(own.Incarnation) is
                 RunHistory seen && !own.Reaches(seen)));
 
-    public static Task UntilKeepsHistoryAsync(string data)
+    public static Task UntilKeepsRunRecordAsync(string data)
         => Eventually.IsSoAsync(
             "the node keeps a history", () => Task.FromResult(RunsFile.Load(data)?.Own is not null));
 

@@ -97,7 +97,7 @@ public sealed class NodeCopyTests : IDisposable
         await using ElasticCluster cluster = await ElasticCluster.StartAsync(3);
         NodeSetup[] places = [.. cluster.Nodes.Places];
         RoundTable table = await RoundTable.CreateAsync(cluster.Sdk);
-        await UntilKeepsHistoryAsync(places[0].Data);
+        await UntilKeepsRunRecordAsync(places[0].Data);
         await cluster.Nodes.TerminateAsync(1);
         string snapshot = await SnapshotOfAsync(cluster, 0);
         await table.WriteRoundAsync();
@@ -126,7 +126,7 @@ public sealed class NodeCopyTests : IDisposable
         Runbook runbook = new("runbooks/changed-addresses.md", _site.Path);
         await using ElasticCluster cluster = await ElasticCluster.StartAsync(3);
         RoundTable table = await RoundTable.CreateAsync(cluster.Sdk);
-        await UntilKeepsHistoryAsync(cluster.Nodes.Places[2].Data);
+        await UntilKeepsRunRecordAsync(cluster.Nodes.Places[2].Data);
         ulong id = await cluster.IdOfAsync(2);
         await cluster.Nodes.KillAsync(2);
         Directory.Move(cluster.Nodes.Places[2].Data, cluster.Nodes.Places[5].Data);
@@ -178,7 +178,7 @@ public sealed class NodeCopyTests : IDisposable
 
     private static async Task<string> SnapshotOfAsync(ElasticCluster cluster, int node)
     {
-        await UntilKeepsHistoryAsync(cluster.Nodes.Places[node].Data);
+        await UntilKeepsRunRecordAsync(cluster.Nodes.Places[node].Data);
         return await SnapshotAsync(cluster.Nodes.Places[node].Data, cluster.Nodes.ProcessIdOf(node));
     }
 

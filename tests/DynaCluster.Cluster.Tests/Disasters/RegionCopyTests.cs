@@ -36,7 +36,7 @@ public sealed class RegionCopyTests : IAsyncLifetime
             await StartAsync(Eu, Eu);
             await _site.DynaAsync(Us, $"region add {Eu} --endpoints 127.0.0.1:{_grpcPorts[Eu]}");
             await ShareTableAsync(InUs, InEu, Eu);
-            await Task.WhenAll(UntilKeepsHistoryAsync(_site.At(Us)), UntilKeepsHistoryAsync(_site.At(Eu)));
+            await Task.WhenAll(UntilKeepsRunRecordAsync(_site.At(Us)), UntilKeepsRunRecordAsync(_site.At(Eu)));
         }
         catch
         {

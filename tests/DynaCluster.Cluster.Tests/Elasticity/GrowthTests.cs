@@ -16,7 +16,7 @@ public sealed class GrowthTests
     private const int Registers = 16;
     private const int Mebibytes = 96;
 
-    private readonly HistoryRecorder _history = new();
+    private readonly HistoryRecorder _recorder = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -50,7 +50,7 @@ public sealed class GrowthTests
         }
 
         await Task.WhenAll(Enumerable.Range(0, Registers).Select(key => ReadAsync(cluster.Sdk, 6 + key, $"{key}")));
-        CheckReport report = LinearizabilityChecker.Check(_history.Operations);
+        CheckReport report = LinearizabilityChecker.Check(_recorder.Operations);
         Assert.True(report is { Verdict: Verdict.Linearizable, OperationCount: > 10 * Registers }, report.ToString());
         await load.CheckAsync();
         Assert.True(load.Failures.IsEmpty, string.Join('\n', load.Failures));
@@ -97,7 +97,7 @@ public sealed class GrowthTests
                 if (cluster.Nodes.IsRunning(node))
                 {
                     await ReadAsync(client, node, key);
-                    OpenOperation put = _history.Call(node, key, Effect.Put(value));
+                    OpenOperation put = _recorder.Call(node, key, Effect.Put(value));
                     await client.PutItemAsync(RegionPair.Table, RegionPair.Item(key, value), Token);
                     put.Done();
                 }
@@ -111,7 +111,7 @@ public sealed class GrowthTests
 
     private async Task ReadAsync(AmazonDynamoDBClient client, int caller, string key)
     {
-        OpenOperation read = _history.Call(caller, key, Effect.Read);
+        OpenOperation read = _recorder.Call(caller, key, Effect.Read);
         read.Done(await RegionPair.ReadAsync(client, key) is { } value ? Image.Of(value) : Image.None);
     }
 }

@@ -38,15 +38,15 @@ internal sealed partial class HostTrio
             : 0;
 
     /// <summary>Waits for a write of the history; when none comes, says how the nodes are.</summary>
-    public async Task WaitForWriteAsync(CounterHistory history)
+    public async Task WaitForWriteAsync(CounterClients clients)
     {
         try
         {
-            await history.WaitForWriteAsync();
+            await clients.WaitForWriteAsync();
         }
         catch (TimeoutException)
         {
-            Assert.Fail($"Waited too long for a write; {history.Summary}{Environment.NewLine}{await DescribeAsync()}");
+            Assert.Fail($"Waited too long for a write; {clients.Summary}{Environment.NewLine}{await DescribeAsync()}");
         }
     }
 

@@ -22,8 +22,8 @@ public sealed class StartStopTests(StartStopTests.UsedFolder used)
         await using ServerProcess server = await StartAsync();
         using AmazonDynamoDBClient client = Clients.Create(server.Endpoint);
         await Clients.CreateTableAsync(client, "things");
-        WriteHistory history = new("things", writers: 8, keysOfWriter: 10);
-        Task writing = history.WriteAsync(client, CancellationToken.None);
+        CheckedWriters writers = new("things", writers: 8, keysOfWriter: 10);
+        Task writing = writers.WriteAsync(client, CancellationToken.None);
         server.Terminate();
         await server.WaitForExitAsync(Eventually.Patience);
         await writing;

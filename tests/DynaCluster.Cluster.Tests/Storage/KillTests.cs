@@ -20,7 +20,7 @@ public sealed class KillTests
     {
         Random random = new(Rounds);
         using TemporaryFolder folder = new();
-        WriteHistory history = new(Table, writers: 16, keysOfWriter: 20);
+        CheckedWriters writers = new(Table, writers: 16, keysOfWriter: 20);
         for (int round = 0; round < Rounds; round++)
         {
             await using ServerProcess server = await ServerProcess.StartAsync(folder.Path, s_options);
@@ -30,10 +30,10 @@ public sealed class KillTests
                 await Clients.CreateTableAsync(client, Table);
             }
 
-            AssertNone(await history.CheckAsync(client), round);
+            AssertNone(await writers.CheckAsync(client), round);
             using CancellationTokenSource stop = new();
-            Task writing = history.WriteAsync(client, stop.Token);
-            await history.WaitForWritesAsync(50 + random.Next(950)); // each round kills at a different point
+            Task writing = writers.WriteAsync(client, stop.Token);
+            await writers.WaitForWritesAsync(50 + random.Next(950)); // each round kills at a different point
             server.Kill();
             await stop.CancelAsync();
             await writing;
@@ -41,8 +41,8 @@ public sealed class KillTests
 
         await using ServerProcess last = await ServerProcess.StartAsync(folder.Path, s_options);
         using AmazonDynamoDBClient reader = Clients.Create(last.Endpoint);
-        AssertNone(await history.CheckAsync(reader), Rounds);
-        TestContext.Current.TestOutputHelper?.WriteLine($"{Rounds} rounds, {history.Acknowledged} acknowledged writes");
+        AssertNone(await writers.CheckAsync(reader), Rounds);
+        TestContext.Current.TestOutputHelper?.WriteLine($"{Rounds} rounds, {writers.Acknowledged} acknowledged writes");
     }
 
     private static void AssertNone(List<string> faults, int round)

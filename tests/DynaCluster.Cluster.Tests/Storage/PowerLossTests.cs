@@ -23,7 +23,7 @@ public sealed class PowerLossTests
         await using RunFolder run = await RunFolder.CreateAsync();
         LoopDisk disk = await TestDisk.MountAsync(run, mebibytes: 512);
         Random random = new(7);
-        WriteHistory history = new(Table, writers: 16, keysOfWriter: 20);
+        CheckedWriters writers = new(Table, writers: 16, keysOfWriter: 20);
         for (int round = 0; round < Rounds; round++)
         {
             await using (ServerProcess server = await StartAsync(disk))
@@ -34,10 +34,10 @@ public sealed class PowerLossTests
                     await Clients.CreateTableAsync(client, Table);
                 }
 
-                Assert.Empty(await history.CheckAsync(client));
-                Task writing = history.WriteAsync(client, Token);
-                await history.WaitForWritesAsync(300 + random.Next(700));
-                history.Doubt();
+                Assert.Empty(await writers.CheckAsync(client));
+                Task writing = writers.WriteAsync(client, Token);
+                await writers.WaitForWritesAsync(300 + random.Next(700));
+                writers.Doubt();
                 disk.CutPower();
                 await server.WaitForExitAsync(Eventually.Patience);
                 Assert.NotEqual(0, server.ExitCode);
@@ -49,7 +49,7 @@ public sealed class PowerLossTests
 
         await using ServerProcess last = await StartAsync(disk);
         using AmazonDynamoDBClient reader = Clients.Create(last.Endpoint);
-        Assert.Empty(await history.CheckAsync(reader));
+        Assert.Empty(await writers.CheckAsync(reader));
     }
 
     [Fact(Explicit = true)]
@@ -57,12 +57,12 @@ public sealed class PowerLossTests
     {
         Assert.SkipUnless(Shell.Has("strace") && Environment.IsPrivilegedProcess, "needs strace and root");
         using TemporaryFolder folder = new();
-        WriteHistory history = new(Table, writers: 8, keysOfWriter: 20);
+        CheckedWriters writers = new(Table, writers: 8, keysOfWriter: 20);
         await using (ServerProcess server = await ServerProcess.StartAsync(folder.Path, ["--disk-reserve", "0"]))
         {
             using AmazonDynamoDBClient client = Clients.Create(server.Endpoint);
             await Clients.CreateTableAsync(client, Table);
-            Task writing = history.WriteAsync(client, Token);
+            Task writing = writers.WriteAsync(client, Token);
             await Shell.RunAsync($"timeout 60 strace -f -p {server.Id} -o /dev/null -e trace=fsync,fdatasync "
                 + "-e inject=fsync,fdatasync:error=EIO:when=20+");
             await server.WaitForExitAsync(Eventually.Patience);
@@ -72,8 +72,8 @@ public sealed class PowerLossTests
 
         await using ServerProcess again = await ServerProcess.StartAsync(folder.Path, ["--disk-reserve", "0"]);
         using AmazonDynamoDBClient reader = Clients.Create(again.Endpoint);
-        Assert.Empty(await history.CheckAsync(reader));
-        Assert.True(history.Acknowledged > 0, "no write was acknowledged before the fault");
+        Assert.Empty(await writers.CheckAsync(reader));
+        Assert.True(writers.Acknowledged > 0, "no write was acknowledged before the fault");
     }
 
     private static Task<ServerProcess> StartAsync(LoopDisk disk) => ServerProcess.StartAsync(

@@ -14,7 +14,7 @@ public sealed class ProtectionUpgradeTests
 {
     /// <summary>The first data directory format whose nodes keep histories, as those of an upgraded cluster do.
     /// </summary>
-    private const int HistoryFormat = 6;
+    private const int RunRecordFormat = 6;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -47,8 +47,8 @@ public sealed class ProtectionUpgradeTests
         (_, IReadOnlyList<string> differing) = await DigestCheck.RunAsync(trio.Watch, ServerTrio.Count, Token);
         Assert.Empty(differing);
 
-        Assert.Equal(HistoryFormat, await ReadManifestAsync(trio, "minimumReader"));
-        if (formerFormat < HistoryFormat)
+        Assert.Equal(RunRecordFormat, await ReadManifestAsync(trio, "minimumReader"));
+        if (formerFormat < RunRecordFormat)
         {
             await trio.Nodes.TerminateAsync(0);
             trio.Nodes.Start(0, former);

@@ -30,7 +30,7 @@ public sealed class LogWatch(Action<string> found)
     /// <summary>Whether a read under a lease is a finding once a later term has a leader.</summary>
     public bool ChecksLeases { get; init; }
 
-    public VoterHistory Voters { get; } = new();
+    public TrueVoters Voters { get; } = new();
 
     /// <summary>Elections that were won.</summary>
     public int LeadershipCount => _leaders.Count;

@@ -45,7 +45,7 @@ public sealed class SimulatedCluster
         Pace = forms.Paces[world.Random.Next(forms.Paces.Count)];
         int spares = forms.HasCopies ? forms.Nodes : forms is { Elastic: not null, Nodes: > 1 } ? 1 : 0;
         Nodes = [.. Enumerable.Range(0, forms.Nodes + spares).Select(number => new SimulatedNode(this, number))];
-        Ring = new RingHistory(forms.DataGroups, text => found(Checker.Splits, text));
+        Ring = new RingChecker(forms.DataGroups, text => found(Checker.Splits, text));
         if (forms.HasController)
         {
             FoundWithController();
@@ -97,7 +97,7 @@ public sealed class SimulatedCluster
 
     public ChangeHistory Changes => field ??= new(World.Time);
 
-    public RingHistory Ring { get; }
+    public RingChecker Ring { get; }
 
     public SplitDelays Delays => field ??= new(World);
 

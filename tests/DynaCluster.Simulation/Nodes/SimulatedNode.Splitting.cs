@@ -59,7 +59,7 @@ public sealed partial class SimulatedNode
             _cluster.Found(Checker.Splits, $"the founders of group {split.Child} are not the voters of its parent");
         }
 
-        List<string> before = RingHistory.RecordsOf(split.Parent, engine);
+        List<string> before = RingChecker.RecordsOf(split.Parent, engine);
         return () =>
         {
             if (split.Founders.Any(one => one.ParentReplica == parent.Replica)
@@ -71,7 +71,7 @@ public sealed partial class SimulatedNode
             }
 
             if (_childRecords.Remove(split.Child, out List<string>? child) && !before.Order(StringComparer.Ordinal)
-                .SequenceEqual(RingHistory.RecordsOf(split.Parent, engine).Concat(child).Order(StringComparer.Ordinal)))
+                .SequenceEqual(RingChecker.RecordsOf(split.Parent, engine).Concat(child).Order(StringComparer.Ordinal)))
             {
                 _cluster.Found(
                     Checker.Splits, $"the halves of group {split.Parent} differ from the whole at index {split.Index}");
@@ -105,7 +105,7 @@ public sealed partial class SimulatedNode
         MemoryEngine copy = fault > 0 ? life.Engines[child.Parent.Group].Copy() : throw new IOException("Disk full");
         child.Initialize(copy, life.Process.Time);
         (uint group, string folder) = (child.Identity.Group, $"split-{++_folders}");
-        _childRecords[group] = RingHistory.RecordsOf(group, copy);
+        _childRecords[group] = RingChecker.RecordsOf(group, copy);
         Disk.Store(group, folder, copy);
         async Task InstallAsync()
         {

@@ -69,7 +69,7 @@ internal sealed class SimulatedSupply(SimulatedNode node, NodeControl control, N
 
     public override void SetAside(ReplicaIdentity replica)
     {
-        if (control.Runs.Ledger.Histories.All(static history => history.Era == 0))
+        if (control.Runs.Ledger.Records.All(static record => record.Era == 0))
         {
             throw new SimulationException($"{replica} was outvoted, without a comparison or an accepted loss.");
         }

@@ -19,7 +19,7 @@ public sealed class Appends(SimulatedWorld world, RowTable table, RunReport repo
     private static readonly string[] s_names =
         [.. Enumerable.Range(0, ListCount).Select(static list => $"list-{list}")];
 
-    private readonly List<ListTransaction> _history = [];
+    private readonly List<ListTransaction> _transactions = [];
     private readonly Dictionary<string, int> _lengths = [];
     private long _now;
     private long _elements;
@@ -50,7 +50,7 @@ public sealed class Appends(SimulatedWorld world, RowTable table, RunReport repo
             await connection.PauseAsync();
         }
 
-        foreach (string wrong in SerializabilityChecker.Check(_history))
+        foreach (string wrong in SerializabilityChecker.Check(_transactions))
         {
             report.Find(Checker.Appends, wrong);
         }
@@ -71,7 +71,7 @@ public sealed class Appends(SimulatedWorld world, RowTable table, RunReport repo
             }
         }
 
-        foreach (ListTransaction transaction in _history)
+        foreach (ListTransaction transaction in _transactions)
         {
             int found = transaction.Appended.Count(one => lists[one.Key].Contains(one.Value));
             if (found > 0 && (found < transaction.Appended.Count
@@ -160,7 +160,7 @@ public sealed class Appends(SimulatedWorld world, RowTable table, RunReport repo
     {
         if (isUnknown || isDone)
         {
-            _history.Add(open with { Returned = isDone ? _now++ : null });
+            _transactions.Add(open with { Returned = isDone ? _now++ : null });
         }
     }
 

@@ -20,7 +20,7 @@ public sealed class SharedRows(SimulatedWorld world, RowTable table, RunReport r
     /// <summary>Of an asker, over the whole run: the history stays short.</summary>
     private const int AskedMax = 150;
 
-    private readonly HistoryRecorder _history = new();
+    private readonly HistoryRecorder _recorder = new();
     private readonly Dictionary<RowKey, long> _lastSeen = [];
 
     /// <summary>The images of backups, by the number of the client that stands for the backup and by key.</summary>
@@ -68,7 +68,7 @@ public sealed class SharedRows(SimulatedWorld world, RowTable table, RunReport r
     {
         int client = --_lastSnapshot;
         RowKey[] keys = [.. Enumerable.Range(0, RowCount).Select(KeyOf)];
-        OpenOperation[] reads = [.. keys.Select(key => _history.Call(client, key.Partition, Effect.Read))];
+        OpenOperation[] reads = [.. keys.Select(key => _recorder.Call(client, key.Partition, Effect.Read))];
         return () =>
         {
             Array.ForEach(reads, static read => read.Done());
@@ -87,7 +87,7 @@ public sealed class SharedRows(SimulatedWorld world, RowTable table, RunReport r
 
         CheckReport judged = LinearizabilityChecker.Check(
         [
-            .. _history.Operations.Where(one => one.Client >= 0 || _snapshots.ContainsKey((one.Client, one.Key)))
+            .. _recorder.Operations.Where(one => one.Client >= 0 || _snapshots.ContainsKey((one.Client, one.Key)))
                 .Select(one => one.Client >= 0 ? one : one with { Before = _snapshots[(one.Client, one.Key)] }),
         ]);
         report.JudgedCount += judged.OperationCount;
@@ -114,7 +114,7 @@ public sealed class SharedRows(SimulatedWorld world, RowTable table, RunReport r
 
     private async Task ReadAsync(Connection connection, int client, RowKey key)
     {
-        OpenOperation open = _history.Call(client, key.Partition, Effect.Read);
+        OpenOperation open = _recorder.Call(client, key.Partition, Effect.Read);
         GetResponse answer = await connection.GetAsync(table.Get(key));
         open.Done(See(key, RowTable.RowOf(answer.Item)));
     }
@@ -144,7 +144,7 @@ public sealed class SharedRows(SimulatedWorld world, RowTable table, RunReport r
     {
         WriteRequest write = asked.Write;
         Require(write, asked.Condition);
-        OpenOperation open = _history.Call(client, asked.Key.Partition, asked.Effect, asked.Condition);
+        OpenOperation open = _recorder.Call(client, asked.Key.Partition, asked.Effect, asked.Condition);
         if (await connection.WriteAsync(write) is not { } answer)
         {
             report.UnknownCount++;

@@ -20,7 +20,7 @@ const PAGES = new Map([
     load: async () => (await import('./overview.js')).Overview,
     detail: async () => (await import('./node.js')).NodePage,
   }],
-  ['history', { title: 'Last hour', load: async () => (await import('./history.js')).History }],
+  ['history', { title: 'Last hour', load: async () => (await import('./last-hour.js')).LastHour }],
   ['heat', { title: 'Heat map', load: async () => (await import('./heat.js')).HeatMapPage }],
   ['access', { title: 'Access', load: async () => (await import('./access.js')).Access }],
 ])

@@ -48,13 +48,13 @@ function Graph({ series: { title, unit, metric }, nodes, times }) {
   <//>`
 }
 
-/** @type {(history: ClusterResponses['MetricHistory'], only?: string, minutes?: number) => View} */
-function sectionsOf(history, only, minutes) {
-  const nodes = history.nodes.filter((one) => !only || one.node === only), now = Number(history.nowMs)
+/** @type {(metrics: ClusterResponses['MetricHistory'], only?: string, minutes?: number) => View} */
+function sectionsOf(metrics, only, minutes) {
+  const nodes = metrics.nodes.filter((one) => !only || one.node === only), now = Number(metrics.nowMs)
   const age = now - Math.min(...nodes.map((node) => Number(node.timesMs[0] ?? now)))
   const steps = (minutes ?? SPANS.find((span) => span * MINUTE_MS >= age) ?? 60) * MINUTE_MS / STEP_MS
   const times = Array.from({ length: steps + 1 }, (_, i) => now - now % STEP_MS - (steps - i) * STEP_MS)
-  const all = history.nodes.find((node) => node.series[0]?.section)?.series ?? [] // older nodes name no sections
+  const all = metrics.nodes.find((node) => node.series[0]?.section)?.series ?? [] // older nodes name no sections
   /** @param {MetricSeries} series */
   const hasData = ({ title }) => nodes.some((node) => valuesOf(node, title, times).some((value) => value !== null))
   return html`

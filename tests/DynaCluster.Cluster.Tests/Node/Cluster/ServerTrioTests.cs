@@ -52,17 +52,17 @@ public sealed class ServerTrioTests(SharedTrio shared)
     {
         ServerTrio trio = await BeginAsync();
         using AmazonDynamoDBClient client = Clients.Create(trio.Endpoint(1));
-        WriteHistory history = new(Table, Writers, keysOfWriter: 20);
-        Task writing = history.WriteAsync(client, CancellationToken.None);
+        CheckedWriters writers = new(Table, Writers, keysOfWriter: 20);
+        Task writing = writers.WriteAsync(client, CancellationToken.None);
         await Eventually.IsSoAsync(
-            "the first writes are acknowledged", () => Task.FromResult(history.Acknowledged >= WritesMin));
+            "the first writes are acknowledged", () => Task.FromResult(writers.Acknowledged >= WritesMin));
         await Task.WhenAll(Enumerable.Range(0, ServerTrio.Count).Select(trio.Nodes.KillAsync));
         await writing;
         trio.Nodes.Start(0);
         trio.Nodes.Start(1);
         await trio.WaitForLeadersAsync(Token);
         await WaitUntilListensAsync(trio, 1);
-        Assert.Empty(await history.CheckAsync(client));
+        Assert.Empty(await writers.CheckAsync(client));
     }
 
     [Fact(Explicit = true)]

@@ -41,7 +41,7 @@ public sealed class EnforcementTests
             cluster.Nodes[1].Write(table, 1000);
             await cluster.PassAsync(1);
             cluster.Nodes[1].Write(table, 1000); // not reported before the mode changes
-            Assert.Equal(990, cluster.Nodes[0].Coordinators.Find(1)!.History(table).Sum(one => one.ExcessUnits), 0);
+            Assert.Equal(990, cluster.Nodes[0].Coordinators.Find(1)!.LastHour(table).Sum(one => one.ExcessUnits), 0);
             Assert.Null(cluster.Catalog.Change(new CapacityChange { Mode = ThroughputMode.On }));
             AssertNear(110, await cluster.LoadAsync(10, 30, 1), 0.05);
         });

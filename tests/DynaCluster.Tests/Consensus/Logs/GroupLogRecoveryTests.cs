@@ -118,7 +118,7 @@ public sealed class GroupLogRecoveryTests
     }
 
     [Fact]
-    public async Task Hazard11_a_state_of_another_history_loses_the_replica()
+    public async Task Hazard11_a_state_of_another_log_loses_the_replica()
     {
         (MemoryLogStore store, LogPosition _) = await ThreeFlushedOfFiveAsync();
         LogStoreException refusal = await RefusalAsync(store, new LogPosition(3, 9));

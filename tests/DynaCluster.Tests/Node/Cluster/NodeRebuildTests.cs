@@ -36,7 +36,7 @@ public sealed class NodeRebuildTests : IDisposable
     }
 
     [Fact]
-    public void A_flipped_bit_in_the_history_is_noticed()
+    public void A_flipped_bit_in_the_run_record_is_noticed()
     {
         StoredRuns runs = new() { Site = "production" };
         RunsFile.Save(_folder, runs);

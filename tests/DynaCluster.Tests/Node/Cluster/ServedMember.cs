@@ -85,7 +85,7 @@ internal sealed class ServedMember : IAsyncDisposable
             OnStatus();
             return Status;
         },
-        History = new(TimeProvider.System),
+        RecentMetrics = new(TimeProvider.System),
         TransferAsync = (_, replica, _) =>
         {
             Successors.Enqueue(replica);

@@ -21,7 +21,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     private readonly CancellationTokenSource _ending = new();
     private readonly Dictionary<string, Greeting> _responses = [];
     private readonly Dictionary<string, Greeting> _lastGreetings = [];
-    private readonly StoredRuns _disk = new() { Own = History(1, (1, 10)), Others = { History(2, (2, 10)) } };
+    private readonly StoredRuns _disk = new() { Own = RunsOf(1, (1, 10)), Others = { RunsOf(2, (2, 10)) } };
     private readonly NodeDefinition _self = Node(1);
     private NodeState _stateOfThird = NodeState.Active;
     private RunLedger _ledger = null!;
@@ -30,7 +30,7 @@ public sealed class RunGuardTests : IAsyncDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    private static RunHistory ThisRun => History(1, (1, 10), (100, 1));
+    private static RunHistory ThisRun => RunsOf(1, (1, 10), (100, 1));
 
     public async ValueTask DisposeAsync()
     {
@@ -43,27 +43,27 @@ public sealed class RunGuardTests : IAsyncDisposable
     public async Task HazardX2_Neither_a_caller_nor_a_removed_node_can_accuse_this_one()
     {
         _stateOfThird = NodeState.Removed;
-        _responses["node3:1"] = From(3, History(1, (1, 99)));
+        _responses["node3:1"] = From(3, RunsOf(1, (1, 99)));
         RunGuard guard = Start();
-        guard.Exchange.Respond(From(2, History(1, (1, 10), (100, 99))));
+        guard.Exchange.Respond(From(2, RunsOf(1, (1, 10), (100, 99))));
         await guard.ConfirmAsync(acceptsLoss: false, Token); // holds another round
         Assert.Equal((null, 0), (guard.Doubt, _restarts));
         Assert.Null(guard.Exchange.Accept(From(2).Run));
 
-        _responses["node2:1"] = From(2, History(1, (1, 99)));
+        _responses["node2:1"] = From(2, RunsOf(1, (1, 99)));
         await guard.ConfirmAsync(acceptsLoss: false, Token);
         Assert.Equal((DoubtKind.RolledBack, 1), (guard.Doubt?.Kind, _restarts));
     }
 
     [Fact]
-    public async Task HazardX3_A_node_that_follows_another_history_of_a_third_loses_its_calls()
+    public async Task HazardX3_A_node_that_follows_another_run_record_of_a_third_loses_its_calls()
     {
         Greeting follower = _responses["node3:1"] = From(3);
         RunGuard guard = Start();
         guard.Exchange.Respond(From(3, ThisRun));
         CancellationToken call = guard.Exchange.Accept(follower.Run)!.Value;
 
-        follower.Histories.Add(History(2, (2, 5), (9, 1)));
+        follower.Histories.Add(RunsOf(2, (2, 5), (9, 1)));
         await guard.ConfirmAsync(acceptsLoss: false, Token);
         Assert.True(call.IsCancellationRequested);
         Assert.Null(guard.Exchange.Accept(follower.Run));
@@ -85,7 +85,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     public void HazardX3_A_node_may_call_only_after_it_has_recorded_this_run()
     {
         RunGuard guard = Start();
-        Greeting[] unaware = [From(3), From(3, History(1, (1, 10)))];
+        Greeting[] unaware = [From(3), From(3, RunsOf(1, (1, 10)))];
         Array.ForEach(unaware, greeting => guard.Exchange.Respond(greeting));
         Assert.Null(guard.Exchange.Accept(From(3).Run));
 
@@ -95,7 +95,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task HazardX3_A_node_that_was_away_may_call_only_after_it_has_caught_up_with_this_history()
+    public async Task HazardX3_A_node_that_was_away_may_call_only_after_it_has_caught_up_with_this_run_record()
     {
         RunGuard guard = Start();
         await _ledger.SaveAsync();
@@ -119,12 +119,12 @@ public sealed class RunGuardTests : IAsyncDisposable
     [Fact]
     public async Task HazardX14_A_peer_that_was_absent_does_not_hold_a_confirmed_node_again()
     {
-        _responses["node2:1"] = From(2, History(1, (1, 20)));
+        _responses["node2:1"] = From(2, RunsOf(1, (1, 20)));
         RunGuard guard = Start();
         Assert.Contains("--accept-loss", (await guard.ConfirmAsync(acceptsLoss: false, Token)).Refusal);
         Assert.Equal("", (await guard.ConfirmAsync(acceptsLoss: true, Token)).Remaining);
 
-        _responses["node3:1"] = From(3, History(1, (1, 30), (5, 1)));
+        _responses["node3:1"] = From(3, RunsOf(1, (1, 30), (5, 1)));
         await guard.ConfirmAsync(acceptsLoss: false, Token);
         Assert.NotEqual(true, guard.Doubt?.Holds);
     }
@@ -132,7 +132,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     [Fact]
     public async Task A_loss_is_not_accepted_if_the_accusers_are_the_majority()
     {
-        (_responses["node2:1"], _responses["node3:1"]) = (From(2, History(1, (1, 20))), From(3, History(1, (1, 20))));
+        (_responses["node2:1"], _responses["node3:1"]) = (From(2, RunsOf(1, (1, 20))), From(3, RunsOf(1, (1, 20))));
         Assert.Contains("no majority", (await Start().ConfirmAsync(acceptsLoss: true, Token)).Refusal);
     }
 
@@ -143,7 +143,7 @@ public sealed class RunGuardTests : IAsyncDisposable
     {
         foreach (ulong node in (ulong[])[2, 3])
         {
-            Greeting peer = _responses[$"node{node}:1"] = From(node, History(1, (1, 20)));
+            Greeting peer = _responses[$"node{node}:1"] = From(node, RunsOf(1, (1, 20)));
             peer.Histories[0].Era = era;
             ReplicaState voter = new() { Replica = node, Voters = { 1, 2, 3 } };
             peer.Coverage = new() { NeededGroups = { 0 }, FreshVoters = { voter } };
@@ -162,7 +162,7 @@ public sealed class RunGuardTests : IAsyncDisposable
         ulong recorded, bool wasInterrupted, bool hasQuorum, bool isHeld)
     {
         (_self.NodeAddress, _disk.IsRunning) = ("elsewhere:1", wasInterrupted);
-        _responses["node2:1"] = From(2, History(1, (1, recorded)));
+        _responses["node2:1"] = From(2, RunsOf(1, (1, recorded)));
         _responses["node2:1"].Coverage = hasQuorum ? new() { FreshVoters = { new ReplicaState() } } : null;
         Assert.Equal(isHeld ? DoubtKind.Moved : null, Start().Doubt?.Kind);
     }
@@ -173,14 +173,14 @@ public sealed class RunGuardTests : IAsyncDisposable
     public async Task HazardX18_Only_the_periodic_saves_tell_how_much_a_peer_has_missed(int ticks, bool isHeld)
     {
         RunLedger original = new(_disk.Clone(), run: 1, static _ => Task.CompletedTask);
-        original.BeginCounting(History(1));
+        original.BeginCounting(RunsOf(1));
         for (int save = 0; save < 100; save++)
         {
             await (save < ticks ? original.TickAsync() : original.SaveAsync());
         }
 
         (_self.NodeAddress, _disk.IsRunning, _disk.Own) = ("elsewhere:1", true, original.Current.Own);
-        _responses["node2:1"] = From(2, History(1, (1, 10)));
+        _responses["node2:1"] = From(2, RunsOf(1, (1, 10)));
 
         Assert.Equal(110ul, _disk.Own.Runs[^1].Count);
         Assert.Equal(isHeld ? DoubtKind.Moved : null, Start().Doubt?.Kind);
@@ -195,8 +195,8 @@ public sealed class RunGuardTests : IAsyncDisposable
         State = NodeState.Active,
     };
 
-    private static RunHistory History(ulong node, params (ulong Id, ulong Count)[] runs)
-        => new(RunHistoriesTests.Of(runs))
+    private static RunHistory RunsOf(ulong node, params (ulong Id, ulong Count)[] runs)
+        => new(RunRecordsTests.Of(runs))
         {
             Node = node,
             Incarnation = Node(node).Incarnation,
@@ -211,7 +211,7 @@ public sealed class RunGuardTests : IAsyncDisposable
         Address = Node(node).NodeAddress,
         Run = node,
         IsAdmitted = true,
-        Histories = { History(node, (node, 10)), recorded },
+        Histories = { RunsOf(node, (node, 10)), recorded },
     };
 
     /// <summary>Every call completes at once, so the first round is over when this returns.</summary>

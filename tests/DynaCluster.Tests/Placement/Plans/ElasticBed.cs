@@ -37,7 +37,7 @@ internal sealed class ElasticBed
     {
         for (int number = 1; number <= nodes; number++)
         {
-            Assert.Null(Register((byte)number, FeatureLevels.History - 1));
+            Assert.Null(Register((byte)number, FeatureLevels.RunRecords - 1));
         }
     }
 

@@ -70,7 +70,7 @@ public sealed class PlacementPlanTests
 
     [Fact(Explicit = true)]
     [Trait("Suite", "properties")]
-    public void Any_history_of_nodes_comes_to_rest_with_every_group_in_as_many_zones_as_it_has_replicas()
+    public void Any_sequence_of_node_changes_comes_to_rest_with_every_group_in_as_many_zones_as_it_has_replicas()
         => Gen.Int[0, 5].Array[1, 12].Sample(
             static moves =>
             {
@@ -146,7 +146,7 @@ public sealed class PlacementPlanTests
 
     [Fact(Explicit = true)]
     [Trait("Suite", "properties")]
-    public void Any_history_of_nodes_in_which_groups_settle_late_comes_to_rest()
+    public void Any_sequence_of_node_changes_in_which_groups_settle_late_comes_to_rest()
         => Gen.Int[0, 7].Array[1, 16].Sample(
             static moves =>
             {

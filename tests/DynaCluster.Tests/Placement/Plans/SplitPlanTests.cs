@@ -72,9 +72,9 @@ public sealed class SplitPlanTests
     }
 
     [Fact]
-    public void An_older_node_is_rejected_once_every_node_keeps_a_history()
+    public void An_older_node_is_rejected_once_every_node_keeps_a_run_record()
     {
-        Assert.All<byte>([1, 2, 3], node => Assert.Null(_bed.Register(node, FeatureLevels.History)));
+        Assert.All<byte>([1, 2, 3], node => Assert.Null(_bed.Register(node, FeatureLevels.RunRecords)));
         Assert.Contains("detects clones", _bed.Register(4, FeatureLevels.Replicas)?.Message);
     }
 

@@ -27,11 +27,11 @@ public sealed class RollbackDetectorTests
     }
 
     [Fact]
-    public void A_region_needs_a_history_once_it_has_shown_one_until_it_rejoins_or_is_added_again()
+    public void A_region_needs_a_run_record_once_it_has_shown_one_until_it_rejoins_or_is_added_again()
     {
-        RegionRuns older = new() { ClusterId = "c1", Nodes = { RunHistoriesTests.Of((1, 5), (2, 1)) } };
+        RegionRuns older = new() { ClusterId = "c1", Nodes = { RunRecordsTests.Of((1, 5), (2, 1)) } };
         Assert.True(_detector.Accepts(_region, null));
-        Assert.True(_detector.Accepts(_region, new() { ClusterId = "c1", Nodes = { RunHistoriesTests.Of((1, 9)) } }));
+        Assert.True(_detector.Accepts(_region, new() { ClusterId = "c1", Nodes = { RunRecordsTests.Of((1, 9)) } }));
         Assert.False(_detector.Accepts(_region, null));
         Assert.False(_detector.Accepts(_region, older));
         Assert.True(_detector.Accepts(_region, new(older) { Era = 1 }));
@@ -42,8 +42,8 @@ public sealed class RollbackDetectorTests
     [Fact]
     public void HazardX5_A_caller_introduces_a_new_run_or_era_only_when_the_recorded_endpoints_are_silent()
     {
-        RegionRuns original = new() { ClusterId = "c1", Nodes = { RunHistoriesTests.Of((1, 5)) } };
-        RegionRuns copy = new() { ClusterId = "c1", Nodes = { RunHistoriesTests.Of((1, 7), (2, 1)) } };
+        RegionRuns original = new() { ClusterId = "c1", Nodes = { RunRecordsTests.Of((1, 5)) } };
+        RegionRuns copy = new() { ClusterId = "c1", Nodes = { RunRecordsTests.Of((1, 7), (2, 1)) } };
         RegionLink link = new(own: 1, _region, channel: null!);
         Assert.True(_detector.AcceptsCaller(link, original));
         Assert.False(_detector.AcceptsCaller(link, copy));

@@ -15,7 +15,7 @@ namespace DynaCluster.Cluster.Tests.Hosts;
 /// were told is recorded: old and new images, refusals with the item that refused, unknown outcomes. The
 /// linearizability checker judges it; an acknowledged write that is lost has no place in any order either.
 /// </summary>
-internal sealed class ItemHistory
+internal sealed class ItemClients
 {
     private const string Refusal = "ConditionalCheckFailedException";
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(5);
@@ -29,7 +29,7 @@ internal sealed class ItemHistory
     private long _acknowledged;
     private volatile int _leader = 1;
 
-    public ItemHistory(RowTable table, HostDoor door, int keys)
+    public ItemClients(RowTable table, HostDoor door, int keys)
     {
         _table = table;
         _door = door;

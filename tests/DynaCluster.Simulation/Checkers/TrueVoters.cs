@@ -3,7 +3,7 @@ using DynaCluster.Consensus;
 namespace DynaCluster.Simulation.Checkers;
 
 /// <summary>The true voters of each group, taken from the memberships that leaders append and replicas apply.</summary>
-public sealed class VoterHistory
+public sealed class TrueVoters
 {
     private readonly Dictionary<uint, (long Index, Membership Members)> _committed = [];
     private readonly List<(uint Group, long Index, Membership Members)> _proposed = [];

@@ -14,7 +14,7 @@ namespace DynaCluster.Cluster.Tests.Hosts;
 /// follows from that alone: at least what was acknowledged or read before the question, at most what was tried before
 /// the answer.
 /// </summary>
-internal sealed class CounterHistory
+internal sealed class CounterClients
 {
     private const string Raises = "attribute_not_exists(pk) OR v < :x";
     private static readonly TimeSpan s_pause = TimeSpan.FromMilliseconds(5);
@@ -30,7 +30,7 @@ internal sealed class CounterHistory
     private volatile Awaited? _awaited;
     private volatile Silence? _silence;
 
-    public CounterHistory(RowTable table, HostDoor door, int keys)
+    public CounterClients(RowTable table, HostDoor door, int keys)
     {
         _table = table;
         _door = door;

@@ -8,7 +8,7 @@ namespace DynaCluster.Cluster.Tests.Consensus;
 /// <summary>Histories of clients of three processes, judged by the linearizability checker: no stale strong read, no
 /// untrue refusal, no wrong image, nothing acknowledged lost.</summary>
 [Collection<SharedHosts>]
-public sealed class ThreeNodeHistoryTests(SharedHosts shared)
+public sealed class ThreeNodeLinearizabilityTests(SharedHosts shared)
 {
     private const int Keys = 5;
     private const int Clients = 8;
@@ -27,7 +27,7 @@ public sealed class ThreeNodeHistoryTests(SharedHosts shared)
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact(Explicit = true)]
-    public Task Histories_are_linearizable_while_leaders_are_killed() => JudgeAsync(async (trio, _) =>
+    public Task Operations_are_linearizable_while_leaders_are_killed() => JudgeAsync(async (trio, _) =>
     {
         int leader = await trio.LeaderAsync();
         trio.Process(leader).Kill();
@@ -36,13 +36,13 @@ public sealed class ThreeNodeHistoryTests(SharedHosts shared)
     });
 
     [Fact(Explicit = true)]
-    public Task Histories_are_linearizable_while_leaders_are_stopped_and_go_on() => JudgeAsync(async (trio, history) =>
+    public Task Operations_are_linearizable_while_leaders_are_stopped_and_go_on() => JudgeAsync(async (trio, clients) =>
     {
         int leader = await trio.LeaderAsync();
         await trio.Process(leader).PauseAsync();
-        await history.WaitForWritesAsync(WritesBetween);
+        await clients.WaitForWritesAsync(WritesBetween);
         // Asked behind writes that its successor acknowledged; it answers when it goes on.
-        Task late = history.ReadAllAsync(LateClient, leader);
+        Task late = clients.ReadAllAsync(LateClient, leader);
         await Task.Delay(s_late, TimeProvider.System, Token);
         trio.Process(leader).Continue();
         await late;
@@ -50,13 +50,13 @@ public sealed class ThreeNodeHistoryTests(SharedHosts shared)
     });
 
     [Fact(Explicit = true)]
-    public Task Histories_are_linearizable_while_leadership_is_handed_around() => JudgeAsync(async (trio, history) =>
+    public Task Operations_are_linearizable_while_leadership_is_handed_around() => JudgeAsync(async (trio, clients) =>
     {
         for (int transfer = 0; transfer < TransfersInARow; transfer++)
         {
             int leader = await trio.LeaderAsync();
             Task handing = trio.ControlAsync(leader, $"transfer {HostTrio.Group} {(leader % HostTrio.Count) + 1}");
-            await history.ReadAllAsync(LateClient, leader); // of a leader that is just giving it up
+            await clients.ReadAllAsync(LateClient, leader); // of a leader that is just giving it up
             await handing;
         }
     });
@@ -66,36 +66,36 @@ public sealed class ThreeNodeHistoryTests(SharedHosts shared)
     {
         HostTrio trio = await shared.RunningAsync();
         await using HostDoor door = new(trio.Clients);
-        ItemHistory history = new(await shared.CreateTableAsync(), door, keys: 1) { AreReadsStrong = false };
+        ItemClients clients = new(await shared.CreateTableAsync(), door, keys: 1) { AreReadsStrong = false };
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Clients, stop.Token);
-        await history.WaitForWritesAsync(MutantWrites);
+        Task load = clients.RunAsync(Clients, stop.Token);
+        await clients.WaitForWritesAsync(MutantWrites);
         await stop.CancelAsync();
         await load;
-        CheckReport report = await history.JudgeAsync(LastClient);
+        CheckReport report = await clients.JudgeAsync(LastClient);
         Assert.Equal(Verdict.NotLinearizable, report.Verdict);
     }
 
-    private async Task JudgeAsync(Func<HostTrio, ItemHistory, Task> disturb)
+    private async Task JudgeAsync(Func<HostTrio, ItemClients, Task> disturb)
     {
         HostTrio trio = await shared.RunningAsync();
         await using HostDoor door = new(trio.Clients);
-        ItemHistory history = new(await shared.CreateTableAsync(), door, Keys);
+        ItemClients clients = new(await shared.CreateTableAsync(), door, Keys);
         using CancellationTokenSource stop = new();
-        Task load = history.RunAsync(Clients, stop.Token);
+        Task load = clients.RunAsync(Clients, stop.Token);
         for (int round = 0; round < Rounds; round++)
         {
-            await history.WaitForWritesAsync(WritesBetween);
-            await disturb(trio, history);
+            await clients.WaitForWritesAsync(WritesBetween);
+            await disturb(trio, clients);
         }
 
-        await history.WaitForWritesAsync(WritesBetween);
+        await clients.WaitForWritesAsync(WritesBetween);
         await stop.CancelAsync();
         await load;
-        CheckReport report = await history.JudgeAsync(LastClient);
-        Assert.Empty(history.Faults);
+        CheckReport report = await clients.JudgeAsync(LastClient);
+        Assert.Empty(clients.Faults);
         Assert.True(report.Verdict == Verdict.Linearizable, report.ToString());
         TestContext.Current.TestOutputHelper?.WriteLine(
-            $"{Rounds} rounds; {history.Describe()}; {report.StepCount} steps");
+            $"{Rounds} rounds; {clients.Describe()}; {report.StepCount} steps");
     }
 }

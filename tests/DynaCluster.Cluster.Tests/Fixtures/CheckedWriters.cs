@@ -12,7 +12,7 @@ namespace DynaCluster.Cluster.Tests.Fixtures;
 /// the last acknowledged one or, if its outcome is unknown, the one that was under way. Every key has one writer, so
 /// these are the only values that may stand there.
 /// </summary>
-internal sealed class WriteHistory(string table, int writers, int keysOfWriter)
+internal sealed class CheckedWriters(string table, int writers, int keysOfWriter)
 {
     private readonly ConcurrentDictionary<string, Record> _records = new();
     private long _acknowledged;

@@ -8,7 +8,7 @@ namespace DynaCluster.Archive.Journals;
 /// Finds the times that a clock fault has made inexact, from the markers in a group's file names. A marker that is
 /// earlier than its predecessor has set the clock back. Either the clock was ahead before, or it was behind afterwards.
 /// </summary>
-internal sealed class ClockHistory(IEnumerable<JournalName> files)
+internal sealed class ClockFaults(IEnumerable<JournalName> files)
 {
     public static readonly ulong ResetLead = HybridTime.Of((long)Limits.ClockResetLead.TotalMilliseconds);
 

@@ -4,19 +4,19 @@ using Google.Protobuf;
 namespace DynaCluster.Placement.Runs;
 
 /// <summary>Compares and merges the histories of data directories. It never modifies them.</summary>
-public static class RunHistories
+public static class RunRecords
 {
     /// <summary>Whether a history contains all that a peer has recorded. Counts are compared only within one run,
     /// so a copy cannot catch up by running longer (hazard X1).</summary>
-    /// <param name="history">Null if the directory has none.</param>
-    public static bool Reaches(this RunHistory? history, RunHistory recorded)
+    /// <param name="record">Null if the directory has none.</param>
+    public static bool Reaches(this RunHistory? record, RunHistory recorded)
     {
         if (recorded.Runs is not [.., var seen])
         {
             return true;
         }
 
-        return history?.Runs is [var first, ..] runs && (seen.Number < first.Number
+        return record?.Runs is [var first, ..] runs && (seen.Number < first.Number
             || runs.Any(run => run.Number == seen.Number && run.Id == seen.Id && run.Count >= seen.Count));
     }
 
@@ -28,8 +28,8 @@ public static class RunHistories
     /// <summary>The periodic saves of a run, which are about its seconds.</summary>
     public static ulong Ticks(this NodeRun run) => run.Count - run.ExtraCount;
 
-    public static RunHistory? Find(this IEnumerable<RunHistory> histories, ByteString incarnation)
-        => histories.FirstOrDefault(history => history.Incarnation == incarnation);
+    public static RunHistory? Find(this IEnumerable<RunHistory> records, ByteString incarnation)
+        => records.FirstOrDefault(record => record.Incarnation == incarnation);
 
     /// <summary>The directories on which two sets of histories disagree.</summary>
     public static IEnumerable<(RunHistory Mine, RunHistory Theirs)> Conflicts(
@@ -42,9 +42,9 @@ public static class RunHistories
     /// <summary>The later history of each directory, ascending by node. The sets must have no conflict.</summary>
     public static RunHistory[] Merge(IEnumerable<RunHistory> mine, IEnumerable<RunHistory> theirs) =>
     [
-        .. mine.Concat(theirs).GroupBy(static history => history.Incarnation)
+        .. mine.Concat(theirs).GroupBy(static record => record.Incarnation)
             .Select(static same => same.Aggregate(static (known, next) => Continues(known, next) ? known : next))
-            .OrderBy(static history => history.Node),
+            .OrderBy(static record => record.Node),
     ];
 
     private static bool Continues(RunHistory later, RunHistory earlier)

@@ -3,10 +3,10 @@ using DynaCluster.Model;
 namespace DynaCluster.Replication.Sync;
 
 /// <summary>A per-second history of the recent replication lag to other regions. Thread-safe.</summary>
-internal sealed class LagHistory
+internal sealed class RecentLags
 {
     private readonly Lock _gate = new();
-    private readonly Dictionary<LaneKey, LaneHistory> _histories = [];
+    private readonly Dictionary<LaneKey, LaneSamples> _lanes = [];
 
     /// <param name="second">Monotonic time in seconds, from any origin.</param>
     /// <param name="lags">The lag of every existing lane, in milliseconds. The history of other lanes is
@@ -15,19 +15,19 @@ internal sealed class LagHistory
     {
         lock (_gate)
         {
-            foreach (LaneKey removed in _histories.Keys.Where(key => !lags.ContainsKey(key)).ToArray())
+            foreach (LaneKey removed in _lanes.Keys.Where(key => !lags.ContainsKey(key)).ToArray())
             {
-                _histories.Remove(removed);
+                _lanes.Remove(removed);
             }
 
             foreach ((LaneKey key, long lag) in lags)
             {
-                if (!_histories.TryGetValue(key, out LaneHistory? history))
+                if (!_lanes.TryGetValue(key, out LaneSamples? samples))
                 {
-                    _histories.Add(key, history = new LaneHistory(second));
+                    _lanes.Add(key, samples = new LaneSamples(second));
                 }
 
-                history.Note(second, lag);
+                samples.Note(second, lag);
             }
         }
     }
@@ -37,7 +37,7 @@ internal sealed class LagHistory
     {
         lock (_gate)
         {
-            return _histories.TryGetValue(key, out LaneHistory? history) ? history.Read() : [];
+            return _lanes.TryGetValue(key, out LaneSamples? samples) ? samples.Read() : [];
         }
     }
 
@@ -45,9 +45,9 @@ internal sealed class LagHistory
     /// A ring buffer with one value per second. A second with no sample repeats the previous value; a second with
     /// several samples keeps the highest.
     /// </summary>
-    private sealed class LaneHistory(long first)
+    private sealed class LaneSamples(long first)
     {
-        private readonly uint[] _lags = new uint[Limits.LagHistorySeconds];
+        private readonly uint[] _lags = new uint[Limits.RecentLagSeconds];
         private readonly long _first = first;
         private long _last = first;
 

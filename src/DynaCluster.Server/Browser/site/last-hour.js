@@ -15,6 +15,6 @@ function TableGraphs({ query }) {
 }
 
 /** @param {PageProps} props */
-export const History = ({ query }) => html`
+export const LastHour = ({ query }) => html`
   <div class="row"><${RangeChoice} query=${query} /><${TableChoice} query=${query} /></div>
   <${query.table ? TableGraphs : NodeGraphs} key=${query.table} query=${query} />`

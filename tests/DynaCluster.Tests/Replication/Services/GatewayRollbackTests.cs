@@ -12,16 +12,16 @@ using Google.Protobuf;
 namespace DynaCluster.Tests.Replication.Services;
 
 /// <summary>The gateway is node 1, and has started run 2 after run 1 had reached the count 10.</summary>
-public sealed class GatewayHistoryTests : IDisposable
+public sealed class GatewayRollbackTests : IDisposable
 {
     private readonly ReplicationBed _bed = new();
     private readonly RunLedger _ledger;
     private readonly RegionLinks _links;
     private readonly RegionsService _service;
 
-    public GatewayHistoryTests()
+    public GatewayRollbackTests()
     {
-        StoredRuns disk = new() { Own = History(1, 10, 1), Others = { History(2, 10) } };
+        StoredRuns disk = new() { Own = RunsOf(1, 10, 1), Others = { RunsOf(2, 10) } };
         _ledger = new RunLedger(disk, run: 2, static _ => Task.CompletedTask);
         ReplicatorParts parts = _bed.Parts with { Runs = _ledger };
         _bed.Groups.OnCatalog = static _ => new CatalogResponse();
@@ -43,19 +43,19 @@ public sealed class GatewayHistoryTests : IDisposable
     public async Task HazardG25_A_region_is_served_once_it_has_responded()
     {
         Assert.Equal(ApiErrors.OwnerUnreachable.Message, await CallAsync(null));
-        Link.NoteRecorded(Seen(History(1, 10), History(2, 12)));
+        Link.NoteRecorded(Seen(RunsOf(1, 10), RunsOf(2, 12)));
         Link.Lose("it is down");
-        Assert.Null(await CallAsync(Seen(History(1, 9))));
+        Assert.Null(await CallAsync(Seen(RunsOf(1, 9))));
     }
 
     [Fact]
     public async Task HazardG25_The_first_call_of_a_node_that_has_seen_a_later_state_is_rejected()
-        => Assert.Equal(ApiErrors.StretchRolledBack.Message, await CallAsync(Seen(History(1, 11))));
+        => Assert.Equal(ApiErrors.StretchRolledBack.Message, await CallAsync(Seen(RunsOf(1, 11))));
 
     [Fact]
     public async Task HazardG25_A_node_that_knows_less_than_its_region_is_rejected_too()
     {
-        Link.NoteRecorded(Seen(History(1, 11)));
+        Link.NoteRecorded(Seen(RunsOf(1, 11)));
         Link.NoteRecorded(null); // a new node has responded
         Assert.Equal(ApiErrors.StretchRolledBack.Message, await CallAsync(null));
     }
@@ -63,16 +63,16 @@ public sealed class GatewayHistoryTests : IDisposable
     [Fact]
     public async Task HazardG25_A_call_fails_if_it_was_served_by_an_older_copy_that_the_gateway_met_meanwhile()
     {
-        Link.NoteRecorded(Seen(History(1, 10), History(2, 11)));
+        Link.NoteRecorded(Seen(RunsOf(1, 10), RunsOf(2, 11)));
         _bed.Groups.OnCatalog = _ =>
         {
-            _ledger.Change(static all => all.Others[0] = History(2, 10, 1));
+            _ledger.Change(static all => all.Others[0] = RunsOf(2, 10, 1));
             return new CatalogResponse();
         };
         Assert.Equal(ApiErrors.StretchRolledBack.Message, await CallAsync(null));
     }
 
-    private static RunHistory History(byte node, params ulong[] counts) => new()
+    private static RunHistory RunsOf(byte node, params ulong[] counts) => new()
     {
         Incarnation = ByteString.CopyFrom(node),
         Runs = { counts.Select(static (count, at) => new NodeRun { Number = (ulong)at + 1, Id = 7, Count = count }) },

@@ -1,7 +1,7 @@
 namespace DynaCluster.Chaos.Regions;
 
 /// <summary>What clients of all regions did to the keys that they share, and saw of them. Thread-safe.</summary>
-internal sealed class SharedHistory
+internal sealed class SharedOperations
 {
     private readonly Lock _lock = new();
     private readonly List<SharedWrite> _writes = [];

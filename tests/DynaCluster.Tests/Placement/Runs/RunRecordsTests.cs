@@ -3,7 +3,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Tests.Placement.Runs;
 
-public sealed class RunHistoriesTests
+public sealed class RunRecordsTests
 {
     [Fact]
     public void HazardX1_A_copy_that_runs_longer_than_the_original_does_not_reach_it()
@@ -15,20 +15,20 @@ public sealed class RunHistoriesTests
     }
 
     [Fact]
-    public void HazardX13_A_delayed_history_is_no_conflict_and_does_not_replace_the_later_one()
+    public void HazardX13_A_delayed_run_record_is_no_conflict_and_does_not_replace_the_later_one()
     {
         (RunHistory delayed, RunHistory later) = (Of((7, 9)), Of((7, 10), (8, 1)));
         Assert.False(delayed.ConflictsWith(later));
-        Assert.Same(later, Assert.Single(RunHistories.Merge([later], [delayed])));
-        Assert.Same(later, Assert.Single(RunHistories.Merge([delayed], [later])));
+        Assert.Same(later, Assert.Single(RunRecords.Merge([later], [delayed])));
+        Assert.Same(later, Assert.Single(RunRecords.Merge([delayed], [later])));
     }
 
     [Fact]
-    public void A_confirmed_history_conflicts_with_what_it_has_discarded_even_before_it_runs_again()
+    public void A_confirmed_run_record_conflicts_with_what_it_has_discarded_even_before_it_runs_again()
     {
         RunHistory confirmed = new(Of((7, 5))) { Era = 1 };
         Assert.True(confirmed.ConflictsWith(Of((7, 10))));
-        Assert.Same(confirmed, Assert.Single(RunHistories.Merge([Of((7, 5))], [confirmed])));
+        Assert.Same(confirmed, Assert.Single(RunRecords.Merge([Of((7, 5))], [confirmed])));
     }
 
     [Fact]
@@ -57,10 +57,10 @@ public sealed class RunHistoriesTests
         RunLedger ledger = new(new StoredRuns { Own = Of((7, 9)) }, 8, _ => disk.Task);
         ledger.BeginCounting(new RunHistory());
         Task<bool> saving = ledger.SaveAsync();
-        Assert.Equal(Of((7, 9)), Assert.Single(ledger.Histories));
+        Assert.Equal(Of((7, 9)), Assert.Single(ledger.Records));
         disk.SetException(new IOException("No space left on device"));
         Assert.False(await saving);
-        Assert.Equal(Of((7, 9)), Assert.Single(ledger.Histories));
+        Assert.Equal(Of((7, 9)), Assert.Single(ledger.Records));
     }
 
     internal static RunHistory Of(params (ulong Id, ulong Count)[] runs) => new()

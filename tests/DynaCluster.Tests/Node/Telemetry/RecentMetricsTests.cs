@@ -8,7 +8,7 @@ namespace DynaCluster.Tests.Node.Telemetry;
 
 /// <summary>A history reads every gauge of the process, including those of the nodes of other tests.</summary>
 [Collection(AloneCollection.Name)]
-public sealed class MetricHistoryTests
+public sealed class RecentMetricsTests
 {
     [Theory]
     [InlineData(0.5, 500)]
@@ -29,14 +29,14 @@ public sealed class MetricHistoryTests
     public async Task Of_two_hours_the_last_is_kept()
     {
         FakeTimeProvider time = new();
-        await using MetricHistory history = new(time);
-        history.Start();
+        await using RecentMetrics metrics = new(time);
+        metrics.Start();
         for (int i = 0; i < 720; i++)
         {
             time.Advance(TimeSpan.FromSeconds(10));
         }
 
-        NodeHistory read = history.Read(1);
+        NodeHistory read = metrics.Read(1);
         Assert.Equal(time.GetUtcNow().AddSeconds(-3590).ToUnixTimeMilliseconds(), read.TimesMs[0]);
         Assert.Equal(360, read.Series.Single(static one => one.Title == "Memory").Values.Count(static mb => mb > 0));
     }

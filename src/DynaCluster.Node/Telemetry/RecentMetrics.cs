@@ -5,7 +5,7 @@ using DynaCluster.Telemetry.Graphs;
 namespace DynaCluster.Node.Telemetry;
 
 /// <summary>The last hour of <see cref="GraphList"/> in this process, in 60 KB of memory. Thread-safe.</summary>
-public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
+public sealed class RecentMetrics(TimeProvider time) : IAsyncDisposable
 {
     private const int PointsMax = 360;
 
@@ -38,11 +38,11 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
 
     public NodeHistory Read(ulong node)
     {
-        NodeHistory history = new() { Node = node };
+        NodeHistory samples = new() { Node = node };
         lock (_gate)
         {
-            history.TimesMs.Add(_points.Select(static point => point.AtMs));
-            history.Series.Add(s_graphs.Select((graph, i) => new MetricSeries
+            samples.TimesMs.Add(_points.Select(static point => point.AtMs));
+            samples.Series.Add(s_graphs.Select((graph, i) => new MetricSeries
             {
                 Title = graph.Title,
                 Unit = graph.Unit,
@@ -52,7 +52,7 @@ public sealed class MetricHistory(TimeProvider time) : IAsyncDisposable
             }));
         }
 
-        return history;
+        return samples;
     }
 
     public async ValueTask DisposeAsync()

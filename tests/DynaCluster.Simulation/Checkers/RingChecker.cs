@@ -9,7 +9,7 @@ namespace DynaCluster.Simulation.Checkers;
 
 /// <summary>Checks that the splits which replicas apply form one history of the ring, that a split loses no record,
 /// and that only the owner of a hash stores its items.</summary>
-public sealed class RingHistory(int foundingGroups, Action<string> found)
+public sealed class RingChecker(int foundingGroups, Action<string> found)
 {
     private readonly List<GroupSplit> _splits = [];
 
