@@ -41,7 +41,7 @@ public sealed record ReplicatorParts
     /// <summary>Whether another node of this cluster has stopped responding.</summary>
     public Func<ulong, bool> IsUnreachable { get; init; } = static _ => false;
 
-    /// <summary>The node's history, and what it has recorded; null if it has no data directory.</summary>
+    /// <summary>The node's run record, and what it has recorded; null if it has no data directory.</summary>
     public RunLedger? Runs { get; init; }
 
     /// <summary>Counts the units of the writes that arrive from other regions; null if nothing is counted.</summary>

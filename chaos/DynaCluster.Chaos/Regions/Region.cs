@@ -12,7 +12,7 @@ namespace DynaCluster.Chaos.Regions;
 internal sealed class Region : IAsyncDisposable
 {
     /// <param name="clock">One for all regions.</param>
-    /// <param name="recorder">Keys bear their region's name, so one history serves all.</param>
+    /// <param name="recorder">Keys bear their region's name, so one operation history serves all.</param>
     public Region(string name, ClusterSite site, LocalCluster cluster, LoadClock clock, HistoryRecorder recorder)
     {
         Name = name;

@@ -73,7 +73,7 @@ internal static class TableCheck
             return $"the region lists no item to delete: {found.Refusal}";
         }
 
-        // A delivery must carry histories that agree with those that the receiver has recorded.
+        // A delivery must carry run records that agree with those that the receiver has recorded.
         RegionDefinition caller = new() { Id = member.RegionId, ClusterId = cluster.ToString() };
         SyncResponse known = await receiver.SyncAsync(new SyncRequest { Region = caller }, token);
         DeliveryResponse taken = await receiver.DeliverAsync(

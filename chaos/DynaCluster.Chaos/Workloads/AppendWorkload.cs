@@ -149,7 +149,7 @@ internal sealed class AppendWorkload(ClientField field, double generationSeconds
 
     private ListTransaction Open(int client) => new() { Client = client, Called = Interlocked.Increment(ref _now) };
 
-    /// <summary>What was refused or not applied is no part of the history.</summary>
+    /// <summary>What was refused or not applied is no part of the operation history.</summary>
     private void Close(ListTransaction open, Fate fate)
     {
         if (fate is not (Fate.Done or Fate.Unknown))

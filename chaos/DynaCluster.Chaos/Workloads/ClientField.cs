@@ -7,7 +7,7 @@ using DynaCluster.Processes;
 
 namespace DynaCluster.Chaos.Workloads;
 
-/// <summary>What all clients share: the doors of the nodes, the history and the tally.</summary>
+/// <summary>What all clients share: the doors of the nodes, the operation history and the tally.</summary>
 internal sealed class ClientField(LocalCluster cluster, ClusterWatch watch, Tally tally, ClusterSite site) : IDisposable
 {
     public const string ItemTable = "chaos-items";

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace DynaCluster.Chaos.Workloads;
 
-/// <summary>Names of keys that change from time to time, so that the history of no key grows without bound.</summary>
+/// <summary>Names of keys that change from time to time, so that each key's operation history stays short.</summary>
 internal sealed class Generations(string stem, double seconds, ClientField field)
 {
     private readonly HashSet<string> _used = [];

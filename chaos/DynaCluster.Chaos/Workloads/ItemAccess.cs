@@ -82,7 +82,7 @@ internal sealed class ItemAccess(ClientField field)
         }
     }
 
-    /// <summary>Reads a key when all is quiet: what the history must end with.</summary>
+    /// <summary>Reads a key when all is quiet: what the operation history must end with.</summary>
     public async Task ReadLastAsync(int client, string key, CancellationToken token)
     {
         OpenOperation open = field.Recorder.Call(client, key, Effect.Read);

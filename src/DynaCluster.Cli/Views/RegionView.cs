@@ -133,7 +133,7 @@ internal static class RegionView
                 $"[yellow]{others[0].State}[/], {others.Sum(static link => link.CopiedItems):N0} items so far");
     }
 
-    /// <summary>Of several histories, which all end now.</summary>
+    /// <summary>The highest of several links' lag samples, which all end now.</summary>
     private static long[] Highest(IEnumerable<LinkPart> links)
     {
         IReadOnlyList<long>[] all = [.. links.Select(static link => link.LagHistoryMs)];

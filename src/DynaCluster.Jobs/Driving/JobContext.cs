@@ -54,7 +54,7 @@ public sealed record JobContext
     /// </summary>
     public required bool IsArchiveNamed { get; init; }
 
-    /// <summary>The node's history; null if it has no data directory.</summary>
+    /// <summary>The node's run record; null if it has no data directory.</summary>
     public RunLedger? Runs { get; init; }
 
     /// <summary>For how long some process of the cluster has always been running.</summary>

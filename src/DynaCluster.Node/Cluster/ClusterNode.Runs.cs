@@ -11,10 +11,10 @@ public sealed partial class ClusterNode
 {
     private readonly RunGuard _guard;
 
-    /// <summary>This node's history, and those that it has recorded.</summary>
+    /// <summary>This node's run record, and those of its peers.</summary>
     public RunLedger Runs { get; }
 
-    /// <summary>Null unless the node is held, or disagrees with other nodes about a history.</summary>
+    /// <summary>Null unless the node is held, or disagrees with other nodes about a run record.</summary>
     public Doubt? Doubt => _guard.Doubt;
 
     /// <inheritdoc cref="RunGuard.Held"/>

@@ -77,7 +77,7 @@ public sealed record DiskNodeSettings
     /// <summary>The value of --site; empty if it was omitted.</summary>
     public string Site { get; init; } = "";
 
-    /// <summary>Called before the node saves a history, which an earlier version would not continue.</summary>
+    /// <summary>Called before the node saves a run record, which an earlier version would not continue.</summary>
     public Action? KeepingRunRecord { get; init; }
 
     /// <summary>Must stop the node and open it again, without waiting for that.</summary>

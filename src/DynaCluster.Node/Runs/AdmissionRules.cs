@@ -12,7 +12,7 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
     private readonly StoredRuns _stored = parts.Ledger.Current;
     private readonly NodeDefinition _self = parts.Self;
 
-    /// <summary>The latest history of this node that a peer has and the node lacks; null if there is none. An
+    /// <summary>The latest run record of this node that a peer has and the node lacks; null if there is none. An
     /// operator's confirmation supersedes those of earlier eras (hazard X14).</summary>
     public RunHistory? Accusation => Others.SelectMany(meeting => meeting.Peer.Histories.Concat(meeting.Peer.Disputed))
         .Append(_stored.Accusation).OfType<RunHistory>()
@@ -25,7 +25,7 @@ internal sealed class AdmissionRules(RunParts parts, IReadOnlyList<Meeting> meet
     /// <summary>The running nodes that disagree with this one about any node.</summary>
     public Meeting[] Opponents => [.. Running.Where(meeting => ConflictsWith(meeting).Any()).Union(Accusers)];
 
-    /// <summary>The running nodes that follow a history which an operator has confirmed against this node's.</summary>
+    /// <summary>The running nodes that follow a run record that an operator has confirmed over this node's.</summary>
     public Meeting[] Overrulers
         => [.. Running.Where(meeting => ConflictsWith(meeting).Any(static one => one.Theirs.Era > one.Mine.Era))];
 

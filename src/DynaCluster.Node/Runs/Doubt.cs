@@ -25,6 +25,6 @@ public enum DoubtKind
     /// <summary>A peer has seen a later state of the node.</summary>
     RolledBack,
 
-    /// <summary>Other nodes follow another history of some node.</summary>
+    /// <summary>Other nodes follow another run record of some node.</summary>
     Conflict,
 }

@@ -3,7 +3,7 @@ using Google.Protobuf;
 
 namespace DynaCluster.Node.Runs;
 
-/// <summary>The processes whose histories have agreed with this one's, at most one for each node. Thread-safe.
+/// <summary>The processes whose run records have agreed with this one's, at most one for each node. Thread-safe.
 /// </summary>
 internal sealed class MetPeers(TimeProvider time)
 {

@@ -11,7 +11,7 @@ internal sealed class RunCounter(RunParts parts) : BackgroundTask(parts.Failed)
 {
     private bool HasPeers => parts.Members.Any() || parts.Catalog.Current.Regions.Count > 0;
 
-    /// <summary>A history begins only when every node understands it. A router's directory needs none, because an
+    /// <summary>A run record begins only when every node understands it. A router's directory needs none, because an
     /// older copy of it lacks nothing that matters.</summary>
     private bool KeepsRunRecord => parts.Ledger.Current.Own is not null
         || ((parts.Self.Storage || parts.Self.Replicator) && HasPeers

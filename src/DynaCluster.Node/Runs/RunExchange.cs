@@ -6,8 +6,8 @@ using Google.Protobuf;
 namespace DynaCluster.Node.Runs;
 
 /// <summary>
-/// Compares histories with other processes, in both directions. Two processes exchange data only after a recent meeting
-/// in which all their histories agreed, including those of third nodes (hazard X3). Thread-safe.
+/// Compares run records with other processes, in both directions. Two processes exchange data only after a recent
+/// meeting in which all their run records agreed, including those of third nodes (hazard X3). Thread-safe.
 /// </summary>
 internal sealed class RunExchange(RunParts parts)
 {
@@ -25,7 +25,7 @@ internal sealed class RunExchange(RunParts parts)
 
     public MetPeers Met { get; } = new(parts.Time);
 
-    /// <summary>False while the node is starting or held. It then compares histories, but accepts none.</summary>
+    /// <summary>False while the node is starting or held. It then compares run records, but accepts none.</summary>
     public bool IsAdmitted { get => _isAdmitted; set => _isAdmitted = value; }
 
     /// <summary>The responses of the last round. Only these count as evidence, because anyone can call, but a clone
@@ -83,15 +83,15 @@ internal sealed class RunExchange(RunParts parts)
         return response;
     }
 
-    /// <summary>A meeting expires, because either side may have followed another history since.</summary>
+    /// <summary>A meeting expires, because either side may have followed another run record since.</summary>
     /// <returns>A token that ends the call; null if the process may not call.</returns>
     public CancellationToken? Accept(ulong run)
         => !IsAdmitted ? null
             : run == Ledger.Run ? CancellationToken.None
             : Met.Find(run, (2 * Pause) + Limits.MeetingDuration);
 
-    /// <summary>Whether a peer has recorded a recent state of this node. Histories travel together, so it then also has
-    /// what this node had recorded by then. A node without a history has nothing to record.</summary>
+    /// <summary>Whether a peer has recorded a recent state of this node. Run records travel together, so it then also
+    /// has what this node had recorded by then. A node without a run record has nothing to record.</summary>
     private bool IsInformed(Greeting peer)
     {
         if (Ledger.Current.Own is not { Runs: [.., var own] })
@@ -142,7 +142,7 @@ internal sealed class RunExchange(RunParts parts)
         return Hear(peer) && repeats ? await MeetAsync(address, mayRepeat: false, token) ?? meeting : meeting;
     }
 
-    /// <returns>Whether the histories agree.</returns>
+    /// <returns>Whether the run records agree.</returns>
     private bool Hear(Greeting peer)
     {
         if (!IsAdmitted || !peer.IsAdmitted || peer.Incarnation == parts.Self.Incarnation)

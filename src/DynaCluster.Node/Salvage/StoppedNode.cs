@@ -47,11 +47,11 @@ internal sealed class StoppedNode : IDisposable
 
     public NodeIdentity Identity { get; }
 
-    /// <summary>The node's own history, and those that it has recorded.</summary>
+    /// <summary>The node's own run record, and those of its peers.</summary>
     public IEnumerable<RunHistory> Records
         => RunsFile.Load(Folder) is { } runs ? runs.Others.Append(runs.Own).OfType<RunHistory>() : [];
 
-    /// <summary>Whether the node, or one of these histories, knows of a later state of this directory.</summary>
+    /// <summary>Whether the node, or one of these run records, knows of a later state of this directory.</summary>
     public bool IsRolledBack(IEnumerable<RunHistory> recorded) => RunsFile.Load(Folder) is { Own: { } own } runs
         && recorded.Append(runs.Accusation).Any(seen => seen?.Incarnation == own.Incarnation && !own.Reaches(seen));
 

@@ -2,7 +2,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Placement.Runs;
 
-/// <summary>One process's view of the file node.runs: its own history, and what it has recorded. Thread-safe.
+/// <summary>One process's view of the file node.runs: its own run record, and what it has recorded. Thread-safe.
 /// </summary>
 /// <param name="stored">The file's content at the start.</param>
 /// <param name="run">A random id of this process; not 0.</param>
@@ -35,12 +35,12 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
     /// <summary>Another process has served from this data directory.</summary>
     public bool HasRunBefore { get; init; }
 
-    /// <summary>It is shared and must not be modified. Its own history is always one that has been saved.</summary>
+    /// <summary>It is shared and must not be modified. Its own run record is always one that has been saved.</summary>
     public StoredRuns Current => _current;
 
     public bool HasUnsavedChanges => !_current.Equals(_saved);
 
-    /// <summary>This node's history, if it has one, and those of the cluster's other nodes.</summary>
+    /// <summary>This node's run record, if it has one, and those of the cluster's other nodes.</summary>
     public IReadOnlyList<RunHistory> Records
         => _current is { Own: { } own } all ? [own, .. all.Others] : _current.Others;
 
@@ -55,7 +55,7 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
         }
     }
 
-    /// <summary>From now on, each save adds this run to the node's history, or raises its count.</summary>
+    /// <summary>From now on, each save adds this run to the node's run record, or raises its count.</summary>
     /// <param name="identity">The node's incarnation, id and address.</param>
     public void BeginCounting(RunHistory identity) => _counted = identity;
 
@@ -67,7 +67,7 @@ public sealed class RunLedger(StoredRuns stored, ulong run, Func<StoredRuns, Tas
         => all.Retirement = retirement.AtMs > all.LiftedAtMs ? retirement : all.Retirement);
 
     /// <summary>Completes after a save that began after the call. Concurrent callers share one.</summary>
-    /// <returns>False if the disk rejected it. The history then stays as it is, which no peer can object to.
+    /// <returns>False if the disk rejected it. The run record then stays as it is, which no peer can object to.
     /// </returns>
     public Task<bool> SaveAsync() => SaveAsync(closes: false);
 

@@ -3,10 +3,10 @@ using Google.Protobuf;
 
 namespace DynaCluster.Placement.Runs;
 
-/// <summary>Compares and merges the histories of data directories. It never modifies them.</summary>
+/// <summary>Compares and merges the run records of data directories. It never modifies them.</summary>
 public static class RunRecords
 {
-    /// <summary>Whether a history contains all that a peer has recorded. Counts are compared only within one run,
+    /// <summary>Whether a run record contains all that a peer has recorded. Counts are compared only within one run,
     /// so a copy cannot catch up by running longer (hazard X1).</summary>
     /// <param name="record">Null if the directory has none.</param>
     public static bool Reaches(this RunHistory? record, RunHistory recorded)
@@ -20,7 +20,7 @@ public static class RunRecords
             || runs.Any(run => run.Number == seen.Number && run.Id == seen.Id && run.Count >= seen.Count));
     }
 
-    /// <summary>Whether two histories of one directory cannot both be true. A delayed or relayed history is only a
+    /// <summary>Whether two run records of one directory cannot both be true. A delayed or relayed run record is only a
     /// prefix of the current one, which is no conflict (hazard X13).</summary>
     public static bool ConflictsWith(this RunHistory one, RunHistory other)
         => !Continues(one, other) && !Continues(other, one);
@@ -31,7 +31,7 @@ public static class RunRecords
     public static RunHistory? Find(this IEnumerable<RunHistory> records, ByteString incarnation)
         => records.FirstOrDefault(record => record.Incarnation == incarnation);
 
-    /// <summary>The directories on which two sets of histories disagree.</summary>
+    /// <summary>The directories on which two sets of run records disagree.</summary>
     public static IEnumerable<(RunHistory Mine, RunHistory Theirs)> Conflicts(
         IEnumerable<RunHistory> mine, IEnumerable<RunHistory> theirs)
         => from own in mine
@@ -39,7 +39,7 @@ public static class RunRecords
            where own.ConflictsWith(other)
            select (own, other);
 
-    /// <summary>The later history of each directory, ascending by node. The sets must have no conflict.</summary>
+    /// <summary>The later run record of each directory, ascending by node. The sets must have no conflict.</summary>
     public static RunHistory[] Merge(IEnumerable<RunHistory> mine, IEnumerable<RunHistory> theirs) =>
     [
         .. mine.Concat(theirs).GroupBy(static record => record.Incarnation)

@@ -5,15 +5,15 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Replication.Links;
 
-/// <summary>Presents the histories of this region's nodes to other regions, and remembers theirs. A region whose
-/// histories conflict with the remembered ones is an older copy or a clone. Thread-safe.</summary>
+/// <summary>Presents the run records of this region's nodes to other regions, and remembers theirs. A region whose
+/// run records conflict with the remembered ones is an older copy or a clone. Thread-safe.</summary>
 internal sealed class RollbackDetector(ReplicatorParts parts)
 {
     public const string Rejection = "the calling region was rolled back or is a clone";
 
     private CatalogSnapshot Catalog => parts.Catalog.Current;
 
-    /// <returns>Null while this node keeps no history.</returns>
+    /// <returns>Null while this node keeps no run record.</returns>
     public RegionRuns? Present() => Present(parts.Runs?.Records ?? []);
 
     /// <summary>Raises this node's count first. A copy that lacks what was committed before the call then lacks that
@@ -30,7 +30,7 @@ internal sealed class RollbackDetector(ReplicatorParts parts)
         return Present([ledger.Current.Own]);
     }
 
-    /// <returns>Null if the region has never presented a history to this node.</returns>
+    /// <returns>Null if the region has never presented a run record to this node.</returns>
     public RegionRuns? RecordedOf(RegionDefinition region) => Find(parts.Runs?.Current, region);
 
     /// <summary>The same with only the last run of each node, which is short enough for every call.</summary>
@@ -49,7 +49,7 @@ internal sealed class RollbackDetector(ReplicatorParts parts)
             },
         };
 
-    /// <summary>Remembers a region's histories, unless they conflict with the known ones.</summary>
+    /// <summary>Remembers a region's run records, unless they conflict with the known ones.</summary>
     /// <returns>Whether data may be exchanged with the sender.</returns>
     public bool Accepts(RegionDefinition region, RegionRuns? presented)
     {
@@ -97,7 +97,7 @@ internal sealed class RollbackDetector(ReplicatorParts parts)
     public bool IsAccused(RegionRuns? presented, RegionRuns? recorded)
         => presented is not null && recorded is not null && (IsBehind(presented, recorded)
             || (recorded.Era == presented.Era && recorded.Nodes.Find(presented.Nodes[0].Incarnation) is { } own
-                && !parts.Runs!.Current.Own.Reaches(own))); // it has presented a history
+                && !parts.Runs!.Current.Own.Reaches(own))); // it has presented a run record
 
     private static RegionRuns? Find(StoredRuns? stored, RegionDefinition region)
         => stored?.Regions.FirstOrDefault(

@@ -32,7 +32,7 @@ internal sealed class RegionsService(RegionsServiceParts parts)
 
         if (hello.Region is { } region)
         {
-            // Without histories, a hello may also introduce a third region.
+            // Without run records, a hello may also introduce a third region.
             if ((hello.Leaves || hello.Runs is not null) && parts.Links.Find(region.Id) is { Definition: var known }
                 && known.ClusterId == region.ClusterId && !Detector.Accepts(known, hello.Runs))
             {

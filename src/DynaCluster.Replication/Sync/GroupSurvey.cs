@@ -17,7 +17,7 @@ internal sealed class GroupSurvey(ReplicatorParts parts)
     /// <summary>By group, then by table.</summary>
     private volatile ImmutableDictionary<uint, GroupReport> _groups = ImmutableDictionary<uint, GroupReport>.Empty;
 
-    /// <summary>When each lane with a history was last open. Only the polling task uses it.</summary>
+    /// <summary>When each lane with lag samples was last open. Only the polling task uses it.</summary>
     private readonly Dictionary<LaneKey, long> _laggedAt = [];
 
     /// <summary>The tables for which all drains are done.</summary>

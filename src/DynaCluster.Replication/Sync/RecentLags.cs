@@ -2,14 +2,14 @@ using DynaCluster.Model;
 
 namespace DynaCluster.Replication.Sync;
 
-/// <summary>A per-second history of the recent replication lag to other regions. Thread-safe.</summary>
+/// <summary>Per-second samples of the recent replication lag to other regions. Thread-safe.</summary>
 internal sealed class RecentLags
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<LaneKey, LaneSamples> _lanes = [];
 
     /// <param name="second">Monotonic time in seconds, from any origin.</param>
-    /// <param name="lags">The lag of every existing lane, in milliseconds. The history of other lanes is
+    /// <param name="lags">The lag of every existing lane, in milliseconds. The samples of other lanes are
     /// removed.</param>
     public void Note(long second, IReadOnlyDictionary<LaneKey, long> lags)
     {

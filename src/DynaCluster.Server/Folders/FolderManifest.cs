@@ -32,7 +32,7 @@ public sealed record FolderManifest(int Format, int MinimumReader, int Groups)
     /// <summary>Of a node that has taken a group that a split created.</summary>
     public const int SplitReader = 5;
 
-    /// <summary>Of a node that keeps a history. Other nodes would take an earlier version for an older copy.</summary>
+    /// <summary>Of a node with a run record. Other nodes would take an earlier version for an older copy.</summary>
     public const int RunRecordReader = 6;
 
     /// <summary>Of a stretch node, and of a node whose cluster has had a strongly consistent table. An earlier version

@@ -59,7 +59,7 @@ public sealed class RecentTags(long applied, int capacity)
     }
 
     /// <summary>
-    /// Discards the history up to this index. Called for an entry that may change the result of any read.
+    /// Discards the recorded changes up to this index. Called for an entry that may change the result of any read.
     /// </summary>
     public void Clear(long index)
     {

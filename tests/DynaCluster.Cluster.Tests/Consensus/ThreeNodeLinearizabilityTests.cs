@@ -5,7 +5,7 @@ using DynaCluster.Linearizability.Checks;
 
 namespace DynaCluster.Cluster.Tests.Consensus;
 
-/// <summary>Histories of clients of three processes, judged by the linearizability checker: no stale strong read, no
+/// <summary>Operations of clients of three processes, judged by the linearizability checker: no stale strong read, no
 /// untrue refusal, no wrong image, nothing acknowledged lost.</summary>
 [Collection<SharedHosts>]
 public sealed class ThreeNodeLinearizabilityTests(SharedHosts shared)

@@ -32,7 +32,7 @@ internal static class DiskCopies
 
     public static Task UntilKeepsRunRecordAsync(string data)
         => Eventually.IsSoAsync(
-            "the node keeps a history", () => Task.FromResult(RunsFile.Load(data)?.Own is not null));
+            "the node keeps a run record", () => Task.FromResult(RunsFile.Load(data)?.Own is not null));
 
     /// <summary>Waits until /readyz contains a text.</summary>
     public static Task UntilReadinessAsync(int adminPort, string text) => Eventually.IsSoAsync(text, async () =>

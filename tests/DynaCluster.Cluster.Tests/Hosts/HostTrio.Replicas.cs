@@ -37,7 +37,7 @@ internal sealed partial class HostTrio
             ? long.Parse(found.Groups[1].Value, CultureInfo.InvariantCulture)
             : 0;
 
-    /// <summary>Waits for a write of the history; when none comes, says how the nodes are.</summary>
+    /// <summary>Waits for a write of the clients; when none comes, says how the nodes are.</summary>
     public async Task WaitForWriteAsync(CounterClients clients)
     {
         try

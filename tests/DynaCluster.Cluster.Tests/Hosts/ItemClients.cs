@@ -62,7 +62,7 @@ internal sealed class ItemClients
     }
 
     /// <summary>Reads every item at one node, all at once; those that it does not answer are no part of the
-    /// history.</summary>
+    /// operation history.</summary>
     public Task ReadAllAsync(int client, int node)
         => Task.WhenAll(_keys.Select(key => TryReadAsync(client, key, node)));
 
@@ -82,7 +82,7 @@ internal sealed class ItemClients
         return LinearizabilityChecker.Check(_recorder.Operations);
     }
 
-    /// <summary>What the history has of each kind.</summary>
+    /// <summary>What the operation history has of each kind.</summary>
     public string Describe()
     {
         IReadOnlyList<Operation> all = _recorder.Operations;

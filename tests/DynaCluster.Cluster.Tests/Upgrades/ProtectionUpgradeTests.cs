@@ -12,7 +12,7 @@ namespace DynaCluster.Cluster.Tests.Upgrades;
 [Trait("Suite", "upgrade")]
 public sealed class ProtectionUpgradeTests
 {
-    /// <summary>The first data directory format whose nodes keep histories, as those of an upgraded cluster do.
+    /// <summary>The first data directory format whose nodes keep run records, as those of an upgraded cluster do.
     /// </summary>
     private const int RunRecordFormat = 6;
 

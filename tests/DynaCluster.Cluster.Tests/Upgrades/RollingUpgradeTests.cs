@@ -57,7 +57,7 @@ public sealed class RollingUpgradeTests
         await Task.WhenAll(Enumerable.Range(0, ServerTrio.Count).Select(trio.Nodes.TerminateAsync));
         foreach (int node in Enumerable.Range(0, ServerTrio.Count))
         {
-            trio.Nodes.Start(node, ServerBinary.Path, "--hold-level"); // the histories of level 15 end the way back
+            trio.Nodes.Start(node, ServerBinary.Path, "--hold-level"); // the run records of level 15 end the way back
         }
 
         await trio.WaitUntilWholeAsync(Token);

@@ -7,7 +7,7 @@ using DynaCluster.Storage.Records;
 
 namespace DynaCluster.Simulation.Checkers;
 
-/// <summary>Checks that the splits which replicas apply form one history of the ring, that a split loses no record,
+/// <summary>Checks that the splits which replicas apply form one sequence, that a split loses no record,
 /// and that only the owner of a hash stores its items.</summary>
 public sealed class RingChecker(int foundingGroups, Action<string> found)
 {
@@ -46,7 +46,7 @@ public sealed class RingChecker(int foundingGroups, Action<string> found)
 
         if (Map.EpochOf(split.Parent) != split.RangeEpoch || Map.Find(split.Parent) != (split.LowHash, split.HighHash))
         {
-            found($"the split {split} does not continue the history of the ring");
+            found($"the split {split} does not continue the earlier splits of the ring");
         }
 
         _splits.Add(split);

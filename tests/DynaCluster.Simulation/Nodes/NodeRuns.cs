@@ -38,7 +38,7 @@ internal sealed class NodeRuns
 
     public RunGuard Guard { get; }
 
-    /// <summary>The last save that this process has completed with a history; null if there is none.</summary>
+    /// <summary>The last save that this process has completed with a run record; null if there is none.</summary>
     private DiskMoment? Reported { get; set; }
 
     /// <summary>A stream stays open without a new check, until it is revoked or has been silent for too long.</summary>

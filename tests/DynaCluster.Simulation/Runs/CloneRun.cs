@@ -63,8 +63,8 @@ public sealed class CloneRun
         return run._report;
     }
 
-    /// <summary>The other checkers assume one history. After a loss that nobody has recorded, a node may even fail.
-    /// </summary>
+    /// <summary>The other checkers assume that no copies diverge. After a loss that nobody has recorded, a node
+    /// may even fail.</summary>
     private void Find(Checker checker, string text)
     {
         if (checker == Checker.Clones || !(checker == Checker.None ? _hasUnrecordedLoss : _mayDiverge))

@@ -22,7 +22,7 @@ public sealed class RunReport
 
     public int UnknownCount { get; set; }
 
-    /// <summary>Operations of the history that was judged.</summary>
+    /// <summary>The length of the operation history that was checked.</summary>
     public int JudgedCount { get; set; }
 
     /// <summary>Backups and exact points in time that were compared with what the clients saw.</summary>

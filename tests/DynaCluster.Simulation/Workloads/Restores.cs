@@ -65,7 +65,7 @@ public sealed class Restores(SimulatedCluster cluster, Connection connection, Ru
         }
     }
 
-    /// <summary>Must run before the history of the shared rows is checked, because it adds the backups to it.</summary>
+    /// <summary>Must run before the shared rows' operation history is checked, because it adds the backups.</summary>
     public async Task CheckAllAsync(Transfers transfers, Appends appends)
     {
         // Writes with an unknown outcome may still take effect. The restore archives the journal up to its time.

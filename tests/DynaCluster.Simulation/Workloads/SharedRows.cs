@@ -10,14 +10,14 @@ using Google.Protobuf;
 namespace DynaCluster.Simulation.Workloads;
 
 /// <summary>
-/// Few rows under the hands of many clients: all that is done and answered is one history, which must be linearizable.
-/// Refused conditions and old images are reads of it.
+/// Few rows under the hands of many clients: all that is done and answered is one operation history, which must be
+/// linearizable. Refused conditions and old images are reads of it.
 /// </summary>
 public sealed class SharedRows(SimulatedWorld world, RowTable table, RunReport report)
 {
     private const int RowCount = 4;
 
-    /// <summary>Of an asker, over the whole run: the history stays short.</summary>
+    /// <summary>Of an asker, over the whole run: the operation history stays short.</summary>
     private const int AskedMax = 150;
 
     private readonly HistoryRecorder _recorder = new();

@@ -44,7 +44,7 @@ public sealed class DependencyTests
         ["Testing"] = [],
     };
 
-    /// <summary>Libraries and programs that only tests use. The judge of histories knows nothing of what it judges.
+    /// <summary>Libraries and programs that only tests use. The linearizability checker knows nothing of the product.
     /// </summary>
     private static readonly Dictionary<string, string[]> s_testArrows = new()
     {

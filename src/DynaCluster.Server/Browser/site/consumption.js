@@ -29,8 +29,8 @@ export function CapacityState({ answer }) {
 }
 
 /**
- * A minute that the response lacks had no traffic. The minutes before its first one are unknown, because the history
- * starts again when the table's coordinator changes.
+ * A minute that the response lacks had no traffic. The minutes before its first one are unknown, because the samples
+ * start again when the table's coordinator changes.
  * @param {BucketStatus} bucket
  * @param {number[]} times
  */

@@ -7,7 +7,7 @@ tabs.onmessage = () => location.reload()
 
 export async function signOut() {
   await forgetKey()
-  forgetPreferences() // the history of statements contains data
+  forgetPreferences() // the recent statements contain data
   tabs.postMessage('')
   location.reload()
 }

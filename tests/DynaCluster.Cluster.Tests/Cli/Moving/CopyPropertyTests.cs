@@ -4,7 +4,7 @@ using DynaCluster.Processes;
 
 namespace DynaCluster.Cluster.Tests.Cli.Moving;
 
-/// <summary>A seed decides the stream's history, the faults, the interruptions and the length of each break. The order
+/// <summary>A seed decides the stream's records, the faults, the interruptions and the length of each break. The order
 /// of concurrent requests is not fixed. DYNA_COPY_SEEDS=N runs more seeds, and DYNA_COPY_SEEDS=N-N one of them.
 /// </summary>
 public sealed class CopyPropertyTests(MovingServer target) : IClassFixture<MovingServer>

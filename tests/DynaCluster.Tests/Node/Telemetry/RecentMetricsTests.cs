@@ -6,7 +6,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Node.Telemetry;
 
-/// <summary>A history reads every gauge of the process, including those of the nodes of other tests.</summary>
+/// <summary>The tested class reads every gauge of the process, including those of the nodes of other tests.</summary>
 [Collection(AloneCollection.Name)]
 public sealed class RecentMetricsTests
 {
