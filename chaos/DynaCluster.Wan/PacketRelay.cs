@@ -7,7 +7,7 @@ public sealed class PacketRelay : IDisposable
     private const int LookMilliseconds = 20;
 
     /// <summary>What comes while so many are held is lost, as in a router whose queue is full.</summary>
-    private const int HeldPacketsMax = 32_768;
+    private const int DelayedPacketsMax = 32_768;
 
     private readonly Func<byte[], TimeSpan?> _hold;
     private readonly TunSocket _packets;
@@ -33,21 +33,21 @@ public sealed class PacketRelay : IDisposable
     private void Run()
     {
         TimeProvider time = TimeProvider.System;
-        PriorityQueue<byte[], long> held = new();
+        PriorityQueue<byte[], long> delayed = new();
         double ticks = time.TimestampFrequency / 1000.0;
         while (!_stops)
         {
-            int wait = held.TryPeek(out _, out long due)
+            int wait = delayed.TryPeek(out _, out long due)
                 ? (int)Math.Clamp((due - time.GetTimestamp()) / ticks, 0, LookMilliseconds)
                 : LookMilliseconds;
-            if (_packets.Receive(wait) is { } packet && held.Count < HeldPacketsMax && _hold(packet) is { } delay)
+            if (_packets.Receive(wait) is { } packet && delayed.Count < DelayedPacketsMax && _hold(packet) is { } delay)
             {
-                held.Enqueue(packet, time.GetTimestamp() + (long)(delay.TotalMilliseconds * ticks));
+                delayed.Enqueue(packet, time.GetTimestamp() + (long)(delay.TotalMilliseconds * ticks));
             }
 
-            while (held.TryPeek(out byte[]? next, out due) && due <= time.GetTimestamp())
+            while (delayed.TryPeek(out byte[]? next, out due) && due <= time.GetTimestamp())
             {
-                held.Dequeue();
+                delayed.Dequeue();
                 _packets.Send(next);
             }
         }

@@ -14,8 +14,8 @@ public sealed partial class RaftGroup
     {
         lock (_gate)
         {
-            return _leadership is { } held
-                ? ValueTask.FromResult(held)
+            return _leadership is { } current
+                ? ValueTask.FromResult(current)
                 : new ValueTask<Leadership>(_nextLeadership.Task.WaitAsync(token));
         }
     }
@@ -171,11 +171,11 @@ public sealed partial class RaftGroup
     /// <summary>Ends the leadership. It stops being handed out before its current holders are notified.</summary>
     private void RevokeLeadership()
     {
-        CancellationTokenSource? held;
+        CancellationTokenSource? cancellation;
         lock (_gate)
         {
             Log.EndLeadership();
-            held = _leadershipCancellation;
+            cancellation = _leadershipCancellation;
             _leadershipCancellation = null;
             _leadership = null;
             if (_nextLeadership.Task.IsCompleted)
@@ -184,7 +184,7 @@ public sealed partial class RaftGroup
             }
         }
 
-        held?.Cancel();
+        cancellation?.Cancel();
     }
 
     private void RecordLeader(ulong replica, long term)

@@ -64,7 +64,7 @@ public static class FeatureLevels
 
     /// <summary>The level that a node announces so that the cluster neither gains nor loses a feature.</summary>
     /// <param name="nodes">The nodes in the catalog; none before the cluster exists.</param>
-    public static uint Held(IEnumerable<NodeDefinition> nodes) => Math.Clamp(
+    public static uint OfCluster(IEnumerable<NodeDefinition> nodes) => Math.Clamp(
         nodes.Where(static node => node.State != NodeState.Removed).Select(static node => node.Level).DefaultIfEmpty()
             .Min(),
         Lowest,

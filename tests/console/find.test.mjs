@@ -79,9 +79,9 @@ for (const hand of HANDS) {
     const user = await open(t, hand, 'f0.path=id&f0.value=-1')
     await user.sees('0 found in total')
     let release
-    const held = new Promise((resolve) => { release = resolve })
+    const released = new Promise((resolve) => { release = resolve })
     await user.page.route(`${server.endpoint}/`, async (route) => {
-      if (isScan(route) && route.request().postDataJSON().ExclusiveStartKey) await held
+      if (isScan(route) && route.request().postDataJSON().ExclusiveStartKey) await released
       await route.continue()
     })
     await user.press('Search')

@@ -118,15 +118,15 @@ internal static class UsageRecords
 
     private static void AddHoldings(UsageRow row, ResourceUsage resource, bool isToday)
     {
-        HoldingHours held = resource.Total ?? new HoldingHours();
-        row.Held.Hours += held.Hours;
-        row.Held.ReadUnits += held.ReadUnits;
-        row.Held.WriteUnits += held.WriteUnits;
-        row.Held.StoredBytes += held.StoredBytes;
-        row.Held.BackupBytes += held.BackupBytes;
-        row.Held.RecoveryBytes += held.RecoveryBytes;
-        row.NeededReadUnitHours += NeededUnitHours(resource.Reads, held.Hours);
-        row.NeededWriteUnitHours += NeededUnitHours(resource.Writes, held.Hours);
+        HoldingHours total = resource.Total ?? new HoldingHours();
+        row.Held.Hours += total.Hours;
+        row.Held.ReadUnits += total.ReadUnits;
+        row.Held.WriteUnits += total.WriteUnits;
+        row.Held.StoredBytes += total.StoredBytes;
+        row.Held.BackupBytes += total.BackupBytes;
+        row.Held.RecoveryBytes += total.RecoveryBytes;
+        row.NeededReadUnitHours += NeededUnitHours(resource.Reads, total.Hours);
+        row.NeededWriteUnitHours += NeededUnitHours(resource.Writes, total.Hours);
         if (isToday && resource.Latest is { } latest)
         {
             row.Latest.ReadUnits += latest.ReadUnits;

@@ -9,8 +9,8 @@ internal sealed class LabFolder : IDisposable
     private readonly bool _isNew;
     private LabState? _state;
 
-    private LabFolder(string path, FileStream held, bool isNew)
-        => (Path, _lock, _isNew, _state) = (path, held, isNew, LabState.Find(path));
+    private LabFolder(string path, FileStream lockFile, bool isNew)
+        => (Path, _lock, _isNew, _state) = (path, lockFile, isNew, LabState.Find(path));
 
     /// <summary>Absolute.</summary>
     public string Path { get; }
@@ -43,9 +43,9 @@ internal sealed class LabFolder : IDisposable
         Directory.CreateDirectory(path);
         try
         {
-            FileStream held = new(
+            FileStream lockFile = new(
                 System.IO.Path.Combine(path, LockName), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-            return new LabFolder(path, held, isNew);
+            return new LabFolder(path, lockFile, isNew);
         }
         catch (IOException e)
         {

@@ -7,7 +7,7 @@ namespace DynaCluster.Client.Streams;
 internal sealed class ShardWorker(
     string streamArn,
     ShardCursor cursor,
-    HeldLease lease,
+    OwnedLease lease,
     StreamConsumerOptions options,
     Func<StreamBatch, CancellationToken, Task> handler)
 {

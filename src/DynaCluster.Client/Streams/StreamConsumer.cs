@@ -249,7 +249,7 @@ public sealed class StreamConsumer
             {
                 await leases.RequestAsync(lease, _options.Worker, token);
             }
-            else if (await HeldLease.TakeAsync(leases, lease, _options, token) is { } held)
+            else if (await OwnedLease.TakeAsync(leases, lease, _options, token) is { } owned)
             {
                 ShardCursor cursor = new(_client, stream.StreamArn, lease.ShardId, lease.Position)
                 {
@@ -259,7 +259,7 @@ public sealed class StreamConsumer
                         : stream.Shards.First(shard => shard.ShardId == lease.ShardId).StartingSequenceNumber,
                 };
                 _reading.Add(
-                    lease.ShardId, new ShardWorker(stream.StreamArn, cursor, held, _options, _react).RunAsync(token));
+                    lease.ShardId, new ShardWorker(stream.StreamArn, cursor, owned, _options, _react).RunAsync(token));
             }
         }
     }

@@ -11,16 +11,16 @@ internal sealed class FrameBatch
 {
     private const int FirstBytes = 4 * 1024;
 
-    private readonly HeldBytes? _held;
+    private readonly RetainedBytes? _retained;
     private byte[] _bytes;
     private int _references = 1;
 
-    /// <param name="held">Counts the array's bytes while it is rented; null if they are not counted.</param>
-    public FrameBatch(int bytes, HeldBytes? held = null)
+    /// <param name="retained">Counts the array's bytes while it is rented; null if they are not counted.</param>
+    public FrameBatch(int bytes, RetainedBytes? retained = null)
     {
         _bytes = ArrayPool<byte>.Shared.Rent(Math.Max(bytes, FirstBytes));
-        _held = held;
-        held?.Add(_bytes.Length);
+        _retained = retained;
+        retained?.Add(_bytes.Length);
     }
 
     public int Length { get; private set; }
@@ -42,7 +42,7 @@ internal sealed class FrameBatch
     {
         if (_bytes.Length - Length < bytes)
         {
-            Invariant.That(_held is null); // a received batch is allocated at its final size
+            Invariant.That(_retained is null); // a received batch is allocated at its final size
             Grow(Length + bytes);
         }
 
@@ -62,7 +62,7 @@ internal sealed class FrameBatch
         Invariant.That(left >= 0);
         if (left == 0)
         {
-            _held?.Remove(_bytes.Length);
+            _retained?.Remove(_bytes.Length);
             ArrayPool<byte>.Shared.Return(_bytes);
             _bytes = [];
         }

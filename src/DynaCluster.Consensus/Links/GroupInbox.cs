@@ -19,7 +19,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
     private readonly Queue<InboundFrame> _waiting = new();
     private int _bytes;
     private bool _closed;
-    private int _heldFrames;
+    private int _retainedFrames;
     private bool _hasLoggedLateFrame;
     private Task _running = Task.CompletedTask;
 
@@ -37,13 +37,13 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
                 return RefusalReason.UnknownGroup;
             }
 
-            if (_heldFrames == GroupInboxFramesMax
-                || (_heldFrames > 0 && _bytes + frame.Body.Length > GroupInboxBytesMax))
+            if (_retainedFrames == GroupInboxFramesMax
+                || (_retainedFrames > 0 && _bytes + frame.Body.Length > GroupInboxBytesMax))
             {
                 return RefusalReason.Busy;
             }
 
-            _heldFrames++;
+            _retainedFrames++;
             _bytes += frame.Body.Length;
             _waiting.Enqueue(frame);
         }
@@ -74,7 +74,7 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
         lock (_gate)
         {
             _closed = true;
-            if (_heldFrames == 0)
+            if (_retainedFrames == 0)
             {
                 _idle.TrySetResult();
             }
@@ -185,9 +185,9 @@ internal sealed class GroupInbox(uint group, ulong replica, FrameReceiver receiv
         frame.Release();
         lock (_gate)
         {
-            _heldFrames--;
+            _retainedFrames--;
             _bytes -= frame.Body.Length;
-            if (_closed && _heldFrames == 0)
+            if (_closed && _retainedFrames == 0)
             {
                 _idle.TrySetResult();
             }

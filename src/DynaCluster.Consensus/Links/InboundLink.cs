@@ -9,7 +9,7 @@ internal sealed class InboundLink
 {
     /// <summary>The bytes of received messages that frames in progress may retain. Beyond this, frames are copied, so
     /// that each retains only its own bytes.</summary>
-    private const int LinkHeldBytesMax = 32 * 1024 * 1024;
+    private const int LinkRetainedBytesMax = 32 * 1024 * 1024;
 
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly GroupInboxes _groups;
@@ -108,7 +108,7 @@ internal sealed class InboundLink
 
     private RefusalReason Post(in FrameHeader header, FrameBatch batch, ReadOnlyMemory<byte> body)
     {
-        if (_scope.Held.Count <= LinkHeldBytesMax)
+        if (_scope.Retained.Count <= LinkRetainedBytesMax)
         {
             batch.Retain();
             return PostOwned(new InboundFrame(this, header, batch, body));

@@ -16,5 +16,5 @@ internal sealed class LinkScope
     public LinkCounters Counters { get; } = new();
 
     /// <summary>The bytes held by the requests that this node has received.</summary>
-    public HeldBytes Held { get; } = new();
+    public RetainedBytes Retained { get; } = new();
 }

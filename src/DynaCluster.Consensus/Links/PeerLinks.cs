@@ -49,7 +49,7 @@ public sealed class PeerLinks : IAsyncDisposable
 
     public LinkCounters Counters => _scope.Counters;
 
-    internal HeldBytes Held => _scope.Held;
+    internal RetainedBytes Retained => _scope.Retained;
 
     /// <summary>
     /// Starts dispatching the frames for this replica to the receiver. A node runs at most one replica of each group.

@@ -25,10 +25,10 @@ internal static class PeerMethods
     private const int TagBytesMax = 6;
     private const byte FramesTag = (1 << 3) | 2; // field 1, length-delimited
 
-    /// <param name="held">Counts the received batches for as long as they are held.</param>
-    public static Method<FrameBatch, FrameBatch> Exchange(HeldBytes? held)
+    /// <param name="retained">Counts the received batches for as long as they are held.</param>
+    public static Method<FrameBatch, FrameBatch> Exchange(RetainedBytes? retained)
     {
-        Marshaller<FrameBatch> marshaller = Marshallers.Create(Serialize, context => Deserialize(context, held));
+        Marshaller<FrameBatch> marshaller = Marshallers.Create(Serialize, context => Deserialize(context, retained));
         return new Method<FrameBatch, FrameBatch>(
             MethodType.DuplexStreaming, Service, nameof(Exchange), marshaller, marshaller);
     }
@@ -52,7 +52,7 @@ internal static class PeerMethods
         context.Complete();
     }
 
-    private static FrameBatch Deserialize(DeserializationContext context, HeldBytes? held)
+    private static FrameBatch Deserialize(DeserializationContext context, RetainedBytes? retained)
     {
         SequenceReader<byte> reader = new(context.PayloadAsReadOnlySequence());
         if (!reader.TryRead(out byte tag) || tag != FramesTag || ReadLength(ref reader) != reader.Remaining)
@@ -61,7 +61,7 @@ internal static class PeerMethods
         }
 
         int length = (int)reader.Remaining;
-        FrameBatch batch = new(length, held);
+        FrameBatch batch = new(length, retained);
         reader.TryCopyTo(batch.Add(length));
         return batch;
     }

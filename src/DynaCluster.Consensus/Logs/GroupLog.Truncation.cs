@@ -9,7 +9,7 @@ public sealed partial class GroupLog
 
     /// <summary>The log that a group keeps for replicas that fetch it, or an eighth of its state if that is more. A
     /// replica that falls further behind must start over.</summary>
-    internal const long GroupLogHeldBytesMax = 1024L * 1024 * 1024;
+    internal const long GroupLogRetainedBytesMax = 1024L * 1024 * 1024;
 
     /// <summary>The log tail that a group keeps for lagging voters. A voter that lags more needs a snapshot.</summary>
     internal const long GroupLogTailBytesMax = 64L * 1024 * 1024;
@@ -27,7 +27,7 @@ public sealed partial class GroupLog
     private readonly SortedDictionary<long, int> _holdCounts = [];
 
     private long _appendedBytes;
-    private long _heldBytesMax = GroupLogHeldBytesMax;
+    private long _retainedBytesMax = GroupLogRetainedBytesMax;
     private long _flushRequestedIndex; // the applied index at the last flush request
     private long _reportedCommonIndex; // the last common index that a leader reported: all voters have the log up to it
     private long _pinned;
@@ -91,7 +91,7 @@ public sealed partial class GroupLog
             if (_holdCounts.Count == 0 && !_disposed)
             {
                 // A larger state takes longer to copy (hazard E32).
-                _heldBytesMax = Math.Max(GroupLogHeldBytesMax, _state.MeasureBytes() / 8);
+                _retainedBytesMax = Math.Max(GroupLogRetainedBytesMax, _state.MeasureBytes() / 8);
             }
 
             _holdCounts[first] = _holdCounts.GetValueOrDefault(first) + 1;
@@ -182,7 +182,7 @@ public sealed partial class GroupLog
         {
             long cut = 0;
             long flushed = Math.Min(_state.FlushedIndex, _applied); // the batch being applied is still in use
-            long unneeded = _holdCounts.Count > 0 && _appendedBytes - _truncatedBytes <= _heldBytesMax
+            long unneeded = _holdCounts.Count > 0 && _appendedBytes - _truncatedBytes <= _retainedBytesMax
                 ? Math.Min(flushed, _holdCounts.First().Key - 1)
                 : flushed;
             long common = long.MaxValue;

@@ -47,7 +47,7 @@ public sealed class NodePort : IAsyncDisposable
     public IPEndPoint EndPoint { get; }
 
     /// <summary>Opens the port for the Raft links.</summary>
-    /// <param name="address">The endpoint to listen on. A <see cref="HeldPort"/> stays bound after this listener
+    /// <param name="address">The endpoint to listen on. A <see cref="BoundPort"/> stays bound after this listener
     /// closes.</param>
     /// <param name="snapshots">Serves snapshots to replicas that are new or too far behind; null to serve none.</param>
     /// <param name="more">Additional node-to-node services.</param>
@@ -92,10 +92,10 @@ public sealed class NodePort : IAsyncDisposable
         });
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Configure(kestrel, address, certificates));
         builder.Services.AddSingleton<IConnectionListenerFactory>(static services
-            => new HeldPort.Transport(ActivatorUtilities.CreateInstance<SocketTransportFactory>(services)));
+            => new BoundPort.Transport(ActivatorUtilities.CreateInstance<SocketTransportFactory>(services)));
         builder.Services.Configure<SocketTransportOptions>(
-            static transport => transport.CreateBoundListenSocket = static at => at is HeldPort held
-                ? held.Socket
+            static transport => transport.CreateBoundListenSocket = static at => at is BoundPort bound
+                ? bound.Socket
                 : SocketTransportOptions.CreateDefaultBoundListenSocket(at));
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>, LinkMemory.Factory>(); // replaces Kestrel's pool
         foreach (NodePortService service in services)

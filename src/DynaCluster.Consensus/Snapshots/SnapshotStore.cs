@@ -24,7 +24,7 @@ public sealed class SnapshotStore : IDisposable
     private readonly ITimer _expiry;
     private readonly string _folder;
     private readonly Lock _gate = new();
-    private readonly Dictionary<(uint Group, ulong Asker), HeldLog> _holds = [];
+    private readonly Dictionary<(uint Group, ulong Asker), RetainedLog> _holds = [];
     private readonly Dictionary<uint, ServedGroup> _servedGroups = [];
     private readonly TimeProvider _time;
     private long _number;
@@ -68,11 +68,11 @@ public sealed class SnapshotStore : IDisposable
     {
         lock (_gate)
         {
-            foreach (((uint of, ulong requester), HeldLog held) in
+            foreach (((uint of, ulong requester), RetainedLog retained) in
                 _holds.Where(one => one.Key.Group == group).ToArray())
             {
                 _holds.Remove((of, requester));
-                held.Hold.Dispose();
+                retained.Hold.Dispose();
             }
 
             return _servedGroups.Remove(group, out ServedGroup? served) ? served.EndAsync() : Task.CompletedTask;
@@ -88,9 +88,9 @@ public sealed class SnapshotStore : IDisposable
         lock (_gate)
         {
             return _servedGroups.TryGetValue(group, out ServedGroup? served)
-                && _holds.TryGetValue((group, learner), out HeldLog held)
-                && held.HasLog && _time.GetElapsedTime(held.UsedAt) <= s_learnerSilenceMax
-                ? Math.Max(0, served.Origin.Log.CommitIndex + 1 - held.First)
+                && _holds.TryGetValue((group, learner), out RetainedLog retained)
+                && retained.HasLog && _time.GetElapsedTime(retained.UsedAt) <= s_learnerSilenceMax
+                ? Math.Max(0, served.Origin.Log.CommitIndex + 1 - retained.First)
                 : null;
         }
     }
@@ -100,7 +100,7 @@ public sealed class SnapshotStore : IDisposable
         _expiry.Dispose();
         lock (_gate)
         {
-            foreach (HeldLog hold in _holds.Values)
+            foreach (RetainedLog hold in _holds.Values)
             {
                 hold.Hold.Dispose();
             }
@@ -170,9 +170,9 @@ public sealed class SnapshotStore : IDisposable
             }
 
             found.UsedAt = _time.GetTimestamp();
-            if (_holds.TryGetValue((found.Group, found.Asker), out HeldLog held))
+            if (_holds.TryGetValue((found.Group, found.Asker), out RetainedLog retained))
             {
-                _holds[(found.Group, found.Asker)] = held with { UsedAt = found.UsedAt }; // needed after the copy
+                _holds[(found.Group, found.Asker)] = retained with { UsedAt = found.UsedAt }; // needed after the copy
             }
 
             return found;
@@ -215,14 +215,14 @@ public sealed class SnapshotStore : IDisposable
 
         var position = new LogPosition(request.Index, request.Term);
         var response = new LogResponse { Term = log.Term, CommitIndex = log.CommitIndex };
-        bool held;
+        bool isRetained;
         lock (_gate)
         {
             bool hasLog = position.Index > 0 && !request.MembersOnly;
-            held = TryHoldLog(origin, (request.Group, request.Replica), position.Index + 1, hasLog);
+            isRetained = TryHoldLog(origin, (request.Group, request.Replica), position.Index + 1, hasLog);
         }
 
-        if (!held || log.FindMembersAt(position.Index) is not { } members)
+        if (!isRetained || log.FindMembersAt(position.Index) is not { } members)
         {
             response.Answer = LogAnswer.CutOff;
             return response;
@@ -256,12 +256,12 @@ public sealed class SnapshotStore : IDisposable
             return false;
         }
 
-        if (_holds.Remove(requester, out HeldLog before))
+        if (_holds.Remove(requester, out RetainedLog before))
         {
             before.Hold.Dispose();
         }
 
-        _holds.Add(requester, new HeldLog(hold, first, hasLog, _time.GetTimestamp()));
+        _holds.Add(requester, new RetainedLog(hold, first, hasLog, _time.GetTimestamp()));
         return true;
     }
 
@@ -279,11 +279,11 @@ public sealed class SnapshotStore : IDisposable
         lock (_gate)
         {
             Drop(checkpoint => IsIdle(checkpoint.UsedAt));
-            foreach (((uint Group, ulong Asker) requester, HeldLog held) in _holds.Where(one
+            foreach (((uint Group, ulong Asker) requester, RetainedLog retained) in _holds.Where(one
                 => IsIdle(one.Value.UsedAt)).ToArray())
             {
                 _holds.Remove(requester);
-                held.Hold.Dispose();
+                retained.Hold.Dispose();
             }
         }
     }
@@ -292,7 +292,7 @@ public sealed class SnapshotStore : IDisposable
 
     /// <param name="First">The first entry that the requester is missing.</param>
     /// <param name="HasLog">Whether the requester has durably stored everything before that entry.</param>
-    private readonly record struct HeldLog(IDisposable Hold, long First, bool HasLog, long UsedAt);
+    private readonly record struct RetainedLog(IDisposable Hold, long First, bool HasLog, long UsedAt);
 
     /// <summary>A group that may be copied. Guarded by the snapshot store's lock.</summary>
     private sealed class ServedGroup(SnapshotOrigin origin)

@@ -36,16 +36,16 @@ public static partial class DurableFile
             return;
         }
 
-        bool held = false;
+        bool hasReference = false;
         try
         {
-            file.DangerousAddRef(ref held);
+            file.DangerousAddRef(ref hasReference);
             int descriptor = (int)file.DangerousGetHandle();
             Check(OperatingSystem.IsLinux() ? FDataSync : SyncToDrive, descriptor, "sync a file");
         }
         finally
         {
-            if (held)
+            if (hasReference)
             {
                 file.DangerousRelease();
             }

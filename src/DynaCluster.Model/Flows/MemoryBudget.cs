@@ -27,14 +27,14 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
 
     private readonly Lock _gate = new();
     private readonly LinkedList<Waiter> _line = new();
-    private long _held;
+    private long _taken;
     private long _returns;
 
     /// <summary>What requests hold now.</summary>
-    public long Held => Volatile.Read(ref _held);
+    public long Taken => Volatile.Read(ref _taken);
 
     /// <summary>There is no room for small requests either.</summary>
-    public bool IsUsedUp => Held >= bytesMax + SmallBytesMax;
+    public bool IsUsedUp => Taken >= bytesMax + SmallBytesMax;
 
     private long SmallBytesMax => bytesMax / SmallRequestMemoryShare;
 
@@ -53,7 +53,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
         lock (_gate)
         {
             bool fits = Fits(bytes);
-            _held += fits ? bytes : 0;
+            _taken += fits ? bytes : 0;
             return fits;
         }
     }
@@ -63,7 +63,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     {
         lock (_gate)
         {
-            _held += bytes;
+            _taken += bytes;
         }
     }
 
@@ -77,7 +77,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
         {
             if ((_line.Count == 0 || bytes <= SmallRequestMemoryBytes) && Fits(bytes))
             {
-                _held += bytes;
+                _taken += bytes;
                 return new(true);
             }
 
@@ -97,7 +97,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     {
         lock (_gate)
         {
-            _held -= bytes;
+            _taken -= bytes;
             _returns++;
             ServeLine();
         }
@@ -108,7 +108,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     {
         while (_line.First is { } first && Fits(first.Value.Bytes))
         {
-            _held += first.Value.Bytes;
+            _taken += first.Value.Bytes;
             _line.RemoveFirst();
             first.Value.SetResult();
         }
@@ -140,8 +140,8 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     }
 
     // What small requests hold keeps no large one out.
-    private bool Fits(long bytes) => _held <= SmallBytesMax
-        || _held + bytes <= bytesMax + (bytes <= SmallRequestMemoryBytes ? SmallBytesMax : 0);
+    private bool Fits(long bytes) => _taken <= SmallBytesMax
+        || _taken + bytes <= bytesMax + (bytes <= SmallRequestMemoryBytes ? SmallBytesMax : 0);
 
     private sealed class Waiter(long bytes) : TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)
     {

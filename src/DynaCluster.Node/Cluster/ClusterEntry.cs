@@ -150,7 +150,7 @@ public sealed class ClusterEntry(
                 return null;
             }
 
-            node.Level = FeatureLevels.Held(catalog.Nodes);
+            node.Level = FeatureLevels.OfCluster(catalog.Nodes);
         }
 
         JoinResponse response = await parts.Clients.To(seed).JoinAsync(

@@ -51,7 +51,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
     private readonly NodeClock _clock;
     private readonly NodeMembership _membership;
     private readonly ClusterMetrics _metrics;
-    private HeldPort? _port;
+    private BoundPort? _port;
     private ClusterPartitions? _cluster;
 
     private ClusterNode(
@@ -102,7 +102,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
             _catalog, Partitions, settings.Time, _events);
         _announcer = new NodeAnnouncer(_definition, Partitions, FailAsRejected, settings.Time, _events)
         {
-            HeldBy = settings.HoldsLevel ? _catalog : null,
+            LevelSource = settings.HoldsLevel ? _catalog : null,
         };
         _fitness = CreateFitness();
         _readiness = new ReadinessMonitor(Identity.Node, _catalog, () => Host.Replicas, settings.Time, Fail)

@@ -43,7 +43,7 @@ public sealed class DiskNode : IAsyncDisposable
     private readonly ReadPool _reads;
     private readonly SetAsideStores _setAside;
     private readonly TransferThrottle _checks;
-    private readonly long _heldAtStart;
+    private readonly long _occupiedAtStart;
     private readonly NodeHost? _host;
     private bool _disposed;
 
@@ -52,7 +52,7 @@ public sealed class DiskNode : IAsyncDisposable
         string folder = settings.Folder;
         _identity = parts.Identity;
         Guid cluster = _identity.Cluster;
-        _heldAtStart = DiskSpace.MeasureHeld(folder);
+        _occupiedAtStart = DiskSpace.MeasureOccupied(folder);
         var shares = new DiskShares(SpaceFor(folder).Room);
         _reserve = new DiskReserve(
             () => SpaceFor(folder), settings.ReserveBytes, BallastOf(settings, shares), settings.Time);
@@ -181,7 +181,7 @@ public sealed class DiskNode : IAsyncDisposable
     private DiskSpace SpaceFor(string folder)
     {
         DiskSpace space = DiskSpace.Of(folder);
-        return space with { Available = space.Available - (_host?.UnflushedBytes ?? 0), Held = _heldAtStart };
+        return space with { Available = space.Available - (_host?.UnflushedBytes ?? 0), Occupied = _occupiedAtStart };
     }
 
     private NodeParts HostParts(

@@ -22,8 +22,8 @@ internal sealed class EncryptionAdmin(AdminServiceParts parts)
         ArchiveEncryption? archive = catalog.HasArchive() ? state.Archive : null;
         bool areConverted = nodes.All(static node => node is { Silence: "", Pending.Count: 0 })
             && state.HaveReached(catalog.Nodes.Values, state.Generation);
-        ulong[] held = [.. nodes.SelectMany(static node => node.MasterKeys).Distinct()];
-        ArchiveKeyUse? use = held.Length > 1 && catalog.MayHaveArchive() ? await parts.SurveyArchiveKeys(token) : null;
+        ulong[] known = [.. nodes.SelectMany(static node => node.MasterKeys).Distinct()];
+        ArchiveKeyUse? use = known.Length > 1 && catalog.MayHaveArchive() ? await parts.SurveyArchiveKeys(token) : null;
         return new EncryptionStatusResponse
         {
             ArchiveKeyUse = use,
@@ -36,7 +36,7 @@ internal sealed class EncryptionAdmin(AdminServiceParts parts)
             NeededMasterKeys =
             {
                 nodes.Select(static node => node.MasterKeys.FirstOrDefault()).Append(archive?.MasterKey ?? 0)
-                    .Concat(held.Where(key => use is not null
+                    .Concat(known.Where(key => use is not null
                         && (use.Problem.Length > 0 || use.Needed.Any(needed => needed.MasterKey == key))))
                     .Concat(archive?.MissingMasterKeys ?? []).Where(static id => id != 0).Distinct(),
             },

@@ -35,7 +35,7 @@ internal sealed class NodeAnnouncer(
     /// <summary>
     /// Set for --hold-level: the node announces the cluster's feature level according to this catalog.
     /// </summary>
-    public CatalogView? HeldBy { get; init; }
+    public CatalogView? LevelSource { get; init; }
 
     public void Start() => _running = RunAsync();
 
@@ -51,7 +51,7 @@ internal sealed class NodeAnnouncer(
         CatalogRequest request = new() { RegisterNode = new RegisterNodeChange { Node = self } };
         try
         {
-            if (HeldBy is { } catalog)
+            if (LevelSource is { } catalog)
             {
                 request.RegisterNode.Node = new NodeDefinition(self) { Level = await FindLevelAsync(catalog) };
             }
@@ -106,7 +106,7 @@ internal sealed class NodeAnnouncer(
             if (response.ErrorType.Length == 0)
             {
                 await catalog.WaitForAsync(response.Revision, _stop.Token);
-                return FeatureLevels.Held(catalog.Current.Nodes.Values);
+                return FeatureLevels.OfCluster(catalog.Current.Nodes.Values);
             }
 
             await Task.Delay(Limits.JoinPause, time, _stop.Token);

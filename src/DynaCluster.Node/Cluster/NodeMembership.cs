@@ -13,7 +13,7 @@ namespace DynaCluster.Node.Cluster;
 
 /// <summary>A starting node's identity in its cluster, and its address there.</summary>
 /// <param name="Port">The port advertised to other nodes; null if none has been advertised yet.</param>
-internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Definition, HeldPort? Port)
+internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Definition, BoundPort? Port)
 {
     /// <summary>Null unless the node replaces the one whose data directory it has.</summary>
     public NodeRebuild? Rebuild { get; init; }
@@ -38,7 +38,7 @@ internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Defi
             Storage = settings.IsStorage,
             Replicator = settings.IsReplicator,
         };
-        (NodeIdentity identity, HeldPort? port) =
+        (NodeIdentity identity, BoundPort? port) =
             await FindIdentityAsync(settings, definition, clients, logging, token);
         definition.Id = identity.Node;
         definition.State = NodeState.Active;
@@ -48,7 +48,7 @@ internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Defi
     }
 
     /// <returns>The identity, and the port if joining has already advertised one.</returns>
-    private static async Task<(NodeIdentity Identity, HeldPort? Port)> FindIdentityAsync(
+    private static async Task<(NodeIdentity Identity, BoundPort? Port)> FindIdentityAsync(
         DiskNodeSettings settings, NodeDefinition definition, ClusterClients clients, ILoggerFactory logging,
         CancellationToken token)
     {
@@ -66,7 +66,7 @@ internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Defi
             return (await entry.FindAsync(incarnation, token), null);
         }
 
-        HeldPort port = TakePort(settings);
+        BoundPort port = TakePort(settings);
         try
         {
             // The founder waits until every other node reports through this listener that it knows no cluster.
@@ -88,7 +88,7 @@ internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Defi
     }
 
     /// <exception cref="IOException">The port cannot be bound.</exception>
-    public static HeldPort TakePort(DiskNodeSettings settings)
+    public static BoundPort TakePort(DiskNodeSettings settings)
     {
         (IPAddress address, int wanted) = (settings.NodePort.Address, settings.NodePort.Port);
         int[] ports = settings.IsNodePortFixed && wanted != 0
@@ -99,7 +99,7 @@ internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Defi
         {
             try
             {
-                return HeldPort.Take(new IPEndPoint(address, choice));
+                return BoundPort.Take(new IPEndPoint(address, choice));
             }
             catch (SocketException e)
             {

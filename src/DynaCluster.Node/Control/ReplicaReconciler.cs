@@ -39,9 +39,9 @@ internal sealed class ReplicaReconciler(Guid cluster, ulong node, NodeHost host,
             }
         }
 
-        HashSet<uint> held = [.. host.Replicas.Select(status => status.Identity.Group)];
+        HashSet<uint> hosted = [.. host.Replicas.Select(status => status.Identity.Group)];
         foreach (ReplicaPlacement placement in wanted.Values
-            .Where(one => !held.Contains(one.Identity.Group) && !AwaitsSplit(catalog, one.Identity.Group, wanted)))
+            .Where(one => !hosted.Contains(one.Identity.Group) && !AwaitsSplit(catalog, one.Identity.Group, wanted)))
         {
             events.ReplicaPlaced(placement.Identity.Group, placement.Identity.Replica);
             await host.OpenReplicaAsync(placement, token);

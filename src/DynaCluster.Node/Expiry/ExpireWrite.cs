@@ -51,7 +51,7 @@ internal sealed class ExpireWrite(TableVersion table, byte[] entry) : GroupWrite
     private ExpiryVerdict Evaluate(Evaluation evaluation, ItemVersion item)
     {
         // A transaction that holds the lock has priority, and a mirror may lack a later time (hazard G8).
-        if (evaluation.Locks.IsHeld(_key) || evaluation.Schema.IsClosed)
+        if (evaluation.Locks.IsLocked(_key) || evaluation.Schema.IsClosed)
         {
             return ExpiryVerdict.Pending;
         }

@@ -20,10 +20,10 @@ internal sealed class CatalogInvariants(CatalogEdit stored, ILogger events)
 
     /// <summary>An owner that was rolled back may adopt an epoch after a seal and a commit that it has lost.</summary>
     private static bool IsHandoverValid(GlobalTable before, GlobalTable? after)
-        => before.Ownership is not { } held || after?.Ownership is not { } next || after.Id != before.Id
-            || (next.Owner == held.Owner ? next.Epoch >= held.Epoch
-                : !before.IsOwner() || (held.Sealed && next.Owner == held.Successor) ? next.Epoch > held.Epoch
-                : next.Epoch > held.Epoch + 1);
+        => before.Ownership is not { } old || after?.Ownership is not { } next || after.Id != before.Id
+            || (next.Owner == old.Owner ? next.Epoch >= old.Epoch
+                : !before.IsOwner() || (old.Sealed && next.Owner == old.Successor) ? next.Epoch > old.Epoch
+                : next.Epoch > old.Epoch + 1);
 
     private bool AllowsTable(TableDefinition before, TableDefinition? after)
     {

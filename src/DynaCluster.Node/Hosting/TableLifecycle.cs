@@ -133,7 +133,7 @@ internal sealed class TableLifecycle(
 
     private async Task<bool> ActivateAsync(TableDefinition table)
         => await SendSchemaAsync(table, dropped: false)
-            && !table.GlobalIndexes.Any(index => IsHeld(index, s_vectorAllocationTime))
+            && !table.GlobalIndexes.Any(index => StaysInPhase(index, s_vectorAllocationTime))
             && await DecideAsync(table, edit => TableRules.Activate(edit, table));
 
     private async Task<bool> DropAsync(TableDefinition table)
@@ -182,7 +182,7 @@ internal sealed class TableLifecycle(
             => new BackfillRequest { Group = group, RangeEpoch = epoch, Table = table.Id, Index = index.Id });
         if (responses.All(static response => response is { Error: null, Finished: true }))
         {
-            return !IsHeld(index, s_vectorCreationTime)
+            return !StaysInPhase(index, s_vectorCreationTime)
                 && await DecideAsync(table, edit => IndexRules.SettleIndex(edit, table, index.Id));
         }
 
@@ -195,8 +195,8 @@ internal sealed class TableLifecycle(
         return false;
     }
 
-    private bool IsHeld(GlobalIndexDefinition index, TimeSpan phaseEnd)
-        => VectorIndexRules.IsHeld(index, phaseEnd, parts.Time.GetUtcNow());
+    private bool StaysInPhase(GlobalIndexDefinition index, TimeSpan phaseEnd)
+        => VectorIndexRules.StaysInPhase(index, phaseEnd, parts.Time.GetUtcNow());
 
     /// <summary>An index is dropped like a table, under its own id.</summary>
     private async Task<bool> DropEntriesAsync(TableDefinition table, GlobalIndexDefinition index)

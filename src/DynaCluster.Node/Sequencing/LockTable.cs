@@ -70,10 +70,10 @@ internal sealed class LockTable
     public static byte[] KeyOf(uint slot) => MetaKeys.Of(RecordKind.PreparedTransaction, slot);
 
     /// <summary>Whether a transaction holds a shared or an exclusive lock on the item.</summary>
-    public bool IsHeld(ReadOnlySpan<byte> key) => IsChanging(key) || Find(_sharedLocks, key) > 0;
+    public bool IsLocked(ReadOnlySpan<byte> key) => IsChanging(key) || Find(_sharedLocks, key) > 0;
 
     /// <summary>
-    /// Like <see cref="IsHeld"/>, for a write that changes the item. If a shared lock blocks the write, new shared
+    /// Like <see cref="IsLocked"/>, for a write that changes the item. If a shared lock blocks the write, new shared
     /// locks on the item are denied for a while, so that the writer does not starve.
     /// </summary>
     public bool BlocksWrite(ReadOnlySpan<byte> key)

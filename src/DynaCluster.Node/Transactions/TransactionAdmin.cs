@@ -32,14 +32,14 @@ internal sealed class TransactionAdmin(CatalogView view, IPartitionChannel clust
             }
 
             response.Count += locks.Count;
-            response.Transactions.AddRange(locks.Oldest.Select(held => new HeldTransaction
+            response.Transactions.AddRange(locks.Oldest.Select(prepared => new HeldTransaction
             {
-                Id = IdOf(held),
+                Id = IdOf(prepared),
                 Group = group,
-                DecidingGroup = map.GroupOf(held.DecidingHash),
-                SinceMs = HybridTime.Milliseconds(held.PreparedAt),
-                Items = (uint)held.Items.Count,
-                Tables = { held.Items.Select(item => NameOf(catalog, item.Table)).Distinct() },
+                DecidingGroup = map.GroupOf(prepared.DecidingHash),
+                SinceMs = HybridTime.Milliseconds(prepared.PreparedAt),
+                Items = (uint)prepared.Items.Count,
+                Tables = { prepared.Items.Select(item => NameOf(catalog, item.Table)).Distinct() },
             }));
         }
 
@@ -57,9 +57,9 @@ internal sealed class TransactionAdmin(CatalogView view, IPartitionChannel clust
             return new ReleaseTransactionResponse { Refusal = "the cluster has no partition groups yet" };
         }
 
-        (uint Group, PreparedTransaction Held)[] all = [.. (await ListLocksAsync(map, token))
-            .SelectMany(static one => one.Locks.Oldest.Select(held => (one.Group, held)))
-            .Where(one => IdOf(one.held) == request.Id)];
+        (uint Group, PreparedTransaction Transaction)[] all = [.. (await ListLocksAsync(map, token))
+            .SelectMany(static one => one.Locks.Oldest.Select(prepared => (one.Group, prepared)))
+            .Where(one => IdOf(one.prepared) == request.Id)];
         if (all.Length == 0)
         {
             return new ReleaseTransactionResponse
@@ -68,7 +68,7 @@ internal sealed class TransactionAdmin(CatalogView view, IPartitionChannel clust
             };
         }
 
-        PreparedTransaction known = all[0].Held;
+        PreparedTransaction known = all[0].Transaction;
         uint coordinator = map.GroupOf(known.DecidingHash);
         OutcomeResponse outcome = await cluster.AskAsync(
             new OutcomeRequest { Group = coordinator, TryId = known.TryId, Token = known.Token }, token);
@@ -104,8 +104,8 @@ internal sealed class TransactionAdmin(CatalogView view, IPartitionChannel clust
     /// <summary>
     /// The id that operators see: the first half of the attempt id, which is enough to tell them apart.
     /// </summary>
-    private static string IdOf(PreparedTransaction held)
-        => Convert.ToHexStringLower(held.TryId.Span[..Math.Min(held.TryId.Length, sizeof(ulong))]);
+    private static string IdOf(PreparedTransaction prepared)
+        => Convert.ToHexStringLower(prepared.TryId.Span[..Math.Min(prepared.TryId.Length, sizeof(ulong))]);
 
     private static string NameOf(CatalogSnapshot catalog, uint table)
         => catalog.Find(table)?.Definition.Name ?? $"(deleted table {table})";

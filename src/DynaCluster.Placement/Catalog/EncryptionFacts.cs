@@ -16,8 +16,8 @@ public static class EncryptionFacts
             ? "Create a key with `dyna encryption keygen`, and start every node with --master-key."
             : Lacking(static node => node.MasterKeys.Count == 0) is { } keyless
                 ? $"Start node {keyless} with --master-key too."
-            : Lacking(static node => !node.Reaches(FeatureLevels.Encryption)) is { } held
-                ? $"Start node {held} without --hold-level."
+            : Lacking(static node => !node.Reaches(FeatureLevels.Encryption)) is { } older
+                ? $"Start node {older} without --hold-level."
             : Lacking(node => node.MasterKeys[0] != active[0].MasterKeys[0]) is { } different
                 ? $"Start node {different} with the same --master-key as node {active[0].Id}."
             : null;

@@ -234,10 +234,10 @@ public static partial class RegionRules
 
     private static string? ReasonToKeep(TableDefinition before, GlobalTable merged, bool isDenied)
     {
-        (TableReplica held, TableReplica own) = (before.Global.Own()!, merged.Own()!); // a replica lists itself
-        bool isRequested = own.DeletedVersion == held.Version
-            || (own.Status == TableReplicaStatus.Deleting && own.Version == held.Version);
-        return held.Status == TableReplicaStatus.Creating ? null
+        (TableReplica old, TableReplica own) = (before.Global.Own()!, merged.Own()!); // a replica lists itself
+        bool isRequested = own.DeletedVersion == old.Version
+            || (own.Status == TableReplicaStatus.Deleting && own.Version == old.Version);
+        return old.Status == TableReplicaStatus.Creating ? null
             : merged.IsHidden(own) && merged.IsMirror() ? null // the new owner has all of its writes
             : !isRequested ? "another region has removed this replica as lost, or while this region was rolled back"
             : before.DeletionProtection ? "it has deletion protection, although another region deleted this replica"

@@ -181,34 +181,34 @@ public static class UsageRules
             resource.Latest = null; // an index may have been deleted
         }
 
-        foreach (Holdings held in table.Resources)
+        foreach (Holdings holdings in table.Resources)
         {
-            ResourceUsage resource = ResourceOf(record, held.Index);
+            ResourceUsage resource = ResourceOf(record, holdings.Index);
             HoldingHours total = resource.Total ??= new HoldingHours();
-            resource.Latest = new Holdings(held) { Index = "" };
+            resource.Latest = new Holdings(holdings) { Index = "" };
             total.Hours += table.IsDeleted ? 0 : hours;
-            total.ReadUnits += held.ReadUnits * hours;
-            total.WriteUnits += held.WriteUnits * hours;
-            total.StoredBytes += held.StoredBytes * hours;
-            total.BackupBytes += held.BackupBytes * hours;
-            total.RecoveryBytes += held.RecoveryBytes * hours;
+            total.ReadUnits += holdings.ReadUnits * hours;
+            total.WriteUnits += holdings.WriteUnits * hours;
+            total.StoredBytes += holdings.StoredBytes * hours;
+            total.BackupBytes += holdings.BackupBytes * hours;
+            total.RecoveryBytes += holdings.RecoveryBytes * hours;
         }
     }
 
     /// <summary>Strict mode cuts a large table into more key ranges.</summary>
     private static void NoteSizes(CatalogEdit edit, TableHoldings sample)
     {
-        if (sample.Resources.All(static held => held.StoredBytes <= RangeBytesMax)
+        if (sample.Resources.All(static holdings => holdings.StoredBytes <= RangeBytesMax)
             || edit.FindTable(sample.Name) is not { } table || table.Id != sample.Table)
         {
             return;
         }
 
         TableDefinition before = table.Clone();
-        foreach (Holdings held in sample.Resources.Where(static held => held.StoredBytes > RangeBytesMax))
+        foreach (Holdings holdings in sample.Resources.Where(static holdings => holdings.StoredBytes > RangeBytesMax))
         {
-            CapacityState? state = CapacityResource.Find(table, held.Index)?.EditState();
-            state?.RangesBySize = Math.Max(state.RangesBySize, ((held.StoredBytes - 1) / RangeBytesMax) + 1);
+            CapacityState? state = CapacityResource.Find(table, holdings.Index)?.EditState();
+            state?.RangesBySize = Math.Max(state.RangesBySize, ((holdings.StoredBytes - 1) / RangeBytesMax) + 1);
         }
 
         if (!table.Equals(before))

@@ -32,7 +32,7 @@ public static class VectorIndexRules
 
     /// <summary>Whether an added index must stay in the phase that ends so long after UpdateTable. A jump of the clock
     /// in either direction ends the phase.</summary>
-    public static bool IsHeld(GlobalIndexDefinition index, TimeSpan phaseEnd, DateTimeOffset now)
+    public static bool StaysInPhase(GlobalIndexDefinition index, TimeSpan phaseEnd, DateTimeOffset now)
         => index is { Status: IndexStatus.Creating, AddedAtMs: > 0 }
             && Math.Abs(now.ToUnixTimeMilliseconds() - index.AddedAtMs) < phaseEnd.TotalMilliseconds;
 

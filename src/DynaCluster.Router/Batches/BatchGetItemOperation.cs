@@ -53,21 +53,21 @@ internal sealed class BatchGetItemOperation(ItemContext context)
         BatchGetCall call, AnswerWriter<TTarget, BatchGetDone> write, TTarget target, RequestAccess access,
         CancellationToken token)
     {
-        long held = 0;
+        long needed = 0;
         foreach (BatchGetTable table in call.Tables)
         {
-            held += (long)table.Keys.Length * _sizes.Of(table.Schema.Id);
+            needed += (long)table.Keys.Length * _sizes.Of(table.Schema.Id);
         }
 
-        if (held <= Limits.KeptBufferBytesMax)
+        if (needed <= Limits.KeptBufferBytesMax)
         {
             return await ReadAsync(call, write, target, access, token);
         }
 
         // As JSON they are a little longer; where they are much longer, the answer asks for more.
-        int answer = (int)Math.Min(held, BatchGetBytesMax) / 8 * 9;
-        held += answer;
-        if (!await Context.Router.Memory.TakeInTurnAsync(held))
+        int answer = (int)Math.Min(needed, BatchGetBytesMax) / 8 * 9;
+        needed += answer;
+        if (!await Context.Router.Memory.TakeInTurnAsync(needed))
         {
             return ApiErrors.LargeBodies;
         }
@@ -75,7 +75,7 @@ internal sealed class BatchGetItemOperation(ItemContext context)
         if (target is ResponseWriter response)
         {
             response.Give(answer);
-            held -= answer;
+            needed -= answer;
         }
 
         try
@@ -84,7 +84,7 @@ internal sealed class BatchGetItemOperation(ItemContext context)
         }
         finally
         {
-            Context.Router.Memory.Return(held);
+            Context.Router.Memory.Return(needed);
         }
     }
 

@@ -39,7 +39,7 @@ internal sealed class DaxOperations(RouterContext context, OperationTable operat
 
         DaxRequest request = call.Request = Parse(call.Arguments, bytes => new DaxRequest(call.Method, bytes));
         request.MeansSelect = call.IsOfJavaScript;
-        long held = 0;
+        long taken = 0;
         try
         {
             foreach (DaxPart part in request.Parts.Where(static part => !part.Values.IsEmpty))
@@ -49,7 +49,7 @@ internal sealed class DaxOperations(RouterContext context, OperationTable operat
 
                 // The names are not in the request, so its own share does not cover them.
                 long bytes = part.List.Bytes + ((long)Limits.RequestMemoryFactor * part.List.Encoded.Length);
-                held += bytes <= Limits.UncountedBytesMax ? 0
+                taken += bytes <= Limits.UncountedBytesMax ? 0
                     : context.Memory.TryTake(bytes) ? bytes
                     : throw new ApiException(ApiErrors.LargeBodies);
             }
@@ -59,9 +59,9 @@ internal sealed class DaxOperations(RouterContext context, OperationTable operat
         }
         finally
         {
-            if (held > 0)
+            if (taken > 0)
             {
-                context.Memory.Return(held);
+                context.Memory.Return(taken);
             }
         }
     }

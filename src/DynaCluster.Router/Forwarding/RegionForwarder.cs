@@ -84,15 +84,15 @@ public sealed class RegionForwarder(RouterContext router, Gatekeeper gate, Func<
     private async Task<ApiError?> RelayAsync(HttpResponseMessage from, HttpResponse to, bool isRead)
     {
         // The body is streamed, but HTTP/2 may buffer all of it if the caller stops reading.
-        long held = from.Content.Headers.ContentLength is > Limits.KeptBufferBytesMax and long length ? length : 0;
-        if (held > 0 && !router.Memory.TryTake(held))
+        long taken = from.Content.Headers.ContentLength is > Limits.KeptBufferBytesMax and long length ? length : 0;
+        if (taken > 0 && !router.Memory.TryTake(taken))
         {
             if (isRead)
             {
                 return ApiErrors.LargeBodies;
             }
 
-            router.Memory.Take(held);
+            router.Memory.Take(taken);
         }
 
         try
@@ -111,9 +111,9 @@ public sealed class RegionForwarder(RouterContext router, Gatekeeper gate, Func<
         }
         finally
         {
-            if (held > 0)
+            if (taken > 0)
             {
-                router.Memory.Return(held);
+                router.Memory.Return(taken);
             }
         }
     }

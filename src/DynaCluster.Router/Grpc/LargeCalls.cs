@@ -65,7 +65,7 @@ public sealed class LargeCalls(MemoryBudget memory)
             return ApiErrors.LargeBodies;
         }
 
-        call.GetHttpContext().Response.RegisterForDispose(new Held(memory, bytes));
+        call.GetHttpContext().Response.RegisterForDispose(new Reservation(memory, bytes));
         return null;
     }
 
@@ -93,7 +93,7 @@ public sealed class LargeCalls(MemoryBudget memory)
         return BinaryPrimitives.ReadUInt32BigEndian(prefix[1..]);
     }
 
-    private sealed class Held(MemoryBudget memory, long bytes) : IDisposable
+    private sealed class Reservation(MemoryBudget memory, long bytes) : IDisposable
     {
         public void Dispose() => memory.Return(bytes);
     }

@@ -12,7 +12,7 @@ namespace DynaCluster.Router.Json;
 /// <param name="factor">Bytes charged for each byte of the buffer, including that byte.</param>
 internal struct BufferShare(MemoryBudget? memory, int factor)
 {
-    private long _held;
+    private long _taken;
 
     /// <summary>What it was given, and has until <see cref="Reset"/>.</summary>
     public long Given { get; private set; }
@@ -27,29 +27,29 @@ internal struct BufferShare(MemoryBudget? memory, int factor)
     public void Resize(int bytes, bool isOwed = false)
     {
         long counted = Math.Max(Given, bytes > Limits.KeptBufferBytesMax ? (long)bytes * factor : 0);
-        if (memory is null || counted == _held)
+        if (memory is null || counted == _taken)
         {
             return;
         }
 
-        if (counted < _held)
+        if (counted < _taken)
         {
-            memory.Return(_held - counted);
+            memory.Return(_taken - counted);
         }
         else if (isOwed)
         {
-            memory.Take(counted - _held);
+            memory.Take(counted - _taken);
         }
-        else if (!memory.TryTake(counted - _held))
+        else if (!memory.TryTake(counted - _taken))
         {
             throw new ApiException(ApiErrors.LargeBodies);
         }
 
-        _held = counted;
+        _taken = counted;
     }
 
     /// <summary>It has so much now, which somebody took of the budget.</summary>
-    public void Give(long bytes) => (Given, _held) = (bytes, _held + bytes);
+    public void Give(long bytes) => (Given, _taken) = (bytes, _taken + bytes);
 
     /// <summary>After the request.</summary>
     /// <param name="bytes">Length of the array that is kept.</param>

@@ -92,7 +92,7 @@ public sealed class DataFolder : IDisposable
     {
         try
         {
-            using FileStream held = new(
+            using FileStream lockFile = new(
                 System.IO.Path.Combine(path, LockName), FileMode.Open, FileAccess.ReadWrite, FileShare.None);
             return false;
         }

@@ -24,7 +24,7 @@ internal static class LocalImitation
         IPEndPoint address = new(IPAddress.IPv6Loopback, options.Port);
         try
         {
-            HeldPort.Listen(address).Dispose();
+            BoundPort.Listen(address).Dispose();
             return [address];
         }
         catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse)

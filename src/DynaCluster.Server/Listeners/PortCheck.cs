@@ -47,7 +47,7 @@ public static class PortCheck
     {
         try
         {
-            HeldPort.Listen(endPoint).Dispose();
+            BoundPort.Listen(endPoint).Dispose();
             return null;
         }
         catch (SocketException e)

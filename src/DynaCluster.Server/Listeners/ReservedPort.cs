@@ -25,7 +25,7 @@ public sealed class ReservedPort : IDisposable
     {
         try
         {
-            return new ReservedPort(HeldPort.Listen(new IPEndPoint(address, wanted ?? byDefault)));
+            return new ReservedPort(BoundPort.Listen(new IPEndPoint(address, wanted ?? byDefault)));
         }
         catch (SocketException) when (wanted is null)
         {

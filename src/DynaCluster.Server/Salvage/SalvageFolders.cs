@@ -54,7 +54,7 @@ internal sealed class SalvageFolders : IDisposable
 
     public void Dispose()
     {
-        _locks.ForEach(static held => held?.Dispose());
+        _locks.ForEach(static lockFile => lockFile?.Dispose());
         if (Directory.Exists(Scratch))
         {
             Directory.Delete(Scratch, recursive: true);

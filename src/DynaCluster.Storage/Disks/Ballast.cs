@@ -10,12 +10,12 @@ public sealed class Ballast(string path, long bytes) : IDisposable
     /// <summary>The size of the file while it exists, in bytes.</summary>
     public long Bytes { get; } = bytes;
 
-    public long HeldBytes { get; private set; }
+    public long ReservedBytes { get; private set; }
 
     /// <summary>Creates the file. If the disk lacks the space, nothing is reserved.</summary>
     public void Take()
     {
-        if (HeldBytes == Bytes)
+        if (ReservedBytes == Bytes)
         {
             return;
         }
@@ -28,7 +28,7 @@ public sealed class Ballast(string path, long bytes) : IDisposable
                 Fill(file);
             }
 
-            HeldBytes = Bytes;
+            ReservedBytes = Bytes;
         }
         catch (IOException)
         {
@@ -42,7 +42,7 @@ public sealed class Ballast(string path, long bytes) : IDisposable
         try
         {
             File.Delete(path);
-            HeldBytes = 0;
+            ReservedBytes = 0;
         }
         catch (IOException)
         {

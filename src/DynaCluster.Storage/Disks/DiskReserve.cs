@@ -118,7 +118,7 @@ public sealed class DiskReserve : IDisposable
                 reserve / FillBytesPerSecondMax, s_intervalMin.TotalSeconds, s_intervalMax.TotalSeconds));
 
         // The ballast counts as free space, because it can be released for deletes and flushes.
-        long free = _space.Available + (_ballast?.HeldBytes ?? 0);
+        long free = _space.Available + (_ballast?.ReservedBytes ?? 0);
         Interlocked.Exchange(ref _freeBytes, free);
         _growingWritesRefused = _growingWritesRefused ? free < reserve + (reserve / HysteresisDivisor) : free < reserve;
         if (_ballast is null)

@@ -6,10 +6,10 @@ namespace DynaCluster.Storage.Disks;
 public readonly record struct DiskSpace(long Total, long Available)
 {
     /// <summary>The bytes that the data directory occupies.</summary>
-    public long Held { get; init; }
+    public long Occupied { get; init; }
 
     /// <summary>The bytes that the data may occupy in total, if nothing else on the disk changes.</summary>
-    public long Room => Math.Min(Total, Available + Held);
+    public long Room => Math.Min(Total, Available + Occupied);
 
     public static DiskSpace Of(string folder)
     {
@@ -18,7 +18,7 @@ public readonly record struct DiskSpace(long Total, long Available)
     }
 
     /// <summary>The total size of all files in a directory. It lists every file, so call it only once.</summary>
-    public static long MeasureHeld(string folder)
+    public static long MeasureOccupied(string folder)
         => new DirectoryInfo(folder)
             .EnumerateFiles("*", new EnumerationOptions { RecurseSubdirectories = true, AttributesToSkip = 0 })
             .Sum(static file => file.Length);

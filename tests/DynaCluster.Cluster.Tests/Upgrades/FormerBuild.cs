@@ -24,6 +24,6 @@ internal static class FormerBuild
     {
         using AdminClient admin = new(address);
         ClusterStatusResponse status = await admin.StatusAsync(TestContext.Current.CancellationToken);
-        return FeatureLevels.Held(status.Nodes.Select(static node => node.Definition));
+        return FeatureLevels.OfCluster(status.Nodes.Select(static node => node.Definition));
     }
 }

@@ -33,7 +33,7 @@ public sealed partial class HostNode : IAsyncDisposable
         static logging => logging.AddSimpleConsole().SetMinimumLevel(LogLevel.Warning)
             .AddFilter("DynaCluster.Node", LogLevel.Information));
     private readonly RocksResources _resources = RocksResources.For(MemoryShares.Of(MemoryBytes));
-    private readonly HeldLogStore _store;
+    private readonly BlockingLogStore _store;
     private readonly NodeLog _log;
     private readonly NodeLogThread _thread;
     private readonly PeerLinks _links;
@@ -49,7 +49,7 @@ public sealed partial class HostNode : IAsyncDisposable
     private HostNode(NodeOptions options)
     {
         _options = options;
-        _store = new HeldLogStore(SegmentLogStore.Open(Path.Combine(options.Folder, "raftlog"), options.Syncs));
+        _store = new BlockingLogStore(SegmentLogStore.Open(Path.Combine(options.Folder, "raftlog"), options.Syncs));
         _log = new NodeLog(_store, ProcessEnd.Now);
         _thread = new NodeLogThread(_log);
         _links = new PeerLinks(s_cluster, (ulong)options.Node, TimeProvider.System, _logging.CreateLogger<PeerLinks>());

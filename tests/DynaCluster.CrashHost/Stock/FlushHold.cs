@@ -13,7 +13,7 @@ internal sealed class FlushHold : IDisposable
 
     private readonly MeterListener _listener = new();
     private readonly ManualResetEventSlim _mayFlush = new(initialState: true);
-    private int _held;
+    private int _blocked;
 
     public FlushHold()
     {
@@ -29,7 +29,7 @@ internal sealed class FlushHold : IDisposable
     }
 
     /// <summary>Flushes that wait.</summary>
-    public int Held => Volatile.Read(ref _held);
+    public int Blocked => Volatile.Read(ref _blocked);
 
     /// <summary>From now on no flush comes to its end.</summary>
     public void Begin() => _mayFlush.Reset();
@@ -44,7 +44,7 @@ internal sealed class FlushHold : IDisposable
     {
         if (!_mayFlush.IsSet)
         {
-            Interlocked.Increment(ref _held);
+            Interlocked.Increment(ref _blocked);
             _mayFlush.Wait();
         }
     }

@@ -82,7 +82,7 @@ internal sealed class StockNode : IAsyncDisposable
                 _hold.Begin();
                 return "held";
             case "holds":
-                return Text(_hold.Held);
+                return Text(_hold.Blocked);
             case "put":
                 return await TryAsync(() => PutAsync(long.Parse(words[1], CultureInfo.InvariantCulture)));
             case "get":

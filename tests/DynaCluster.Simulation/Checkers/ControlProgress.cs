@@ -85,10 +85,10 @@ internal sealed class ControlProgress(SimulatedCluster cluster)
             return $"has the voters {string.Join(' ', cluster.Watch.Voters.VotersOf(group))}, not {placement}";
         }
 
-        ulong[] held = [.. cluster.Nodes.Select(node => node.ReplicaIdOf(group)).Where(static id => id != 0).Order()];
-        if (!placed.SequenceEqual(held))
+        ulong[] hosted = [.. cluster.Nodes.Select(node => node.ReplicaIdOf(group)).Where(static id => id != 0).Order()];
+        if (!placed.SequenceEqual(hosted))
         {
-            return $"has the replicas {string.Join(' ', held)} on disks, not {placement}";
+            return $"has the replicas {string.Join(' ', hosted)} on disks, not {placement}";
         }
 
         return cluster.Copy(group)?.State.Get(ColumnFamily.Meta, SplitCleaner.SweepKey) is null

@@ -126,8 +126,8 @@ public sealed partial class SimulatedLog : IReplicatedLog
     }
 
     public ValueTask<Leadership> WaitForLeadershipAsync(CancellationToken token)
-        => _leadership is { } held
-            ? ValueTask.FromResult(held)
+        => _leadership is { } current
+            ? ValueTask.FromResult(current)
             : new ValueTask<Leadership>(_next.Task.OnContext().WaitAsync(token));
 
     public LogPosition? TryAppend(Leadership leadership, long after, ReadOnlyMemory<byte> payload)

@@ -62,7 +62,7 @@ public sealed class LimitsTests
         },
         { "the gRPC door takes what HTTP does", Limits.RequestBodyBytesMax, Limits.GrpcMessageBytesMax },
         { "one group may keep what a node may", GroupLog.GroupLogPinnedBytesMax, NodeLog.NodeLogPinnedBytesMax },
-        { "who fetches the log finds what voters find", GroupLog.GroupLogTailBytesMax, GroupLog.GroupLogHeldBytesMax },
+        { "a learner finds what voters find", GroupLog.GroupLogTailBytesMax, GroupLog.GroupLogRetainedBytesMax },
     };
 
     public static TheoryData<string, TimeSpan, TimeSpan> Times => new()

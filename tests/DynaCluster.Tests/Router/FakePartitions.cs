@@ -119,9 +119,9 @@ internal sealed class FakePartitions : IPartitionChannel
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
         => request is WriteRequest && HoldWrite is { } hold ? AnswerAfterAsync(hold(), request) : new(Answer(request));
 
-    private async ValueTask<IGroupAnswer> AnswerAfterAsync(Task held, IGroupRequest request)
+    private async ValueTask<IGroupAnswer> AnswerAfterAsync(Task released, IGroupRequest request)
     {
-        await held;
+        await released;
         return Answer(request);
     }
 

@@ -202,11 +202,11 @@ public sealed class PeerLinksTests
             await open.Task;
             await ScriptedReceiver.Echo(frame);
         }));
-        Task held = Task.WhenAll(
+        Task pending = Task.WhenAll(
             Enumerable.Range(1, GroupInbox.GroupInboxFramesMax).Select(number => pair.CallAsync(number)));
         (CallOutcome Outcome, RefusalReason Refusal, int Number) refused = await pair.CallAsync(0);
         open.SetResult();
-        await held;
+        await pending;
         Assert.Equal((CallOutcome.Unavailable, RefusalReason.Busy, 0), refused);
     }
 
@@ -369,12 +369,12 @@ public sealed class PeerLinksTests
     }
 
     [Fact]
-    public async Task Nothing_that_was_received_stays_held()
+    public async Task Nothing_that_was_received_is_retained()
     {
         await using LinkPair pair = await LinkPair.OpenAsync();
         await Task.WhenAll(Enumerable.Range(1, 100).Select(number => pair.CallAsync(number)));
         await pair.FarNode.DisposeAsync();
-        Assert.Equal(0, pair.FarNode.Links.Held.Count);
+        Assert.Equal(0, pair.FarNode.Links.Retained.Count);
     }
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;

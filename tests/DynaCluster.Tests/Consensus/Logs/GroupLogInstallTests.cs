@@ -103,7 +103,7 @@ public sealed class GroupLogInstallTests
     }
 
     [Fact]
-    public async Task Held_entries_stay_when_the_state_behind_them_is_flushed()
+    public async Task Retained_entries_stay_when_the_state_behind_them_is_flushed()
     {
         await using GroupLogBed bed = await GroupLogBed.OpenAsync();
         long term = await bed.LeadAsync();
@@ -118,7 +118,7 @@ public sealed class GroupLogInstallTests
     }
 
     [Fact]
-    public async Task Entries_that_are_gone_cannot_be_held()
+    public async Task Entries_that_are_gone_cannot_be_retained()
     {
         await using GroupLogBed bed = await GroupLogBed.OpenAsync();
         long term = await bed.LeadAsync();

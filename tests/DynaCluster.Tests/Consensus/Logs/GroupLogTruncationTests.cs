@@ -86,7 +86,7 @@ public sealed class GroupLogTruncationTests
         long term = await bed.LeadAsync();
         using IDisposable? hold = bed.Log.TryHold(1);
         long last = 0;
-        for (long held = 0; held <= 2 * NodeLog.NodeLogPinnedBytesMax; held += 8 * BigBytes)
+        for (long kept = 0; kept <= 2 * NodeLog.NodeLogPinnedBytesMax; kept += 8 * BigBytes)
         {
             bed.State.Flush();
             last = await bed.AppendAsync(term, 8, BigBytes, last);
@@ -106,7 +106,7 @@ public sealed class GroupLogTruncationTests
         await using GroupLogBed bed = await GroupLogBed.OpenAsync(state: new() { Bytes = gibibytes << 30 });
         long term = await bed.LeadAsync();
         using IDisposable? hold = bed.Log.TryHold(1);
-        for (long held = 0, last = 0; held <= 1.05 * GroupLog.GroupLogHeldBytesMax; held += 8 * BigBytes)
+        for (long kept = 0, last = 0; kept <= 1.05 * GroupLog.GroupLogRetainedBytesMax; kept += 8 * BigBytes)
         {
             bed.State.Flush();
             last = await bed.AppendAsync(term, 8, BigBytes, last);

@@ -14,7 +14,7 @@ public sealed class MemoryLogStore : ILogStore
     public Task Sync { get; set; } = Task.CompletedTask;
 
     private readonly List<((uint Group, long Index) Key, TaskCompletionSource Has)> _awaited = [];
-    private TaskCompletionSource? _held;
+    private TaskCompletionSource? _blockedSync;
     private bool _isCut;
 
     /// <summary>Every commit that has begun.</summary>
@@ -132,8 +132,8 @@ public sealed class MemoryLogStore : ILogStore
     /// <summary>From now on nothing becomes durable, until the store is cut from its process.</summary>
     public void HoldSyncs()
     {
-        _held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        Sync = _held.Task;
+        _blockedSync = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Sync = _blockedSync.Task;
     }
 
     /// <summary>The process that uses this store has died: what it still writes is lost.</summary>
@@ -155,7 +155,7 @@ public sealed class MemoryLogStore : ILogStore
             }
         }
 
-        _held?.TrySetResult();
+        _blockedSync?.TrySetResult();
         return next;
     }
 

@@ -24,7 +24,7 @@ public sealed class SyntaxCacheTests
     }
 
     [Fact]
-    public void The_text_held_is_bounded()
+    public void The_cached_text_is_bounded()
     {
         SyntaxCache<SyntaxNode> cache = Cache();
         for (int i = 0; i < 2_000; i++)

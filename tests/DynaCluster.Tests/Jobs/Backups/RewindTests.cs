@@ -69,7 +69,7 @@ public sealed class RewindTests
     {
         await bed.PrepareRewindAsync();
         RewindWindow window = await bed.WindowAsync(() => bed.FillAsync(2));
-        JobsResponse begun = await BeginHeldAsync(bed, window);
+        JobsResponse begun = await BeginPausedAsync(bed, window);
 
         await (write switch
         {
@@ -96,7 +96,7 @@ public sealed class RewindTests
             RewindRequest? batch = null;
             bed.Sent = request => batch = request as RewindRequest ?? batch;
             RewindWindow window = await bed.WindowAsync(() => bed.DeleteAsync("key-0"));
-            JobsResponse begun = await BeginHeldAsync(bed, window);
+            JobsResponse begun = await BeginPausedAsync(bed, window);
             Assert.True(!isRepeated || (await bed.Client.AskAsync(batch!)).Restored == 1);
 
             await bed.DeleteAsync("key-0");
@@ -166,7 +166,7 @@ public sealed class RewindTests
         await bed.PrepareRewindAsync();
         (string first, string locked) = (bed.KeyIn(1), bed.KeyIn(2));
         RewindWindow window = await bed.WindowAsync(() => bed.PutAsync(Item(locked, 2)));
-        JobsResponse begun = await BeginHeldAsync(bed, window);
+        JobsResponse begun = await BeginPausedAsync(bed, window);
         await bed.TransactAsync([Item(first, 9), Item(locked, 9)], settles: false);
         int batches = 0;
         (bed.Sent, bed.Rejects) = (request => batches += request is RewindRequest ? 1 : 0, static _ => false);
@@ -223,7 +223,7 @@ public sealed class RewindTests
         {
             await bed.PrepareRewindAsync();
             RewindWindow window = await bed.WindowAsync(() => bed.FillAsync(2));
-            JobsResponse begun = await BeginHeldAsync(bed, window);
+            JobsResponse begun = await BeginPausedAsync(bed, window);
             Assert.Equal(begun.Jobs[0].Id, (await bed.BeginRewindAsync(window)).Jobs[0].Id);
             RewindWindow other = new(window) { FromMs = window.FromMs + 1 };
             Assert.Contains("Another rewind", (await bed.BeginRewindAsync(other)).Refusal);
@@ -322,7 +322,7 @@ public sealed class RewindTests
     });
 
     /// <summary>Starts a rewind, and returns when its first batch was lost. All later ones are lost too.</summary>
-    private static async Task<JobsResponse> BeginHeldAsync(RecoveryBed bed, RewindWindow window)
+    private static async Task<JobsResponse> BeginPausedAsync(RecoveryBed bed, RewindWindow window)
     {
         int lost = 0;
         bed.Rejects = request => request is RewindRequest && ++lost > 0;

@@ -19,7 +19,7 @@ public sealed class MemoryBudgetTests
     {
         Assert.True(_memory.TryTake(60 * MiB));
         Assert.False(_memory.TryTake(60 * MiB));
-        Assert.Equal(60 * MiB, _memory.Held);
+        Assert.Equal(60 * MiB, _memory.Taken);
     }
 
     [Fact]
@@ -68,13 +68,13 @@ public sealed class MemoryBudgetTests
         Task<bool> first = _memory.TakeInTurnAsync(90 * MiB).AsTask();
         Task<bool> second = _memory.TakeInTurnAsync(20 * MiB).AsTask();
         _memory.Return(50 * MiB); // enough for the second alone
-        Assert.Equal(50 * MiB, _memory.Held);
+        Assert.Equal(50 * MiB, _memory.Taken);
         _memory.Return(50 * MiB);
         Assert.True(await first);
         Assert.False(second.IsCompleted);
         _memory.Return(90 * MiB);
         Assert.True(await second);
-        Assert.Equal(20 * MiB, _memory.Held);
+        Assert.Equal(20 * MiB, _memory.Taken);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class MemoryBudgetTests
         _time.Advance(MemoryBudget.MemoryLineStall);
         Assert.False(await waiting);
         _memory.Return(BytesMax);
-        Assert.Equal(0, _memory.Held);
+        Assert.Equal(0, _memory.Taken);
     }
 
     [Fact]

@@ -20,14 +20,14 @@ public sealed class ReplicaReconcilerTests
     public void A_replica_that_is_placed_here_comes() => Run(static async (host, follow) =>
     {
         await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(5, (3, 1))));
-        Assert.Equal([3UL], Held(host));
+        Assert.Equal([3UL], ReplicasOf(host));
     });
 
     [Fact]
     public void A_replica_that_is_placed_elsewhere_does_not() => Run(static async (host, follow) =>
     {
         await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(5, (3, 2))));
-        Assert.Empty(Held(host));
+        Assert.Empty(ReplicasOf(host));
     });
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class ReplicaReconcilerTests
     {
         await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(5, (3, 1))));
         await follow(Catalogs.Of(2, s_nodes, Catalogs.Placement(5, (4, 2))));
-        Assert.Empty(Held(host));
+        Assert.Empty(ReplicasOf(host));
     });
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class ReplicaReconcilerTests
         GroupPlacement leaving = Catalogs.Placement(5, (3, 1), (4, 2));
         leaving.Replicas[0].Leaving = true;
         await follow(Catalogs.Of(2, s_nodes, leaving));
-        Assert.Equal([3UL], Held(host));
+        Assert.Equal([3UL], ReplicasOf(host));
     });
 
     [Fact]
@@ -55,9 +55,9 @@ public sealed class ReplicaReconcilerTests
         GroupPlacement replaced = Catalogs.Placement(5, (3, 1), (4, 1));
         replaced.Replicas[0].Leaving = true;
         await follow(Catalogs.Of(2, s_nodes, replaced));
-        Assert.Equal([3UL], Held(host));
+        Assert.Equal([3UL], ReplicasOf(host));
         await follow(Catalogs.Of(3, s_nodes, Catalogs.Placement(5, (4, 1))));
-        Assert.Equal([4UL], Held(host));
+        Assert.Equal([4UL], ReplicasOf(host));
     });
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class ReplicaReconcilerTests
         GroupPlacement replaced = Catalogs.Placement(5, (3, 1), (4, 1));
         replaced.Replicas[0].Leaving = true;
         await follow(Catalogs.Of(2, s_nodes, replaced));
-        Assert.Equal([4UL], Held(host));
+        Assert.Equal([4UL], ReplicasOf(host));
     });
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class ReplicaReconcilerTests
     {
         await follow(Catalogs.Of(2, s_nodes, Catalogs.Placement(5, (8, 1))));
         await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(5, (7, 2))));
-        Assert.Equal([8UL], Held(host));
+        Assert.Equal([8UL], ReplicasOf(host));
     });
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class ReplicaReconcilerTests
         await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(5, (3, 1))));
         await follow(Catalogs.Of(2, s_nodes, Catalogs.Placement(1, (9, 2))));
 
-        Assert.Equal([3UL], Held(host));
+        Assert.Equal([3UL], ReplicasOf(host));
     });
 
     [Fact]
@@ -94,11 +94,11 @@ public sealed class ReplicaReconcilerTests
         SplitFounder founder = new() { Node = 1, ParentReplica = 3, Replica = 4 };
         catalog.Cluster.Splits.Add(new GroupSplit { Parent = 1, Child = 2, Index = 9, Founders = { founder } });
         await follow(catalog);
-        Assert.Equal([3UL], Held(host));
+        Assert.Equal([3UL], ReplicasOf(host));
 
         founder.ParentReplica = 2; // the founder has left this node
         await follow(catalog);
-        Assert.Equal([3UL, 4UL], Held(host));
+        Assert.Equal([3UL, 4UL], ReplicasOf(host));
     });
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class ReplicaReconcilerTests
             host.Catalog.Advance(newest);
             await follow(newest);
             await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(1, (4, 2))));
-            Assert.Equal([3UL], Held(host));
+            Assert.Equal([3UL], ReplicasOf(host));
         },
         violations: 1);
 
@@ -119,11 +119,11 @@ public sealed class ReplicaReconcilerTests
         {
             await follow(Catalogs.Of(1, s_nodes, Catalogs.Placement(5, (1, 1)))); // the only voter of a ManualLog
             await follow(Catalogs.Of(2, s_nodes, Catalogs.Placement(5, (4, 2))));
-            Assert.Equal([1UL], Held(host));
+            Assert.Equal([1UL], ReplicasOf(host));
         },
         violations: 1);
 
-    private static ulong[] Held(NodeHost host) => [.. host.Replicas.Select(status => status.Identity.Replica)];
+    private static ulong[] ReplicasOf(NodeHost host) => [.. host.Replicas.Select(status => status.Identity.Replica)];
 
     private static void Run(Func<NodeHost, Func<CatalogSnapshot, Task>, Task> scenario, int violations = 0)
     {

@@ -25,8 +25,8 @@ public sealed class CatalogInvariantsTests
         bool isSealed, uint owner, int epoch, bool isAllowed)
     {
         TableDefinition table = Table();
-        Ownership held = new() { Epoch = 5, Owner = Owner, Successor = Successor, Sealed = isSealed };
-        table.Global = new GlobalTable { OwnRegion = Owner, Ownership = held };
+        Ownership old = new() { Epoch = 5, Owner = Owner, Successor = Successor, Sealed = isSealed };
+        table.Global = new GlobalTable { OwnRegion = Owner, Ownership = old };
         TableDefinition next = table.Clone();
         next.Global.Ownership = new Ownership { Epoch = (ulong)epoch, Owner = owner };
 

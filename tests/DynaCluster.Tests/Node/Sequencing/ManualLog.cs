@@ -62,7 +62,7 @@ internal sealed class ManualLog : IReplicatedLog
     public Task StartAsync(CancellationToken token) => Task.CompletedTask;
 
     public ValueTask<Leadership> WaitForLeadershipAsync(CancellationToken token)
-        => _leadership is { } held ? ValueTask.FromResult(held) : new ValueTask<Leadership>(WaitAsync(token));
+        => _leadership is { } current ? ValueTask.FromResult(current) : new ValueTask<Leadership>(WaitAsync(token));
 
     public LogPosition? TryAppend(Leadership leadership, long after, ReadOnlyMemory<byte> payload)
     {

@@ -129,11 +129,11 @@ internal sealed class ProtocolModel(Rules rules, ModelCase scenario)
         }
 
         Touch touch = TransactionOf(one).Y;
-        bool isHeld = Tries.Any(other => Is(state, other, Of.KnownToHold)
+        bool isLocked = Tries.Any(other => Is(state, other, Of.KnownToHold)
             && (touch == Touch.Write || TransactionOf(other).Y == Touch.Write
                 || SameToken(one).Contains(other)));
-        Set(state, one, Of.Prepare, isHeld ? Message.Refused : Message.Done);
-        if (!isHeld)
+        Set(state, one, Of.Prepare, isLocked ? Message.Refused : Message.Done);
+        if (!isLocked)
         {
             At(state, one, Of.SawY) = At(state, Field.VersionY);
             At(state, one, Of.Holds) = (char)1;

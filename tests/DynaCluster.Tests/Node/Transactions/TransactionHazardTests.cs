@@ -403,9 +403,9 @@ public sealed class TransactionHazardTests
         TransactionBed.Gate settling = bed.Hold(static request => request is SettleRequest { Committed: true });
         _ = bed.WriteAsync("x+1 y+1", patience: TimeSpan.FromSeconds(1));
         await bed.IdleAsync();
-        HeldTransaction held = Assert.Single((await desk.ListAsync(CancellationToken.None)).Transactions);
-        Assert.Equal((2u, 1u, 1u), (held.Group, held.DecidingGroup, held.Items));
-        ReleaseTransactionRequest release = new() { Id = held.Id, Operator = "somebody" };
+        HeldTransaction listed = Assert.Single((await desk.ListAsync(CancellationToken.None)).Transactions);
+        Assert.Equal((2u, 1u, 1u), (listed.Group, listed.DecidingGroup, listed.Items));
+        ReleaseTransactionRequest release = new() { Id = listed.Id, Operator = "somebody" };
         Assert.Contains("knows the outcome", (await desk.ReleaseAsync(release, CancellationToken.None)).Refusal);
         bed.Away.Add(1);
         Assert.Equal([1u], (await desk.ListAsync(CancellationToken.None)).SilentGroups);

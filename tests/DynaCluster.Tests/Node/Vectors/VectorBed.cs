@@ -88,7 +88,7 @@ internal sealed class VectorBed
                 bed.Cache.Start();
                 await scenario(bed);
                 await bed.Cache.DisposeAsync();
-                Assert.Equal((0, 0), (bed.Memory.UsedBytes, bed.Budget.Held));
+                Assert.Equal((0, 0), (bed.Memory.UsedBytes, bed.Budget.Taken));
             },
             table);
     }
@@ -169,12 +169,12 @@ internal sealed class VectorBed
     /// <returns>Releases them.</returns>
     public async Task<Action> HoldAsync(Func<Task> action)
     {
-        TaskCompletionSource held = new();
-        Group.Disk.Released = held.Task;
+        TaskCompletionSource released = new();
+        Group.Disk.Released = released.Task;
         await action();
         await Group.IdleAsync();
         Group.Disk.Released = Task.CompletedTask;
-        return held.SetResult;
+        return released.SetResult;
     }
 
     private byte[] StorageKeyOf(string key)

@@ -195,12 +195,12 @@ public sealed class PlacementPlanTests
         foreach (GroupPlacement placement in catalog.Placements.Values)
         {
             PlacedReplica[] staying = [.. placement.Replicas.Where(replica => !replica.Leaving)];
-            string[] held = [.. staying
+            string[] occupied = [.. staying
                 .Where(replica => catalog.Nodes[replica.Node].State == NodeState.Active)
                 .Select(replica => catalog.Nodes[replica.Node].Zone)];
             Assert.True(staying.Length is 1 or 3);
-            Assert.Equal(held.Length, held.Distinct().Count());
-            Assert.True(zones < 3 || held.Length == 3, $"{zones} zones, replicas in {string.Join(", ", held)}");
+            Assert.Equal(occupied.Length, occupied.Distinct().Count());
+            Assert.True(zones < 3 || occupied.Length == 3, $"{zones} zones, replicas in {string.Join(", ", occupied)}");
         }
     }
 

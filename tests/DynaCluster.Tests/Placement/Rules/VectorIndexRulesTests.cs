@@ -83,12 +83,12 @@ public sealed class VectorIndexRulesTests
     [InlineData(999, true)]
     [InlineData(1000, false)]
     [InlineData(-60_000, false)]
-    public void A_phase_ends_after_its_time_or_when_the_clock_jumps(int milliseconds, bool isHeld)
+    public void A_phase_ends_after_its_time_or_when_the_clock_jumps(int milliseconds, bool stays)
     {
         Assert.Null(Add(Us, 3));
         Assert.Equal(
-            isHeld,
-            VectorIndexRules.IsHeld(
+            stays,
+            VectorIndexRules.StaysInPhase(
                 Us.Table!.GlobalIndexes[0], TimeSpan.FromSeconds(1), Us.Now.AddMilliseconds(milliseconds)));
     }
 

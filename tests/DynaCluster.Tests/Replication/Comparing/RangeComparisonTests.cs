@@ -30,8 +30,8 @@ public sealed class RangeComparisonTests
 
     private static Task<List<HashRange>> FindAsync(HashRange range, ulong[] own, ulong[] other)
     {
-        HeldVersions here = new([.. own.Select(hash => ReplicationBed.Version(hash))]);
-        HeldVersions there = new([.. other.Select(hash => ReplicationBed.Version(hash))]);
+        StoredVersions here = new([.. own.Select(hash => ReplicationBed.Version(hash))]);
+        StoredVersions there = new([.. other.Select(hash => ReplicationBed.Version(hash))]);
         return new RangeComparison(
             (request, _) => Task.FromResult(here.Sum(request)), (request, _) => Task.FromResult(there.Sum(request)))
             .FindAsync(range, TestContext.Current.CancellationToken);

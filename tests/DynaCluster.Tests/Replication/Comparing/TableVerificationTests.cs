@@ -13,21 +13,21 @@ public sealed class TableVerificationTests : IDisposable
     private static readonly VersionedItem s_same = ReplicationBed.Version(5, s_time);
 
     private readonly ReplicationBed _bed = new();
-    private readonly HeldVersions _here = new(s_same, ReplicationBed.Version(9, s_time));
-    private readonly HeldVersions _there = new(s_same, ReplicationBed.Version(9, s_time));
+    private readonly StoredVersions _here = new(s_same, ReplicationBed.Version(9, s_time));
+    private readonly StoredVersions _there = new(s_same, ReplicationBed.Version(9, s_time));
     private readonly RegionLinks _links;
 
     public TableVerificationTests()
     {
-        HeldVersions none = new();
+        StoredVersions none = new();
         _links = new RegionLinks(_bed.Parts.Connect);
         _links.Follow(_bed.Catalog.Current);
         _bed.Groups.OnReplicate = (request, _) =>
         {
-            HeldVersions held = request.Group == 1 ? _here : none;
+            StoredVersions stored = request.Group == 1 ? _here : none;
             return Task.FromResult(request.Digest is { } digest
-                ? new ReplicationResponse { Digest = held.Sum(digest) }
-                : new ReplicationResponse { Versions = held.List(request.Versions) });
+                ? new ReplicationResponse { Digest = stored.Sum(digest) }
+                : new ReplicationResponse { Versions = stored.List(request.Versions) });
         };
         _bed.Other.OnDigest = request => new RegionDigestResponse { Digest = _there.Sum(request.Range) };
         _bed.Other.OnList = request => new RegionVersionsResponse { Versions = _there.List(request.Range) };

@@ -143,7 +143,7 @@ public sealed class ShippingLaneTests : IAsyncLifetime
     [Fact]
     public async Task Of_a_region_that_was_away_for_too_long_only_the_parts_that_differ_are_copied()
     {
-        _bed.Other.OnDigest = request => new RegionDigestResponse { Digest = new HeldVersions().Sum(request.Range) };
+        _bed.Other.OnDigest = request => new RegionDigestResponse { Digest = new StoredVersions().Sum(request.Range) };
         Asked first = await NextAsync();
         first.Answer(new ShipmentResponse { Detached = true, Next = Place(5, copied: false) });
         ShipmentRequest question = (await QuestionAsync()).Shipment;
@@ -157,7 +157,7 @@ public sealed class ShippingLaneTests : IAsyncLifetime
         _bed.Other.OnDigest = request =>
         {
             compared++;
-            return new RegionDigestResponse { Digest = new HeldVersions().Sum(request.Range) };
+            return new RegionDigestResponse { Digest = new StoredVersions().Sum(request.Range) };
         };
         (await NextAsync()).Answer(new ShipmentResponse { Detached = true, Next = Begun(5) });
         (await NextAsync()).Answer(new ShipmentResponse { Detached = true, Next = Begun(5) });
@@ -186,7 +186,7 @@ public sealed class ShippingLaneTests : IAsyncLifetime
     {
         if (request.Digest is { } digest)
         {
-            return new ReplicationResponse { Digest = new HeldVersions(ReplicationBed.Version(1000)).Sum(digest) };
+            return new ReplicationResponse { Digest = new StoredVersions(ReplicationBed.Version(1000)).Sum(digest) };
         }
 
         Asked asked = new(request);

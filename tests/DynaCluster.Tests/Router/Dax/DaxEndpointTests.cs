@@ -43,7 +43,7 @@ public sealed class DaxEndpointTests
         Assert.Contains(text, ErrorOf(await bad.CallAsync(Convert.FromHexString(bytes))));
         await bad.Serving;
         Assert.Equal("", ErrorOf(await good.CallAsync(s_get)));
-        Assert.Equal((1, 1L, 0L), (bed.Endpoint.Connections, bed.Endpoint.Malformed, _host.Memory.Held));
+        Assert.Equal((1, 1L, 0L), (bed.Endpoint.Connections, bed.Endpoint.Malformed, _host.Memory.Taken));
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class DaxEndpointTests
         byte[] large = Request(DaxMethod.PutItem, Table, Key, new byte[300_000], null);
         Assert.StartsWith("1 37 ", ErrorOf(await client.CallAsync(large)));
         Assert.Equal("", ErrorOf(await client.CallAsync(s_get)));
-        Assert.Equal(1024 * 1024, _host.Memory.Held);
+        Assert.Equal(1024 * 1024, _host.Memory.Taken);
     }
 
     [Fact]
@@ -64,11 +64,11 @@ public sealed class DaxEndpointTests
         (Peer idle, Peer slow) = (bed.Connect(), bed.Connect());
         await idle.SendAsync([]);
         await slow.SendAsync(Request(DaxMethod.PutItem, Table, Key, new byte[100_000], null)[..90_000]);
-        Assert.NotEqual(0, _host.Memory.Held);
+        Assert.NotEqual(0, _host.Memory.Taken);
         _host.Time.Advance(Limits.HttpBodyDuration);
         await slow.Serving;
         Assert.Equal("", ErrorOf(await idle.CallAsync(s_get)));
-        Assert.Equal(0, _host.Memory.Held);
+        Assert.Equal(0, _host.Memory.Taken);
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class DaxEndpointTests
         object?[] puts = [.. Enumerable.Range(0, 20).SelectMany(_ => List(Key, Cbor(id)))];
         Assert.StartsWith(
             "1 37 ", ErrorOf(await bed.SendAsync(Request(DaxMethod.BatchWriteItem, Map("things", puts), null))));
-        Assert.Equal(0, _host.Memory.Held);
+        Assert.Equal(0, _host.Memory.Taken);
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class DaxFuzzTests
         }
 
         Assert.InRange(results, inputs / 100, inputs / 2);
-        Assert.Equal((0L, 0), (host.Memory.Held, bed.Endpoint.Connections));
+        Assert.Equal((0L, 0), (host.Memory.Taken, bed.Endpoint.Connections));
     }
 
     internal static byte[][] Requests(long list)

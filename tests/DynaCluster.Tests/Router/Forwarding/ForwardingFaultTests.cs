@@ -117,15 +117,15 @@ public sealed class ForwardingFaultTests
             await released.Task;
             call.Response.Headers["x-amzn-RequestId"] = "1";
         });
-        Task<(int Status, string Text)[]> held =
+        Task<(int Status, string Text)[]> blocked =
             Task.WhenAll(Enumerable.Range(0, RegionRoute.RequestsMax).Select(_ => bed.CallAsync("ListTables")));
-        await Task.WhenAny(full.Task, held);
+        await Task.WhenAny(full.Task, blocked);
         Assert.Contains("already forwarding", (await bed.CallAsync("ListTables")).Text);
 
         await bed.SetNodesAsync(bed.ServeAsync);
         Assert.Contains("TableNames", (await bed.CallAsync("ListTables")).Text);
         released.SetResult();
-        Assert.All(await held, static response => Assert.Equal(200, response.Status));
+        Assert.All(await blocked, static response => Assert.Equal(200, response.Status));
     }
 
     [Theory]
@@ -145,7 +145,7 @@ public sealed class ForwardingFaultTests
             Assert.Equal(status, (await bed.CallAsync(operation)).Status);
         }
 
-        Assert.Equal(uint.MaxValue, bed.Source.Memory.Held);
+        Assert.Equal(uint.MaxValue, bed.Source.Memory.Taken);
     }
 
     [Theory]

@@ -12,15 +12,15 @@ public sealed class LargeCallsTests
     private const int BytesMax = 10 * 1024 * 1024;
 
     private readonly MemoryBudget _memory = new(BytesMax, new FakeTimeProvider());
-    private long _heldMeanwhile;
+    private long _takenMeanwhile;
     private long _received;
 
     [Fact]
     public async Task A_large_call_holds_memory_until_it_is_answered_and_its_message_arrives_whole()
     {
         await ServeAsync(500_000);
-        Assert.True(_heldMeanwhile > 500_000);
-        Assert.Equal((500_005, 0), (_received, _memory.Held));
+        Assert.True(_takenMeanwhile > 500_000);
+        Assert.Equal((500_005, 0), (_received, _memory.Taken));
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class LargeCallsTests
         context.Request.Body = new MemoryStream(body);
         await new LargeCalls(_memory).ServeAsync(context, async served =>
         {
-            _heldMeanwhile = _memory.Held;
+            _takenMeanwhile = _memory.Taken;
             using MemoryStream received = new();
             await served.Request.BodyReader.CopyToAsync(received);
             _received = received.Length;

@@ -28,9 +28,9 @@ public sealed class CompressedBodyTests
             request.ContentLength = body.Length;
             request.Body = pipe.Reader.AsStream();
         });
-        Assert.NotEqual(0, host.Memory.Held);
+        Assert.NotEqual(0, host.Memory.Taken);
         host.Time.Advance(Limits.HttpBodyDuration);
         await stalled.WaitAsync(TimeSpan.FromMinutes(1), TimeProvider.System, TestContext.Current.CancellationToken);
-        Assert.Equal(0, host.Memory.Held);
+        Assert.Equal(0, host.Memory.Taken);
     }
 }

@@ -17,7 +17,7 @@ public sealed class KestrelTests : IAsyncLifetime
 {
     private readonly HttpClient _client = new();
     private readonly RouterHost _host = RouterHost.WithMemory(100 * 1024 * 1024);
-    private readonly HeldOperation _held = new();
+    private readonly BlockingOperation _slow = new();
     private int _ended;
     private WebApplication? _server;
     private Uri _address = new("http://unset");
@@ -33,7 +33,7 @@ public sealed class KestrelTests : IAsyncLifetime
             await next(context);
             Interlocked.Increment(ref _ended);
         });
-        _server.Run(new DynamoEndpoint(_host.Context, new([.. TableOperations.All(_host.Context), _held])).HandleAsync);
+        _server.Run(new DynamoEndpoint(_host.Context, new([.. TableOperations.All(_host.Context), _slow])).HandleAsync);
         await _server.StartAsync();
         _address = new Uri(_server.Services.GetRequiredService<IServer>()
             .Features.Get<IServerAddressesFeature>()!.Addresses.First()); // a started server has one
@@ -89,7 +89,7 @@ public sealed class KestrelTests : IAsyncLifetime
     public async Task A_large_answer_arrives_whole()
     {
         const int bytes = 16_000_000;
-        _held.End(bytes);
+        _slow.End(bytes);
         using HttpResponseMessage answer = await CallAsync("{}"u8.ToArray(), "Hold");
         Assert.Equal(bytes + 2, (await answer.Content.ReadAsByteArrayAsync(Token)).Length);
     }
@@ -98,7 +98,7 @@ public sealed class KestrelTests : IAsyncLifetime
     public async Task Who_does_not_read_a_large_answer_loses_the_connection()
     {
         const int bytes = 16_000_000; // more than sockets hold
-        _held.End(bytes);
+        _slow.End(bytes);
         using var caller = new TcpClient();
         await caller.ConnectAsync(_address.Host, _address.Port, Token);
         NetworkStream stream = caller.GetStream();

@@ -18,13 +18,13 @@ public sealed class LargeBodyTests : IDisposable
     /// <summary>A body that leaves no room for another one, with what is made of it.</summary>
     private const int LargeBytes = 600_000;
 
-    private readonly HeldOperation _held = new();
-    private readonly HeldOperation _read = new("Read", isRead: true);
+    private readonly BlockingOperation _blocking = new();
+    private readonly BlockingOperation _read = new("Read", isRead: true);
     private readonly LinkLog _log = new(1);
     private readonly RouterHost _host;
     private int _writes;
 
-    public LargeBodyTests() => _host = RouterHost.WithMemory(BytesMax, _log, _held, _read);
+    public LargeBodyTests() => _host = RouterHost.WithMemory(BytesMax, _log, _blocking, _read);
 
     public void Dispose() => _log.Dispose();
 
@@ -37,17 +37,17 @@ public sealed class LargeBodyTests : IDisposable
         Assert.Contains("nothing was changed", second.Text, StringComparison.Ordinal);
         Assert.Contains(("RequestMemoryExhausted", false), _log.Events);
         Assert.Equal(200, (await _host.CallAsync("ListTables", Body(50_000))).Status);
-        _held.End(answerBytes: 10);
+        _blocking.End(answerBytes: 10);
         Assert.Equal(200, (await first).Status);
         Assert.Equal(200, (await _host.CallAsync("Hold", Body(LargeBytes))).Status);
-        Assert.Equal(0, _host.Memory.Held);
+        Assert.Equal(0, _host.Memory.Taken);
     }
 
     [Fact]
     public async Task A_large_request_waits_while_others_end()
     {
         Task<DoorAnswer>[] calls = [.. Enumerable.Range(0, 10).Select(_ => _host.CallAsync("Hold", Body(LargeBytes)))];
-        _held.End(answerBytes: 10);
+        _blocking.End(answerBytes: 10);
         Assert.All(await Task.WhenAll(calls), answer => Assert.Equal(200, answer.Status));
     }
 
@@ -65,7 +65,7 @@ public sealed class LargeBodyTests : IDisposable
 
         _read.End(answerBytes: 500_000);
         Assert.Equal(500_002, (await _host.CallAsync("Read", Body(1_000))).Text.Length);
-        Assert.Equal(1, _host.Memory.Held);
+        Assert.Equal(1, _host.Memory.Taken);
     }
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class LargeBodyTests : IDisposable
         Assert.Contains("#ThrottlingException", throttled.Text, StringComparison.Ordinal);
         Assert.Contains("table/Tunes", throttled.Text, StringComparison.Ordinal);
         _host.Memory.Return(2 * BytesMax);
-        Assert.Equal((200, 0), ((await _host.CallAsync(operation, request)).Status, _host.Memory.Held));
+        Assert.Equal((200, 0), ((await _host.CallAsync(operation, request)).Status, _host.Memory.Taken));
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class LargeBodyTests : IDisposable
     [Fact]
     public async Task The_answer_of_a_change_goes_out_and_one_that_will_have_a_large_answer_is_refused_before()
     {
-        _held.End(answerBytes: 2 * BytesMax);
+        _blocking.End(answerBytes: 2 * BytesMax);
         _read.End(answerBytes: 10);
         await CreateTableAsync();
         var unread = new Pipe();
@@ -133,13 +133,13 @@ public sealed class LargeBodyTests : IDisposable
         DoorAnswer failed = await PutAsync("");
         Assert.Equal(400, failed.Status);
         Assert.True(failed.Text.Length > BytesMax);
-        Assert.Equal(BytesMax, _host.Memory.Held);
+        Assert.Equal(BytesMax, _host.Memory.Taken);
     }
 
     [Fact]
     public async Task Who_does_not_read_an_answer_holds_no_memory_of_requests()
     {
-        _held.End(answerBytes: 60_000);
+        _blocking.End(answerBytes: 60_000);
         var unread = new Pipe(new PipeOptions(pauseWriterThreshold: 10_000, resumeWriterThreshold: 5_000));
         Task<DoorAnswer> slow = CallAsync("Hold", LargeBytes, unread);
         Assert.Equal(200, (await _host.CallAsync("Hold", Body(LargeBytes))).Status);

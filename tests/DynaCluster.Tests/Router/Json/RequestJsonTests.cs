@@ -65,7 +65,7 @@ public sealed class RequestJsonTests
     [InlineData("1e3", 1000)]
     [InlineData("99999999999", int.MaxValue)]
     [InlineData("-1e400", int.MinValue)]
-    public void A_whole_number_is_cut_and_held_at_the_edge(string value, int expected)
+    public void A_whole_number_is_cut_and_clamped(string value, int expected)
     {
         int read = 0;
         Visit($"{{\"a\":{value}}}", (ref RequestJson json) => read = json.ReadInteger());

@@ -18,17 +18,17 @@ public sealed class BatchOrderTests
     {
         await CreateAsync("one");
         await CreateAsync("two");
-        TaskCompletionSource held = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        TaskCompletionSource released = new(TaskCreationOptions.RunContinuationsAsynchronously);
         int sent = 0;
         _host.Partitions.HoldWrite = () =>
         {
             sent++;
-            return held.Task;
+            return released.Task;
         };
 
         Task<string?[]> batch = RunAsync("INSERT INTO one VALUE {'pk': 'a', 'sk': 1, 'n': 1}", second);
         Assert.Equal(sentAtOnce, sent);
-        held.SetResult();
+        released.SetResult();
         Assert.Equal(new string?[2], await batch);
         Assert.Equal(2, sent);
     }

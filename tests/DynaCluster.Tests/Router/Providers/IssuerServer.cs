@@ -31,7 +31,7 @@ internal sealed class IssuerServer : IDisposable
     public TaskCompletionSource Called { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <summary>Responses wait for it.</summary>
-    public Task Held { get; set; } = Task.CompletedTask;
+    public Task Released { get; set; } = Task.CompletedTask;
 
     public ProviderNetwork Network => new(
         (host, _) => Task.FromResult<IPAddress[]>([IPAddress.Parse(Addresses.GetValueOrDefault(host, "192.0.2.1"))]),
@@ -76,7 +76,7 @@ internal sealed class IssuerServer : IDisposable
 
             Requests.Enqueue(path);
             Called.TrySetResult();
-            await Held;
+            await Released;
             string page = Pages.GetValueOrDefault(path, "HTTP/1.1 503 Down\r\nConnection: close\r\n\r\n");
             await stream.WriteAsync(Encoding.UTF8.GetBytes(
                 page.StartsWith("HTTP", StringComparison.Ordinal) ? page : $"HTTP/1.0 200 OK\r\n\r\n{page}"));

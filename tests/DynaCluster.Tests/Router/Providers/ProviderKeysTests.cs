@@ -98,7 +98,7 @@ public sealed class ProviderKeysTests : IDisposable
     public async Task HazardI1_I2_A_fetch_ends_after_five_seconds_and_holds_a_bounded_number_of_requests()
     {
         TaskCompletionSource released = new();
-        _server.Held = released.Task;
+        _server.Released = released.Task;
         string token = _issuer.Sign(_issuer.Claims(_bed.Now));
         Task<FormReply>[] waiting =
             [.. Enumerable.Range(0, ProviderKeys.WaitingWebTokensMax).Select(_ => _bed.ExchangeAsync(token))];
@@ -114,7 +114,7 @@ public sealed class ProviderKeysTests : IDisposable
     {
         Assert.Null(await TryAsync(_issuer));
         TaskCompletionSource released = new();
-        _server.Held = released.Task;
+        _server.Released = released.Task;
         _bed.Gate.Time.Advance(TimeSpan.FromSeconds(30));
         string token = _rotated.Sign(_rotated.Claims(_bed.Now));
         Task<FormReply>[] waiting =

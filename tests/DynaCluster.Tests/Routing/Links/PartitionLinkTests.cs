@@ -40,14 +40,14 @@ public sealed class PartitionLinkTests : IAsyncDisposable
     {
         byte[] item = new byte[Limits.PartitionMessageBytesMax + 12_345];
         new Random(1).NextBytes(item);
-        TaskCompletionSource<WriteResponse> held = new();
+        TaskCompletionSource<WriteResponse> delayed = new();
         _groups.OnWrite = (request, _) => request.Key.IsEmpty
-            ? held.Task
+            ? delayed.Task
             : Task.FromResult(new WriteResponse { Error = new() { Item = UnsafeByteOperations.UnsafeWrap(item) } });
         IPartitionChannel link = await ConnectAsync();
         Task<WriteResponse> other = link.AskAsync(new WriteRequest(), _late.Token).AsTask();
         WriteResponse large = await link.AskAsync(new WriteRequest { Key = ByteString.CopyFrom(1) }, _late.Token);
-        held.SetResult(new WriteResponse());
+        delayed.SetResult(new WriteResponse());
         Assert.True(large.Error.Item.Span.SequenceEqual(item));
         Assert.Null((await other).Error);
     }
@@ -55,14 +55,14 @@ public sealed class PartitionLinkTests : IAsyncDisposable
     [Fact]
     public async Task A_request_above_the_message_limit_is_rejected_and_fails_no_other_call()
     {
-        TaskCompletionSource<WriteResponse> held = new();
-        _groups.OnWrite = (_, _) => held.Task;
+        TaskCompletionSource<WriteResponse> delayed = new();
+        _groups.OnWrite = (_, _) => delayed.Task;
         IPartitionChannel link = await ConnectAsync();
         Task<WriteResponse> other = link.AskAsync(new WriteRequest(), _late.Token).AsTask();
         WriteResponse large = await link.AskAsync(
             new WriteRequest { Item = UnsafeByteOperations.UnsafeWrap(new byte[Limits.PartitionMessageBytesMax]) },
             _late.Token);
-        held.SetResult(new WriteResponse());
+        delayed.SetResult(new WriteResponse());
         Assert.Equal((RequestFate.Refused, "ValidationException"), (large.Error.Fate, large.Error.Type));
         Assert.Null((await other).Error);
     }
@@ -130,8 +130,8 @@ public sealed class PartitionLinkTests : IAsyncDisposable
         Assert.Null((await link.AskAsync(new WriteRequest(), _late.Token)).Error);
         _memory.Return(MemoryBytes);
         Assert.Null((await link.AskAsync(LargeWrite(), _late.Token)).Error);
-        SpinWait.SpinUntil(() => _memory.Held == 0, s_patience); // it is returned after the response is queued
-        Assert.Equal((2, 0), (writes, _memory.Held));
+        SpinWait.SpinUntil(() => _memory.Taken == 0, s_patience); // it is returned after the response is queued
+        Assert.Equal((2, 0), (writes, _memory.Taken));
     }
 
     [Fact]
@@ -182,9 +182,9 @@ public sealed class PartitionLinkTests : IAsyncDisposable
     public async Task A_draining_node_completes_the_writes_in_progress_and_gets_no_new_ones()
     {
         TaskCompletionSource arrived = new();
-        TaskCompletionSource<WriteResponse> held = new();
+        TaskCompletionSource<WriteResponse> delayed = new();
         _groups.OnWrite = (request, token) => request.Key.IsEmpty && arrived.TrySetResult()
-            ? held.Task.WaitAsync(token)
+            ? delayed.Task.WaitAsync(token)
             : Task.FromResult(new WriteResponse());
         IPartitionChannel link = await ConnectAsync();
         Task<WriteResponse> writing = link.AskAsync(new WriteRequest(), _late.Token).AsTask();
@@ -198,7 +198,7 @@ public sealed class PartitionLinkTests : IAsyncDisposable
         while (later.Error is null);
 
         Assert.Equal((RequestFate.NotApplied, false), (later.Error.Fate, drain.IsCompleted));
-        held.SetResult(new WriteResponse());
+        delayed.SetResult(new WriteResponse());
         Assert.Null((await writing).Error);
         await drain.WaitAsync(_late.Token);
     }

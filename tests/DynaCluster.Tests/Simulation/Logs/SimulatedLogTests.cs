@@ -67,7 +67,7 @@ public sealed class SimulatedLogTests
         SimulatedWorld world = new(seed);
         SimulatedDisk disk = new(world);
         HashSet<long> answered = [];
-        HashSet<long> held = [];
+        HashSet<long> stored = [];
         world.Run(async () =>
         {
             long next = 1;
@@ -91,9 +91,9 @@ public sealed class SimulatedLogTests
 
             Incarnation last = new(world, disk, open);
             await last.AppendAsync(next);
-            held = last.State.Numbers;
+            stored = last.State.Numbers;
         });
-        return answered.Count(number => !held.Contains(number));
+        return answered.Count(number => !stored.Contains(number));
     }
 
     private static async void KillSoon(SimulatedWorld world, SimulatedDisk disk, Incarnation node)

@@ -22,9 +22,9 @@ public sealed class DiskReserveTests : IDisposable
     [InlineData(300 * Mebibyte, 280 * Mebibyte, 0, 70 * Mebibyte)]
     [InlineData(300 * Mebibyte, 30 * Mebibyte, 250 * Mebibyte, 70 * Mebibyte)] // full of our own data
     [InlineData(500 * Gibibyte, 300 * Mebibyte, 0, 75 * Mebibyte)] // full of others'
-    public void The_default_reserve_fits_the_room_that_the_data_can_have(long total, long free, long held, long reserve)
+    public void The_default_reserve_fits_the_room_that_the_data_can_have(long total, long free, long used, long reserve)
     {
-        _space = new(total, free) { Held = held };
+        _space = new(total, free) { Occupied = used };
         Assert.Equal(reserve, Reserve(null).ReserveBytes);
     }
 

@@ -4,7 +4,7 @@ using DynaCluster.Protocol;
 namespace DynaCluster.Tests.Replication;
 
 /// <summary>What one side has of a table, summed up and listed as groups do it.</summary>
-internal sealed class HeldVersions(params VersionedItem[] versions)
+internal sealed class StoredVersions(params VersionedItem[] versions)
 {
     private VersionedItem[] _versions = versions;
 

@@ -9,12 +9,12 @@ namespace DynaCluster.Consensus.Ports;
 /// A port that this process reserves from before it advertises the number until disposal. Several servers may use the
 /// port in succession; a client that connects between two of them waits for the next.
 /// </summary>
-public sealed class HeldPort : IPEndPoint, IAsyncDisposable
+public sealed class BoundPort : IPEndPoint, IAsyncDisposable
 {
     private Task<ConnectionContext?>? _accepting;
     private IConnectionListener? _listener;
 
-    private HeldPort(Socket socket, IPEndPoint bound)
+    private BoundPort(Socket socket, IPEndPoint bound)
         : base(bound.Address, bound.Port) => Socket = socket;
 
     /// <summary>The listening socket. Once a server uses the port, the first server's transport owns it.</summary>
@@ -22,10 +22,10 @@ public sealed class HeldPort : IPEndPoint, IAsyncDisposable
 
     /// <param name="wanted">The endpoint to bind. Port 0 selects any free port.</param>
     /// <exception cref="SocketException">The endpoint cannot be bound.</exception>
-    public static HeldPort Take(IPEndPoint wanted)
+    public static BoundPort Take(IPEndPoint wanted)
     {
         Socket socket = Listen(wanted);
-        return new HeldPort(socket, (IPEndPoint)socket.LocalEndPoint!); // it is bound
+        return new BoundPort(socket, (IPEndPoint)socket.LocalEndPoint!); // it is bound
     }
 
     /// <summary>Binds a socket and listens on it. Binding alone would not keep other processes off the port.</summary>
@@ -71,17 +71,17 @@ public sealed class HeldPort : IPEndPoint, IAsyncDisposable
     internal sealed class Transport(SocketTransportFactory sockets)
         : IConnectionListenerFactory, IConnectionListenerFactorySelector
     {
-        public bool CanBind(EndPoint endpoint) => endpoint is HeldPort;
+        public bool CanBind(EndPoint endpoint) => endpoint is BoundPort;
 
         public async ValueTask<IConnectionListener> BindAsync(EndPoint endpoint, CancellationToken cancellationToken)
         {
-            var port = (HeldPort)endpoint;
+            var port = (BoundPort)endpoint;
             port._listener ??= await sockets.BindAsync(port, cancellationToken);
-            return new HeldListener(port, port._listener);
+            return new SharedListener(port, port._listener);
         }
     }
 
-    private sealed class HeldListener(HeldPort port, IConnectionListener listener) : IConnectionListener
+    private sealed class SharedListener(BoundPort port, IConnectionListener listener) : IConnectionListener
     {
         private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

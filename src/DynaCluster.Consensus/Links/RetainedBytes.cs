@@ -1,7 +1,7 @@
 namespace DynaCluster.Consensus.Links;
 
 /// <summary>Counts the bytes of rented arrays that were received and are still in use.</summary>
-internal sealed class HeldBytes
+internal sealed class RetainedBytes
 {
     private long _bytes;
 

@@ -3,7 +3,7 @@ using DynaCluster.Client.Errors;
 namespace DynaCluster.Client.Streams;
 
 /// <summary>A lease that this worker owns. It renews itself until it is lost or disposed.</summary>
-internal sealed class HeldLease : IAsyncDisposable
+internal sealed class OwnedLease : IAsyncDisposable
 {
     private static readonly TimeSpan s_releaseTimeout = TimeSpan.FromSeconds(3);
 
@@ -16,7 +16,7 @@ internal sealed class HeldLease : IAsyncDisposable
     private ShardLease _stored;
     private long _counter;
 
-    private HeldLease(LeaseTable table, ShardLease stored, StreamConsumerOptions options, long sentAt)
+    private OwnedLease(LeaseTable table, ShardLease stored, StreamConsumerOptions options, long sentAt)
     {
         (_table, _stored, _options, _counter, Position) = (table, stored, options, stored.Counter, stored.Position);
         _lost = new CancellationTokenSource(Remaining(sentAt), options.Time);
@@ -33,13 +33,13 @@ internal sealed class HeldLease : IAsyncDisposable
     public bool IsRequested => _stored.Successor is not null;
 
     /// <returns>Null if the lease has changed since it was read.</returns>
-    public static async Task<HeldLease?> TakeAsync(
+    public static async Task<OwnedLease?> TakeAsync(
         LeaseTable table, ShardLease lease, StreamConsumerOptions options, CancellationToken token)
     {
         long sentAt = options.Time.GetTimestamp();
         ShardLease next = lease with { Owner = options.Worker, Counter = lease.Counter + 1 };
         return await table.WriteAsync(lease.Owner, next, token) is { } stored
-            ? new HeldLease(table, stored, options, sentAt)
+            ? new OwnedLease(table, stored, options, sentAt)
             : null;
     }
 

@@ -8,7 +8,7 @@ namespace DynaCluster.Tests.Router.Http;
 
 /// <summary>An operation that answers when it is told to, with a string of so many bytes.</summary>
 /// <param name="isRead">An answer for which there is no memory is refused.</param>
-internal sealed class HeldOperation(string name = "Hold", bool isRead = false) : DynamoOperation(name)
+internal sealed class BlockingOperation(string name = "Hold", bool isRead = false) : DynamoOperation(name)
 {
     private readonly TaskCompletionSource _end = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _answerBytes;

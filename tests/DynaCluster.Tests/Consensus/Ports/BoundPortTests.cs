@@ -8,14 +8,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Consensus.Ports;
 
-public sealed class HeldPortTests
+public sealed class BoundPortTests
 {
     private static readonly IPEndPoint s_anywhere = new(IPAddress.Loopback, 0);
 
     [Fact]
     public async Task Doors_follow_each_other_at_a_port_that_nobody_else_gets()
     {
-        await using HeldPort port = HeldPort.Take(s_anywhere);
+        await using BoundPort port = BoundPort.Take(s_anywhere);
         List<Guid> heard = [];
         Guid[] doors = [new(1, 0, 0, new byte[8]), new(2, 0, 0, new byte[8]), new(3, 0, 0, new byte[8])];
         foreach (Guid door in doors)
@@ -31,6 +31,6 @@ public sealed class HeldPortTests
         }
 
         Assert.Equal(doors, heard);
-        Assert.Throws<SocketException>(() => HeldPort.Take(port));
+        Assert.Throws<SocketException>(() => BoundPort.Take(port));
     }
 }

@@ -5,7 +5,7 @@ using DynaCluster.Protocol;
 
 namespace DynaCluster.Cluster.Tests.Upgrades;
 
-public sealed class HeldLevelTests
+public sealed class HoldLevelOptionTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

@@ -5,10 +5,10 @@ using DynaCluster.Model.Log;
 namespace DynaCluster.CrashHost.Nodes;
 
 /// <summary>The log on disk, whose writing a test can hold as a slow disk would.</summary>
-internal sealed class HeldLogStore(SegmentLogStore inner) : ILogStore
+internal sealed class BlockingLogStore(SegmentLogStore inner) : ILogStore
 {
     private readonly ManualResetEventSlim _mayCommit = new(initialState: true);
-    private int _held;
+    private int _blocked;
 
     /// <summary><c>hold</c>: from now on nothing becomes durable; <c>release</c> ends that; <c>holds</c>: how many
     /// batches have waited.</summary>
@@ -24,7 +24,7 @@ internal sealed class HeldLogStore(SegmentLogStore inner) : ILogStore
                 break;
         }
 
-        return Volatile.Read(ref _held).ToString(CultureInfo.InvariantCulture);
+        return Volatile.Read(ref _blocked).ToString(CultureInfo.InvariantCulture);
     }
 
     public LogContents Recover(uint group) => inner.Recover(group);
@@ -38,7 +38,7 @@ internal sealed class HeldLogStore(SegmentLogStore inner) : ILogStore
     {
         if (!_mayCommit.IsSet)
         {
-            Interlocked.Increment(ref _held);
+            Interlocked.Increment(ref _blocked);
             _mayCommit.Wait();
         }
 
