@@ -6,7 +6,7 @@ public sealed class PacketRelay : IDisposable
 {
     private const int LookMilliseconds = 20;
 
-    /// <summary>What comes while so many are held is lost, as in a router whose queue is full.</summary>
+    /// <summary>What comes while so many are delayed is lost, as in a router whose queue is full.</summary>
     private const int DelayedPacketsMax = 32_768;
 
     private readonly Func<byte[], TimeSpan?> _hold;

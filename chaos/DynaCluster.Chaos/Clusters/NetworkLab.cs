@@ -75,7 +75,7 @@ internal sealed class NetworkLab
     public Task NarrowAsync(int node, string rate) => Shell.MustAsync(
         $"{In(node)} tc qdisc add dev eth0 root tbf rate {rate} burst 16kb latency 300ms");
 
-    /// <summary>Why packets cannot be held here; empty: they can.</summary>
+    /// <summary>Why packets cannot be delayed here; empty: they can.</summary>
     public static string DelayLack => File.Exists("/dev/net/tun") ? "" : "needs /dev/net/tun";
 
     /// <summary>What the node sends to the others goes through this process, which holds each packet for about so

@@ -91,7 +91,7 @@ internal sealed class SharedBucket(BucketLimit limit, long createdMs)
         double balance = SendBalance(own, routers, nowMs), free = balance - others.Sum(static one => one.Granted);
         bool isAmple = balance > _limit.Rate && (routers > 1 || others.Length > 0);
 
-        // Half of a burst is held back for routers whose demand has yet to come.
+        // Half of a burst is reserved for routers whose demand has yet to come.
         double halves = balance <= 0 ? balance * Math.Max(share, 1.0 / (others.Length + 1))
             : isAmple ? Math.Min(balance * Math.Max(share, 0.5 / Math.Max(routers, others.Length + 1)), free / 2)
             : Math.Min(balance * share, free);

@@ -15,6 +15,6 @@ internal sealed class LinkScope
 
     public LinkCounters Counters { get; } = new();
 
-    /// <summary>The bytes held by the requests that this node has received.</summary>
+    /// <summary>The bytes retained by the requests that this node has received.</summary>
     public RetainedBytes Retained { get; } = new();
 }

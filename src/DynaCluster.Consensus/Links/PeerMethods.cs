@@ -25,7 +25,7 @@ internal static class PeerMethods
     private const int TagBytesMax = 6;
     private const byte FramesTag = (1 << 3) | 2; // field 1, length-delimited
 
-    /// <param name="retained">Counts the received batches for as long as they are held.</param>
+    /// <param name="retained">Counts the received batches for as long as they are in use.</param>
     public static Method<FrameBatch, FrameBatch> Exchange(RetainedBytes? retained)
     {
         Marshaller<FrameBatch> marshaller = Marshallers.Create(Serialize, context => Deserialize(context, retained));

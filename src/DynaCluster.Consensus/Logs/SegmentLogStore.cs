@@ -123,7 +123,7 @@ public sealed partial class SegmentLogStore : ILogStore
         {
             lock (_gate)
             {
-                locations.ForEach(static location => location.Segment!.Readers--); // every held one has a segment
+                locations.ForEach(static location => location.Segment!.Readers--); // each of them has a segment
             }
         }
     }

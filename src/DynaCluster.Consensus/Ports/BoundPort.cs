@@ -65,7 +65,7 @@ public sealed class BoundPort : IPEndPoint, IAsyncDisposable
     }
 
     /// <summary>
-    /// Supplies connections to each server on a held port. All of them share one listener, because only the first
+    /// Supplies connections to each server on a bound port. All of them share one listener, because only the first
     /// listener created for a socket receives its events.
     /// </summary>
     internal sealed class Transport(SocketTransportFactory sockets)

@@ -13,7 +13,7 @@ public sealed class SnapshotStore : IDisposable
     /// <summary>Snapshots that a node serves concurrently.</summary>
     internal const int SnapshotsMax = 4;
 
-    /// <summary>A snapshot, or a pin on the log, that has been unused for this long is released.</summary>
+    /// <summary>A snapshot, or a hold on the log, that has been unused for this long is released.</summary>
     internal static readonly TimeSpan SnapshotIdleDuration = TimeSpan.FromMinutes(2);
 
     /// <summary>A learner that has not fetched for this long is no longer considered caught up.</summary>

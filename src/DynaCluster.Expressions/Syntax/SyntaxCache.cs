@@ -22,7 +22,7 @@ internal sealed class SyntaxCache<TNode>(Func<ReadOnlyMemory<byte>, TNode> parse
     private volatile Generation _young = new();
     private volatile Generation _old = new();
 
-    /// <summary>Bytes of text held.</summary>
+    /// <summary>Bytes of cached text.</summary>
     public int TextBytes => _young.TextBytes + _old.TextBytes;
 
     /// <summary>Leaves by <see cref="ExpressionException"/>; a text that cannot be parsed is not kept.</summary>

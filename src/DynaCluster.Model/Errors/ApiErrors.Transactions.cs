@@ -11,7 +11,7 @@ public static partial class ApiErrors
         "An action in a transaction cannot set ReturnValues, ReturnConsumedCapacity or ReturnItemCollectionMetrics. "
         + "Set the last two on the transaction itself; ReturnValues is available only outside transactions");
 
-    /// <summary>The item is held by another transaction.</summary>
+    /// <summary>The item is locked by another transaction.</summary>
     public static ApiError TransactionConflict { get; } = new(
         "TransactionConflictException", 400, "Transaction is ongoing for the item");
 

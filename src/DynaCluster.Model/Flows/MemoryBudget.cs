@@ -1,7 +1,7 @@
 namespace DynaCluster.Model.Flows;
 
 /// <summary>
-/// Limits the total memory held by a process's in-flight requests, across all its endpoints. A request that does not
+/// Limits the total memory used by a process's in-flight requests, across all its endpoints. A request that does not
 /// fit is queued or rejected before it is evaluated. Small requests have a reserve, so they still fit when large
 /// requests have used up the budget. Thread-safe.
 /// </summary>
@@ -30,7 +30,7 @@ public sealed class MemoryBudget(long bytesMax, TimeProvider time)
     private long _taken;
     private long _returns;
 
-    /// <summary>What requests hold now.</summary>
+    /// <summary>The bytes that requests have taken and not yet returned.</summary>
     public long Taken => Volatile.Read(ref _taken);
 
     /// <summary>There is no room for small requests either.</summary>

@@ -27,7 +27,7 @@ internal sealed record NodeMembership(NodeIdentity Identity, NodeDefinition Defi
         {
             Zone = settings.Zone,
             StretchZones = { settings.StretchZones },
-            // Joining and announcing replace a held level with that of the cluster, if there is one.
+            // Joining and announcing replace the level of --hold-level with that of the cluster, if there is one.
             Level = settings.HoldsLevel ? FeatureLevels.Lowest : FeatureLevels.Supported,
             Tls = settings.Certificates is not null,
             MasterKeys = { settings.Keys.Master.Ids },

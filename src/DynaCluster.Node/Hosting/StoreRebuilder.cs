@@ -10,7 +10,7 @@ namespace DynaCluster.Node.Hosting;
 
 /// <summary>
 /// Copies a node's stores into new ones with the current data keys, one at a time. The copy is made at one applied
-/// index while the replica keeps serving, and the log from there on is held. Thread-safe.
+/// index while the replica keeps serving, and the log from there on is retained. Thread-safe.
 /// </summary>
 public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, TransferThrottle throttle)
 {

@@ -10,7 +10,7 @@ using Google.Protobuf;
 
 namespace DynaCluster.Node.Recovery;
 
-/// <summary>Reads a page of stored items for a backup. No snapshot is held between pages, because the journal corrects
+/// <summary>Reads a page of stored items for a backup. No snapshot is kept between pages, because the journal corrects
 /// whatever changes meanwhile.</summary>
 internal static class ItemPageRead
 {

@@ -167,7 +167,7 @@ public ref partial struct RequestJson
         _ => throw WrongType("Boolean"),
     };
 
-    /// <summary>A whole number; fractions are cut, what is too large is held at the edge.</summary>
+    /// <summary>A whole number; fractions are cut, what is too large is clamped.</summary>
     public readonly int ReadInteger() => (int)Math.Clamp(ReadWhole("Integer"), int.MinValue, int.MaxValue);
 
     /// <inheritdoc cref="ReadInteger"/>

@@ -8,7 +8,7 @@ namespace DynaCluster.Router.Seeding;
 /// <summary>The tables and items of --seed. They are validated before anything is created.</summary>
 public sealed class Seed
 {
-    /// <summary>The limit for all items as DynamoDB JSON, which are held in memory.</summary>
+    /// <summary>The limit for all items as DynamoDB JSON, which are kept in memory.</summary>
     internal const int BytesMax = 64 << 20;
 
     internal static string TooManyItems

@@ -125,7 +125,7 @@ public sealed class MemoryEngine : IStorageEngine
 
     public void Dispose()
     {
-        // Nothing is held outside the heap.
+        // Nothing is allocated outside the heap.
     }
 
     private void Fail(StoreFault? fault)

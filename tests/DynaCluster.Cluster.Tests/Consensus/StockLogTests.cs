@@ -41,7 +41,7 @@ public sealed class StockLogTests
         foreach (int follower in followers)
         {
             await trio.UntilAsync(
-                $"a held flush of node {follower}", async () => await trio.AskAsync(follower, "holds") != "0");
+                $"a blocked flush of node {follower}", async () => await trio.AskAsync(follower, "holds") != "0");
         }
 
         await trio.KillAsync();
@@ -69,7 +69,7 @@ public sealed class StockLogTests
         foreach (int follower in followers)
         {
             await trio.UntilAsync(
-                $"a held sync of node {follower}", async () => await trio.ControlAsync(follower, "holds") != "0");
+                $"a blocked sync of node {follower}", async () => await trio.ControlAsync(follower, "holds") != "0");
         }
 
         // That nobody is answered can only be watched for a while.

@@ -80,7 +80,7 @@ internal sealed class StockNode : IAsyncDisposable
                 return Text(_log.LastEntryIndex);
             case "hold":
                 _hold.Begin();
-                return "held";
+                return "blocked";
             case "holds":
                 return Text(_hold.Blocked);
             case "put":

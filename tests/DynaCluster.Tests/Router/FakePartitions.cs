@@ -62,7 +62,7 @@ internal sealed class FakePartitions : IPartitionChannel
 
     public Func<WriteRequest, WriteResponse> OnWrite { get; set; } = _ => new WriteResponse();
 
-    /// <summary>The response to a write is held until the returned task completes.</summary>
+    /// <summary>The response to a write is delayed until the returned task completes.</summary>
     public Func<Task>? HoldWrite { get; set; }
 
     public Func<GetRequest, GetResponse> OnGet { get; set; } = _ => new GetResponse();

@@ -17,7 +17,7 @@ public sealed class RegionConvergenceTests
     private const int Steps = 250;
     private const int Keys = 5;
 
-    /// <summary>Deliveries do not live as long as tombstones are held beyond their need.</summary>
+    /// <summary>Deliveries do not live as long as tombstones are kept beyond their need.</summary>
     private static readonly TimeSpan s_deliveryLife = SequencerBed.TombstoneHold / 2;
 
     [Fact(Explicit = true)]

@@ -131,7 +131,7 @@ internal sealed class TransactionBed : IPartitionChannel
         new PartitionClient(this, static () => Map, _world.Time, new Random(++_seed)), new Random(++_seed));
 
     /// <summary>The node of a group has no rest any more until the gate is opened.</summary>
-    /// <param name="concerns">What is held.</param>
+    /// <param name="concerns">Selects the requests to block.</param>
     public Gate Hold(Func<IGroupRequest, bool> concerns, bool losesAnswer = false)
     {
         Gate gate = new(concerns, losesAnswer);
