@@ -6,6 +6,7 @@ using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Model;
+using DynaCluster.Model.Files;
 using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Folders;
@@ -73,8 +74,8 @@ internal sealed class LogNode(string folder, int node, int groups, bool tcp)
         _log = new NodeLog(store, ProcessEnd.Now);
         _ = new NodeLogThread(_log);
         Flusher flusher = new(
-            new FlushLimits { TotalBytesMax = resources.WriteBufferBytes }, TimeProvider.System, TaskScheduler.Default,
-            static fault => ProcessEnd.Now("a state could not be flushed", fault));
+            new FlushLimits { TotalBytesMax = resources.WriteBufferBytes }, FreeSpace.Unlimited, TimeProvider.System,
+            TaskScheduler.Default, static fault => ProcessEnd.Now("a state could not be flushed", fault));
         flusher.Start();
         RaftNode raft = new(_log, _links!, TimeProvider.System); // opened before
         for (uint group = 0; group < groups; group++)

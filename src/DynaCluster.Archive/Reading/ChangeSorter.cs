@@ -1,5 +1,6 @@
 using DynaCluster.Archive.Formats;
 using DynaCluster.Model.Encryption;
+using DynaCluster.Model.Files;
 
 namespace DynaCluster.Archive.Reading;
 
@@ -113,7 +114,7 @@ internal sealed class ChangeSorter(SortSpace space, Func<ArchiveRecord, ArchiveR
 
     private void Spill()
     {
-        if (space.IsDiskLow())
+        if (space.Disk.IsLow)
         {
             throw new IOException("The data disk is too low on space to sort the journal. Free some space.");
         }
@@ -167,10 +168,8 @@ internal sealed class ChangeSorter(SortSpace space, Func<ArchiveRecord, ArchiveR
 
 /// <summary>Where changes are sorted if they do not fit into memory.</summary>
 /// <param name="OpenScratch">Creates a seekable stream that disappears when it is disposed of.</param>
-public sealed record SortSpace(Func<Stream> OpenScratch)
+public sealed record SortSpace(Func<Stream> OpenScratch, FreeSpace Disk)
 {
-    public Func<bool> IsDiskLow { get; init; } = static () => false;
-
     /// <summary>Each scratch file is encrypted with a key that exists only in memory.</summary>
     public bool IsEncrypted { get; init; }
 

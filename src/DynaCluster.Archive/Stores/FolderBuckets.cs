@@ -11,7 +11,8 @@ namespace DynaCluster.Archive.Stores;
 /// get the permissions that the process's umask allows, so that the operator's tools can read them.
 /// </summary>
 /// <param name="privatePaths">The files and directories that no request may read or write.</param>
-public sealed class FolderBuckets(string root, IReadOnlyList<string> privatePaths) : IBuckets
+/// <param name="space">While it is low, new files are rejected.</param>
+public sealed class FolderBuckets(string root, IReadOnlyList<string> privatePaths, FreeSpace space) : IBuckets
 {
     private const int NameBytesMax = 255;
 
@@ -26,9 +27,6 @@ public sealed class FolderBuckets(string root, IReadOnlyList<string> privatePath
         LazyThreadSafetyMode.PublicationOnly);
 
     public bool IsLocal => true;
-
-    /// <summary>While this returns true, new files are rejected. It protects a disk that also holds data.</summary>
-    public Func<bool> IsDiskLow { get; init; } = static () => false;
 
     public IObjectStore Open(BucketAccess bucket) => new Bucket(this, bucket.Name);
 
@@ -155,7 +153,7 @@ public sealed class FolderBuckets(string root, IReadOnlyList<string> privatePath
 
     private bool Put(string path, ReadOnlySpan<byte> content)
     {
-        if (IsDiskLow())
+        if (space.IsLow)
         {
             throw new IOException("The buckets are on the data disk, which is low on space. Free some space.");
         }
@@ -221,7 +219,7 @@ public sealed class FolderBuckets(string root, IReadOnlyList<string> privatePath
                 string directory = owner.DirectoryOf(name);
                 return owner.IsPrivate(key.Length == 0 ? directory : owner.PathOf(directory, key))
                     ? throw Inaccessible()
-                    : new FolderStore(directory);
+                    : new FolderStore(directory, FreeSpace.Unlimited);
             },
             token);
     }

@@ -9,12 +9,10 @@ namespace DynaCluster.Archive.Stores;
 /// A store in a local or shared directory. Files and new directories are accessible only to the server's user. Every
 /// call blocks a thread of its own, so that a hung network share cannot starve the thread pool.
 /// </summary>
-public sealed class FolderStore(string root) : IObjectStore
+/// <param name="space">While it is low, new files are rejected. That protects a disk that also holds data.</param>
+public sealed class FolderStore(string root, FreeSpace space) : IObjectStore
 {
     private const UnixFileMode FileAccessMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-
-    /// <summary>While this returns true, new files are rejected. It protects a disk that also holds data.</summary>
-    public Func<bool> IsDiskLow { get; init; } = static () => false;
 
     public string Location => root;
 
@@ -97,7 +95,7 @@ public sealed class FolderStore(string root) : IObjectStore
 
     private bool Put(string path, ReadOnlySpan<byte> content)
     {
-        if (IsDiskLow())
+        if (space.IsLow)
         {
             throw new IOException(
                 $"{root} is on the data disk, which is low on space. Free some space, or move it to another disk.");

@@ -1,6 +1,7 @@
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Model.Encryption;
+using DynaCluster.Model.Files;
 using DynaCluster.Model.Quantities;
 
 namespace DynaCluster.Cli.Moving;
@@ -24,7 +25,8 @@ internal static class ArchiveKeyCheck
                 : $"There is no directory {directory}. Specify the directory of an archive.");
         }
 
-        EncryptedStore store = new(new FolderStore(Path.GetFullPath(directory)), new NodeKeys("", master));
+        EncryptedStore store =
+            new(new FolderStore(Path.GetFullPath(directory), FreeSpace.Unlimited), new NodeKeys("", master));
         string[] files = [.. (await store.ListAllAsync("", token)).Where(static path
             => !ObjectStores.IsNeverEncrypted(path) && !ArchiveKeys.IsKeyFile(path)
                 && !path.EndsWith(".partial", StringComparison.Ordinal))];

@@ -43,8 +43,8 @@ public sealed class SnapshotClient : ILogSource, IDisposable
         _node = new Protocol.Snapshots.SnapshotsClient(_channel);
     }
 
-    /// <summary>The disk space that a snapshot may take.</summary>
-    public Func<long> AvailableBytes { get; init; } = static () => long.MaxValue;
+    /// <summary>Of the disk that receives the snapshots.</summary>
+    public required FreeSpace Space { get; init; }
 
     public void Dispose() => _channel.Dispose();
 
@@ -61,7 +61,7 @@ public sealed class SnapshotClient : ILogSource, IDisposable
         Invariant.That(!Directory.Exists(folder));
         SnapshotManifest manifest = await PrepareAsync(group, asker, token);
         long all = manifest.Files.Sum(file => (long)file.Length);
-        if (all > AvailableBytes())
+        if (all > Space.SnapshotBytesMax)
         {
             await ReleaseAsync(manifest.Id, token);
             throw new SnapshotException(

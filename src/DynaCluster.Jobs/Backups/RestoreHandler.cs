@@ -39,7 +39,7 @@ internal sealed class RestoreHandler(JobContext context, ArchiveSources sources)
             : await sources.OpenAsync(run.Job, run.Part.LowHash, run.Part.HighHash, token);
         try
         {
-            await (context.SortSpace.IsDiskLow() ? Task.CompletedTask : source.KeepJournalAsync(token));
+            await (context.SortSpace.Disk.IsLow ? Task.CompletedTask : source.KeepJournalAsync(token));
             await (run.Job.Phase == JobPhase.Checking ? source.CheckAsync(token) : RestoreAsync(run, source, token));
         }
         finally
@@ -54,7 +54,7 @@ internal sealed class RestoreHandler(JobContext context, ArchiveSources sources)
         {
             bool isNeeded = catalog.Jobs.Any(job => job.Id.Equals(id) && job.IsActive
                 && (job.Phase == JobPhase.Checking || job.Parts.Any(part => part.Group == group && !part.IsDone)));
-            if ((!isNeeded || context.SortSpace.IsDiskLow()) && _kept.TryRemove((id, group), out HashRangeAsOf? source))
+            if ((!isNeeded || context.SortSpace.Disk.IsLow) && _kept.TryRemove((id, group), out HashRangeAsOf? source))
             {
                 source.Release();
             }

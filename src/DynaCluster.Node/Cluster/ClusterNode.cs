@@ -3,6 +3,7 @@ using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model;
+using DynaCluster.Model.Files;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Control;
@@ -82,7 +83,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
             Run = Runs.Run,
         });
         _disk = components.Add(DiskNode.Open(settings, DiskParts(), logging, fatal));
-        _meter = new NodeMeter(_disk, settings);
+        _meter = new NodeMeter(Space, settings);
         _directory = new NodeDirectory(Identity.Node, _disk.Links.Directory, _links.SetAsync)
         {
             Locate = _guard.Exchange.Met.Locate,
@@ -142,8 +143,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
     /// <inheritdoc cref="NodeReach.IsIsolated"/>
     public bool IsIsolated => _fitness.Reach.IsIsolated;
 
-    /// <inheritdoc cref="DiskNode.IsLow"/>
-    public bool IsDiskLow => _disk.IsLow;
+    public FreeSpace Space => _disk.Disks.Own;
 
     /// <summary>Set by the role that has the archive.</summary>
     public Func<CancellationToken, Task<ArchiveKeyUse>> SurveyArchiveKeys { get; set; } = static _
@@ -260,7 +260,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
     {
         string? reason = _readiness.WhyNotReady() ?? _fitness.FindFault();
         reason = reason is null ? null : Doubt?.Text ?? reason;
-        return reason is not null && _disk.IsCritical
+        return reason is not null && Space.IsCritical
             ? $"{reason}; the disk is nearly full, so free some space or enlarge it"
             : reason;
     }
@@ -293,10 +293,6 @@ public sealed partial class ClusterNode : IAsyncDisposable
         MustStepDown = members => _fitness?.MustStepDown(members) == true,
         Clock = _clock,
         PausesFollower = replica => _fitness?.Disks.PausedReplicas.Contains(replica) == true,
-        LacksRoom = (members, isNearlyFull) => _fitness is { Disks: var disks }
-            ? disks.LacksQuorum(members, isNearlyFull)
-            : isNearlyFull,
-        IsOtherDiskLow = members => _fitness?.Disks.IsLowOnAnyOf(members) == true,
         TermFloor = () => Runs.Current.TermFloor,
         Voters = snapshots => new CatalogVoterPlan(_catalog, snapshots),
         ReachCluster = own => _cluster = new ClusterPartitions(() => Table, LinkTo, own)
@@ -330,7 +326,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
     private FitnessMonitor CreateFitness() => new(
         new FitnessMonitorParts(Identity, _clients.To, _clock, Host.HandOverAsync, Fail)
         {
-            IsDiskNearlyFull = () => _disk.IsNearlyFull,
+            Disks = _disk.Disks,
             Sync = () => _disk.Probe.Current,
             PostponesDeletions = () => Host.Clock.PostponesDeletions,
             HasFreshReplica = () => Host.HasFreshReplica,
@@ -373,9 +369,7 @@ public sealed partial class ClusterNode : IAsyncDisposable
         Meet = _guard.Exchange.Respond,
         HasCatalog = () => Host.HasCatalog,
         IsCatalogFresh = () => Host.IsCatalogFresh,
-        IsDiskNearlyFull = () => _disk.IsNearlyFull,
-        IsDiskLow = () => _disk.IsLow,
-        IsDiskCritical = () => _disk.IsCritical,
+        Space = Space,
         Unreached = () => _links.Lost,
         Time = _settings.Time,
         Clients = _clients,

@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Model.Files;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
@@ -23,9 +24,9 @@ internal sealed class ClusterService(ClusterServiceParts parts, IHostApplication
             Node = parts.Identity.Node,
             Incarnation = ClusterClient.NameOf(parts.Identity.Incarnation),
             Run = parts.Run,
-            DiskNearlyFull = parts.IsDiskNearlyFull(),
-            DiskLow = parts.IsDiskLow(),
-            DiskCritical = parts.IsDiskCritical(),
+            DiskNearlyFull = parts.Space.IsNearlyFull,
+            DiskLow = parts.Space.IsLow,
+            DiskCritical = parts.Space.IsCritical,
             Unreached = { parts.Unreached() },
         }));
 
@@ -145,13 +146,7 @@ internal sealed record ClusterServiceParts(NodeIdentity Identity, CatalogView Vi
     /// <summary>Whether that replica leads, or has recently heard from the leader.</summary>
     public required Func<bool> IsCatalogFresh { get; init; }
 
-    public required Func<bool> IsDiskNearlyFull { get; init; }
-
-    /// <inheritdoc cref="DiskNode.IsLow"/>
-    public Func<bool> IsDiskLow { get; init; } = static () => false;
-
-    /// <inheritdoc cref="DiskNode.IsCritical"/>
-    public Func<bool> IsDiskCritical { get; init; } = static () => false;
+    public required FreeSpace Space { get; init; }
 
     /// <summary>The nodes that requests cannot be forwarded to.</summary>
     public required Func<IEnumerable<ulong>> Unreached { get; init; }

@@ -48,7 +48,7 @@ internal sealed class DiskEncryption(
     /// <returns>False if there was nothing to do, or the disk is nearly full.</returns>
     public async Task<bool> RenewLogAsync(uint generation, CancellationToken token)
     {
-        if (segments.Files.All(file => file.Generation >= generation) || rebuilder.RoomBytes() < 0)
+        if (segments.Files.All(file => file.Generation >= generation) || rebuilder.Space.RoomBytes < 0)
         {
             return false;
         }
@@ -79,7 +79,7 @@ internal sealed class DiskEncryption(
         };
         if (survey.Pending.Count > 0)
         {
-            survey.Problem = rebuilder.RoomBytes() < 0
+            survey.Problem = rebuilder.Space.RoomBytes < 0
                 ? "The disk is nearly full. Enlarge the disk, or delete data."
                 : rebuilder.Problem ?? "";
         }

@@ -8,6 +8,7 @@ using DynaCluster.Model.Files;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Quantities;
 using DynaCluster.Node.Hosting;
+using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Storage.Disks;
@@ -56,6 +57,7 @@ public sealed class DiskNode : IAsyncDisposable
         var shares = new DiskShares(SpaceFor(folder).Room);
         _reserve = new DiskReserve(
             () => SpaceFor(folder), settings.ReserveBytes, BallastOf(settings, shares), settings.Time);
+        Disks = new ClusterDisks(_identity.Node, _reserve, parts.Catalog, settings.Time);
         WarnIfDiskSpaceIsLow(settings, logging);
         _reads = ReadPool.For(Environment.ProcessorCount, settings.Memory.HeapBytes);
         LargeReads = ReadPool.ForLargeReads(Environment.ProcessorCount, settings.Memory.HeapBytes);
@@ -89,12 +91,12 @@ public sealed class DiskNode : IAsyncDisposable
         {
             Tls = settings.Tls,
             Run = parts.Runs.Own,
-            AvailableBytes = () => IsNearlyFull ? _reserve.FreeBytes / 2 : RoomBytes + (_reserve.ReserveBytes / 2),
+            Space = _reserve,
         };
         Encryption = new DiskEncryption(settings, log, _store, new StoreRebuilder(replicas, settings.Keys, Transfers)
         {
             MayRebuild = () => parts.Catalog.Current.MayRebuild(_identity.Node),
-            RoomBytes = () => RoomBytes,
+            Space = _reserve,
         });
         try
         {
@@ -115,17 +117,7 @@ public sealed class DiskNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Whether the free disk space is below the reserve.</summary>
-    public bool IsNearlyFull => _reserve.GrowingWritesRefused;
-
-    /// <summary>Whether more than half of the reserve is used up.</summary>
-    public bool IsCritical => IsNearlyFull && _reserve.FreeBytes < _reserve.ReserveBytes / 2;
-
-    /// <summary>Free space is at most twice the reserve, so backups must stop taking more of it.</summary>
-    public bool IsLow => IsNearlyFull || _reserve.FreeBytes <= 2 * _reserve.ReserveBytes;
-
-    /// <summary>The free space above the reserve; negative if there is none.</summary>
-    public long RoomBytes => IsNearlyFull ? -1 : _reserve.FreeBytes - _reserve.ReserveBytes;
+    public ClusterDisks Disks { get; }
 
     /// <summary>The fair queue in which long pages are read and encoded.</summary>
     public ReadScheduler LargeReads { get; }
@@ -194,7 +186,6 @@ public sealed class DiskNode : IAsyncDisposable
             OpenDamagedEngine = replica => own.Replicas.OpenState(replica, compacts: false),
             Clock = parts.Clock ?? new(settings.Time, settings.Groups.ClockOffsetMax, settings.Groups.DeletionDelayMax),
             PaceCheck = (bytes, token) => PaceCheckAsync(bytes, token).GetAwaiter().GetResult(), // on its own thread
-            DiskFull = _reserve.NoteFull,
             OpenLog = (replica, founding, state) => new RaftGroup(
                 own.Raft, replica, founding ?? new Membership(), state, own.Replicas.Current(replica.Group)),
             Supply = _supply,
@@ -213,12 +204,10 @@ public sealed class DiskNode : IAsyncDisposable
             Random = settings.Random,
             Logging = logging,
             Failed = fault => fatal("A partition group failed. Restart the node.", fault),
-            LacksRoom = members => parts.LacksRoom(members, IsNearlyFull),
+            Disks = Disks,
             DiskReads = _reads,
             LargeReads = LargeReads,
             Flushing = own.Shares.Flushing,
-            IsDiskNearlyFull = () => IsNearlyFull,
-            IsDiskLow = members => IsLow || parts.IsOtherDiskLow(members),
             TermFloor = parts.TermFloor,
         };
 
@@ -277,7 +266,7 @@ public sealed class DiskNode : IAsyncDisposable
         ILogger<DiskNode> log = logging.CreateLogger<DiskNode>();
         string free = ByteSize.Describe(_reserve.Space.Available);
         string reserve = ByteSize.Describe(_reserve.ReserveBytes);
-        if (_reserve.GrowingWritesRefused)
+        if (_reserve.IsNearlyFull)
         {
             log.DiskIsFull(settings.Folder, free, reserve);
         }

@@ -43,15 +43,6 @@ public sealed record DiskNodeParts
     /// <inheritdoc cref="RaftNode.PausesFollower"/>
     public Func<ulong, bool> PausesFollower { get; init; } = static _ => false;
 
-    /// <summary>
-    /// Whether a group with these voters must reject writes that add data, given whether this node's own disk is nearly
-    /// full.
-    /// </summary>
-    public Func<Membership, bool, bool> LacksRoom { get; init; } = static (_, isNearlyFull) => isNearlyFull;
-
-    /// <summary>Whether another node with one of these voters has reported that its disk is low.</summary>
-    public Func<Membership, bool> IsOtherDiskLow { get; init; } = static _ => false;
-
     /// <inheritdoc cref="NodeParts.TermFloor"/>
     public Func<long> TermFloor { get; init; } = static () => 0;
 

@@ -4,6 +4,7 @@ using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Groups;
+using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -31,7 +32,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
 
     public ClockState Clock => _clock;
 
-    public DiskRoom Disks { get; } = new(parts.Identity.Node, view, time);
+    public ClusterDisks Disks => parts.Disks;
 
     public DiskSpeed Speed { get; } = new(parts.Identity.Node, view, time);
 
@@ -41,8 +42,6 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
 
     /// <summary>False for the first polls, because every node starts without an agreement about the time.</summary>
     public bool PostponesDeletions => _postponedPolls >= Limits.FaultPollsMin;
-
-    public bool IsDiskNearlyFull => parts.IsDiskNearlyFull();
 
     public bool IsNodeStopping => _isNodeStopping;
 
@@ -133,7 +132,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
         CompareDisks([.. polls.Where(static poll => poll.Node.Storage)
             .Select(static poll => (poll.Node.Id, poll.Hello?.DiskNearlyFull))]);
         Disks.SetLowDisks(hellos.Where(static hello => hello.DiskLow).Select(static hello => hello.Node));
-        ChoosePaused([.. hellos, new() { Node = parts.Identity.Node, DiskNearlyFull = IsDiskNearlyFull }]);
+        ChoosePaused([.. hellos, new() { Node = parts.Identity.Node, DiskNearlyFull = Disks.Own.IsNearlyFull }]);
     }
 
     private void ChoosePaused(HelloResponse[] nodes)
@@ -203,7 +202,7 @@ internal sealed class FitnessMonitor(FitnessMonitorParts parts, CatalogView view
     private void CompareDisks((ulong Node, bool? IsNearlyFull)[] others)
     {
         bool declinedBefore = Disks.GivesWay;
-        Disks.Hear(IsDiskNearlyFull, others);
+        Disks.Hear(others);
         if (Disks.GivesWay && !declinedBefore)
         {
             events.DiskGivesWay();
@@ -245,8 +244,7 @@ internal sealed record FitnessMonitorParts(
     NodeIdentity Identity, Func<string, IClusterPeer> Peer, NodeClock Clock,
     Func<CancellationToken, Task> HandOverAsync, Action<Exception> Failed)
 {
-    /// <summary>Whether this node's own disk is nearly full.</summary>
-    public required Func<bool> IsDiskNearlyFull { get; init; }
+    public required ClusterDisks Disks { get; init; }
 
     /// <summary>How long this node's disk takes to sync; zero if that is not measured.</summary>
     public Func<SyncTime> Sync { get; init; } = static () => default;

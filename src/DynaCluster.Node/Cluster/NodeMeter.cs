@@ -1,12 +1,13 @@
 using System.Globalization;
 using DynaCluster.Model;
+using DynaCluster.Model.Files;
 using DynaCluster.Node.Telemetry;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Node.Cluster;
 
 /// <summary>Adds the use of disk, memory and processors to this node's status report. Thread-safe.</summary>
-internal sealed class NodeMeter(DiskNode disk, DiskNodeSettings settings)
+internal sealed class NodeMeter(FreeSpace disk, DiskNodeSettings settings)
 {
     /// <summary>A split or move adds a replica to a node only if the node has this much memory per replica.</summary>
     private const long MemoryPerGroupBytes = 32 * 1024 * 1024;

@@ -16,7 +16,7 @@ internal static class NodeStatuses
             CatalogRevision = host.Catalog.Current.Revision,
             ClockAheadUs = (long)fitness.Clock.Ahead.TotalMicroseconds,
             ClockOff = fitness.Clock.IsOff,
-            DiskNearlyFull = fitness.IsDiskNearlyFull,
+            DiskNearlyFull = fitness.Disks.Own.IsNearlyFull,
             DiskGivesWay = fitness.Disks.GivesWay,
             NotReady = !readiness.IsReady || fitness.IsNodeStopping,
             DeclinesLeadership = !fitness.MayLead || fitness.Speed.IsSlow,

@@ -12,8 +12,7 @@ namespace DynaCluster.Node.Groups;
 
 /// <summary>Dispatches routers' requests to this node's groups. In-process calls copy no bytes.</summary>
 internal sealed class PartitionService(
-    ReplicaTable replicas, CatalogAuthority catalog, CatalogView view, Func<Membership, bool> lacksRoom,
-    NodeMetrics metrics)
+    ReplicaTable replicas, CatalogAuthority catalog, CatalogView view, NodeMetrics metrics)
     : IPartitionChannel
 {
     /// <summary>The approximate number of reads of items. Concurrent increments may be lost.</summary>
@@ -142,7 +141,7 @@ internal sealed class PartitionService(
     /// Whether the group lacks disk space for writes that add data. Only the leader rejects them; a follower redirects
     /// the caller instead.
     /// </summary>
-    private bool LacksDiskSpace(GroupReplica replica) => replica.IsServing && lacksRoom(replica.Log.Members);
+    private bool LacksDiskSpace(GroupReplica replica) => replica.IsServing && replica.Core.LacksDiskSpace;
 
     private IGroupAnswer RejectRange(GroupReplica replica, IGroupRequest request)
     {

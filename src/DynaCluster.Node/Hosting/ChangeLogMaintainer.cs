@@ -60,7 +60,7 @@ internal sealed class ChangeLogMaintainer(ReplicaTable replicas, StreamCatalogMa
             }
 
             await replica.Regions.KeepAsync(Stopping);
-            bool isDiskLow = parts.IsDiskLow(replica.Log.Members);
+            bool isDiskLow = replica.Core.IsDiskLow;
             _reported.RemoveWhere(one => !isDiskLow && one.Group == replica.Group);
             long nowMs = replica.Core.Clock.GetUtcNow().ToUnixTimeMilliseconds();
             TrimSchedule schedule = await ScheduleOfAsync(replica, nowMs);

@@ -3,6 +3,7 @@ using DynaCluster.Consensus;
 using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model.Files;
 using DynaCluster.Protocol;
 using DynaCluster.Protocol.Channels;
 
@@ -24,8 +25,7 @@ public sealed class DiskReplicaSupply(
     /// <inheritdoc cref="ChannelSettings.Run"/>
     public ulong Run { get; init; }
 
-    /// <inheritdoc cref="SnapshotClient.AvailableBytes"/>
-    public Func<long> AvailableBytes { get; init; } = static () => long.MaxValue;
+    public required FreeSpace Space { get; init; }
 
     public override Task<(CatchUpOutcome Outcome, Membership? Founding)> FindFoundingAsync(
         ReplicaIdentity replica, ulong from, CancellationToken token)
@@ -70,6 +70,6 @@ public sealed class DiskReplicaSupply(
 
     private SnapshotClient? FindClient(ulong replica)
         => directory.Find(replica) is { } address
-            ? _clients.GetOrAdd(address, at => new(cluster, at, time, Tls, Run) { AvailableBytes = AvailableBytes })
+            ? _clients.GetOrAdd(address, at => new(cluster, at, time, Tls, Run) { Space = Space })
             : null;
 }

@@ -84,7 +84,7 @@ public sealed class NodeHost : IAsyncDisposable
             Events = events,
         };
         Capacity = new NodeCapacity(Catalog, parts.Time, group => _composer.Replicas.Find(group)?.Sequencer.Leadership);
-        _partitions = new PartitionService(_composer.Replicas, _catalog, Catalog, parts.LacksRoom, Metrics)
+        _partitions = new PartitionService(_composer.Replicas, _catalog, Catalog, Metrics)
         {
             Capacity = Capacity,
         };

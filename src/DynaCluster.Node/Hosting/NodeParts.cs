@@ -3,6 +3,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Groups;
+using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Vectors;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -63,9 +64,6 @@ public sealed record NodeParts
     /// <summary>Blocks until a background check may read this many more bytes.</summary>
     public Action<int, CancellationToken> PaceCheck { get; init; } = static (_, _) => { };
 
-    /// <summary>Called when a store has found the disk full, before the store is reopened.</summary>
-    public Action DiskFull { get; init; } = static () => { };
-
     /// <summary>Seeds the random number generators of the node's components.</summary>
     public required Random Random { get; init; }
 
@@ -93,15 +91,7 @@ public sealed record NodeParts
     /// <summary>The lowest term in which replicas continue; 0 unless an operator has accepted a loss here.</summary>
     public Func<long> TermFloor { get; init; } = static () => 0;
 
-    /// <summary>Whether this node's own disk is nearly full.</summary>
-    public Func<bool> IsDiskNearlyFull { get; init; } = static () => false;
-
-    /// <summary>Whether the free disk space of this node or of one of these voters is at most twice the reserve.
-    /// </summary>
-    public Func<Membership, bool> IsDiskLow { get; init; } = static _ => false;
-
-    /// <summary>Whether a group with these voters must reject writes that add data, for lack of disk space.</summary>
-    public Func<Membership, bool> LacksRoom { get; init; } = static _ => false;
+    public required ClusterDisks Disks { get; init; }
 }
 
 /// <summary>The initial settings of a cluster; for an existing cluster, those that it was created with.</summary>

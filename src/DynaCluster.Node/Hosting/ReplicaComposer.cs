@@ -56,10 +56,8 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
 
     public NodeMetrics Metrics { get; } = new();
 
-    public Flusher Flusher { get; } = new(parts.Flushing, parts.Time, parts.FlushScheduler, parts.Failed)
-    {
-        IsRoomScarce = parts.IsDiskNearlyFull,
-    };
+    public Flusher Flusher { get; } =
+        new(parts.Flushing, parts.Disks.Own, parts.Time, parts.FlushScheduler, parts.Failed);
 
     /// <summary>
     /// Opens a replica's state and creates its components without starting them. If the engine factory throws, the
@@ -97,7 +95,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
 
         if (failure.Fault == StoreFault.DiskFull && !condition.MustReopen)
         {
-            parts.DiskFull();
+            parts.Disks.Own.NoteFull();
             events.StoreOutOfSpace(identity.Group, failure.Message);
         }
 
@@ -163,6 +161,7 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Changes = changes,
             SchemasChanged = schemasChanged,
             Backlog = backlog,
+            Disks = parts.Disks,
             Time = clock,
             Metrics = Metrics,
             Events = events,
@@ -220,7 +219,6 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             Retention = replica.Retention,
             Cluster = cluster,
             Map = () => catalog.Current.Map,
-            IsDiskNearlyFull = () => parts.LacksRoom(replica.Log.Members),
             Questions = _questions,
             StorePause = parts.Groups.Streams.KeepingPause,
             NewRandom = NextRandom,
@@ -230,15 +228,11 @@ internal sealed class ReplicaComposer(NodeSettings settings, NodeParts parts, Ca
             new ExpirySweeper(replica.Core, catalog, parts.Groups.Ttl.SweepInterval),
             new LedgerTrimmer(replica.Core, cluster, () => catalog.Current.Map),
             new TransactionResolver(replica.Core, cluster, () => catalog.Current.Map),
-            new JournalMarkerTask(replica.Core, parts.Groups.Journal, () => parts.IsDiskLow(replica.Log.Members)),
+            new JournalMarkerTask(replica.Core, parts.Groups.Journal),
             new SplitCleaner(replica.Core, cluster),
             new SpaceReclaimer(replica.Core, parts.FlushScheduler, _reclaiming),
             new DeletionReclaimer(replica.Core, parts, _reclaiming),
-            new KinesisDelivery(replica.Core, new KinesisParts(
-                parts.Groups.Kinesis, settings.Region, () => parts.IsDiskLow(replica.Log.Members), NextRandom)
-            {
-                IsSuspended = () => parts.Catalog.Current.Recovery.TwinTimeline.Length > 0,
-            }),
+            new KinesisDelivery(replica.Core, new(parts.Groups.Kinesis, settings.Region, catalog, NextRandom)),
             replica.VectorCodes,
             replica.Consumers,
         ];

@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model.Encryption;
+using DynaCluster.Model.Files;
 using DynaCluster.Model.Quantities;
 using DynaCluster.Node.Groups;
 using DynaCluster.Storage.Engines;
@@ -21,8 +22,7 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
     /// <summary>Whether this node may rebuild now, because all nodes with lower ids have finished.</summary>
     public required Func<bool> MayRebuild { get; init; }
 
-    /// <summary>The free disk space above the reserve.</summary>
-    public required Func<long> RoomBytes { get; init; }
+    public required FreeSpace Space { get; init; }
 
     /// <summary>Null while no store is being copied.</summary>
     public RebuildProgress? Progress => _progress;
@@ -100,7 +100,7 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
             }
         }
 
-        if (growth + largest - RoomBytes() is > 0 and var missing)
+        if (growth + largest - Space.RoomBytes is > 0 and var missing)
         {
             throw new IOException($"Rebuilding the stores needs {ByteSize.Describe(missing)} more free disk space, "
                 + "because encrypted data is not compressed. Enlarge the disk, or delete data.");
@@ -111,7 +111,7 @@ public sealed class StoreRebuilder(ReplicaFolders folders, NodeKeys keys, Transf
     {
         Interlocked.Add(ref _copiedBytes, bytes);
         _progress = _progress is { } before ? before with { CopiedBytes = before.CopiedBytes + bytes } : null;
-        if (RoomBytes() < 0)
+        if (Space.RoomBytes < 0)
         {
             throw new IOException("The disk became nearly full during the copy. Enlarge the disk, or delete data.");
         }

@@ -15,9 +15,6 @@ internal sealed record ConsumerParts
     /// <summary>Returns the latest partition map; null before the cluster is defined.</summary>
     public required Func<PartitionMap?> Map { get; init; }
 
-    /// <summary>Whether the group currently rejects writes that add data.</summary>
-    public Func<bool> IsDiskNearlyFull { get; init; } = static () => false;
-
     /// <summary>Shared by all groups of the node.</summary>
     public required QuestionLimiter Questions { get; init; }
 

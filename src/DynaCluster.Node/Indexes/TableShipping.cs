@@ -243,7 +243,7 @@ internal sealed class TableShipping(uint table, GroupCore core, ConsumerParts pa
             {
                 await changed.WaitAsync(token);
             }
-            else if (parts.IsDiskNearlyFull())
+            else if (core.LacksDiskSpace)
             {
                 await Task.Delay(s_backfillDiskPause, core.Time, token);
             }

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using DynaCluster.Model.Flows;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Node.Telemetry;
+using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Storage.Partitions;
 
@@ -73,8 +74,8 @@ internal sealed class KinesisDelivery(GroupCore core, KinesisParts parts) : Back
 
 /// <summary>The node's settings and services that a group's senders use.</summary>
 internal sealed record KinesisParts(
-    KinesisSettings Settings, string Region, Func<bool> IsDiskLow, Func<Random> NewRandom)
+    KinesisSettings Settings, string Region, CatalogView Catalog, Func<Random> NewRandom)
 {
     /// <summary>The cluster is a copy of a running one, whose streams it must not write to.</summary>
-    public Func<bool> IsSuspended { get; init; } = static () => false;
+    public bool IsSuspended => Catalog.Current.Recovery.TwinTimeline.Length > 0;
 }

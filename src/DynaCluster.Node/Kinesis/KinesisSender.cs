@@ -93,7 +93,7 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
                 continue;
             }
 
-            string? problem = parts.IsSuspended()
+            string? problem = parts.IsSuspended
                 ? "This cluster is a copy of a running one. See `dyna status`."
                 : await parts.Settings.Endpoint.PutAsync(_feed.StreamArn, batch.Records, token);
             if (batch.Records.Count < count)
@@ -158,7 +158,7 @@ internal sealed class KinesisSender(KinesisFeed feed, GroupCore core, KinesisPar
             return "the destination was disabled and its stream stayed unavailable";
         }
 
-        return Lag.Age >= s_lowDiskGrace && parts.IsDiskLow() ? "disk space is low" : null;
+        return Lag.Age >= s_lowDiskGrace && core.IsDiskLow ? "disk space is low" : null;
     }
 
     private void Drop(int count, string result, string reason)

@@ -10,8 +10,7 @@ namespace DynaCluster.Node.Recovery;
 /// Writes a marker at regular intervals while this replica leads and a table is recorded. If the archive falls behind
 /// and disk space is low, it discards the changes that are not archived: writes are never rejected to save a backup.
 /// </summary>
-internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times, Func<bool> isDiskLow)
-    : BackgroundTask(core.Failed)
+internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times) : BackgroundTask(core.Failed)
 {
     /// <summary>A group writes a marker, and so ends a journal file, after this many bytes of changes.</summary>
     private const long JournalMarkerBytes = 64L * 1024 * 1024;
@@ -38,7 +37,7 @@ internal sealed class JournalMarkerTask(GroupCore core, JournalTimes times, Func
         JournalState? journal = await core.Reads.RunAsync(0, () => JournalRecords.StateOf(core.State));
         long bytes = core.Sequencer.RecordedBytes;
         bool isBusy = bytes != _markedBytes || all.Ended.Count > 0;
-        bool givesUp = HasWaitedTooLong(journal) && isDiskLow();
+        bool givesUp = HasWaitedTooLong(journal) && core.IsDiskLow;
         if (givesUp || _jumpedFrom != 0 || bytes - _markedBytes > JournalMarkerBytes
             || core.Time.GetElapsedTime(_markedAt) >= (isBusy ? times.MarkerInterval : times.IdleMarkerInterval))
         {

@@ -45,4 +45,12 @@ internal sealed record GroupCore
     /// <summary>Called when a component has ended with an exception. If the store is damaged or the disk is full, the
     /// replica is reopened. Otherwise the node stops.</summary>
     public required Action<Exception> Failed { get; init; }
+
+    public required ClusterDisks Disks { private get; init; }
+
+    /// <inheritdoc cref="ClusterDisks.IsLowOnAnyOf"/>
+    public bool IsDiskLow => Disks.IsLowOnAnyOf(Log.Members);
+
+    /// <inheritdoc cref="ClusterDisks.LacksQuorum"/>
+    public bool LacksDiskSpace => Disks.LacksQuorum(Log.Members);
 }

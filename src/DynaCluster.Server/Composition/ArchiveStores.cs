@@ -1,6 +1,7 @@
 using DynaCluster.Archive.Aws;
 using DynaCluster.Archive.S3;
 using DynaCluster.Archive.Stores;
+using DynaCluster.Model.Files;
 using DynaCluster.Server.Folders;
 using DynaCluster.Server.Options;
 using DynaCluster.Storage.Disks;
@@ -28,21 +29,19 @@ internal sealed class ArchiveStores : IDisposable
     }
 
     /// <returns>Null without --buckets.</returns>
-    public IBuckets? OpenBuckets(Func<bool> isDataDiskLow) => _options.Backups switch
+    public IBuckets? OpenBuckets(FreeSpace dataDisk) => _options.Backups switch
     {
         { BucketsDirectory: { } root }
-            => new FolderBuckets(root, [.. _options.Security.Paths, _options.Data, _directory])
-            {
-                IsDiskLow = () => isDataDiskLow() && IsOnDataDisk(root),
-            },
+            => new FolderBuckets(
+                root, [.. _options.Security.Paths, _options.Data, _directory], new SharedSpace(this, root, dataDisk)),
         { HasS3Buckets: true } => _s3?.OpenBuckets(_options.Backups.ArchiveBucket),
         _ => null,
     };
 
-    public IObjectStore OpenArchive(Func<bool> isDataDiskLow)
+    public IObjectStore OpenArchive(FreeSpace dataDisk)
         => _options.Backups.ArchiveBucket is { } bucket && _s3 is not null
             ? _s3.OpenArchive(bucket)
-            : new FolderStore(_directory) { IsDiskLow = () => isDataDiskLow() && IsOnDataDisk(_directory) };
+            : new FolderStore(_directory, new SharedSpace(this, _directory, dataDisk));
 
     public void Dispose() => _s3?.Dispose();
 
@@ -70,5 +69,10 @@ internal sealed class ArchiveStores : IDisposable
 
         (DiskSpace own, DiskSpace data) = (DiskSpace.Of(existing), DiskSpace.Of(_options.Data));
         return own.Total == data.Total && Math.Abs(own.Available - data.Available) <= FreeBytesTolerance;
+    }
+
+    private sealed class SharedSpace(ArchiveStores stores, string directory, FreeSpace dataDisk) : FreeSpace
+    {
+        public override bool IsLow => dataDisk.IsLow && stores.IsOnDataDisk(directory);
     }
 }

@@ -51,7 +51,7 @@ internal sealed class JobRole : IAsyncDisposable
             Leads = node.Host.Leads,
             LeaderOf = node.LeaderOf,
             IsDown = other => node.IsUnreachable(other, s_takeoverDelay),
-            Store = new EncryptedStore(setup.Stores.OpenArchive(() => node.IsDiskLow), setup.Keys)
+            Store = new EncryptedStore(setup.Stores.OpenArchive(node.Space), setup.Keys)
             {
                 AcceptsPlain = path
                     => options.Security.AllowsPlainArchive || MayBePlain(node.Host.Catalog.Current, path),
@@ -64,9 +64,8 @@ internal sealed class JobRole : IAsyncDisposable
             Gateways = router.Gateways,
             ClusterUptime = () => node.ClusterUptime,
             FindClusterAsync = node.FindClusterAsync,
-            SortSpace = new SortSpace(setup.Folder.OpenScratch)
+            SortSpace = new SortSpace(setup.Folder.OpenScratch, node.Space)
             {
-                IsDiskLow = () => node.IsDiskLow,
                 IsEncrypted = setup.Keys.Master.Primary != 0,
             },
             ToMessage = static item => ItemMessageWriter.Map(new MapView(item.Span)),

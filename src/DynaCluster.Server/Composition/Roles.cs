@@ -184,7 +184,7 @@ public static class Roles
             Memory = node.Memory,
             Capacity = node.Host.Capacity,
             LargeReads = node.LargeReads,
-            Buckets = stores.OpenBuckets(() => node.IsDiskLow),
+            Buckets = stores.OpenBuckets(node.Space),
             HasArchive = options.IsStorage || options.Backups.Archive is not null,
             Time = TimeProvider.System,
             Random = random,

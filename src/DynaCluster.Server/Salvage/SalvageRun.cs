@@ -36,7 +36,7 @@ internal sealed class SalvageRun(SalvageOptions options, TextWriter output, Text
         SalvageReport report = new(options, stopped, data);
         report.CheckRanges();
         MasterKeys? outputKeys = await ChooseKeysAsync(master, stopped.IsEncrypted, token);
-        IObjectStore store = stores.OpenArchive(static () => false);
+        IObjectStore store = stores.OpenArchive(FreeSpace.Unlimited);
         IdentityExport identities = stopped.ExportIdentities(options.Server.Security.Keyring);
         if (options.IsStaging)
         {
@@ -121,7 +121,7 @@ internal sealed class SalvageRun(SalvageOptions options, TextWriter output, Text
         {
             return new SalvageExports(store, source, TimeProvider.System, new Random())
             {
-                Checkpoints = new FolderStore(own),
+                Checkpoints = new FolderStore(own, FreeSpace.Unlimited),
                 ToMessage = static item => ItemMessageWriter.Map(new MapView(item.Span)),
             };
         }

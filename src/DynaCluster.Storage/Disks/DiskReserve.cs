@@ -1,3 +1,5 @@
+using DynaCluster.Model.Files;
+
 namespace DynaCluster.Storage.Disks;
 
 /// <summary>
@@ -5,7 +7,7 @@ namespace DynaCluster.Storage.Disks;
 /// data are rejected with a retryable error. Far below it, the ballast is released, and it is recreated when space
 /// returns. Thread-safe. Checks free space at most once a second, or more often if the reserve is small.
 /// </summary>
-public sealed class DiskReserve : IDisposable
+public sealed class DiskReserve : FreeSpace, IDisposable
 {
     /// <summary>Writes that add data are accepted again when free space exceeds the reserve by an eighth.</summary>
     private const int HysteresisDivisor = 8;
@@ -29,7 +31,7 @@ public sealed class DiskReserve : IDisposable
     private long _freeBytes;
     private long _sampledAt;
     private TimeSpan _interval;
-    private volatile bool _growingWritesRefused;
+    private volatile bool _isNearlyFull;
 
     /// <param name="probe">Measures the disk's current space. If it throws IOException, the last sample stays in
     /// use.</param>
@@ -45,8 +47,7 @@ public sealed class DiskReserve : IDisposable
         Sample();
     }
 
-    /// <summary>Whether writes that add data must currently be rejected with a retryable error.</summary>
-    public bool GrowingWritesRefused
+    public override bool IsNearlyFull
     {
         get
         {
@@ -62,7 +63,7 @@ public sealed class DiskReserve : IDisposable
                 }
             }
 
-            return _growingWritesRefused;
+            return _isNearlyFull;
         }
     }
 
@@ -82,12 +83,13 @@ public sealed class DiskReserve : IDisposable
     /// The free space at the last sample, including the ballast, which is compared with the reserve. Reading it never
     /// waits for the disk.
     /// </summary>
-    public long FreeBytes => Math.Max(0, Interlocked.Read(ref _freeBytes));
+    public override long FreeBytes => Math.Max(0, Interlocked.Read(ref _freeBytes));
 
-    public long ReserveBytes => _reserveBytes ?? new DiskShares(Interlocked.Read(ref _capacityBytes)).ReserveBytes;
+    public override long ReserveBytes
+        => _reserveBytes ?? new DiskShares(Interlocked.Read(ref _capacityBytes)).ReserveBytes;
 
     /// <summary>Measures the disk now, after a write has found it full, and releases the ballast.</summary>
-    public void NoteFull()
+    public override void NoteFull()
     {
         lock (_sampling)
         {
@@ -120,17 +122,17 @@ public sealed class DiskReserve : IDisposable
         // The ballast counts as free space, because it can be released for deletes and flushes.
         long free = _space.Available + (_ballast?.ReservedBytes ?? 0);
         Interlocked.Exchange(ref _freeBytes, free);
-        _growingWritesRefused = _growingWritesRefused ? free < reserve + (reserve / HysteresisDivisor) : free < reserve;
+        _isNearlyFull = _isNearlyFull ? free < reserve + (reserve / HysteresisDivisor) : free < reserve;
         if (_ballast is null)
         {
             return;
         }
 
-        if (_growingWritesRefused && _space.Available < _ballast.Bytes)
+        if (_isNearlyFull && _space.Available < _ballast.Bytes)
         {
             _ballast.GiveUp();
         }
-        else if (!_growingWritesRefused && _space.Available > 2 * _ballast.Bytes)
+        else if (!_isNearlyFull && _space.Available > 2 * _ballast.Bytes)
         {
             _ballast.Take();
         }

@@ -1,4 +1,5 @@
 using DynaCluster.Model;
+using DynaCluster.Model.Files;
 using DynaCluster.Storage.Disks;
 
 namespace DynaCluster.Storage.Partitions;
@@ -11,6 +12,7 @@ namespace DynaCluster.Storage.Partitions;
 public sealed class Flusher : IAsyncDisposable
 {
     private readonly FlushLimits _limits;
+    private readonly FreeSpace _space;
     private readonly TimeProvider _time;
     private readonly TaskScheduler _scheduler;
     private readonly Action<Exception> _failed;
@@ -25,16 +27,15 @@ public sealed class Flusher : IAsyncDisposable
     /// uses its own.</param>
     /// <param name="failed">Called when a flush fails for another reason than damage or a full disk. The process must
     /// exit, because the disk may have lost writes.</param>
-    public Flusher(FlushLimits limits, TimeProvider time, TaskScheduler scheduler, Action<Exception> failed)
+    public Flusher(
+        FlushLimits limits, FreeSpace space, TimeProvider time, TaskScheduler scheduler, Action<Exception> failed)
     {
         _limits = limits;
+        _space = space;
         _time = time;
         _scheduler = scheduler;
         _failed = failed;
     }
-
-    /// <summary>Returns whether the disk is nearly full.</summary>
-    public Func<bool> IsRoomScarce { get; init; } = static () => false;
 
     public void Add(PartitionState state)
     {
@@ -96,7 +97,7 @@ public sealed class Flusher : IAsyncDisposable
                 oldest = oldest is null || state.UnflushedAge > oldest.UnflushedAge ? state : oldest;
             }
 
-            if (oldest?.UnflushedAge >= (IsRoomScarce() ? _limits.ScarceAgeMax : _limits.AgeMax))
+            if (oldest?.UnflushedAge >= (_space.IsNearlyFull ? _limits.ScarceAgeMax : _limits.AgeMax))
             {
                 return oldest;
             }

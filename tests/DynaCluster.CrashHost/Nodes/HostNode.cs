@@ -7,6 +7,7 @@ using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
 using DynaCluster.CrashHost.Wire;
 using DynaCluster.Model;
+using DynaCluster.Model.Files;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -60,7 +61,10 @@ public sealed partial class HostNode : IAsyncDisposable
             new TransferThrottle(options.SnapshotBytesPerSecond, TimeProvider.System));
         _folders = new ReplicaFolders(
             Path.Combine(options.Folder, "groups"), _log, _resources, TimeProvider.System);
-        _supply = new DiskReplicaSupply(s_cluster, _links.Directory, _log, _folders, TimeProvider.System);
+        _supply = new DiskReplicaSupply(s_cluster, _links.Directory, _log, _folders, TimeProvider.System)
+        {
+            Space = FreeSpace.Unlimited,
+        };
         _host = Compose();
     }
 
@@ -117,6 +121,7 @@ public sealed partial class HostNode : IAsyncDisposable
             Supply = _supply,
             Voters = new HostVoterPlan(_places, _shelf),
             ReachCluster = _ => _cluster,
+            Disks = new(1, FreeSpace.Unlimited, new(), TimeProvider.System),
             Time = TimeProvider.System,
             Random = new Random(_options.Node),
             Logging = _logging,

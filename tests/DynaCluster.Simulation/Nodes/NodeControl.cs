@@ -72,7 +72,7 @@ internal sealed class NodeControl : IAsyncDisposable
                 new NodeIdentity(cluster.Id, Id, default, cluster.Forms.DataGroups), Peer, Clock,
                 token => Host.HandOverAsync(token), failed)
             {
-                IsDiskNearlyFull = static () => false,
+                Disks = new(Id, cluster.Nodes[life.Node].Space, Catalog, Time),
                 Sync = () => _probe.Current,
                 PostponesDeletions = () => Host.Clock.PostponesDeletions,
                 HasFreshReplica = () => Host.HasFreshReplica,

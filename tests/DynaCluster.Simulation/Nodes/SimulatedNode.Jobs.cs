@@ -2,6 +2,7 @@ using DynaCluster.Archive.Reading;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Services;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Files;
 using DynaCluster.Model.Items;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
@@ -9,6 +10,7 @@ using DynaCluster.Protocol;
 using DynaCluster.Router.Messages;
 using DynaCluster.Router.Requests;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Worlds;
 
 namespace DynaCluster.Simulation.Nodes;
@@ -19,10 +21,16 @@ public sealed partial class SimulatedNode
     private static readonly TimeSpan s_takeoverDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>So small that most sorts spill.</summary>
-    public static SortSpace SortSpace { get; } = new(static () => new MemoryStream()) { RunBytes = 4000 };
+    public static SortSpace SortSpace { get; } =
+        new(static () => new MemoryStream(), FreeSpace.Unlimited) { RunBytes = 4000 };
 
-    /// <summary>Free space is at most twice the reserve.</summary>
-    public bool IsDiskLow { get; set; }
+    public SimulatedSpace Space { get; } = new();
+
+    public bool IsDiskLow
+    {
+        get => Space.IsLow;
+        set => Space.SetLow(value);
+    }
 
     /// <summary>An error of the wall clock that takes effect at once and lasts over restarts.</summary>
     public TimeSpan ClockError

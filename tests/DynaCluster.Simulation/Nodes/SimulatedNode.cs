@@ -249,7 +249,7 @@ public sealed partial class SimulatedNode
                 Failed = fault => Stop(life, "a part of the node failed", fault),
                 FlushScheduler = process.Scheduler,
                 Flushing = forms.Flushing,
-                IsDiskLow = _ => IsDiskLow,
+                Disks = control?.Fitness.Disks ?? new(life.Id, Space, new(), process.Time),
                 TermFloor = () => control?.Runs.Ledger.Current.TermFloor ?? 0,
             });
     }

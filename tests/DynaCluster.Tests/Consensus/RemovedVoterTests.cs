@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model.Files;
 using DynaCluster.Tests.Consensus.Logs;
 
 namespace DynaCluster.Tests.Consensus;
@@ -63,7 +64,10 @@ public sealed class RemovedVoterTests
     private static async Task<bool> TryCatchUpAsync(RaftClusterBed bed, ulong removed)
     {
         using SnapshotClient leader = new(
-            GroupLogBed.Identity.Cluster, bed.AddressOf(await SettledLeaderAsync(bed, removed)), TimeProvider.System);
+            GroupLogBed.Identity.Cluster, bed.AddressOf(await SettledLeaderAsync(bed, removed)), TimeProvider.System)
+        {
+            Space = FreeSpace.Unlimited,
+        };
         return (await bed.Group(removed).CatchUpAsync(leader, bed.Token)).Outcome == CatchUpOutcome.CaughtUp;
     }
 

@@ -2,6 +2,7 @@ using System.Text;
 using DynaCluster.Archive.Buckets;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Files.Sources;
+using DynaCluster.Model.Files;
 using DynaCluster.Processes;
 using DynaCluster.Protocol;
 
@@ -15,7 +16,7 @@ internal sealed class BucketBed : IDisposable
     public BucketBed()
     {
         Directory.CreateDirectory(At("b"));
-        Buckets = new FolderBuckets(_folder.Path, [At("b/private")]);
+        Buckets = new FolderBuckets(_folder.Path, [At("b/private")], FreeSpace.Unlimited);
     }
 
     public static TableDefinition Table => new()

@@ -6,6 +6,7 @@ using DynaCluster.Archive.Buckets;
 using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Files.Sources;
+using DynaCluster.Model.Files;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Time;
 using DynaCluster.Protocol;
@@ -33,7 +34,7 @@ public sealed class ExportWriterTests : IDisposable
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
-    private FolderStore Archive => new(_bed.At("archive"));
+    private FolderStore Archive => new(_bed.At("archive"), FreeSpace.Unlimited);
 
     public void Dispose() => _bed.Dispose();
 

@@ -2,6 +2,7 @@ using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Reading;
 using DynaCluster.Archive.Stores;
 using DynaCluster.Model.Encryption;
+using DynaCluster.Model.Files;
 using DynaCluster.Tests.Storage;
 
 namespace DynaCluster.Tests.Archive.Formats;
@@ -64,9 +65,9 @@ public sealed class EncryptedStoreTests : IDisposable
     [Fact]
     public async Task HazardR51_A_plain_file_is_read_only_if_that_is_allowed()
     {
-        await new FolderStore(_folder["archive"]).PutAsync(File1, new byte[] { 1, 2, 3 }, Token);
+        await Plain.PutAsync(File1, new byte[] { 1, 2, 3 }, Token);
         Assert.Contains("--allow-plain-archive", await FailureAsync(Open(_key), File1));
-        EncryptedStore trusting = new(new FolderStore(_folder["archive"]), KeysOf(_key)) { AcceptsPlain = _ => true };
+        EncryptedStore trusting = new(Plain, KeysOf(_key)) { AcceptsPlain = _ => true };
         Assert.Equal([2, 3], await trusting.GetAsync(File1, 1, 5, Token));
         Assert.Contains("--allow-plain-archive", await FailureAsync(trusting.WithoutPlainFiles(), File1));
     }
@@ -122,7 +123,8 @@ public sealed class EncryptedStoreTests : IDisposable
         byte[] value = GcmCipher.NewKey();
         using MemoryStream scratch = new();
         using ChangeSorter sorter = new(
-            new SortSpace(() => scratch) { RunBytes = 1, IsEncrypted = isEncrypted }, static (_, later) => later);
+            new SortSpace(() => scratch, FreeSpace.Unlimited) { RunBytes = 1, IsEncrypted = isEncrypted },
+            static (_, later) => later);
         sorter.Add(new ArchiveRecord { Key = new byte[] { 2 }, New = value });
         sorter.Add(new ArchiveRecord { Key = new byte[] { 1 }, New = value });
         Assert.Equal(!isEncrypted, scratch.ToArray().AsSpan().IndexOf(value) >= 0);
@@ -140,7 +142,9 @@ public sealed class EncryptedStoreTests : IDisposable
         Required = static () => 1,
     };
 
-    private EncryptedStore Open(params byte[][] master) => new(new FolderStore(_folder["archive"]), KeysOf(master));
+    private FolderStore Plain => new(_folder["archive"], FreeSpace.Unlimited);
+
+    private EncryptedStore Open(params byte[][] master) => new(Plain, KeysOf(master));
 
     private string PathOf(string key) => Path.Combine(_folder["archive"], key);
 }

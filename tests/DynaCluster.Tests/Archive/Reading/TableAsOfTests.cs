@@ -3,6 +3,7 @@ using DynaCluster.Archive.Formats;
 using DynaCluster.Archive.Journals;
 using DynaCluster.Archive.Reading;
 using DynaCluster.Archive.Stores;
+using DynaCluster.Model.Files;
 using DynaCluster.Protocol;
 using DynaCluster.Simulation.Disks;
 using DynaCluster.Simulation.Worlds;
@@ -154,7 +155,8 @@ public sealed class TableAsOfTests
         public byte[] AsOf(string key, ulong time)
             => Changes.FindLast(one => one.Key == key && one.Time < time)?.New ?? [];
 
-        public TableAsOf Open(ulong time) => new(Store, new SortSpace(OpenScratch) { RunBytes = 700 }, Copy, Range)
+        public TableAsOf Open(ulong time) => new(
+            Store, new SortSpace(OpenScratch, FreeSpace.Unlimited) { RunBytes = 700 }, Copy, Range)
         {
             Point = new PointInTime(Timeline, s_table, time),
         };

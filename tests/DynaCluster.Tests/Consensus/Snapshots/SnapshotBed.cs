@@ -4,6 +4,7 @@ using DynaCluster.Consensus.Links;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Ports;
 using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model.Files;
 using DynaCluster.Tests.Consensus.Logs;
 using DynaCluster.Tests.Storage;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -55,7 +56,7 @@ public sealed class SnapshotBed : IAsyncDisposable
     }
 
     public SnapshotClient Client(Guid? cluster = null)
-        => new(cluster ?? GroupLogBed.Identity.Cluster, Address, TimeProvider.System);
+        => new(cluster ?? GroupLogBed.Identity.Cluster, Address, TimeProvider.System) { Space = FreeSpace.Unlimited };
 
     public async Task OpenPortAsync()
     {

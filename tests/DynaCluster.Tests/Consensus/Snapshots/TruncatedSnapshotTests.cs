@@ -1,4 +1,5 @@
 using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model.Files;
 using DynaCluster.Protocol;
 using DynaCluster.Tests.Consensus.Logs;
 using Google.Protobuf;
@@ -16,7 +17,10 @@ public sealed class TruncatedSnapshotTests
         bed.Write("1", 10);
         bed.Write("2", 10);
         SkippedPauses time = new();
-        using SnapshotClient client = new(GroupLogBed.Identity.Cluster, bed.Address, time);
+        using SnapshotClient client = new(GroupLogBed.Identity.Cluster, bed.Address, time)
+        {
+            Space = FreeSpace.Unlimited,
+        };
         using CancellationTokenSource deadline = new(TimeSpan.FromMinutes(1), TimeProvider.System);
         Truncation truncation = new(bed, "3-21-1", "2");
         await Assert.ThrowsAsync<SnapshotException>(

@@ -6,6 +6,7 @@ using DynaCluster.Files.Sources;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Imports;
 using DynaCluster.Model.Errors;
+using DynaCluster.Model.Files;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -209,9 +210,9 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
         Leads = _ => node == 2,
         LeaderOf = static _ => 2,
         IsDown = static _ => false,
-        Store = new FolderStore(_bed.At("archive")),
+        Store = new FolderStore(_bed.At("archive"), FreeSpace.Unlimited),
         IsArchiveNamed = false,
-        SortSpace = new SortSpace(static () => new MemoryStream()),
+        SortSpace = new SortSpace(static () => new MemoryStream(), FreeSpace.Unlimited),
         ToMessage = static _ => new(),
         ToKey = static (_, _) => throw new NotSupportedException(),
         Buckets = _bed.Buckets,

@@ -2,6 +2,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Time;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace DynaCluster.Tests.Node.Cluster;
@@ -14,7 +15,7 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
     private readonly CancellationTokenSource _late = new(TimeSpan.FromSeconds(30), TimeProvider.System);
     private readonly SetTime _time = new();
     private readonly List<ServedMember> _others = [];
-    private bool _isDiskFull;
+    private readonly SimulatedSpace _space = new();
 
     public async ValueTask InitializeAsync()
     {
@@ -73,7 +74,7 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
     public async Task A_node_whose_disk_is_nearly_full_hands_its_leaderships_over()
     {
         await using FitnessMonitor watch = Watch();
-        _isDiskFull = true;
+        _space.SetNearlyFull(true);
         watch.Start();
         await _handedOver.Task.WaitAsync(_late.Token);
     }
@@ -82,8 +83,8 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
     public async Task When_all_disks_are_nearly_full_all_nodes_lead_on()
     {
         await using FitnessMonitor watch = Watch();
-        _isDiskFull = true;
-        _others.ForEach(static other => other.IsDiskNearlyFull = true);
+        _space.SetNearlyFull(true);
+        _others.ForEach(static other => other.Space.SetNearlyFull(true));
         await watch.PollAsync();
         Assert.True(watch.MayLead);
     }
@@ -94,11 +95,11 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
         _others[0].Show(Catalogs.Of(
             2, [.. _others[0].View.Current.Nodes.Values], Catalogs.Placement(1, (11, 1), (12, 2), (13, 3))));
         await using FitnessMonitor watch = Watch();
-        _others[1].IsDiskLow = true;
+        _others[1].Space.SetLow(true);
         await watch.PollAsync();
         Assert.True(watch.Disks.IsLowOnAnyOf(new(11, 12, 13)));
         Assert.False(watch.Disks.IsLowOnAnyOf(new(11, 13)));
-        _others[1].IsDiskLow = false;
+        _others[1].Space.SetLow(false);
         await watch.PollAsync();
         Assert.False(watch.Disks.IsLowOnAnyOf(new(11, 12, 13)));
     }
@@ -114,7 +115,7 @@ public sealed class FitnessMonitorTests : IAsyncLifetime
             },
             static fault => Assert.Fail(fault.ToString()))
         {
-            IsDiskNearlyFull = () => _isDiskFull,
+            Disks = new(3, _space, _others[0].View, _time),
         },
         _others[0].View, _time, NullLogger.Instance);
 

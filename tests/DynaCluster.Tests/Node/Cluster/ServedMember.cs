@@ -5,6 +5,7 @@ using DynaCluster.Consensus.Ports;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Tests.Routing.Links;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -26,9 +27,7 @@ internal sealed class ServedMember : IAsyncDisposable
     /// <summary>Its replica of the catalog hears of a leader.</summary>
     public bool IsFresh { get; set; } = true;
 
-    public bool IsDiskNearlyFull { get; set; }
-
-    public bool IsDiskLow { get; set; }
+    public SimulatedSpace Space { get; } = new();
 
     public List<ulong> Unreached { get; } = [];
 
@@ -75,8 +74,7 @@ internal sealed class ServedMember : IAsyncDisposable
         Meet = static _ => throw new NotSupportedException(),
         HasCatalog = static () => true,
         IsCatalogFresh = () => IsFresh,
-        IsDiskNearlyFull = () => IsDiskNearlyFull,
-        IsDiskLow = () => IsDiskLow,
+        Space = Space,
         Unreached = () => Unreached,
         Time = TimeProvider.System,
         Clients = _clients,

@@ -1,3 +1,4 @@
+using DynaCluster.Model.Files;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
@@ -144,6 +145,7 @@ public sealed class ReplicaReconcilerTests
                 {
                     OpenEngine = static _ => new MemoryEngine(),
                     OpenLog = static (replica, _, state) => new ManualLog { Group = replica.Group, State = state },
+                    Disks = new(1, FreeSpace.Unlimited, new(), world.Time),
                     Time = world.Time,
                     Random = new Random(1),
                     Logging = NullLoggerFactory.Instance,

@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model.Files;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -39,6 +40,7 @@ public sealed class LearnerSourceTests
                     OpenEngine = static _ => new MemoryEngine(),
                     OpenLog = static (_, voters, state) => new ManualLog { State = state, Members = voters! },
                     Supply = supply,
+                    Disks = new(1, FreeSpace.Unlimited, new(), world.Time),
                     Time = world.Time,
                     Random = new Random(1),
                     Logging = NullLoggerFactory.Instance,

@@ -1,5 +1,6 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model;
+using DynaCluster.Model.Files;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -220,6 +221,7 @@ public sealed class NodeReplicaTests
                 OpenEngine = static _ => new MemoryEngine(),
                 OpenLog = Open,
                 Voters = new BedPlan(this),
+                Disks = new(1, FreeSpace.Unlimited, new(), world.Time),
                 Time = world.Time,
                 Random = new Random(1),
                 Logging = NullLoggerFactory.Instance,

@@ -8,6 +8,7 @@ using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Model.Log;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Node.Sequencing;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
 using DynaCluster.Storage.Partitions;
@@ -31,7 +32,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
     private OpenReplica _leader = null!; // set by InitializeAsync
     private SnapshotStore _shelf = null!; // set by InitializeAsync
     private NodePort _port = null!; // set by InitializeAsync
-    private long _availableBytes = long.MaxValue;
+    private readonly SimulatedSpace _space = new();
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -96,7 +97,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
     [Fact]
     public async Task HazardE30_A_snapshot_that_does_not_fit_is_not_fetched()
     {
-        _availableBytes = 100;
+        _space.Free = 200;
         Assert.Contains("Free some", (await Assert.ThrowsAsync<SnapshotException>(InstallAsync)).Message);
         Assert.Empty(Folders());
     }
@@ -228,7 +229,7 @@ public sealed class ReplicaFoldersTests : IAsyncLifetime
     private SnapshotClient Client()
         => new(s_cluster, new NodeAddress("127.0.0.1", _port.EndPoint.Port), TimeProvider.System)
         {
-            AvailableBytes = () => _availableBytes,
+            Space = _space,
         };
 
     private async Task<CatchUpOutcome> CatchUpAsync(OpenReplica learner)

@@ -1,6 +1,7 @@
 using DynaCluster.Consensus;
 using DynaCluster.Consensus.Logs;
 using DynaCluster.Consensus.Snapshots;
+using DynaCluster.Model.Files;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
@@ -89,6 +90,7 @@ public sealed class SnapshotReplacementTests
                     OpenEngine = static _ => new MemoryEngine(),
                     OpenLog = (_, _, state) => supply.OpenLog(state),
                     Supply = supply,
+                    Disks = new(1, FreeSpace.Unlimited, new(), world.Time),
                     Time = world.Time,
                     Random = new Random(1),
                     Logging = NullLoggerFactory.Instance,

@@ -1,4 +1,5 @@
 using DynaCluster.Consensus;
+using DynaCluster.Model.Files;
 using DynaCluster.Node.Hosting;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
@@ -29,6 +30,7 @@ public sealed class UndefinedClusterTests
             {
                 OpenEngine = static _ => new MemoryEngine(),
                 OpenLog = static (replica, _, state) => new ManualLog { Group = replica.Group, State = state },
+                Disks = new(1, FreeSpace.Unlimited, new(), TimeProvider.System),
                 Time = TimeProvider.System,
                 Random = new Random(1),
                 Logging = NullLoggerFactory.Instance,

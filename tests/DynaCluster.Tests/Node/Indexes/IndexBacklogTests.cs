@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
 using DynaCluster.Model.Changes;
+using DynaCluster.Model.Files;
 using DynaCluster.Model.Log;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
@@ -195,6 +196,7 @@ public sealed class IndexBacklogTests
                     OpenLog = Open,
                     ReachCluster = _ => others,
                     Groups = new GroupSettings { IndexBacklogBytesMax = BacklogBytesMax },
+                    Disks = new(1, FreeSpace.Unlimited, new(), world.Time),
                     Time = world.Time,
                     Random = new Random(1),
                     Logging = NullLoggerFactory.Instance,

@@ -3,6 +3,7 @@ using System.Text;
 using DynaCluster.Consensus;
 using DynaCluster.Expressions;
 using DynaCluster.Model;
+using DynaCluster.Model.Files;
 using DynaCluster.Model.Items;
 using DynaCluster.Model.Numbers;
 using DynaCluster.Model.Time;
@@ -69,6 +70,7 @@ internal sealed class SequencerBed : IDisposable
         State.Changed = changes.Pulse;
         Core = new GroupCore
         {
+            Disks = new(1, FreeSpace.Unlimited, new(), TimeProvider.System),
             Log = Log,
             State = State,
             Schemas = Schemas,

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using DynaCluster.Archive.Stores;
+using DynaCluster.Model.Files;
 using DynaCluster.Protocol;
 
 namespace DynaCluster.Tests.Router.Recovery;
@@ -66,7 +67,8 @@ public sealed class ExportOperationTests
     private static async Task<RecoveryBed> ProtectedAsync()
     {
         // The router never opens a bucket for an export.
-        RecoveryBed bed = await RecoveryBed.CreateAsync(RouterHost.WithBuckets(new FolderBuckets("unused", [])));
+        FolderBuckets buckets = new("unused", [], FreeSpace.Unlimited);
+        RecoveryBed bed = await RecoveryBed.CreateAsync(RouterHost.WithBuckets(buckets));
         await bed.CallAsync("UpdateContinuousBackups", RecoveryBed.Enable);
         return bed;
     }

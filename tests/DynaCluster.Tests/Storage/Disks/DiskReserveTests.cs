@@ -61,7 +61,7 @@ public sealed class DiskReserveTests : IDisposable
     }
 
     [Fact]
-    public void Growing_writes_are_taken_above_the_reserve() => Assert.False(Reserve(1000).GrowingWritesRefused);
+    public void Growing_writes_are_taken_above_the_reserve() => Assert.False(Reserve(1000).IsNearlyFull);
 
     [Fact]
     public void Hazard23_growing_writes_are_refused_below_the_reserve()
@@ -69,7 +69,7 @@ public sealed class DiskReserveTests : IDisposable
         DiskReserve reserve = Reserve(1000);
         _space = _space with { Available = 999 };
         _time.Advance(TimeSpan.FromSeconds(1));
-        Assert.True(reserve.GrowingWritesRefused);
+        Assert.True(reserve.IsNearlyFull);
     }
 
     [Fact]
@@ -88,7 +88,7 @@ public sealed class DiskReserveTests : IDisposable
         DiskReserve reserve = Reserve(13 * Mebibyte);
         _space = _space with { Available = 12 * Mebibyte };
         _time.Advance(TimeSpan.FromMilliseconds(13));
-        Assert.True(reserve.GrowingWritesRefused);
+        Assert.True(reserve.IsNearlyFull);
     }
 
     [Fact]
@@ -97,7 +97,7 @@ public sealed class DiskReserveTests : IDisposable
         DiskReserve reserve = Reserve(1000);
         for (int at = 0; at < 100; at++)
         {
-            _ = reserve.GrowingWritesRefused;
+            _ = reserve.IsNearlyFull;
         }
 
         Assert.Equal(1, _asked);
@@ -129,7 +129,7 @@ public sealed class DiskReserveTests : IDisposable
         DiskReserve reserve = new(
             () => _asked++ == 0 ? new DiskSpace(100, 0) : throw new IOException(), 10, null, _time);
         _time.Advance(TimeSpan.FromSeconds(2));
-        Assert.True(reserve.GrowingWritesRefused);
+        Assert.True(reserve.IsNearlyFull);
     }
 
     [Fact]
@@ -141,7 +141,7 @@ public sealed class DiskReserveTests : IDisposable
     {
         _space = _space with { Available = available };
         _time.Advance(TimeSpan.FromSeconds(1));
-        return reserve.GrowingWritesRefused;
+        return reserve.IsNearlyFull;
     }
 
     private DiskReserve Reserve(long? bytes, Ballast? ballast = null) => new(

@@ -1,5 +1,6 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Model.Log;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Storage.Disks;
 using DynaCluster.Storage.Engines;
 using DynaCluster.Storage.Entries;
@@ -22,11 +23,11 @@ public sealed class FlusherTests : IAsyncDisposable
     private readonly Flusher _flusher;
     private readonly PartitionState _first;
     private readonly PartitionState _second;
-    private bool _isRoomScarce;
+    private readonly SimulatedSpace _space = new();
 
     public FlusherTests()
     {
-        _flusher = new Flusher(s_limits, _time, TaskScheduler.Default, _ => { }) { IsRoomScarce = () => _isRoomScarce };
+        _flusher = new Flusher(s_limits, _space, _time, TaskScheduler.Default, _ => { });
         _first = new PartitionState(1, new MemoryEngine(), _time);
         _second = new PartitionState(2, new MemoryEngine(), _time);
         _flusher.Add(_first);
@@ -69,7 +70,7 @@ public sealed class FlusherTests : IAsyncDisposable
         Write(_first, 1);
         _time.Advance(s_limits.ScarceAgeMax);
         Assert.Null(_flusher.ChooseVictim());
-        _isRoomScarce = true;
+        _space.SetNearlyFull(true);
         Assert.Same(_first, _flusher.ChooseVictim());
     }
 
@@ -86,7 +87,7 @@ public sealed class FlusherTests : IAsyncDisposable
     public async Task A_requested_flush_happens()
     {
         InlineScheduler scheduler = new();
-        await using Flusher flusher = new(s_limits, _time, scheduler, _ => { });
+        await using Flusher flusher = new(s_limits, _space, _time, scheduler, _ => { });
         using PartitionState state = new(3, new MemoryEngine(), _time);
         flusher.Add(state);
         Write(state, 1);
@@ -99,7 +100,7 @@ public sealed class FlusherTests : IAsyncDisposable
     public async Task A_failing_flush_is_told()
     {
         Exception? told = null;
-        Flusher flusher = new(s_limits, _time, new InlineScheduler(), failure => told = failure);
+        Flusher flusher = new(s_limits, _space, _time, new InlineScheduler(), failure => told = failure);
         using PartitionState state = new(3, new FailingEngine(), _time);
         flusher.Add(state);
         Write(state, 1);

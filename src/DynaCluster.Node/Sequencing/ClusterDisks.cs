@@ -1,9 +1,10 @@
 using System.Collections.Frozen;
 using DynaCluster.Consensus;
 using DynaCluster.Model;
+using DynaCluster.Model.Files;
 using DynaCluster.Placement.Catalog;
 
-namespace DynaCluster.Node.Groups;
+namespace DynaCluster.Node.Sequencing;
 
 /// <summary>
 /// Tracks which storage nodes have free disk space, as last reported to this node. A quorum must store each write, so a
@@ -11,7 +12,7 @@ namespace DynaCluster.Node.Groups;
 /// it; any task may read it.
 /// </summary>
 /// <param name="self">This node's id.</param>
-internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
+public sealed class ClusterDisks(ulong self, FreeSpace own, CatalogView view, TimeProvider time)
 {
     /// <summary>A node that had free disk space is considered full once it is unreachable for longer.</summary>
     internal static readonly TimeSpan DiskSilenceMax = TimeSpan.FromMinutes(1);
@@ -23,6 +24,8 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
     private volatile FrozenSet<ulong> _paused = FrozenSet<ulong>.Empty;
     private volatile bool _declinesLeadership;
     private long? _nearlyFullAt;
+
+    public FreeSpace Own => own;
 
     /// <summary>
     /// Whether another node should lead, because this node's disk is or recently was nearly full and another node has
@@ -47,9 +50,8 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
             && placement.Replicas.All(other => other == replica || (!other.Leaving && healthy.Contains(other.Node)))
         select replica.Replica).ToFrozenSet();
 
-    /// <param name="isNearlyFull">Whether this node's disk is nearly full.</param>
     /// <param name="others">The other storage nodes and their reports; null for an unreachable node.</param>
-    public void Hear(bool isNearlyFull, IReadOnlyCollection<(ulong Node, bool? IsNearlyFull)> others)
+    public void Hear(IReadOnlyCollection<(ulong Node, bool? IsNearlyFull)> others)
     {
         long now = time.GetTimestamp();
         foreach ((ulong node, bool? isOtherFull) in others)
@@ -65,7 +67,7 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
         _nodesWithoutSpace = others.Select(static other => other.Node)
             .Where(node => _hadSpaceAt[node] is not { } at || time.GetElapsedTime(at) > DiskSilenceMax)
             .ToFrozenSet();
-        _nearlyFullAt = isNearlyFull ? now : _nearlyFullAt;
+        _nearlyFullAt = own.IsNearlyFull ? now : _nearlyFullAt;
         _declinesLeadership = _nearlyFullAt is { } last && time.GetElapsedTime(last) < Limits.DiskRest
             && _nodesWithoutSpace.Count < others.Count;
     }
@@ -75,14 +77,13 @@ internal sealed class DiskRoom(ulong self, CatalogView view, TimeProvider time)
 
     /// <summary>Every replica keeps the changes that wait for the archive, so a follower's disk can run low first.
     /// </summary>
-    public bool IsLowOnAnyOf(Membership members)
-        => members.Voters.Any(voter => _nodesLowOnSpace.Contains(view.Current.NodesByReplica.GetValueOrDefault(voter)));
+    public bool IsLowOnAnyOf(Membership members) => own.IsLow
+        || members.Voters.Any(voter => _nodesLowOnSpace.Contains(view.Current.NodesByReplica.GetValueOrDefault(voter)));
 
     /// <summary>Whether a group must reject writes that add data, because no quorum of its voters has space.</summary>
-    /// <param name="isNearlyFull">Whether this node's disk is nearly full.</param>
-    public bool LacksQuorum(Membership members, bool isNearlyFull)
+    public bool LacksQuorum(Membership members)
     {
-        FrozenSet<ulong> withoutSpace = _nodesWithoutSpace;
+        (bool isNearlyFull, FrozenSet<ulong> withoutSpace) = (own.IsNearlyFull, _nodesWithoutSpace);
         if (!isNearlyFull && withoutSpace.Count == 0)
         {
             return false;

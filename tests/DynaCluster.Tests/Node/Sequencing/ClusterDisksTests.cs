@@ -1,28 +1,30 @@
 using DynaCluster.Consensus;
 using DynaCluster.Model;
-using DynaCluster.Node.Groups;
+using DynaCluster.Node.Sequencing;
 using DynaCluster.Placement.Catalog;
+using DynaCluster.Simulation.Disks;
 using DynaCluster.Tests.Node.Cluster;
 using Microsoft.Extensions.Time.Testing;
 
-namespace DynaCluster.Tests.Node.Groups;
+namespace DynaCluster.Tests.Node.Sequencing;
 
 /// <summary>Node 1 of three; replica 11 of the group is there, 12 on node 2, 13 on node 3.</summary>
-public sealed class DiskRoomTests
+public sealed class ClusterDisksTests
 {
     private static readonly Membership s_three = new(11, 12, 13);
 
     private readonly CatalogView _catalog = new();
     private readonly FakeTimeProvider _time = new();
-    private readonly DiskRoom _room;
+    private readonly SimulatedSpace _own = new();
+    private readonly ClusterDisks _disks;
 
-    public DiskRoomTests()
+    public ClusterDisksTests()
     {
         _catalog.Advance(Catalogs.Of(
             1,
             [Catalogs.Node(1), Catalogs.Node(2), Catalogs.Node(3)],
             Catalogs.Placement(1, (11, 1), (12, 2), (13, 3))));
-        _room = new DiskRoom(1, _catalog, _time);
+        _disks = new ClusterDisks(1, _own, _catalog, _time);
     }
 
     [Theory]
@@ -36,14 +38,14 @@ public sealed class DiskRoomTests
         bool isFirstFull, bool isSecondFull, bool isThirdFull, bool isRefused)
     {
         Hear(isFirstFull, isSecondFull, isThirdFull);
-        Assert.Equal(isRefused, _room.LacksQuorum(s_three, isFirstFull));
+        Assert.Equal(isRefused, _disks.LacksQuorum(s_three));
     }
 
     [Fact]
     public void A_lone_voter_has_its_own_disk_only()
     {
         Hear(true, false, false);
-        Assert.True(_room.LacksQuorum(new Membership(11), isNearlyFull: true));
+        Assert.True(_disks.LacksQuorum(new Membership(11)));
     }
 
     [Theory]
@@ -55,14 +57,15 @@ public sealed class DiskRoomTests
         bool isFirstFull, bool isSecondFull, bool isThirdFull, bool givesWay)
     {
         Hear(isFirstFull, isSecondFull, isThirdFull);
-        Assert.Equal(givesWay, _room.GivesWay);
+        Assert.Equal(givesWay, _disks.GivesWay);
     }
 
     [Fact]
     public void A_node_alone_gives_way_to_nobody()
     {
-        _room.Hear(isNearlyFull: true, []);
-        Assert.False(_room.GivesWay);
+        _own.SetNearlyFull(true);
+        _disks.Hear([]);
+        Assert.False(_disks.GivesWay);
     }
 
     [Fact]
@@ -72,14 +75,14 @@ public sealed class DiskRoomTests
         for (int look = 0; look < 100; look++)
         {
             Hear(look % 10 == 0, false, false); // now and then it is below the reserve
-            gaveWay.Add(_room.GivesWay);
+            gaveWay.Add(_disks.GivesWay);
             _time.Advance(Limits.FitnessLookPause);
         }
 
         Assert.DoesNotContain(false, gaveWay);
         _time.Advance(Limits.DiskRest);
         Hear(false, false, false);
-        Assert.False(_room.GivesWay);
+        Assert.False(_disks.GivesWay);
     }
 
     [Fact]
@@ -87,23 +90,26 @@ public sealed class DiskRoomTests
     {
         Hear(true, false, false);
         Hear(true, false, null);
-        bool isRefusedAtOnce = _room.LacksQuorum(s_three, isNearlyFull: true);
-        _time.Advance(2 * DiskRoom.DiskSilenceMax);
+        bool isRefusedAtOnce = _disks.LacksQuorum(s_three);
+        _time.Advance(2 * ClusterDisks.DiskSilenceMax);
         Hear(true, false, null);
-        Assert.Equal((false, true), (isRefusedAtOnce, _room.LacksQuorum(s_three, isNearlyFull: true)));
+        Assert.Equal((false, true), (isRefusedAtOnce, _disks.LacksQuorum(s_three)));
     }
 
     [Fact]
     public void HazardE30_A_full_follower_is_paused_only_while_the_others_respond_and_have_space()
     {
-        _room.ChoosePaused(critical: [3], healthy: [1, 2]);
-        Assert.Equal(13UL, Assert.Single(_room.PausedReplicas));
-        _room.ChoosePaused(critical: [3], healthy: [1]);
-        Assert.Empty(_room.PausedReplicas);
-        _room.ChoosePaused(critical: [], healthy: [1, 2]);
-        Assert.Empty(_room.PausedReplicas);
+        _disks.ChoosePaused(critical: [3], healthy: [1, 2]);
+        Assert.Equal(13UL, Assert.Single(_disks.PausedReplicas));
+        _disks.ChoosePaused(critical: [3], healthy: [1]);
+        Assert.Empty(_disks.PausedReplicas);
+        _disks.ChoosePaused(critical: [], healthy: [1, 2]);
+        Assert.Empty(_disks.PausedReplicas);
     }
 
     private void Hear(bool isFirstFull, bool? isSecondFull, bool? isThirdFull)
-        => _room.Hear(isFirstFull, [(2, isSecondFull), (3, isThirdFull)]);
+    {
+        _own.SetNearlyFull(isFirstFull);
+        _disks.Hear([(2, isSecondFull), (3, isThirdFull)]);
+    }
 }
