@@ -23,8 +23,7 @@ public sealed record ReplicatorParts
     /// <summary>The client that refreshes and changes the catalog.</summary>
     public required PartitionClient Client { get; init; }
 
-    /// <summary>Returns the id of the node that is believed to lead a group; 0 if it is unknown.</summary>
-    public required Func<uint, ulong> LeaderOf { get; init; }
+    public IClusterView Cluster => Client.Cluster;
 
     /// <summary>
     /// Opens a channel to another region. The replicator disposes of the channel if it is disposable.
@@ -37,9 +36,6 @@ public sealed record ReplicatorParts
 
     /// <summary>The way to the owners and former owners of strongly consistent tables.</summary>
     public GatewayCall Gateways { get; init; } = GatewayCalls.None;
-
-    /// <summary>Whether another node of this cluster has stopped responding.</summary>
-    public Func<ulong, bool> IsUnreachable { get; init; } = static _ => false;
 
     /// <summary>The node's run record, and what it has recorded; null if it has no data directory.</summary>
     public RunLedger? Runs { get; init; }
@@ -57,7 +53,7 @@ public sealed record ReplicatorParts
     /// <summary>Whether this node does a group's work: as its leader, or because that is not a replicator.</summary>
     internal bool IsResponsibleFor(CatalogSnapshot catalog, uint group)
     {
-        ulong leader = LeaderOf(group);
+        ulong leader = Cluster.LeaderOf(group);
         return leader == Node || (leader != 0 && catalog.Nodes.GetValueOrDefault(leader) is not { Replicator: true });
     }
 

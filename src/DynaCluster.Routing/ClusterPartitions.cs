@@ -27,10 +27,10 @@ public sealed class ClusterPartitions(
 
     /// <summary>The leader's node according to this node's replica of a group; 0 if there is no local replica, or it
     /// has heard from no leader since the last election began.</summary>
-    public Func<uint, ulong> Heard { get; init; } = static _ => 0;
+    public required Func<uint, ulong> Heard { get; init; }
 
     /// <summary>Receives the splits that a group names when it rejects an older range epoch (hazard E6).</summary>
-    public Action<IEnumerable<GroupSplit>> Learn { get; init; } = static _ => { };
+    public required Action<IEnumerable<GroupSplit>> Learn { get; init; }
 
     public ValueTask<IGroupAnswer> SendAsync(IGroupRequest request, CancellationToken token)
         => Spans.Current is null ? RouteAsync(request, token) : TraceAsync(request, token);

@@ -25,28 +25,26 @@ public sealed class PartitionClient
     public const string BusyType = "Busy";
 
     private readonly IPartitionChannel _channel;
-    private readonly Func<PartitionMap?> _map;
     private readonly TimeProvider _time;
     private readonly Polly.ResiliencePipeline _retries;
     private long _lastRequestId;
 
-    /// <param name="map">Returns the newest map; called for each attempt.</param>
     /// <param name="random">Used under a dedicated lock.</param>
     public PartitionClient(
-        IPartitionChannel channel, Func<PartitionMap?> map, TimeProvider time, Random random,
+        IPartitionChannel channel, IClusterView cluster, TimeProvider time, Random random,
         int retriesMax = Limits.RoutingRetriesMax)
     {
         _channel = channel;
-        _map = map;
+        Cluster = cluster;
         _time = time;
         _lastRequestId = random.NextInt64(); // a random start avoids other routers' ids
-        _retries = NotAppliedRetry.Create(time, random, () => IsIsolated(), retriesMax);
+        _retries = NotAppliedRetry.Create(time, random, () => cluster.IsIsolated, retriesMax);
     }
 
-    /// <summary>Null before the cluster is defined.</summary>
-    public PartitionMap? Map => _map();
+    public IClusterView Cluster { get; }
 
-    public ClusterTiming Timing { get; init; } = ClusterTiming.Local;
+    /// <inheritdoc cref="IClusterView.Map"/>
+    public PartitionMap? Map => Cluster.Map;
 
     internal TimeProvider Time => _time;
 
@@ -87,20 +85,6 @@ public sealed class PartitionClient
         return ApiErrors.NotApplied;
     }
 
-    /// <summary>The newest version of a table's schema that this node knows; 0 for an unknown table.</summary>
-    public Func<uint, uint> SchemaVersion { get; init; } = static _ => 0;
-
-    /// <summary>Whether this node has reached no group's quorum for a while. Requests then fail without retries.
-    /// </summary>
-    public Func<bool> IsIsolated { get; init; } = static () => false;
-
-    /// <summary>A table as this node's copy of the catalog has it, or null.</summary>
-    public Func<string, TableDefinition?> FindTable { get; init; } = static _ => null;
-
-    /// <summary>Completes when this node's copy of the catalog has reached a revision. It is called for each change, so
-    /// that the next request to the same node sees the change.</summary>
-    public Func<long, CancellationToken, Task> Follow { get; init; } = static (_, _) => Task.CompletedTask;
-
     /// <summary>Updates this node's copy of the catalog with every change committed before the call.</summary>
     /// <returns>False if the catalog's leader did not respond.</returns>
     public async ValueTask<bool> RefreshCatalogAsync(CancellationToken token)
@@ -122,8 +106,8 @@ public sealed class PartitionClient
         string table, CatalogRequest request, CancellationToken token)
     {
         Spans.NoteTable(table);
-        return ChangeAsync(
-            request, new TableChangeTrace(table, request, Interlocked.Increment(ref _lastRequestId), FindTable), token);
+        long id = Interlocked.Increment(ref _lastRequestId);
+        return ChangeAsync(request, new TableChangeTrace(table, request, id, Cluster.FindTable), token);
     }
 
     /// <summary>Sends a job request to the catalog's leader, and waits until this node's copy of the catalog shows the
@@ -133,7 +117,7 @@ public sealed class PartitionClient
         Outcome<JobResponse> outcome = await AskAsync(request, token);
         if (outcome.Error is null)
         {
-            await Follow(outcome.Value.Revision, token);
+            await Cluster.WaitForRevisionAsync(outcome.Value.Revision, token);
         }
 
         return outcome;
@@ -148,7 +132,7 @@ public sealed class PartitionClient
             return ToApiError(error, answer);
         }
 
-        await Follow(((CatalogResponse)answer).Revision, token);
+        await Cluster.WaitForRevisionAsync(((CatalogResponse)answer).Revision, token);
         return ((CatalogResponse)answer).PolicyRevision;
     }
 
@@ -189,7 +173,7 @@ public sealed class PartitionClient
         }
 
         CatalogResponse response = (CatalogResponse)answer;
-        await Follow(response.Revision, token);
+        await Cluster.WaitForRevisionAsync(response.Revision, token);
         return response.Table;
     }
 
@@ -200,7 +184,7 @@ public sealed class PartitionClient
             return false;
         }
 
-        await Follow(((CatalogResponse)refreshed).Revision, token);
+        await Cluster.WaitForRevisionAsync(((CatalogResponse)refreshed).Revision, token);
         return true;
     }
 
@@ -210,7 +194,7 @@ public sealed class PartitionClient
     {
         RequestFate.Refused when error.Type == StaleRangeType => ApiErrors.RangeChanged,
         RequestFate.Refused => RejectionOf(error, answer is WriteResponse write ? write.SizeBefore : 0),
-        RequestFate.NotApplied when IsIsolated() => ApiErrors.NodeIsolated,
+        RequestFate.NotApplied when Cluster.IsIsolated => ApiErrors.NodeIsolated,
         RequestFate.NotApplied when answer is CatalogResponse => ApiErrors.Unavailable(error.Message),
         RequestFate.NotApplied => ApiErrors.NotApplied,
         _ => ApiErrors.InternalFailure,
@@ -282,7 +266,7 @@ public sealed class PartitionClient
         await RefreshCatalogAsync(token);
         foreach (Target target in request.OtherTargets.Prepend(first))
         {
-            uint version = SchemaVersion(target.Table);
+            uint version = Cluster.SchemaVersionOf(target.Table);
             if (version > target.SchemaVersion)
             {
                 target.SchemaVersion = version;
@@ -292,7 +276,7 @@ public sealed class PartitionClient
     }
 
     private bool IsOutdated(IGroupRequest request)
-        => request.RangeEpoch != 0 && _map()?.EpochOf(request.Group) > request.RangeEpoch;
+        => request.RangeEpoch != 0 && Map?.EpochOf(request.Group) > request.RangeEpoch;
 
     private bool TryRoute(Route route)
     {
@@ -301,7 +285,7 @@ public sealed class PartitionClient
             return true;
         }
 
-        PartitionMap? map = _map();
+        PartitionMap? map = Map;
         if (route.Hash is not { } hash)
         {
             if (target.RangeEpoch == 0)

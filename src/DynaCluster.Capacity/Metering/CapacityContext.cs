@@ -22,12 +22,6 @@ public sealed record CapacityContext
 
     public required PartitionClient Partitions { get; init; }
 
-    /// <summary>The channel to one node, this one included; null if the node is unknown.</summary>
-    public Func<ulong, IPartitionChannel?> ToNode { get; init; } = static _ => null;
-
-    /// <summary>The node that is thought to lead a group; 0 if it is unknown.</summary>
-    public Func<uint, ulong> LeaderOf { get; init; } = static _ => 0;
-
     /// <summary>A random number that identifies this process's running totals.</summary>
     public required ulong Process { get; init; }
 

@@ -86,7 +86,7 @@ public sealed partial class CapacityService : CapacityAdmin.CapacityAdminBase
             HotKey key = StorageKeyParts.Describe(counter, Find(counter)!.Value); // selected above
             (key.Requests, key.Overcount) = (counter.Count, counter.Overcount);
             key.Group = catalog.Map!.GroupOf(counter.Hash); // there are tables
-            key.LeaderNode = _context.LeaderOf(key.Group);
+            key.LeaderNode = _context.Partitions.Cluster.LeaderOf(key.Group);
             response.Keys.Add(key);
         }
 
@@ -163,7 +163,7 @@ public sealed partial class CapacityService : CapacityAdmin.CapacityAdminBase
         ];
         Outcome<CapacityResponse>[] answers = await Task.WhenAll(nodes.Select(node
             => _context.WithDeadlineAsync<CapacityResponse>(
-                async deadline => _context.ToNode(node) is { } channel
+                async deadline => _context.Partitions.Cluster.ChannelTo(node) is { } channel
                     && await channel.AskAsync(request, deadline) is { Error: null } answer
                     ? answer
                     : ApiErrors.NotApplied,

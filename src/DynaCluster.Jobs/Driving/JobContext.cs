@@ -30,15 +30,6 @@ public sealed record JobContext
     /// <summary>The way to the owners of strongly consistent tables.</summary>
     public GatewayCall Gateways { get; init; } = GatewayCalls.None;
 
-    /// <summary>Whether this node leads a group. Group 0 is the catalog.</summary>
-    public required Func<uint, bool> Leads { get; init; }
-
-    /// <summary>The node that is thought to lead a group; 0 if unknown.</summary>
-    public required Func<uint, ulong> LeaderOf { get; init; }
-
-    /// <summary>Whether another node has been unreachable for long enough that its work should be taken over.</summary>
-    public required Func<ulong, bool> IsDown { get; init; }
-
     /// <summary>This node's archive.</summary>
     public required IObjectStore Store { get; init; }
 
@@ -121,11 +112,16 @@ public sealed record JobContext
 
     internal JobSummaries Summaries => LazyInitializer.EnsureInitialized(ref field, () => new JobSummaries(this));
 
+    public IClusterView Cluster => Partitions.Cluster;
+
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>Whether a wrong clock has put a time so far ahead that nothing should wait for it.</summary>
     public bool IsInFuture(long timeMs)
         => HybridClock.IsInFuture(HybridTime.Of(Math.Max(0, timeMs)), Time.GetUtcNow(), Clock.OffsetMax);
+
+    /// <summary>Whether another node has been unreachable for long enough that its work should be taken over.</summary>
+    public bool IsDown(ulong node) => Cluster.IsUnreachable(node, Settings.TakeoverDelay);
 
     public Random NewRandom()
     {

@@ -103,7 +103,7 @@ public sealed class JobDriver(JobContext context, IReadOnlyList<JobTaskSource> s
 
     private bool IsMine(JobTask task, CatalogSnapshot catalog)
     {
-        if (task.Owner == context.Node || !context.Leads(0))
+        if (task.Owner == context.Node || !context.Cluster.Leads(0))
         {
             return task.Owner == context.Node;
         }

@@ -23,6 +23,9 @@ public sealed record JobSettings
     /// <summary>How often a table's point-in-time recovery is verified against the table.</summary>
     public TimeSpan VerifyInterval { get; init; } = TimeSpan.FromDays(7);
 
+    /// <summary>The work of a node that is unreachable for this long is taken over.</summary>
+    public TimeSpan TakeoverDelay { get; init; } = TimeSpan.FromSeconds(10);
+
     public TimeSpan RequestDeadline { get; init; } = TimeSpan.FromSeconds(25);
 
     /// <summary>The uncompressed size of a data file, and of one part of a journal file. A smaller journal is no reason

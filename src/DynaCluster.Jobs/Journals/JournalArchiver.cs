@@ -31,12 +31,12 @@ internal sealed class JournalArchiver(JobContext context, ClusterArchive archive
 
     /// <summary>For each group that this node leads and that records a table, the seconds for which changes may be
     /// missing from the archive.</summary>
-    public IEnumerable<(uint Group, double Seconds)> Lags => _resolved.Where(one => context.Leads(one.Key))
+    public IEnumerable<(uint Group, double Seconds)> Lags => _resolved.Where(one => context.Cluster.Leads(one.Key))
         .Select(one => (one.Key, Math.Max(0, context.NowMs - HybridTime.Milliseconds(one.Value)) / 1000.0));
 
     public IEnumerable<JobTask> Tasks(CatalogSnapshot catalog)
         => from range in catalog.Cluster.Groups
-           where catalog.Recovery.ArchiveId != 0 && context.Leads(range.Group)
+           where catalog.Recovery.ArchiveId != 0 && context.Cluster.Leads(range.Group)
            select new JobTask($"journal of group {range.Group}", context.Node, token => RunAsync(range.Group, token));
 
     /// <summary>Completes when the archive leads from a copy's range to a time, also through later splits.</summary>

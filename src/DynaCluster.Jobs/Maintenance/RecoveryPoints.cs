@@ -31,7 +31,7 @@ internal sealed class RecoveryPoints(JobContext context)
         CatalogSnapshot catalog = context.Catalog.Current;
         Dictionary<uint, long>? backups = catalog.Recovery.ArchiveId == 0 ? [] : _backupsMs;
         long archivedMs = Volatile.Read(ref _archivedMs);
-        return from table in context.Leads(0) ? catalog.UserTables() : []
+        return from table in context.Cluster.Leads(0) ? catalog.UserTables() : []
                let journalMs = table.RecoveryWindow is { CopiedAtMs: > 0 } window && archivedMs > 0
                    ? Math.Max(archivedMs, HybridTime.Milliseconds(window.Since))
                    : 0

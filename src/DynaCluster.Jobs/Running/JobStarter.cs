@@ -212,7 +212,7 @@ internal sealed class JobStarter(JobContext context, JournalArchiver journals, A
         {
             IEnumerable<ulong> followers = job.Source is null
                 ? catalog.Placements.GetValueOrDefault(part.Group)?.Replicas.Select(static replica => replica.Node)
-                    .Where(node => node != context.LeaderOf(part.Group)) ?? []
+                    .Where(node => node != context.Cluster.LeaderOf(part.Group)) ?? []
                 : [];
             ulong[] nodes = followers.Where(IsUp).ToArray() is [_, ..] some ? some : [.. all.Where(IsUp)];
             part.Node = job.Node != 0 ? job.Node : nodes.Length == 0 ? 0 : nodes[(at + job.Id.Number) % nodes.Length];

@@ -65,7 +65,7 @@ internal sealed partial class ArchiveMonitor(JobContext context, ClusterArchive 
             CatalogSnapshot catalog = context.Catalog.Current;
             bool isAlone = RecoveryFacts.StorageNodes(catalog.Nodes.Values).Count() == 1;
             report.ArchiveId = await archive.ReadIdAsync(token);
-            if (report.ArchiveId == 0 && catalog.Recovery.ArchiveId == 0 && context.Leads(0)
+            if (report.ArchiveId == 0 && catalog.Recovery.ArchiveId == 0 && context.Cluster.Leads(0)
                 && (context.IsArchiveNamed || isAlone))
             {
                 await ArchiveIdentity.WriteAsync(

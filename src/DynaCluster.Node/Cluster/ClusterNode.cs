@@ -6,6 +6,7 @@ using DynaCluster.Model;
 using DynaCluster.Model.Files;
 using DynaCluster.Model.Flows;
 using DynaCluster.Model.Time;
+using DynaCluster.Model.Topology;
 using DynaCluster.Node.Control;
 using DynaCluster.Node.Groups;
 using DynaCluster.Node.Hosting;
@@ -23,7 +24,7 @@ namespace DynaCluster.Node.Cluster;
 /// the tasks that reconcile these with the catalog. Starts the listener, the replicas, the catalog copy, then the tasks
 /// that follow the copy; stops in reverse order.
 /// </summary>
-public sealed partial class ClusterNode : IAsyncDisposable
+public sealed partial class ClusterNode : IClusterView, IAsyncDisposable
 {
     /// <summary>The pause between a stopping node's attempts to transfer its leaderships.</summary>
     private static readonly TimeSpan s_handOverPause = TimeSpan.FromMilliseconds(200);
@@ -132,6 +133,16 @@ public sealed partial class ClusterNode : IAsyncDisposable
 
     /// <summary>The address at which other nodes reach this node.</summary>
     public string Address => _definition.NodeAddress;
+
+    public PartitionMap? Map => _catalog.Current.Map;
+
+    public TableDefinition? FindTable(string name) => _catalog.Current.Find(name)?.Definition;
+
+    public uint SchemaVersionOf(uint table) => _catalog.Current.Find(table)?.Schema.Version ?? 0;
+
+    public Task WaitForRevisionAsync(long revision, CancellationToken token) => _catalog.WaitForAsync(revision, token);
+
+    public bool Leads(uint group) => Host.Leads(group);
 
     /// <summary>The last known leader of a group, or 0 if none is known.</summary>
     public ulong LeaderOf(uint group) => Host.LeaderOf(group) is var own and not 0 ? own : _cluster!.LeaderOf(group);

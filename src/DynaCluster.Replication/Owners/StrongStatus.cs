@@ -13,7 +13,7 @@ internal sealed class StrongStatus(ReplicatorParts parts, RegionLinks links, Gro
     {
         CatalogSnapshot catalog = parts.Catalog.Current;
         bool IsReached(ulong node) => catalog.Nodes.GetValueOrDefault(node) is { State: NodeState.Active }
-            && !parts.IsUnreachable(node);
+            && !parts.Cluster.IsUnreachable(node, TimeSpan.FromSeconds(5));
 
         return !catalog.Cluster.IsStretch() ? null : new StretchHealth
         {
@@ -28,8 +28,9 @@ internal sealed class StrongStatus(ReplicatorParts parts, RegionLinks links, Gro
         };
     }
 
-    public static string LeaderZone(ReplicatorParts parts, CatalogSnapshot catalog)
-        => catalog.Map is { } map ? catalog.Nodes.GetValueOrDefault(parts.LeaderOf(map.At(0).Group))?.Zone ?? "" : "";
+    public static string LeaderZone(ReplicatorParts parts, CatalogSnapshot catalog) => catalog.Map is { } map
+        ? catalog.Nodes.GetValueOrDefault(parts.Cluster.LeaderOf(map.At(0).Group))?.Zone ?? ""
+        : "";
 
     /// <summary>This cluster if it is a stretch cluster, and the connected ones. An unreachable one has no health.
     /// </summary>

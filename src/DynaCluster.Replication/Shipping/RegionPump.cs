@@ -77,7 +77,7 @@ internal sealed class RegionPump(ReplicatorParts parts, RegionLinks links, Group
     /// id if the leader's node is not a replicator.
     /// </summary>
     private bool IsReporter(CatalogSnapshot catalog, uint group)
-        => parts.IsResponsibleFor(catalog, group) && (parts.LeaderOf(group) == parts.Node
+        => parts.IsResponsibleFor(catalog, group) && (parts.Cluster.LeaderOf(group) == parts.Node
             || catalog.Nodes.Values.Where(static node => node is { State: NodeState.Active, Replicator: true })
                 .Min(static node => node.Id) == parts.Node);
 

@@ -124,7 +124,7 @@ internal sealed class ShippingLane(LaneKey lane, RegionLink link, LaneParts part
             WaitMs = (uint)wait.TotalMilliseconds,
             PurgeHorizon = merge.PurgeHorizon(),
             MayCopy = merge.MayCopyTo(lane.Region),
-            Near = parts.Role.LeaderOf(lane.Group) == parts.Role.Node,
+            Near = parts.Role.Cluster.LeaderOf(lane.Group) == parts.Role.Node,
         };
         if (wait > TimeSpan.Zero)
         {

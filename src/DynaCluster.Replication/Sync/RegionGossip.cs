@@ -29,7 +29,7 @@ internal sealed class RegionGossip(ReplicatorParts parts, GroupSurvey survey, Re
         CatalogSnapshot catalog = parts.Catalog.Current;
         bool sendsAuthorities = Trust.Own is not null && parts.Node == catalog.Nodes.Values
             .Where(static node => node is { State: NodeState.Active, Replicator: true })
-            .MinBy(node => node.Id == parts.LeaderOf(0) ? 0 : node.Id)?.Id;
+            .MinBy(node => node.Id == parts.Cluster.LeaderOf(0) ? 0 : node.Id)?.Id;
         return OwnRegion.Of(catalog, sendsAuthorities ? Trust : null);
     }
 

@@ -56,7 +56,7 @@ internal static class PartitionMessages
             {
                 LowHash = low,
                 Group = group,
-                Leader = context.LeaderOf(group),
+                Leader = context.Partitions.Cluster.LeaderOf(group),
             });
         }
     }

@@ -38,9 +38,6 @@ public sealed class RouterContext
     /// <summary>Id of this node.</summary>
     public ulong Node { get; init; }
 
-    /// <summary>Returns the presumed leader of a group, or 0 if it is unknown.</summary>
-    public Func<uint, ulong> LeaderOf { get; init; } = static _ => 0;
-
     /// <summary>The memory budget for the requests of this process.</summary>
     public required MemoryBudget Memory { get; init; }
 

@@ -214,7 +214,7 @@ internal sealed class TransactionAttempt(
         while ((error = (await partitions.AskAsync(request, token)).Error) is not null
             && error.Code != ErrorCode.RangeChanged && outcome.Committed)
         {
-            await Task.Delay(partitions.Timing.Scale(Limits.TransactionPause), partitions.Time, token);
+            await Task.Delay(partitions.Cluster.Timing.Scale(Limits.TransactionPause), partitions.Time, token);
         }
 
         if (error?.Code == ErrorCode.RangeChanged)

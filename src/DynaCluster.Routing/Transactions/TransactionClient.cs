@@ -62,7 +62,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
             }
 
             mayBeDecided |= one.MayBeDecided;
-            if (done is null && partitions.IsIsolated())
+            if (done is null && partitions.Cluster.IsIsolated)
             {
                 return mayBeDecided ? ApiErrors.InternalFailure : ApiErrors.NodeIsolated;
             }
@@ -267,7 +267,7 @@ public sealed class TransactionClient(PartitionClient partitions, Random random)
             share = 0.5 + random.NextDouble();
         }
 
-        return Task.Delay(share * partitions.Timing.Scale(Limits.TransactionPause), partitions.Time, token);
+        return Task.Delay(share * partitions.Cluster.Timing.Scale(Limits.TransactionPause), partitions.Time, token);
     }
 
     private TransactionAttempt Begin(PartitionMap map, TransactRequest request, IReadOnlyList<ulong> hashes)

@@ -29,7 +29,6 @@ namespace DynaCluster.Server.Composition;
 /// its roles. Start it after the node, and dispose of it before the node.</summary>
 internal sealed class JobRole : IAsyncDisposable
 {
-    private static readonly TimeSpan s_takeoverDelay = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan s_firstReportWait = TimeSpan.FromSeconds(5);
 
     private readonly Meter _meter = new("DynaCluster.Jobs");
@@ -48,9 +47,6 @@ internal sealed class JobRole : IAsyncDisposable
             Node = node.Identity.Node,
             Catalog = node.Host.Catalog,
             Partitions = Roles.CreateClient(node, setup.Random),
-            Leads = node.Host.Leads,
-            LeaderOf = node.LeaderOf,
-            IsDown = other => node.IsUnreachable(other, s_takeoverDelay),
             Store = new EncryptedStore(setup.Stores.OpenArchive(node.Space), setup.Keys)
             {
                 AcceptsPlain = path

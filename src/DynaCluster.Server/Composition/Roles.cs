@@ -180,7 +180,6 @@ public static class Roles
             Cache = cache,
             Gateways = gateways,
             Expressions = new ExpressionCompiler(),
-            LeaderOf = node.LeaderOf,
             Memory = node.Memory,
             Capacity = node.Host.Capacity,
             LargeReads = node.LargeReads,
@@ -222,8 +221,6 @@ public static class Roles
             Catalog = node.Host.Catalog,
             Channel = node.Partitions,
             Partitions = CreateClient(node, random),
-            ToNode = node.ChannelTo,
-            LeaderOf = node.LeaderOf,
             Process = (ulong)random.NextInt64(),
             Time = TimeProvider.System,
             Log = logging.CreateLogger("DynaCluster.Capacity"),
@@ -242,10 +239,8 @@ public static class Roles
             Client = CreateClient(node, random),
             GatewayClient = CreateClient(node, random, retriesMax: Limits.GatewayRetriesMax),
             Gateways = gateways,
-            IsUnreachable = other => node.IsUnreachable(other, TimeSpan.FromSeconds(5)),
             Meters = node.Host.Capacity.Meters,
             Runs = node.Runs,
-            LeaderOf = node.LeaderOf,
             Connect = region => new RegionClient(
                 EndpointOrder.Of(region, node.Identity.Node), TimeProvider.System, trust.TlsTo(region)),
             Time = TimeProvider.System,
@@ -270,16 +265,7 @@ public static class Roles
 
     public static PartitionClient CreateClient(
         ClusterNode node, Random random, IPartitionChannel? through = null, int retriesMax = Limits.RoutingRetriesMax)
-        => new(
-        through ?? node.Partitions, () => node.Host.Catalog.Current.Map, TimeProvider.System,
-            new Random(random.Next()), retriesMax)
-        {
-            Timing = node.Timing,
-            Follow = node.Host.Catalog.WaitForAsync,
-            SchemaVersion = table => node.Host.Catalog.Current.Find(table)?.Schema.Version ?? 0,
-            IsIsolated = () => node.IsIsolated,
-            FindTable = name => node.Host.Catalog.Current.Find(name)?.Definition,
-        };
+        => new(through ?? node.Partitions, node, TimeProvider.System, new Random(random.Next()), retriesMax);
 
     private static GroupSettings GroupSettingsOf(ServerOptions options, IKinesisEndpoint? kinesis) => new()
     {

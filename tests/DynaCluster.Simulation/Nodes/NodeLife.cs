@@ -46,6 +46,12 @@ public sealed class NodeLife(SimulatedProcess process, int node)
         set;
     }
 
+    internal IClusterView View
+    {
+        get => field ?? throw new SimulationException($"{process.Name} is not composed yet.");
+        set;
+    }
+
     /// <summary>The process's way to the owners of strongly consistent tables.</summary>
     internal GatewayCall Gateways { get; set; } = GatewayCalls.None;
 
@@ -84,16 +90,7 @@ public sealed class NodeLife(SimulatedProcess process, int node)
     /// <summary>A client that knows this process's copy of the catalog.</summary>
     internal PartitionClient CreateClient(
         IPartitionChannel channel, Random random, int retriesMax = Limits.RoutingRetriesMax)
-    {
-        CatalogView catalog = Host?.Catalog ?? throw new SimulationException($"{process.Name} is not composed yet.");
-        return new(channel, () => catalog.Current.Map, process.Time, new Random(random.Next()), retriesMax)
-        {
-            Timing = Log?.Timing ?? ClusterTiming.Local,
-            Follow = catalog.WaitForAsync,
-            IsIsolated = () => Control?.Fitness.Reach.IsIsolated == true,
-            SchemaVersion = table => catalog.Current.Find(table)?.Schema.Version ?? 0,
-        };
-    }
+        => new(channel, View, process.Time, new Random(random.Next()), retriesMax);
 
     /// <summary>.NET keeps every meter in a static list until it is disposed, and the gauges of a meter keep their
     /// whole simulated cluster in memory. A real process loses that list when it ends.</summary>

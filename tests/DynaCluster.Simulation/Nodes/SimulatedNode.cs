@@ -179,6 +179,15 @@ public sealed partial class SimulatedNode
             await RestoreAsync(log);
             life.Log = log;
             life.Host = Compose(life, log);
+            life.View = ScriptedView.Of(life.Host.Catalog) with
+            {
+                Timing = log.Timing,
+                Leading = life.Host.Leads,
+                Leaders = group => _cluster.LeaderFor(life, group),
+                Unreachable = node => life.Control?.IsUnreachable(node, TimeSpan.FromSeconds(2))
+                    ?? (_cluster.Nodes[(int)node - 1].Serving is null
+                        || !_cluster.Network.Connects(Number, (int)node - 1)),
+            };
             await (life.Control?.StartAsync(this) ?? life.Host.StartAsync(CancellationToken.None));
             life.IsReady = true;
             life.Replicator = _cluster.Replicates?.Invoke(life);

@@ -112,7 +112,6 @@ public sealed class SimulatedRegions
                     Limits.GatewayRetriesMax)
                 : client,
             Gateways = life.Gateways,
-            LeaderOf = group => cluster.LeaderFor(life, group),
             Connect = Connect,
             Time = life.Process.Time,
             Random = new Random(World.Random.Next()),

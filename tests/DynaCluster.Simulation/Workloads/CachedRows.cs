@@ -156,7 +156,8 @@ public sealed class CachedRows(SimulatedCluster cluster, RowTable table, RunRepo
             (_rows, _connection) = (rows, rows.Connect(site));
             Cache = rows.NewCache(_connection, rows.Connect(site));
             _client = new PartitionClient(
-                rows.Forms.Above(Cache), () => _connection.Map, World.Time, new Random(World.Random.Next()));
+                rows.Forms.Above(Cache), new ScriptedView(() => _connection.Map), World.Time,
+                new Random(World.Random.Next()));
         }
 
         public CachingChannel Cache { get; }

@@ -160,11 +160,14 @@ public sealed class Connection(SimulatedWorld world, SimulatedCluster cluster, i
         => new(client, new TransactionClient(client, new Random(seed)));
 
     private PartitionClient CreateClient(IPartitionChannel channel)
-        => new(channel, () => Map, world.Time, new Random(world.Random.Next()))
+    {
+        ScriptedView view = new(() => Map)
         {
             Follow = (revision, _) => CatalogAsync(revision),
-            SchemaVersion = table => Life?.Host?.Catalog.Current.Find(table)?.Schema.Version ?? 0,
+            SchemaVersions = table => Life?.Host?.Catalog.Current.Find(table)?.Schema.Version ?? 0,
         };
+        return new(channel, view, world.Time, new Random(world.Random.Next()));
+    }
 
     private async Task<NodeLife> ConnectAsync()
     {

@@ -116,8 +116,7 @@ internal sealed class ServedNode : IAsyncDisposable
     {
         Options = new RouterOptions(),
         Catalog = node.Host.Catalog,
-        Partitions = new PartitionClient(
-            node.Partitions, () => node.Host.Catalog.Current.Map, TimeProvider.System, new Random(2)),
+        Partitions = new PartitionClient(node.Partitions, node, TimeProvider.System, new Random(2)),
         Expressions = new ExpressionCompiler(),
         Memory = node.Memory,
         Time = TimeProvider.System,

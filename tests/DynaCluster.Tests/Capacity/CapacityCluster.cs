@@ -5,6 +5,7 @@ using DynaCluster.Capacity.Usage;
 using DynaCluster.Model.Flows;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
 
 namespace DynaCluster.Tests.Capacity;
@@ -133,7 +134,8 @@ internal sealed class CapacityNode : IPartitionChannel
         {
             Catalog = cluster.Catalog.View,
             Channel = this,
-            Partitions = new PartitionClient(this, () => cluster.Catalog.View.Current.Map, Process.Time, new Random(1)),
+            Partitions = new PartitionClient(
+                this, new ScriptedView(() => cluster.Catalog.View.Current.Map), Process.Time, new Random(1)),
             Process = (ulong)world.Random.NextInt64(),
             Time = Process.Time,
             Failed = fault

@@ -4,6 +4,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Replication;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Nodes;
 using DynaCluster.Tests.Routing.Links;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -27,11 +28,9 @@ internal sealed class ReplicationBed
             Node = 1,
             Catalog = Catalog,
             Partitions = Groups,
-            Client = new PartitionClient(Groups, () => Catalog.Current.Map, Time, new Random(1))
-            {
-                Follow = Catalog.WaitForAsync,
-            },
-            LeaderOf = group => Leaders.GetValueOrDefault(group, 1UL),
+            Client = new PartitionClient(
+                Groups, ScriptedView.Of(Catalog) with { Leaders = group => Leaders.GetValueOrDefault(group, 1UL) },
+                Time, new Random(1)),
             Connect = _ => Other,
             Time = Time,
             Random = new Random(2),

@@ -11,6 +11,7 @@ using DynaCluster.Router.Identity;
 using DynaCluster.Router.Json;
 using DynaCluster.Router.Requests;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Nodes;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Router;
@@ -44,12 +45,12 @@ internal sealed class RouterHarness
         {
             Options = new RouterOptions(),
             Catalog = catalog,
-            Partitions = new PartitionClient(Partitions, () => Map, time, new Random(1)),
+            Partitions = new PartitionClient(
+                Partitions, new ScriptedView(() => Map) { Leaders = group => 10 + group }, time, new Random(1)),
             Expressions = new ExpressionCompiler(),
             Memory = MemoryBudget.OfProcess(long.MaxValue, time),
             Time = time,
             Random = new Random(1),
-            LeaderOf = group => 10 + group,
         };
         _operations = OperationTable.Of(context);
         Items = new ItemsService(context, _operations);

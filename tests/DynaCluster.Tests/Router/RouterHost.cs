@@ -7,6 +7,7 @@ using DynaCluster.Router.Http;
 using DynaCluster.Router.Requests;
 using DynaCluster.Router.Streams;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Nodes;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -35,7 +36,7 @@ internal sealed class RouterHost
             Options = options ?? new RouterOptions(),
             Catalog = Partitions.View,
             Partitions = new PartitionClient(
-                Partitions, () => Partitions.View.Current.Map, Time, new Random(1)),
+                Partitions, new ScriptedView(() => Partitions.View.Current.Map), Time, new Random(1)),
             Expressions = new ExpressionCompiler(),
             Time = Time,
             Random = new Random(2),

@@ -26,6 +26,7 @@ public sealed class ClusterPartitionsTests : IAsyncLifetime
         _own)
     {
         Heard = _ => _heard,
+        Learn = static _ => { },
     };
 
     public async ValueTask InitializeAsync()

@@ -1,6 +1,7 @@
 using DynaCluster.Model.Errors;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Nodes;
 using DynaCluster.Tests.Router;
 using Microsoft.Extensions.Time.Testing;
 
@@ -24,10 +25,8 @@ public sealed class LostTableChangeTests
     public LostTableChangeTests()
     {
         _client = new PartitionClient(
-            _partitions, () => _partitions.View.Current.Map, new FakeTimeProvider(), new Random(3))
-        {
-            FindTable = name => _partitions.View.Current.Find(name)?.Definition,
-        };
+            _partitions, ScriptedView.Of(_partitions.View) with { Follow = static (_, _) => Task.CompletedTask },
+            new FakeTimeProvider(), new Random(3));
         _partitions.OnTableChanged = static _ => s_lost;
     }
 
@@ -57,10 +56,8 @@ public sealed class LostTableChangeTests
     {
         await _client.ChangeTableAsync(Name, Create, Token);
         TableDefinition other = _partitions.View.Current.Find(Name)!.Definition; // just made
-        PartitionClient client = new(_partitions, () => null, new FakeTimeProvider(), new Random(4))
-        {
-            FindTable = _ => other,
-        };
+        PartitionClient client = new(
+            _partitions, new ScriptedView(() => null) { Tables = _ => other }, new FakeTimeProvider(), new Random(4));
         CatalogRequest request = Create;
         request.CreateTable.Draft.Name = "another";
         Assert.Equal(ApiErrors.InternalFailure, (await client.ChangeTableAsync("another", request, Token)).Error);

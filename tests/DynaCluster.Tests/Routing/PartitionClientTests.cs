@@ -4,6 +4,7 @@ using DynaCluster.Model.Topology;
 using DynaCluster.Node.Sequencing;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Nodes;
 using DynaCluster.Tests.Router;
 using Google.Protobuf;
 using Microsoft.Extensions.Time.Testing;
@@ -20,7 +21,8 @@ public sealed class PartitionClientTests
     public PartitionClientTests()
     {
         _partitions = new FakePartitions(_time);
-        _client = new PartitionClient(_partitions, () => _partitions.View.Current.Map, _time, new Random(3));
+        _client = new PartitionClient(
+            _partitions, new ScriptedView(() => _partitions.View.Current.Map), _time, new Random(3));
     }
 
     [Theory]
@@ -133,7 +135,7 @@ public sealed class PartitionClientTests
     {
         PartitionMap map = _partitions.View.Current.Map!; // the double has one
         _partitions.OnRefresh = () => map = new PartitionMap([(9u, 0UL, 2UL)]);
-        var client = new PartitionClient(_partitions, () => map, _time, new Random(3));
+        var client = new PartitionClient(_partitions, new ScriptedView(() => map), _time, new Random(3));
         List<(uint, ulong)> asked = [];
         _partitions.OnGet = request =>
         {
@@ -156,10 +158,8 @@ public sealed class PartitionClientTests
     {
         uint version = 3;
         _partitions.OnRefresh = () => version = 4;
-        var client = new PartitionClient(_partitions, () => _partitions.View.Current.Map, _time, new Random(3))
-        {
-            SchemaVersion = _ => version,
-        };
+        ScriptedView view = new(() => _partitions.View.Current.Map) { SchemaVersions = _ => version };
+        var client = new PartitionClient(_partitions, view, _time, new Random(3));
         List<(uint, bool)> asked = [];
         _partitions.OnWrite = request =>
         {
@@ -177,7 +177,7 @@ public sealed class PartitionClientTests
     public async Task Hazard07_A_range_that_was_cut_by_an_older_map_is_not_read_by_a_newer_one()
     {
         PartitionMap map = _partitions.View.Current.Map!; // the double has one
-        var client = new PartitionClient(_partitions, () => map, _time, new Random(3));
+        var client = new PartitionClient(_partitions, new ScriptedView(() => map), _time, new Random(3));
         HashSet<ulong> epochs = [];
         _partitions.OnRange = request =>
         {
@@ -193,7 +193,8 @@ public sealed class PartitionClientTests
     [Fact]
     public async Task Before_there_is_a_map_nothing_is_asked()
     {
-        var client = new PartitionClient(_partitions, () => (PartitionMap?)null, _time, new Random(3));
+        var client = new PartitionClient(
+            _partitions, new ScriptedView(() => (PartitionMap?)null), _time, new Random(3));
         Outcome<GetResponse> outcome = await client.AskAsync(1, new GetRequest { Target = new Target() }, Token);
         Assert.Equal(ApiErrors.NotApplied, outcome.Error);
     }

@@ -6,6 +6,7 @@ using DynaCluster.Model.Vectors;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Items;
+using DynaCluster.Simulation.Nodes;
 using Google.Protobuf;
 using Microsoft.Extensions.Time.Testing;
 
@@ -58,7 +59,7 @@ public sealed class VectorSearchTests : IPartitionChannel
     }
 
     private Task<Outcome<NearestItems>> SearchAsync(params byte[] low) => VectorSearch.RunAsync(
-        new PartitionClient(this, () => _known, new FakeTimeProvider(), new Random(1)),
+        new PartitionClient(this, new ScriptedView(() => _known), new FakeTimeProvider(), new Random(1)),
         new VectorSchema("emb", 1, VectorDistance.Euclidean),
         new() { Target = new(), Index = GlobalIndexSchema.FirstId, TopK = 10, Low = ByteString.CopyFrom(low) },
         TestContext.Current.CancellationToken);

@@ -4,6 +4,7 @@ using DynaCluster.Capacity.Usage;
 using DynaCluster.Placement.Rules;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Nodes;
 using Microsoft.Extensions.Time.Testing;
 
 namespace DynaCluster.Tests.Capacity.Usage;
@@ -27,7 +28,8 @@ public sealed class HoldingSamplerTests
         {
             Catalog = catalog.View,
             Channel = group,
-            Partitions = new PartitionClient(group, () => catalog.View.Current.Map, time, new Random(1)),
+            Partitions = new PartitionClient(
+                group, new ScriptedView(() => catalog.View.Current.Map), time, new Random(1)),
             Process = 1,
             Time = time,
             Failed = static _ => { },

@@ -10,6 +10,7 @@ using DynaCluster.Model.Files;
 using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
+using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Tests.Archive.Buckets;
 using DynaCluster.Tests.Node.Cluster;
@@ -82,7 +83,7 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
         List<int> starts = [];
         world.Run(async () =>
         {
-            JobContext context = ContextOf(node) with { IsDown = _ => isDown, Time = world.Time };
+            JobContext context = ContextOf(node, isDown) with { Time = world.Time };
             long begun = world.Time.GetTimestamp();
             async Task RunAsync(CancellationToken token)
             {
@@ -201,15 +202,15 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
     }).Tasks(_catalog.Current).Single().RunAsync(Token);
 
     /// <summary>Node 2 leads the catalog.</summary>
-    private JobContext ContextOf(ulong node) => new()
+    private JobContext ContextOf(ulong node, bool isDown = false) => new()
     {
         Node = node,
         Catalog = _catalog,
         FindRewindDenial = static _ => throw new NotSupportedException(),
-        Partitions = new PartitionClient(this, static () => null, _time, new Random(1)),
-        Leads = _ => node == 2,
-        LeaderOf = static _ => 2,
-        IsDown = static _ => false,
+        Partitions = new PartitionClient(
+            this,
+            new ScriptedView(() => null) { Leading = _ => node == 2, Leaders = _ => 2, Unreachable = _ => isDown },
+            _time, new Random(1)),
         Store = new FolderStore(_bed.At("archive"), FreeSpace.Unlimited),
         IsArchiveNamed = false,
         SortSpace = new SortSpace(static () => new MemoryStream(), FreeSpace.Unlimited),

@@ -15,6 +15,7 @@ using DynaCluster.Placement.Catalog;
 using DynaCluster.Protocol;
 using DynaCluster.Routing;
 using DynaCluster.Routing.Transactions;
+using DynaCluster.Simulation.Nodes;
 using DynaCluster.Simulation.Worlds;
 using DynaCluster.Tests.Node.Items;
 using DynaCluster.Tests.Node.Sequencing;
@@ -128,7 +129,8 @@ internal sealed class TransactionBed : IPartitionChannel
 
     /// <summary>A router that has heard of nothing yet.</summary>
     public TransactionClient NewRouter() => new(
-        new PartitionClient(this, static () => Map, _world.Time, new Random(++_seed)), new Random(++_seed));
+        new PartitionClient(
+            this, new ScriptedView(static () => Map), _world.Time, new Random(++_seed)), new Random(++_seed));
 
     /// <summary>The node of a group has no rest any more until the gate is opened.</summary>
     /// <param name="concerns">Selects the requests to block.</param>
