@@ -29,7 +29,7 @@ internal sealed class RewindDenies(JobContext context, Job job)
         CatalogSnapshot catalog = context.Catalog.Current;
         if (job.Rewind.Caller is not null && !ReferenceEquals(catalog, _catalog))
         {
-            Outcome<RewindDenial?> found = context.FindRewindDenial(job);
+            Outcome<RewindDenial?> found = context.Router.FindRewindDenial(job);
             (_denial, _catalog) = (found.Error is { } error ? throw new ApiException(error) : found.Value, catalog);
         }
 

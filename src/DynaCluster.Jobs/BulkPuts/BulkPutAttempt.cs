@@ -71,7 +71,7 @@ internal sealed class BulkPutAttempt(
 
     private async Task<BulkInput> ListAsync()
     {
-        if (context is not { Buckets: { } buckets, CheckRecords: not null, AuthorizeObjects: not null })
+        if (context.Buckets is not { } buckets)
         {
             throw new JobFailedException(
                 "S3NoSuchBucket", $"Node {context.Node} has no buckets. Start all nodes with the same --buckets.");
@@ -93,7 +93,7 @@ internal sealed class BulkPutAttempt(
     /// <summary>Authorizes the listing, the reports and the reading of these objects.</summary>
     private void Authorize(IEnumerable<string> keys)
     {
-        if (context.AuthorizeObjects!(Job, keys) is { } denial) // the attempt has checked it
+        if (context.Router.AuthorizeObjects(Job, keys) is { } denial)
         {
             throw new JobFailedException(BucketException.AccessDenied, denial.Message);
         }

@@ -130,8 +130,8 @@ internal sealed class BulkPutLedger(JobContext context, Job job, BulkPutCounts c
         {
             report.Add(row with
             {
-                NewImage = item.IsEmpty ? null : context.ToMessage(item),
-                OldImage = stored.IsEmpty ? null : context.ToMessage(stored),
+                NewImage = item.IsEmpty ? null : context.Router.ToMessage(item),
+                OldImage = stored.IsEmpty ? null : context.Router.ToMessage(stored),
             });
         }
     }

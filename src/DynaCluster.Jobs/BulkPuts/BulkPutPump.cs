@@ -70,7 +70,7 @@ internal sealed class BulkPutPump(
                 ? BatchesWithOldItems
                 : claim.Job.BulkPut.IsAccelerated ? AcceleratedBatches : StandardBatches;
             await SettleAsync(inFlight - 1, advanced);
-            await context.WaitWhileStrainedAsync(token);
+            await context.Host.WaitWhileStrainedAsync(token);
             long units = batch.LeastUnits;
             await _rate.TakeAsync(units, token);
             _sent.Enqueue(new Sent(batch, units, _writer.WriteAsync(batch.Records)));
@@ -92,7 +92,7 @@ internal sealed class BulkPutPump(
             bytes += record.Error is null ? record.Json.Length : BatchBytesMax;
         }
 
-        Outcome<List<CheckedRecord>> valid = context.CheckRecords!(claim.Job, records); // the attempt has checked it
+        Outcome<List<CheckedRecord>> valid = context.Router.CheckRecords(claim.Job, records);
         List<CheckedRecord> batch = valid.Error is { } error ? throw BatchWriter.FailureOf(error) : valid.Value;
         return batch.Count == 0 || records[batch.Count - 1].IsLast
             ? new RecordBatch(batch, objectBytes) { IsLastOfObject = true }

@@ -27,19 +27,15 @@ public sealed record JobContext
 
     public required PartitionClient Partitions { get; init; }
 
+    public required IJobHost Host { get; init; }
+
+    public required IJobRouter Router { get; init; }
+
     /// <summary>The way to the owners of strongly consistent tables.</summary>
     public GatewayCall Gateways { get; init; } = GatewayCalls.None;
 
     /// <summary>This node's archive.</summary>
     public required IObjectStore Store { get; init; }
-
-    /// <summary>The identities with their secrets, for an encrypted archive; null if the node has no keyring.</summary>
-    public Func<IdentityExport>? ExportIdentities { get; init; }
-
-    /// <summary>Returns an error if the identities were not stored.</summary>
-    public Func<IdentityExport, RequestOrigin?, CancellationToken, Task<Outcome<AccessChangeResponse>>>?
-        ImportIdentities
-    { get; init; }
 
     /// <summary>The operator named the archive, so other nodes may share it. Otherwise it is in the data directory.
     /// </summary>
@@ -48,52 +44,13 @@ public sealed record JobContext
     /// <summary>The node's run record; null if it has no data directory.</summary>
     public RunLedger? Runs { get; init; }
 
-    /// <summary>For how long some process of the cluster has always been running.</summary>
-    public Func<TimeSpan> ClusterUptime { get; init; } = static () => TimeSpan.MaxValue;
-
-    /// <summary>Returns the id of the cluster that responds at a node address, or null.</summary>
-    public Func<string, CancellationToken, Task<string?>> FindClusterAsync { get; init; }
-        = static (_, _) => Task.FromResult<string?>(null);
-
     /// <summary>Null unless the node uses S3.</summary>
     public S3Settings? S3 { get; init; }
 
     public required SortSpace SortSpace { get; init; }
 
-    /// <summary>Converts an encoded item to its message.</summary>
-    public required Func<ReadOnlyMemory<byte>, AttributeMap> ToMessage { get; init; }
-
-    /// <summary>Validates the key of an item of a table, and returns its storage key.</summary>
-    public required Func<TableDefinition, AttributeMap, Outcome<byte[]>> ToKey { get; init; }
-
-    /// <summary>Waits until this many more bytes may be copied.</summary>
-    public Func<int, CancellationToken, ValueTask> Throttle { get; init; } = static (_, _) => default;
-
-    /// <summary>Waits while the node is close to being overloaded.</summary>
-    public Func<CancellationToken, ValueTask> WaitWhileStrainedAsync { get; init; } = static _ => default;
-
     /// <summary>The buckets for imports and exports; null if the node has none.</summary>
     public IBuckets? Buckets { get; init; }
-
-    /// <summary>Validates and stores the rows of an import. It returns an error if the request must be repeated. Null
-    /// if the node runs no imports.</summary>
-    public Func<LoadRequest, LoadResponse, CancellationToken, ValueTask<ApiError?>>? LoadRows { get; init; }
-
-    /// <summary>Validates and authorizes the records of a bulk put, up to the first that ends its object. It returns an
-    /// error if the table is gone, or the job's caller may no longer write to it.</summary>
-    public Func<Job, IReadOnlyList<BulkRecord>, Outcome<List<CheckedRecord>>>? CheckRecords { get; init; }
-
-    /// <summary>Returns an error unless the caller of a bulk put may list its input, read the objects with these keys,
-    /// and write its output.</summary>
-    public Func<Job, IEnumerable<string>, ApiError?>? AuthorizeObjects { get; init; }
-
-    /// <summary>Returns the Denies of a rewind's caller on the items of a table, or null if there are none. It returns
-    /// an error if the caller or the table is gone.</summary>
-    public required Func<Job, Outcome<RewindDenial?>> FindRewindDenial { get; init; }
-
-    /// <summary>Validates and compiles the filter of an export from a table.</summary>
-    public Func<FilterSpecification, TableDefinition, Outcome<ExportFilter>> CompileFilter { get; init; }
-        = static (_, _) => ApiErrors.MemberNotSupported("FilterSpecification");
 
     public JobSettings Settings { get; init; } = new();
 
@@ -147,7 +104,7 @@ public sealed record JobContext
         token.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Passes records on in small portions, at the rate that <see cref="Throttle"/> allows.</summary>
+    /// <summary>Passes records on in small portions, at the rate that the host allows.</summary>
     public async IAsyncEnumerable<ArchiveRecord> PaceAsync(
         IAsyncEnumerable<ArchiveRecord> records, [EnumeratorCancellation] CancellationToken token)
     {
@@ -158,7 +115,7 @@ public sealed record JobContext
             if ((bytes += record.Length) >= Limits.ArchivePageBytes)
             {
                 await Task.Yield(); // a local source may never give up the thread by itself
-                await Throttle(bytes, token);
+                await Host.ThrottleAsync(bytes, token);
                 bytes = 0;
             }
         }

@@ -70,7 +70,7 @@ internal sealed class ExportHandler(
             SseAlgorithm = export.HasSseAlgorithm ? export.SseAlgorithm : null,
             SseKmsKeyId = export.HasSseKmsKeyId ? export.SseKmsKeyId : null,
         });
-        await write(new ExportWriter(job, new ExportBucket(bucket), archive, context.ToMessage)
+        await write(new ExportWriter(job, new ExportBucket(bucket), archive, context.Router.ToMessage)
         {
             FileBytes = context.Settings.FileBytes,
         });

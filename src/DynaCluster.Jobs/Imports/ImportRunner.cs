@@ -19,7 +19,7 @@ internal sealed partial class ImportRunner(JobContext context)
     private string? _loggedReason;
 
     public IEnumerable<JobTask> Tasks(CatalogSnapshot catalog)
-        => context is { Buckets: { } buckets, LoadRows: not null }
+        => context.Buckets is { } buckets
             ? from job in catalog.Imports
               where job is { EndedAtMs: 0, Bucket: not null }
               select new JobTask($"import {NameOf(job)}", job.Bucket.Node, token => RunAsync(job, buckets, token))
@@ -126,8 +126,8 @@ internal sealed partial class ImportRunner(JobContext context)
             async deadline =>
             {
                 LoadResponse response = new();
-                await context.WaitWhileStrainedAsync(deadline);
-                ApiError? error = await context.LoadRows!(request, response, deadline); // checked by Tasks
+                await context.Host.WaitWhileStrainedAsync(deadline);
+                ApiError? error = await context.Router.LoadRowsAsync(request, response, deadline);
                 return error is null ? response : error;
             },
             token);

@@ -172,14 +172,15 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
         string timeline, RequestOrigin? origin, CancellationToken token) => TryAsync(
         async () =>
         {
-            if (context is not { Store: EncryptedStore store, ImportIdentities: { } import })
+            if (context.Store is not EncryptedStore store)
             {
                 throw new ApiException(ApiErrors.OperationNotSupported("RestoreIdentities"));
             }
 
             (IdentityExport identities, RestoreIdentitiesResponse result) =
                 (await Lost.ReadIdentitiesAsync(timeline, store.WithoutPlainFiles(), token)).PlanIdentities();
-            Outcome<AccessChangeResponse> imported = await import(identities, origin, token);
+            Outcome<AccessChangeResponse> imported =
+                await context.Host.ImportIdentitiesAsync(identities, origin, token);
             AccessChangeResponse done = imported.Error is { } error ? throw new ApiException(error) : imported.Value;
             result.Keys -= (uint)identities.Keys.Count(
                 key => key.Secret.Length > 0 && done.SkippedKeys.Contains(key.KeyId));
@@ -197,7 +198,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                 Job job = await SelectAsync(selection, null, authorize, token);
                 ArchiveManifest manifest = (await sources.FindAsync(job, token)).Manifest;
                 Outcome<ExportFilter> compiled =
-                    selection.Filter is { } given ? context.CompileFilter(given, job.Table) : new ExportFilter();
+                    selection.Filter is { } given ? context.Router.CompileFilter(given, job.Table) : new ExportFilter();
                 ExportFilter filter = compiled.Error is { } invalid ? throw new ApiException(invalid) : compiled.Value;
                 ArchivePage page = new() { Table = job.Table, IsFiltered = selection.Filter is not null };
                 page.ExpectedItems = manifest.Ranges.Sum(static range => range.Items);
@@ -214,7 +215,7 @@ internal sealed class BackupsService(JobContext context, ClusterArchive archive,
                             (page, bytes) = (new ArchivePage(), 0);
                         }
 
-                        page.Items.Add(context.ToMessage(filter.Project(item.New)));
+                        page.Items.Add(context.Router.ToMessage(filter.Project(item.New)));
                         bytes += item.Length;
                     }
                 }

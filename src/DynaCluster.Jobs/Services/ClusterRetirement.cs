@@ -37,7 +37,8 @@ internal sealed class ClusterRetirement(JobContext context, ClusterArchive archi
     private async Task<string?> FindSignOfLifeAsync(string cluster, ArchivedCatalog[] catalogs, CancellationToken token)
     {
         string[] addresses = [.. catalogs.SelectMany(static one => one.Inventory?.NodeAddresses ?? []).Distinct()];
-        string?[] found = await Task.WhenAll(addresses.Select(address => context.FindClusterAsync(address, token)));
+        string?[] found =
+            await Task.WhenAll(addresses.Select(address => context.Host.FindClusterAsync(address, token)));
         long writtenAtMs = catalogs.Where(static one => !one.IsSalvage).Select(static one => one.WrittenAtMs)
             .DefaultIfEmpty().Max();
         TimeSpan left = context.Settings.SilenceOfStopped - TimeSpan.FromMilliseconds(context.NowMs - writtenAtMs);

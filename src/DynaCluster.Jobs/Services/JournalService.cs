@@ -86,7 +86,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
             async () =>
             {
                 TableDefinition table = await FindTableAsync(request.TableName, token);
-                Outcome<byte[]> key = context.ToKey(table, request.Key ?? new AttributeMap());
+                Outcome<byte[]> key = context.Router.ToKey(table, request.Key ?? new AttributeMap());
                 ThrowIfAny(key.Error ?? RecoveryFacts.CheckJournal(table));
                 HistoryResponse history = PeriodOf(request, table);
                 Job job = JobUpTo(history.ToMs, table);
@@ -155,7 +155,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
 
     private RewindEntry EntryOf(TableDefinition table, ArchiveRecord change, RewindOutcome outcome)
     {
-        AttributeMap item = context.ToMessage(change.New.IsEmpty ? change.Old : change.New);
+        AttributeMap item = context.Router.ToMessage(change.New.IsEmpty ? change.Old : change.New);
         AttributeMap key = new();
         foreach (KeyAttribute attribute in new[] { table.PartitionKey, table.SortKey }.OfType<KeyAttribute>())
         {
@@ -196,7 +196,7 @@ internal sealed class JournalService(JobContext context, ArchiveSources sources,
             }
         }
 
-        AttributeMap? MessageOf(ReadOnlyMemory<byte> image) => image.IsEmpty ? null : context.ToMessage(image);
+        AttributeMap? MessageOf(ReadOnlyMemory<byte> image) => image.IsEmpty ? null : context.Router.ToMessage(image);
         history.Before = MessageOf(latest.FirstOrDefault().Old);
         history.Changes.Add(latest.Select(change
             => new HistoryEntry { TimeMs = HybridTime.Milliseconds(change.Time), Item = MessageOf(change.New) }));

@@ -27,7 +27,7 @@ internal static class ArchivedCatalogs
     {
         long nowMs = context.NowMs;
         IdentityExport? identities =
-            context.Store is EncryptedStore { Encrypts: true } ? context.ExportIdentities?.Invoke() : null;
+            context.Store is EncryptedStore { Encrypts: true } ? context.Host.ExportIdentities() : null;
         List<Job> backups = await context.Summaries.ListAsync(JobKind.Backup, token);
         ArchivedCatalog content = WithoutTables(catalog, nowMs, backups);
         content.Identities = identities;

@@ -25,7 +25,8 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
     private Task<TimeSpan>? _watchEnd;
 
     /// <summary>Whether the whole cluster has just started, on an archive that a copy of it could share.</summary>
-    private bool IsColdStart => context.IsArchiveNamed && context.ClusterUptime() < context.Settings.SilenceOfStopped;
+    private bool IsColdStart
+        => context.IsArchiveNamed && context.Host.ClusterUptime < context.Settings.SilenceOfStopped;
 
     public static string DirectoryOf(string timeline) => $"{timeline}/catalog";
 
@@ -96,7 +97,8 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
             (RecoveryState State, bool IsOwned, IReadOnlyList<string> Files) found = await InspectAsync(token);
             if (!found.IsOwned || !IsColdStart || context.Runs is not { WasInterrupted: true }
                 || found.Files.LastOrDefault(static name => Parse(name) is not null) is not { } newest
-                || context.ClusterUptime() >= await FindWatchEndAsync($"{DirectoryOf(found.State.Timeline)}/{newest}"))
+                || context.Host.ClusterUptime
+                    >= await FindWatchEndAsync($"{DirectoryOf(found.State.Timeline)}/{newest}"))
             {
                 return found;
             }
@@ -115,7 +117,7 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
             {
                 ArchivedCatalog newest = await ArchivedCatalogs.ReadAsync(archive, file, CancellationToken.None);
                 var age = TimeSpan.FromMilliseconds(Math.Max(0, context.NowMs - newest.WrittenAtMs));
-                left = age < context.ClusterUptime() ? TimeSpan.Zero : left - age; // the watch preceded a newer file
+                left = age < context.Host.ClusterUptime ? TimeSpan.Zero : left - age; // the watch preceded a newer file
             }
             catch (Exception unreadable) when (unreadable is IOException or ArchiveDamagedException)
             {
@@ -127,7 +129,7 @@ internal sealed class TimelineGuard(JobContext context, ClusterArchive archive)
                 context.Log.ArchiveWatched(left.TotalSeconds);
             }
 
-            return context.ClusterUptime() + left;
+            return context.Host.ClusterUptime + left;
         }
 
         lock (_gate)

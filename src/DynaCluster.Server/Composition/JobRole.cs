@@ -7,6 +7,7 @@ using DynaCluster.Consensus.Snapshots;
 using DynaCluster.Jobs.Driving;
 using DynaCluster.Jobs.Services;
 using DynaCluster.Model.Encryption;
+using DynaCluster.Model.Errors;
 using DynaCluster.Model.Items;
 using DynaCluster.Node.Cluster;
 using DynaCluster.Node.Keys;
@@ -27,59 +28,44 @@ namespace DynaCluster.Server.Composition;
 
 /// <summary>This node's share of the backups, restores, exports, imports and bulk puts. Every node has one, whatever
 /// its roles. Start it after the node, and dispose of it before the node.</summary>
-internal sealed class JobRole : IAsyncDisposable
+internal sealed class JobRole : IJobHost, IAsyncDisposable
 {
     private static readonly TimeSpan s_firstReportWait = TimeSpan.FromSeconds(5);
 
     private readonly Meter _meter = new("DynaCluster.Jobs");
+    private readonly ClusterNode _node;
+    private readonly JobSetup _setup;
+    private readonly JobPacer _pacer;
     private readonly JobContext _context;
     private readonly JobService _jobs;
 
-    /// <param name="router">Validates the rows of imports; it needs no listener for that.</param>
     public JobRole(
         ServerOptions options, ClusterNode node, RouterContext router, JobSetup setup, Action<Exception> failed)
     {
+        (_node, _setup) = (node, setup);
         TransferThrottle busy = new(JobPacer.BusyBytesPerSecond(Environment.ProcessorCount), TimeProvider.System);
-        JobPacer pacer = new(() => node.Host.Activity, busy.WaitAsync, TimeProvider.System);
-        BulkRecordChecker records = new(router, setup.Identities.State);
+        _pacer = new(() => node.Host.Activity, busy.WaitAsync, TimeProvider.System);
         _context = new JobContext
         {
             Node = node.Identity.Node,
             Catalog = node.Host.Catalog,
             Partitions = Roles.CreateClient(node, setup.Random),
+            Host = this,
+            Router = new JobRouter(router, setup.Identities.State),
             Store = new EncryptedStore(setup.Stores.OpenArchive(node.Space), setup.Keys)
             {
                 AcceptsPlain = path
                     => options.Security.AllowsPlainArchive || MayBePlain(node.Host.Catalog.Current, path),
             },
-            ExportIdentities = setup.Identities.Export,
-            ImportIdentities = setup.Identities.ImportAsync,
             S3 = options.Backups.S3,
             IsArchiveNamed = options.Backups.Archive is not null,
             Runs = node.Runs,
             Gateways = router.Gateways,
-            ClusterUptime = () => node.ClusterUptime,
-            FindClusterAsync = node.FindClusterAsync,
             SortSpace = new SortSpace(setup.Folder.OpenScratch, node.Space)
             {
                 IsEncrypted = setup.Keys.Master.Primary != 0,
             },
-            ToMessage = static item => ItemMessageWriter.Map(new MapView(item.Span)),
-            ToKey = static (table, key) => JournalDemands.StorageKeyOf(TableSchemas.From(table), key),
-            Throttle = async (bytes, token) =>
-            {
-                await setup.Capacity.WaitWhileStrainedAsync(token);
-                await pacer.WaitAsync(bytes, token);
-                await node.Transfers.WaitAsync(bytes, token);
-            },
             Buckets = router.Buckets,
-            LoadRows = (rows, response, token)
-                => new TableLoader(router).LoadAsync(rows, response, Rights.Unchecked("Load"), token),
-            WaitWhileStrainedAsync = async token => await setup.Capacity.WaitWhileStrainedAsync(token),
-            CheckRecords = records.Check,
-            AuthorizeObjects = records.AuthorizeObjects,
-            FindRewindDenial = new RewindAuthorizer(setup.Identities.State).FindDenial,
-            CompileFilter = (filter, table) => ExportFilterCompiler.Compile(router.Expressions, filter, table),
             Settings = new JobSettings { Period = options.Backups.JournalInterval },
             Time = node.Host.Clock,
             Clock = node.Host.Clock,
@@ -101,7 +87,27 @@ internal sealed class JobRole : IAsyncDisposable
     /// <summary>The same service, for the console.</summary>
     public Backups.BackupsBase Service => _jobs.Grpc;
 
+    public TimeSpan ClusterUptime => _node.ClusterUptime;
+
     public void Start() => _jobs.Driver.Start();
+
+    public Task<string?> FindClusterAsync(string address, CancellationToken token)
+        => _node.FindClusterAsync(address, token);
+
+    public async ValueTask ThrottleAsync(int bytes, CancellationToken token)
+    {
+        await WaitWhileStrainedAsync(token);
+        await _pacer.WaitAsync(bytes, token);
+        await _node.Transfers.WaitAsync(bytes, token);
+    }
+
+    public ValueTask WaitWhileStrainedAsync(CancellationToken token) => _setup.Capacity.WaitWhileStrainedAsync(token);
+
+    public IdentityExport ExportIdentities() => _setup.Identities.Export();
+
+    public Task<Outcome<AccessChangeResponse>> ImportIdentitiesAsync(
+        IdentityExport identities, RequestOrigin? origin, CancellationToken token)
+        => _setup.Identities.ImportAsync(identities, origin, token);
 
     /// <summary>Waits a short time until a new storage node has reported its archive. Until then, the cluster rejects
     /// backups, which a script that has just started a server would not expect.</summary>

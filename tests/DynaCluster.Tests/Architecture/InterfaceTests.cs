@@ -12,22 +12,30 @@ public sealed class InterfaceTests
         "IClusterPeer", "ILogSource",
     ];
 
+    /// <summary>An interface that another project implements inverts a dependency: the implementation is in a higher
+    /// layer, which the interface's users cannot see.</summary>
     [Fact]
-    public void Interfaces_have_several_implementations_or_are_one_of_the_doors()
+    public void Interfaces_have_several_implementations_or_invert_a_dependency_or_are_one_of_the_doors()
         => Repository.AssertNone(
             from file in Repository.Instance.Product
             from type in file.Types.OfType<InterfaceDeclarationSyntax>()
             let name = type.Identifier.Text
             where !s_doors.Contains(name)
-            let implementations = Implementations(name)
-            where implementations < 2
-            select $"{file.At(type)} {name}: {implementations} implementation(s)",
+            let projects = ProjectsThatImplement(name)
+            where projects.Length < 2 && projects.All(project => project == ProjectOf(file))
+            select $"{file.At(type)} {name}: {projects.Length} implementation(s)",
             "Interfaces with one implementation");
 
-    private static int Implementations(string name) => Repository.Instance.Product
-        .SelectMany(f => f.Types)
-        .Count(t => t is not InterfaceDeclarationSyntax && t.BaseList is { } bases
-            && bases.Types.Any(b => NameOf(b.Type) == name));
+    /// <returns>One entry for each implementation.</returns>
+    private static string[] ProjectsThatImplement(string name) =>
+    [
+        .. from file in Repository.Instance.Product
+           from type in file.Types
+           where type is not InterfaceDeclarationSyntax && type.BaseList?.Types.Any(b => NameOf(b.Type) == name) == true
+           select ProjectOf(file),
+    ];
+
+    private static string ProjectOf(SourceFile file) => file.Path.Split('/')[1];
 
     private static string NameOf(TypeSyntax type) => type switch
     {

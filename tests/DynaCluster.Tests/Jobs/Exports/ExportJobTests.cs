@@ -20,11 +20,7 @@ public sealed class ExportJobTests
     {
         Backups = new BackupForms
         {
-            Adjust = static context => context with
-            {
-                Buckets = new OneBucket(context.Store),
-                ToMessage = static item => ItemMessageWriter.Map(new MapView(item.Span)),
-            },
+            Adjust = static context => context with { Buckets = new OneBucket(context.Store) },
         },
     };
 

@@ -65,7 +65,7 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
         ImportRunner runner = new(ContextOf(node: 1) with
         {
             Buckets = new FlakyBuckets(_bed.Buckets),
-            LoadRows = (_, _, _) => new ValueTask<ApiError?>(++loads == 1 ? ApiErrors.InternalFailure : null),
+            Router = new SimulatedJobHost { Load = _ => ++loads == 1 ? ApiErrors.InternalFailure : null },
             Time = TimeProvider.System,
             Settings = new JobSettings { Tick = TimeSpan.FromMilliseconds(1) },
         });
@@ -166,10 +166,13 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
     {
         ImportRunner runner = new(ContextOf(node: 1) with
         {
-            LoadRows = (_, _, _) =>
+            Router = new SimulatedJobHost
             {
-                _job.EndedAtMs = 1;
-                return new ValueTask<ApiError?>(ApiErrors.LoadEnded);
+                Load = _ =>
+                {
+                    _job.EndedAtMs = 1;
+                    return ApiErrors.LoadEnded;
+                },
             },
         });
         await runner.Tasks(_catalog.Current).Single().RunAsync(Token).WaitAsync(TimeSpan.FromMinutes(1), Token);
@@ -194,10 +197,13 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
     /// <summary>Runs the job on a node, and notes for each loaded row whether it is a delete.</summary>
     private Task LoadAsync(ulong node, List<bool> deletes) => new ImportRunner(ContextOf(node) with
     {
-        LoadRows = (request, _, _) =>
+        Router = new SimulatedJobHost
         {
-            deletes.AddRange(request.Rows.Select(static row => row.Deletes));
-            return default;
+            Load = request =>
+            {
+                deletes.AddRange(request.Rows.Select(static row => row.Deletes));
+                return null;
+            },
         },
     }).Tasks(_catalog.Current).Single().RunAsync(Token);
 
@@ -206,7 +212,8 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
     {
         Node = node,
         Catalog = _catalog,
-        FindRewindDenial = static _ => throw new NotSupportedException(),
+        Host = new SimulatedJobHost(),
+        Router = new SimulatedJobHost(),
         Partitions = new PartitionClient(
             this,
             new ScriptedView(() => null) { Leading = _ => node == 2, Leaders = _ => 2, Unreachable = _ => isDown },
@@ -214,10 +221,7 @@ public sealed class ImportRunnerTests : IPartitionChannel, IDisposable
         Store = new FolderStore(_bed.At("archive"), FreeSpace.Unlimited),
         IsArchiveNamed = false,
         SortSpace = new SortSpace(static () => new MemoryStream(), FreeSpace.Unlimited),
-        ToMessage = static _ => new(),
-        ToKey = static (_, _) => throw new NotSupportedException(),
         Buckets = _bed.Buckets,
-        LoadRows = static (_, _, _) => default,
         Time = _time,
         Random = new Random(1),
         Log = NullLogger.Instance,
